@@ -84,6 +84,7 @@ final class DefinitionCodec {
         part.getRecords(),
         part.getLagRecords(),
         part.getProgress(),
-        part.getWarningsList());
+        part.getWarningsList(),
+        part.getRefused());
   }
 }

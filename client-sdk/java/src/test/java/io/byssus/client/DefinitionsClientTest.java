@@ -81,7 +81,8 @@ final class DefinitionsClientTest {
     assertEquals(GenerationState.KEPT, sink.generations().get(2).state());
     assertEquals(
         List.of(
-            new PartDescription("replayer-1", "sakila.film", true, "", 0, 7, "", List.of("so"))),
+            new PartDescription(
+                "replayer-1", "sakila.film", true, "", 0, 7, "", List.of("so"), false)),
         sink.generations().get(0).parts());
     assertEquals(2, client.definitions().list().size());
   }

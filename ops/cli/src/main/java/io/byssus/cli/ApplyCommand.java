@@ -55,7 +55,8 @@ final class ApplyCommand implements Callable<Integer> {
       converter = DurationText.class,
       description =
           "Wait until all of it serves, showing progress; at the most so long, by default"
-              + " ${FALLBACK-VALUE}. Exit code 4 where it takes longer: the work goes on.")
+              + " ${FALLBACK-VALUE}. Exit code 4 where it takes longer: the work goes on. Exit code"
+              + " 2 where a view does not fit its tables.")
   private Duration patience;
 
   ApplyCommand(Streams streams) {

@@ -62,7 +62,8 @@ final class GenerationWait {
 
   /** Waits for the generations that hold now; returns the exit code. */
   int await(List<DefinitionDescription> applied, Duration patience) throws InterruptedException {
-    long end = nanos.getAsLong() + patience.toNanos();
+    long begin = nanos.getAsLong();
+    long end = begin + patience.toNanos();
     List<Awaited> waiting = new ArrayList<>();
     applied.forEach(each -> waiting.add(new Awaited(each, nanos.getAsLong())));
     int exit = ExitCodes.OK;
@@ -75,6 +76,17 @@ final class GenerationWait {
           exit = ExitCodes.CONFLICT;
         } else if (serves(each, now.current().orElseThrow(), waiting)) {
           waiting.remove(each);
+        } else if (isRefused(now) && nanos.getAsLong() - begin > SILENCE_NANOS) {
+          // No sooner: the report may be from before a table was corrected.
+          each.toldAt -= PAUSE_NANOS;
+          tell(each, doing(now.current().orElseThrow().parts()), nanos.getAsLong());
+          err.println(
+              each
+                  + " cannot be built; correct the definition or its tables, and apply it again"
+                  + now.serving()
+                      .map(old -> ". Generation " + old.number() + " still serves")
+                      .orElse(""));
+          return ExitCodes.USAGE;
         }
       }
       if (waiting.isEmpty()) {
@@ -92,6 +104,10 @@ final class GenerationWait {
       }
       Thread.sleep(POLL_MILLIS);
     }
+  }
+
+  private static boolean isRefused(DefinitionDescription definition) {
+    return definition.current().orElseThrow().parts().stream().anyMatch(PartDescription::refused);
   }
 
   private static Optional<Integer> number(DefinitionDescription definition) {

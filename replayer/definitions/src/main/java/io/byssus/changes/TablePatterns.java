@@ -1,6 +1,7 @@
 package io.byssus.changes;
 
 import java.util.List;
+import java.util.Locale;
 
 /** Which tables are meant: {@code DATABASE.TABLE} each, in which * stands for any characters. */
 public final class TablePatterns {
@@ -15,6 +16,15 @@ public final class TablePatterns {
   public boolean match(TableName table) {
     return patterns.isEmpty()
         || patterns.stream().anyMatch(pattern -> matches(pattern, table.toString()));
+  }
+
+  /**
+   * Whether one of the patterns, read as {@code DATABASE.TABLE.COLUMN}, names a column, in any
+   * letter case.
+   */
+  public boolean matchColumn(TableName table, String column) {
+    String name = (table + "." + column).toLowerCase(Locale.ROOT);
+    return patterns.stream().anyMatch(pattern -> matches(pattern.toLowerCase(Locale.ROOT), name));
   }
 
   /** A regular expression would take for ever where somebody writes many stars. */

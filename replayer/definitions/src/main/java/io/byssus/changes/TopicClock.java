@@ -42,17 +42,10 @@ public final class TopicClock {
    *
    * @param group who reads it
    * @param partitions of its topic
-   * @param feedsItself whether its group also writes into the topic, so that it is done only once
-   *     nothing is left
    */
-  public record Stage(String group, List<TopicPartition> partitions, boolean feedsItself) {
+  public record Stage(String group, List<TopicPartition> partitions) {
     public Stage {
       partitions = List.copyOf(partitions);
-    }
-
-    /** One that others write into. */
-    public Stage(String group, List<TopicPartition> partitions) {
-      this(group, partitions, false);
     }
   }
 
@@ -123,10 +116,7 @@ public final class TopicClock {
         reached.forEach(done -> times.merge(done, asked, Math::max));
       }
       left.keySet().removeAll(reached);
-      if (left.isEmpty() && stages.get(stage).feedsItself()) {
-        left = offsets(stages.get(stage).partitions(), OffsetSpec.latest());
-        left.keySet().removeAll(reached());
-      }
+
       if (left.isEmpty()) {
         stage = (stage + 1) % stages.size();
       }

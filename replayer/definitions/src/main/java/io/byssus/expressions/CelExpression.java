@@ -3,6 +3,7 @@ package io.byssus.expressions;
 import dev.cel.bundle.Cel;
 import dev.cel.bundle.CelBuilder;
 import dev.cel.bundle.CelFactory;
+import dev.cel.common.CelAbstractSyntaxTree;
 import dev.cel.common.CelValidationException;
 import dev.cel.common.types.CelType;
 import dev.cel.common.types.ListType;
@@ -35,6 +36,7 @@ public final class CelExpression {
   private static final CelType FIELDS = MapType.create(SimpleType.STRING, SimpleType.DYN);
 
   private final String text;
+  private final CelAbstractSyntaxTree syntax;
   private final Program program;
 
   /**
@@ -55,7 +57,8 @@ public final class CelExpression {
             cel.addVar(variable, variable.equals(JOINED) ? ListType.create(FIELDS) : FIELDS));
     Cel built = cel.build();
     try {
-      program = built.createProgram(built.compile(text).getAst());
+      syntax = built.compile(text).getAst();
+      program = built.createProgram(syntax);
     } catch (CelValidationException | CelEvaluationException e) {
       String hint = ASSIGNMENT.matcher(text).find() ? "; two values are compared by ==" : "";
       throw new IllegalArgumentException(reason(e) + hint, e);
@@ -75,6 +78,11 @@ public final class CelExpression {
     } catch (IllegalArgumentException e) {
       return Optional.of(e.getMessage());
     }
+  }
+
+  /** A message for each field that it reads and that variables of these shapes do not have. */
+  public List<String> unknownFields(Map<String, ValueShape> variables) {
+    return FieldCheck.problems(syntax.getExpr(), variables);
   }
 
   /**

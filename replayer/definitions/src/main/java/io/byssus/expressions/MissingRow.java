@@ -10,10 +10,16 @@ import java.util.Set;
  * itself, and {@code size(row.language) == 0} finds it in CEL.
  */
 public final class MissingRow extends AbstractMap<String, Object> {
-  /** The only one. */
-  public static final MissingRow INSTANCE = new MissingRow();
+  private final Map<String, Object> joined;
 
-  private MissingRow() {}
+  /**
+   * A missing row.
+   *
+   * @param joined what is joined to it, by name: missing rows and empty lists
+   */
+  public MissingRow(Map<String, Object> joined) {
+    this.joined = Map.copyOf(joined);
+  }
 
   @Override
   public boolean containsKey(Object column) {
@@ -22,7 +28,7 @@ public final class MissingRow extends AbstractMap<String, Object> {
 
   @Override
   public Object get(Object column) {
-    return NullValue.NULL_VALUE;
+    return joined.getOrDefault(column, NullValue.NULL_VALUE);
   }
 
   @Override

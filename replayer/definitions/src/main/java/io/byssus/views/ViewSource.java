@@ -72,7 +72,7 @@ public record ViewSource(String name, int generation, ChangeTopics topics, Set<T
     }
     return List.of(
         new Stage(view.indexers(name), changes),
-        new Stage(view.pagers(), find.of(view.topics().topic(view.pages())), true),
+        new Stage(view.pagers(), find.of(view.topics().topic(view.pages()))),
         new Stage(view.workers(), find.of(view.notifications())),
         new Stage(view.sink(), find.of(view.topics().topic(view.documents()))));
   }

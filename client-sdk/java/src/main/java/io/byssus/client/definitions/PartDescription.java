@@ -13,6 +13,7 @@ import java.util.List;
  * @param lagRecords how many records lie before it, as far as it knows
  * @param progress what it is doing, for people
  * @param warnings what is allowed, and may surprise: a sentence each
+ * @param refused whether {@code error} lasts until somebody changes the definition or what it reads
  */
 public record PartDescription(
     String nodeId,
@@ -22,7 +23,8 @@ public record PartDescription(
     long records,
     long lagRecords,
     String progress,
-    List<String> warnings) {
+    List<String> warnings,
+    boolean refused) {
   /** Copies the list. */
   public PartDescription {
     warnings = List.copyOf(warnings);

@@ -58,7 +58,7 @@ public record ViewJoin(
    *
    * @param check is given each join
    */
-  static List<ViewJoin> readAll(Section spec, ViewTable above, JoinCheck check) {
+  static List<ViewJoin> readAll(Section spec, ViewTable above, TableCheck check) {
     List<ViewJoin> joins = readAll(spec, above, check, 1);
     long count = joins.stream().flatMap(ViewJoin::tables).count();
     if (count > MOST_JOINS) {
@@ -67,7 +67,8 @@ public record ViewJoin(
     return joins;
   }
 
-  private static List<ViewJoin> readAll(Section spec, ViewTable above, JoinCheck check, int depth) {
+  private static List<ViewJoin> readAll(
+      Section spec, ViewTable above, TableCheck check, int depth) {
     if (depth > DEEPEST) {
       // Also where an alias leads back to what it stands in.
       spec.matching(
@@ -93,7 +94,7 @@ public record ViewJoin(
     return joins;
   }
 
-  private static ViewJoin read(Section join, ViewTable above, JoinCheck check, int depth) {
+  private static ViewJoin read(Section join, ViewTable above, TableCheck check, int depth) {
     String from =
         join.reference("from", ChangeSourceSpec.KIND.name())
             .about("the change source of its table; by default that of the view")
@@ -135,7 +136,7 @@ public record ViewJoin(
                 .about("how many there are at the most")
                 .orElse(MOST_ROWS),
             readAll(join, table, check, depth + 1));
-    check.check(join, joined, above);
+    check.checkJoin(join, joined, above);
     return joined;
   }
 

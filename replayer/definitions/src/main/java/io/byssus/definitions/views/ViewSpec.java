@@ -35,7 +35,7 @@ public record ViewSpec(
   public static final String NAME = SinkSpec.VIEW;
 
   /** Its kind. */
-  public static final DefinitionKind<ViewSpec> KIND = checked(JoinCheck.NONE);
+  public static final DefinitionKind<ViewSpec> KIND = checked(TableCheck.NONE);
 
   private static final int USUAL_PARTITIONS = 4;
   private static final int MOST_PARTITIONS = 256;
@@ -45,7 +45,7 @@ public record ViewSpec(
   }
 
   /** The kind whose definitions are also checked by what their tables are like. */
-  public static DefinitionKind<ViewSpec> checked(JoinCheck check) {
+  public static DefinitionKind<ViewSpec> checked(TableCheck check) {
     return new Kind(check);
   }
 
@@ -54,7 +54,7 @@ public record ViewSpec(
     return Stream.concat(Stream.of(root), joins.stream().flatMap(ViewJoin::tables));
   }
 
-  private record Kind(JoinCheck check) implements DefinitionKind<ViewSpec> {
+  private record Kind(TableCheck check) implements DefinitionKind<ViewSpec> {
     @Override
     public String name() {
       return NAME;
@@ -67,8 +67,14 @@ public record ViewSpec(
       var root =
           new ViewTable(
               from, ViewTable.read(spec, "table").about("a document for each row").required());
+      String where = RowExpression.read(spec, "where", "which of its rows have one", "true");
+      check.checkRoot(spec, root, where);
+      List<ViewJoin> joins = ViewJoin.readAll(spec, root, check);
       Map<String, Object> document =
-          SettingTree.read(spec, "document", RowExpression::problem)
+          SettingTree.read(
+                  spec,
+                  "document",
+                  text -> RowExpression.problem(text).or(() -> check.problem(text, root, joins)))
               .about("the fields, in CEL over row, which has the row's columns and what is joined")
               .orElse(Map.of());
       Optional<String> function = ClassName.read(spec, "makes the document").optional();
@@ -77,8 +83,8 @@ public record ViewSpec(
       }
       return new ViewSpec(
           root,
-          RowExpression.read(spec, "where", "which of its rows have one", "true"),
-          ViewJoin.readAll(spec, root, check),
+          where,
+          joins,
           document,
           function,
           spec.integer("partitions", 1, MOST_PARTITIONS)

@@ -70,6 +70,16 @@ final class ViewProgress {
    */
   boolean await(List<SourceChange> changes, BooleanSupplier waits)
       throws ExecutionException, InterruptedException {
+    for (SourceChange change : changes) {
+      if (sources.stream().noneMatch(source -> source.name().equals(change.getSource()))) {
+        throw ByssusException.invalid(
+            "changes",
+            "the view does not read the change source '"
+                + change.getSource()
+                + "'; it reads "
+                + sources.stream().map(ViewSource::name).toList());
+      }
+    }
     for (ViewSource source : sources) {
       Map<TopicPartition, Long> offsets = new HashMap<>();
       for (SourceChange change : changes) {

@@ -7,6 +7,7 @@ import io.byssus.views.pipeline.RowStore.Referring;
 import io.byssus.views.pipeline.RowStore.StoredRow;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -15,14 +16,18 @@ import java.util.Set;
 
 /** Finds the documents of rows: from one joined table to the one above, up to the root. */
 final class DocumentSearch {
-  private static final int MOST_REFERRING = 20_000;
+  /** A search reads a page of references per level, or so many for each row that it began with. */
+  private static final int REFERENCES_PER_ROW = 16;
 
   private final ViewPlan plan;
   private final RowStore store;
   private final int pageSize;
 
   private final Set<RowKey> documents = new LinkedHashSet<>();
-  private final List<ReferencePage> pages = new ArrayList<>();
+
+  /** What is left, by the origins of the places that left it. */
+  private final Map<Optional<ReferencePage>, List<ReferencePage>> pages = new LinkedHashMap<>();
+
   private Set<Place> places = new LinkedHashSet<>();
 
   /**
@@ -30,9 +35,14 @@ final class DocumentSearch {
    *
    * @param after with a node of one row: where to go on among those that refer to it
    * @param references what the row refers to; empty: to be read
+   * @param origin the page that led here; empty: a changed row did
    */
   private record Place(
-      JoinNode node, RowKey row, String after, Optional<Set<Reference>> references) {
+      JoinNode node,
+      RowKey row,
+      String after,
+      Optional<Set<Reference>> references,
+      Optional<ReferencePage> origin) {
     RowId id() {
       return new RowId(node.table(), row);
     }
@@ -51,16 +61,19 @@ final class DocumentSearch {
   /** Begins with a row, wherever its table stands in the view. */
   void add(RowId row, Set<Reference> references) {
     for (JoinNode node : plan.nodesOf(row.table())) {
-      places.add(new Place(node, row.key(), "", Optional.of(references)));
+      places.add(new Place(node, row.key(), "", Optional.of(references), Optional.empty()));
     }
   }
 
   /** Goes on where an earlier search has stopped. */
   void add(ReferencePage page) {
-    places.add(new Place(plan.node(page.node()), page.row(), page.after(), Optional.empty()));
+    places.add(
+        new Place(
+            plan.node(page.node()), page.row(), page.after(), Optional.empty(), Optional.of(page)));
   }
 
   Affected run() {
+    int budget = Math.max(pageSize, REFERENCES_PER_ROW * places.size());
     while (!places.isEmpty()) {
       List<Place> referring = new ArrayList<>();
       List<Place> referredTo = new ArrayList<>();
@@ -73,9 +86,14 @@ final class DocumentSearch {
       }
       places = new LinkedHashSet<>();
       followReferences(referring);
-      findReferring(referredTo);
+      findReferring(referredTo, budget);
     }
-    return new Affected(documents, pages);
+    return new Affected(documents, pages.values().stream().flatMap(List::stream).toList());
+  }
+
+  /** What the run has left of a page that was added; pages nearer to the root come last. */
+  List<ReferencePage> leftOf(ReferencePage page) {
+    return pages.getOrDefault(Optional.of(page), List.of());
   }
 
   /** These rows hold the keys of the rows above. */
@@ -88,7 +106,7 @@ final class DocumentSearch {
           place.references.orElseGet(() -> references(place.id(), read.get(place.id())));
       for (Reference reference : references) {
         if (reference.link().equals(place.node.link())) {
-          up(place.node, reference.target());
+          up(place, reference.target());
         }
       }
     }
@@ -101,11 +119,11 @@ final class DocumentSearch {
   }
 
   /** The rows above hold the keys of these. */
-  private void findReferring(List<Place> to) {
+  private void findReferring(List<Place> to, int budget) {
     if (to.isEmpty()) {
       return;
     }
-    int limit = Math.max(1, Math.min(pageSize, MOST_REFERRING / to.size()));
+    int limit = Math.max(1, Math.min(pageSize, budget / to.size()));
     List<List<String>> found =
         store.referring(
             to.stream()
@@ -114,16 +132,18 @@ final class DocumentSearch {
                         new Referring(place.id(), place.node.link(), place.after, false, limit))
                 .toList());
     for (int i = 0; i < to.size(); i++) {
-      JoinNode node = to.get(i).node;
+      Place place = to.get(i);
       List<String> referring = found.get(i);
-      referring.forEach(text -> up(node, node.link().key(text)));
+      referring.forEach(text -> up(place, place.node.link().key(text)));
       if (referring.size() == limit) {
-        pages.add(new ReferencePage(node.number(), to.get(i).row, referring.get(limit - 1)));
+        pages
+            .computeIfAbsent(place.origin, none -> new ArrayList<>())
+            .add(new ReferencePage(place.node.number(), place.row, referring.get(limit - 1)));
       }
     }
   }
 
-  private void up(JoinNode from, RowKey row) {
-    places.add(new Place(from.above().orElseThrow(), row, "", Optional.empty()));
+  private void up(Place from, RowKey row) {
+    places.add(new Place(from.node.above().orElseThrow(), row, "", Optional.empty(), from.origin));
   }
 }

@@ -48,7 +48,8 @@ public final class EmittedDocuments {
     hashes.remove(id);
   }
 
-  private static long hash(Optional<byte[]> document) {
+  /** What documents are compared by; empty: there is none. */
+  public static long hash(Optional<byte[]> document) {
     return document.map(json -> XxHash64.hash(json, 0)).orElse(NONE);
   }
 }

@@ -3,7 +3,9 @@ package io.byssus.views.pipeline;
 import io.byssus.definitions.views.RowExpression;
 import io.byssus.definitions.views.ViewJoin;
 import io.byssus.expressions.CelExpression;
+import io.byssus.expressions.MissingRow;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,6 +24,7 @@ final class JoinNode {
   private final Optional<ViewJoin> join;
   private final Optional<CelExpression> where;
   private final List<JoinNode> joins = new ArrayList<>();
+  private final MissingRow missing;
   private volatile String problem = "";
 
   /**
@@ -40,8 +43,20 @@ final class JoinNode {
     this.above = above;
     this.link = link;
     this.join = join;
+    this.missing = missing(join.map(ViewJoin::joins).orElse(List.of()));
     this.where = where.equals(ALL) ? Optional.empty() : Optional.of(RowExpression.of(where));
     above.ifPresent(node -> node.joins.add(this));
+  }
+
+  private static MissingRow missing(List<ViewJoin> joins) {
+    Map<String, Object> joined = new HashMap<>();
+    joins.forEach(join -> joined.put(join.name(), join.many() ? List.of() : missing(join.joins())));
+    return new MissingRow(joined);
+  }
+
+  /** What stands here where there is no row. */
+  MissingRow missing() {
+    return missing;
   }
 
   /** Its number in the {@link ViewPlan}. */

@@ -3,7 +3,6 @@ package io.byssus.views.pipeline;
 import com.google.protobuf.ByteString;
 import io.byssus.changes.RowKey;
 import io.byssus.expressions.JsonValues;
-import io.byssus.expressions.MissingRow;
 import io.byssus.views.pipeline.RowStore.Referring;
 import io.byssus.views.pipeline.RowStore.StoredRow;
 import java.util.ArrayList;
@@ -101,7 +100,7 @@ final class JoinedRows {
     for (Place above : level) {
       for (JoinNode node : above.node.joins()) {
         // The fields stand in the order of the definition.
-        above.row.put(node.join().name(), MissingRow.INSTANCE);
+        above.row.put(node.join().name(), node.missing());
         if (node.isMany()) {
           List<Object> items = new ArrayList<>();
           lists.add(new OpenList(node, above, items, ""));
@@ -129,7 +128,7 @@ final class JoinedRows {
                 target(node, above)
                     .map(id -> joined(node, id, Optional.empty(), next))
                     .orElse(null);
-            above.row.put(node.join().name(), row == null ? MissingRow.INSTANCE : row);
+            above.row.put(node.join().name(), row == null ? node.missing() : row);
           }
         });
   }

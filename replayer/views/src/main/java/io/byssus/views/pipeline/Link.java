@@ -28,7 +28,7 @@ record Link(int number, int from, List<String> columns, int to, Optional<String>
       key.add(value.toString());
     }
     RowKey target = RowKey.of(key);
-    if (target.bytes() > RowId.MOST_KEY_BYTES) {
+    if (!RowId.fits(target)) {
       return Optional.empty();
     }
     String order = orderBy.map(column -> OrderedText.ofValue(row.get(column))).orElse("");

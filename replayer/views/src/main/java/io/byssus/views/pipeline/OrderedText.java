@@ -2,6 +2,8 @@ package io.byssus.views.pipeline;
 
 import io.byssus.changes.RowKey;
 import java.math.BigDecimal;
+import java.util.StringJoiner;
+import java.util.regex.Pattern;
 
 /**
  * Keys and values as texts whose order is that of what they stand for: numbers by their value, then
@@ -13,7 +15,10 @@ final class OrderedText {
   static final char END = '\0';
 
   private static final char ESCAPE = '\1';
-  private static final int MOST_DIGITS = 18;
+
+  /** Before the point: as many as an unsigned BIGINT has. */
+  private static final int MOST_DIGITS = 20;
+
   private static final char OTHER = '~';
 
   private static final String NULL = "0";
@@ -28,41 +33,73 @@ final class OrderedText {
   /** A key has limits: longer texts are ordered by their beginning. */
   private static final int MOST_LETTERS = 60;
 
+  private static final Pattern DECIMAL = Pattern.compile("-?[0-9]+([.][0-9]+)?");
+
   private OrderedText() {}
 
   /** A row's key; {@link #toKey} reads it. */
   static String ofKey(RowKey key) {
     String first = part(key.partitionKey());
-    return key.sortKey().isEmpty() ? first : first + END + part(key.sortKey());
+    if (key.sortKey().isEmpty()) {
+      return first;
+    }
+    var text = new StringBuilder(first);
+    for (String column : key.sortKey().split("/", -1)) {
+      text.append(END).append(part(column));
+    }
+    return text.toString();
   }
 
   static RowKey toKey(String text) {
     int end = text.indexOf(END);
-    return end < 0
-        ? new RowKey(whole(text), "")
-        : new RowKey(whole(text.substring(0, end)), whole(text.substring(end + 1)));
+    if (end < 0) {
+      return new RowKey(whole(text), "");
+    }
+    var sortKey = new StringJoiner("/");
+    for (String part : text.substring(end + 1).split("" + END, -1)) {
+      sortKey.add(whole(part));
+    }
+    return new RowKey(whole(text.substring(0, end)), sortKey.toString());
   }
 
-  /** A number's length stands before its digits, so that 9 comes before 10. */
+  /**
+   * A number's length stands before its digits, so that 9 comes before 10; below zero both count
+   * backwards. The decimals of one column have the same number of places.
+   */
   private static String part(String text) {
-    return isNumber(text) ? (char) ('a' + text.length()) + text : OTHER + escaped(text);
+    boolean negative = text.startsWith("-");
+    String amount = negative ? text.substring(1) : text;
+    int point = amount.indexOf('.');
+    int digits = point < 0 ? amount.length() : point;
+    if (!isNumber(amount, digits)) {
+      return OTHER + escaped(text);
+    }
+    return negative ? (char) ('Z' - digits) + complement(amount) : (char) ('a' + digits) + amount;
   }
 
-  private static boolean isNumber(String text) {
-    int length = text.length();
-    if (length == 0 || length > MOST_DIGITS || (length > 1 && text.charAt(0) == '0')) {
+  private static boolean isNumber(String text, int digits) {
+    if (digits == 0 || digits > MOST_DIGITS || (digits > 1 && text.charAt(0) == '0')) {
       return false;
     }
-    for (int i = 0; i < length; i++) {
-      if (text.charAt(i) < '0' || text.charAt(i) > '9') {
+    for (int i = 0; i < text.length(); i++) {
+      if (i != digits && (text.charAt(i) < '0' || text.charAt(i) > '9')) {
         return false;
       }
     }
     return true;
   }
 
+  private static String complement(String number) {
+    var text = new StringBuilder();
+    number.chars().forEach(digit -> text.append(digit == '.' ? '.' : (char) ('0' + '9' - digit)));
+    return text.toString();
+  }
+
   private static String whole(String part) {
     String text = part.substring(1);
+    if (part.charAt(0) < 'Z') {
+      return "-" + complement(text);
+    }
     return part.charAt(0) == OTHER && text.indexOf(ESCAPE) >= 0
         ? text.replace(ESCAPE + "0", "" + END).replace(ESCAPE + "1", "" + ESCAPE)
         : text;
@@ -84,16 +121,16 @@ final class OrderedText {
     if (value instanceof Long || value instanceof Double) {
       return ofNumber(new BigDecimal(value.toString()));
     }
+    if (value instanceof Boolean flag) {
+      return ofNumber(flag ? BigDecimal.ONE : BigDecimal.ZERO);
+    }
     if (!(value instanceof String text)) {
       return NULL;
     }
-    try {
-      if (!text.isEmpty() && text.length() <= MOST_LETTERS && isLikeNumber(text)) {
-        return ofNumber(new BigDecimal(text));
-      }
-    } catch (NumberFormatException e) {
-      // A text, such as a date.
+    if (text.length() <= MOST_LETTERS && DECIMAL.matcher(text).matches()) {
+      return ofNumber(new BigDecimal(text));
     }
+
     return TEXT + escaped(beginning(text));
   }
 
@@ -106,11 +143,6 @@ final class OrderedText {
     return text.substring(0, cuts ? MOST_LETTERS - 1 : MOST_LETTERS);
   }
 
-  private static boolean isLikeNumber(String text) {
-    char last = text.charAt(text.length() - 1);
-    return last >= '0' && last <= '9' && text.indexOf(':') < 0 && text.indexOf('-', 1) < 0;
-  }
-
   private static String ofNumber(BigDecimal number) {
     if (number.signum() == 0) {
       return ZERO;
@@ -121,8 +153,6 @@ final class OrderedText {
     if (number.signum() > 0) {
       return "" + POSITIVE + exponent + digits;
     }
-    var text = new StringBuilder().append(NEGATIVE).append(2 * MIDDLE_EXPONENT - exponent);
-    digits.chars().forEach(digit -> text.append((char) ('0' + '9' - digit)));
-    return text.append(OTHER).toString();
+    return "" + NEGATIVE + (2 * MIDDLE_EXPONENT - exponent) + complement(digits) + OTHER;
   }
 }

@@ -9,4 +9,9 @@ import io.byssus.changes.RowKey;
  * @param row its key
  * @param after where to go on among the rows that refer to it
  */
-public record ReferencePage(int node, RowKey row, String after) {}
+public record ReferencePage(int node, RowKey row, String after) {
+  /** The first page of the same row. */
+  ReferencePage first() {
+    return new ReferencePage(node, row, "");
+  }
+}

@@ -1,6 +1,7 @@
 package io.byssus.views.pipeline;
 
 import io.byssus.changes.RowKey;
+import java.nio.charset.StandardCharsets;
 
 /**
  * What a row is found by among those of all tables of a view.
@@ -11,6 +12,17 @@ import io.byssus.changes.RowKey;
 public record RowId(int table, RowKey key) {
   /** Views take no longer keys: those of two rows stand together in one record. */
   public static final int MOST_KEY_BYTES = 1_900;
+
+  /** The bytes that a key takes in stored keys, beside the letter before it. */
+  public static int bytes(RowKey key) {
+    return OrderedText.ofKey(key).getBytes(StandardCharsets.UTF_8).length - 1;
+  }
+
+  /** Whether a key is within {@link #MOST_KEY_BYTES}. */
+  public static boolean fits(RowKey key) {
+    int letters = key.partitionKey().length() + key.sortKey().length();
+    return letters < MOST_KEY_BYTES / 4 || bytes(key) <= MOST_KEY_BYTES;
+  }
 
   /** The partition key of all that is stored with the row. */
   public String text() {

@@ -18,6 +18,9 @@ import java.util.stream.Stream;
  * changes within a generation.
  */
 public final class ViewPlan {
+  /** The number of the table that has a document for each row. */
+  public static final int ROOT_TABLE = 0;
+
   private final List<ViewTable> tables = new ArrayList<>();
   private final List<Link> links = new ArrayList<>();
   private final List<JoinNode> nodes = new ArrayList<>();

@@ -2,27 +2,30 @@ package io.byssus.views.run;
 
 import io.byssus.client.definitions.GenerationDescription;
 import io.byssus.definitions.changes.ChangeSourceSpec;
-import io.byssus.definitions.views.JoinCheck;
+import io.byssus.definitions.views.RowExpression;
+import io.byssus.definitions.views.TableCheck;
 import io.byssus.definitions.views.ViewJoin;
 import io.byssus.definitions.views.ViewSpec;
 import io.byssus.definitions.views.ViewTable;
 import io.byssus.definitions.yaml.Definitions;
+import io.byssus.expressions.ValueShape;
 import io.byssus.process.Section;
-import io.byssus.process.Spelling;
 import io.byssus.replayer.ReplayerContext;
 import io.byssus.replayer.RunnableGeneration;
 import io.byssus.views.run.TableCatalog.Column;
 import java.sql.SQLException;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
- * Checks the joins of a view by what its tables are like: joined columns must hold the primary key
- * of the other table, in the same text.
+ * Checks a view against its tables: every column that it names must be captured, and joined columns
+ * must hold the primary key of the other table, in the same text.
  */
-final class CatalogCheck implements JoinCheck {
+final class CatalogCheck implements TableCheck {
   /** Their texts in keys are others than in rows. */
   private static final Set<String> UNLIKE_IN_KEYS =
       Set.of(
@@ -34,7 +37,8 @@ final class CatalogCheck implements JoinCheck {
           "longblob",
           "bit",
           "float",
-          "double");
+          "double",
+          TableCatalog.MASKED);
 
   private final Map<ViewTable, Map<String, Column>> tables;
 
@@ -60,9 +64,9 @@ final class CatalogCheck implements JoinCheck {
         if (catalog == null) {
           int source = generation.inputs().get(table.input());
           String yaml = yaml(context, table.input().kind(), table.source(), source);
-          var database = Definitions.readStored(yaml, ChangeSourceSpec.KIND).database();
-          String password = context.secrets().apply(database.passwordFile());
-          catalog = TableCatalog.open(database, password);
+          var spec = Definitions.readStored(yaml, ChangeSourceSpec.KIND);
+          catalog =
+              TableCatalog.open(spec, context.secrets().apply(spec.database().passwordFile()));
           catalogs.put(table.source(), catalog);
         }
         tables.put(table, catalog.columns(table.name()));
@@ -87,17 +91,59 @@ final class CatalogCheck implements JoinCheck {
   }
 
   @Override
-  public void check(Section settings, ViewJoin join, ViewTable above) {
+  public void checkRoot(Section settings, ViewTable root, String where) {
+    checkTable(settings, "table", root, where);
+  }
+
+  private void checkTable(Section settings, String setting, ViewTable table, String where) {
+    if (tables.get(table).isEmpty()) {
+      settings.problem(
+          setting,
+          table.input()
+              + " captures no table "
+              + table.table()
+              + "; check its name, the source's tables, and that its user may read it");
+    } else if (!isUsable(table)) {
+      settings.problem(setting, table.table() + " has no primary key; give it one");
+    }
+    problem(where, table, List.of())
+        .ifPresent(problem -> settings.problem("where", problem + " (a filter sees no joins)"));
+  }
+
+  private boolean isUsable(ViewTable table) {
+    return !TableCatalog.key(tables.get(table)).isEmpty();
+  }
+
+  @Override
+  public Optional<String> problem(String expression, ViewTable table, List<ViewJoin> joins) {
+    List<String> problems =
+        RowExpression.of(expression).unknownFields(Map.of(RowExpression.ROW, shape(table, joins)));
+    return problems.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", problems));
+  }
+
+  /** A table that is not there is reported once, and not with each of its columns. */
+  private ValueShape shape(ViewTable table, List<ViewJoin> joins) {
+    return isUsable(table) ? row(table, joins) : ValueShape.ANY;
+  }
+
+  private ValueShape.Row row(ViewTable table, List<ViewJoin> joins) {
+    Map<String, ValueShape> fields = new LinkedHashMap<>();
+    tables.get(table).keySet().forEach(column -> fields.put(column, ValueShape.ANY));
+    for (ViewJoin join : joins) {
+      ValueShape joined = shape(join.table(), join.joins());
+      fields.put(join.name(), join.many() ? new ValueShape.ListOf(joined) : joined);
+    }
+    return new ValueShape.Row(table.table(), fields);
+  }
+
+  @Override
+  public void checkJoin(Section settings, ViewJoin join, ViewTable above) {
+    checkTable(settings, join.many() ? "many" : "one", join.table(), join.where());
+    if (!isUsable(above) || !isUsable(join.table())) {
+      return;
+    }
     ViewTable holder = join.many() ? join.table() : above;
     ViewTable target = join.many() ? above : join.table();
-    for (ViewTable table : List.of(holder, target)) {
-      if (tables.getOrDefault(table, Map.of()).isEmpty()) {
-        settings.problem(
-            join.many() ? "many" : "one",
-            "there is no table " + table.table() + ", or the change source's user may not read it");
-        return;
-      }
-    }
     List<Column> key = TableCatalog.key(tables.get(target));
     if (key.size() != join.by().size()) {
       settings.problem(
@@ -118,15 +164,8 @@ final class CatalogCheck implements JoinCheck {
   }
 
   private Column column(Section settings, String setting, ViewTable table, String name) {
-    Map<String, Column> columns = tables.get(table);
-    if (!columns.containsKey(name)) {
-      String near =
-          Spelling.nearest(name, columns.keySet())
-              .map(other -> "; did you mean " + other + "?")
-              .orElse("; it has " + String.join(", ", columns.keySet()));
-      settings.problem(setting, table.table() + " has no column " + name + near);
-    }
-    return columns.get(name);
+    row(table, List.of()).problem(name).ifPresent(problem -> settings.problem(setting, problem));
+    return tables.get(table).get(name);
   }
 
   private static void compare(

@@ -8,8 +8,7 @@ import io.byssus.client.Namespace;
 import io.byssus.client.StoredRecord;
 import io.byssus.model.Limits;
 import io.byssus.views.pipeline.DocumentBuilder;
-import java.util.ArrayList;
-import java.util.Arrays;
+import io.byssus.views.pipeline.EmittedDocuments;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -17,82 +16,90 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ExecutionException;
 
-/** Compares served documents with what they must be, while rows change. */
+/** Compares served documents with what they must be, while rows change. Keeps only their hashes. */
 final class DocumentCheck {
   private static final int MOST_ROUNDS = 10;
 
+  /** Documents may have a mebibyte each. */
+  private static final int READ_AT_ONCE = 100;
+
   private final DocumentBuilder builder;
   private final Namespace served;
-  private final Arrival arrival;
+  private final Runnable arrival;
 
-  /** Waits until everything is served that was captured when it was called. */
-  @FunctionalInterface
-  interface Arrival {
-    void await() throws ExecutionException, InterruptedException;
-  }
-
-  DocumentCheck(DocumentBuilder builder, Namespace served, Arrival arrival) {
+  /**
+   * @param arrival waits until everything is served that was captured when it was called
+   */
+  DocumentCheck(DocumentBuilder builder, Namespace served, Runnable arrival) {
     this.builder = builder;
     this.served = served;
     this.arrival = arrival;
   }
 
+  /** Those that are not served. */
+  Set<RowKey> absent(Collection<RowKey> ids) {
+    Map<RowKey, Long> none = new LinkedHashMap<>();
+    ids.forEach(id -> none.put(id, EmittedDocuments.hash(Optional.empty())));
+    none.keySet().removeAll(differing(none));
+    return none.keySet();
+  }
+
   /** Those that differ now; most of them are only on their way. */
   Set<RowKey> suspects(Collection<RowKey> ids) {
-    return differing(builder.build(ids));
+    return differing(expected(ids));
   }
 
   /**
    * Those of some documents that really differ: they stayed what they must be until all had
    * arrived, and are not served so. One that changes all the time is not judged.
    */
-  Set<RowKey> wrong(Collection<RowKey> suspects) throws ExecutionException, InterruptedException {
+  Set<RowKey> wrong(Collection<RowKey> suspects) {
     Set<RowKey> wrong = new LinkedHashSet<>();
     Set<RowKey> left = new LinkedHashSet<>(suspects);
     for (int round = 0; round < MOST_ROUNDS && !left.isEmpty(); round++) {
-      Map<RowKey, Optional<byte[]>> before = builder.build(left);
-      arrival.await();
-      Set<RowKey> differing = differing(before);
-      Map<RowKey, Optional<byte[]>> after = builder.build(differing);
+      Map<RowKey, Long> before = expected(left);
+      arrival.run();
+      Map<RowKey, Long> after = expected(differing(before));
       left.clear();
-      for (RowKey id : differing) {
-        (equal(before.get(id), after.get(id)) ? wrong : left).add(id);
-      }
+      after.forEach((id, hash) -> (hash.equals(before.get(id)) ? wrong : left).add(id));
     }
     return wrong;
   }
 
-  private Set<RowKey> differing(Map<RowKey, Optional<byte[]>> documents) {
-    Map<Key, RowKey> keys = new LinkedHashMap<>();
-    documents.keySet().forEach(id -> keys.put(Key.of(id.partitionKey(), id.sortKey()), id));
+  private Map<RowKey, Long> expected(Collection<RowKey> ids) {
+    Map<RowKey, Long> hashes = new LinkedHashMap<>();
+    builder.build(
+        ids,
+        part ->
+            part.forEach(
+                (id, json) ->
+                    hashes.put(id, EmittedDocuments.hash(json.map(DocumentCheck::stored)))));
+    return hashes;
+  }
+
+  private Set<RowKey> differing(Map<RowKey, Long> expected) {
+    List<Key> keys =
+        expected.keySet().stream().map(id -> Key.of(id.partitionKey(), id.sortKey())).toList();
     Set<RowKey> differing = new LinkedHashSet<>();
-    List<KeyResult> results = new ArrayList<>();
-    if (!keys.isEmpty()) {
-      results.addAll(served.multiGet(keys.keySet(), StoredRows.LINEARIZABLE).results());
-    }
-    for (KeyResult result : results) {
-      if (result.failure().isPresent()) {
-        throw result.failure().get();
-      }
-      RowKey id = keys.get(result.key());
-      if (!equal(stored(documents.get(id)), result.record().map(StoredRecord::value))) {
-        differing.add(id);
+    for (int from = 0; from < keys.size(); from += READ_AT_ONCE) {
+      List<Key> some = keys.subList(from, Math.min(keys.size(), from + READ_AT_ONCE));
+      for (KeyResult result : served.multiGet(some, StoredRows.BACKGROUND).results()) {
+        if (result.failure().isPresent()) {
+          throw result.failure().get();
+        }
+        var id = new RowKey(result.key().partitionKeyUtf8(), result.key().sortKeyUtf8());
+        if (expected.get(id) != EmittedDocuments.hash(result.record().map(StoredRecord::value))) {
+          differing.add(id);
+        }
       }
     }
     return differing;
   }
 
-  private static Optional<byte[]> stored(Optional<byte[]> document) {
-    return document.map(
-        json ->
-            json.length > Limits.MAX_VALUE_BYTES
-                ? TableRecord.TooLarge.marker(json.length).toByteArray()
-                : json);
-  }
-
-  private static boolean equal(Optional<byte[]> one, Optional<byte[]> other) {
-    return Arrays.equals(one.orElse(null), other.orElse(null));
+  private static byte[] stored(byte[] json) {
+    return json.length > Limits.MAX_VALUE_BYTES
+        ? TableRecord.TooLarge.marker(json.length).toByteArray()
+        : json;
   }
 }

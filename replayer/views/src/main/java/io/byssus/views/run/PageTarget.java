@@ -1,46 +1,93 @@
 package io.byssus.views.run;
 
+import io.byssus.clustermap.Backoff;
 import io.byssus.sinks.RefusedRow;
 import io.byssus.sinks.RowChanges;
 import io.byssus.sinks.SinkTarget;
 import io.byssus.sinks.Sweep;
 import io.byssus.sinks.TablePartition;
 import io.byssus.views.pipeline.PageFollower;
-import io.byssus.views.pipeline.ReferencePage;
+import java.time.Duration;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Follows pages of references. Waits before each until the workers have little to do: a row that
- * touches a million documents must not hold up those of others.
+ * Follows pages of references at the pace of the workers: a row that touches a million documents
+ * must not hold up those of others. Owns one thread.
  */
 final class PageTarget implements SinkTarget {
-  private final PageFollower follower;
-  private final NotificationRoom room;
-  private final Executor threads;
+  private static final Logger log = LoggerFactory.getLogger(PageTarget.class);
 
-  PageTarget(PageFollower follower, NotificationRoom room, Executor threads) {
+  /** A batch stays open until all before it have ended, and one of those may take minutes. */
+  private static final int MOST_OPEN_BATCHES = 20_000;
+
+  private final PageFollower follower;
+  private final NotificationThrottle throttle;
+  private final Thread thread;
+  private volatile boolean closed;
+  private volatile String problem = "";
+
+  PageTarget(String name, PageFollower follower, NotificationThrottle throttle) {
     this.follower = follower;
-    this.room = room;
-    this.threads = threads;
+    this.throttle = throttle;
+    this.thread = new Thread(this::run, name);
+    thread.setDaemon(true);
+  }
+
+  void start() {
+    thread.start();
+  }
+
+  /** Why it makes no progress; empty: it does. */
+  String problem() {
+    return problem;
   }
 
   @Override
   public CompletableFuture<List<RefusedRow>> write(TablePartition from, RowChanges changes) {
-    return CompletableFuture.supplyAsync(() -> follow(changes), threads);
+    return CompletableFuture.allOf(
+            changes.latest().stream()
+                .map(change -> NotificationSender.page(change.columns().toByteArray()))
+                .map(follower::add)
+                .toArray(CompletableFuture[]::new))
+        .thenApply(followed -> List.of());
   }
 
-  private List<RefusedRow> follow(RowChanges changes) {
-    List<ReferencePage> pages =
-        changes.latest().stream()
-            .map(change -> NotificationSender.page(change.columns().toByteArray()))
-            .toList();
-    for (ReferencePage page : pages) {
-      room.await();
-      follower.follow(List.of(page));
+  private void run() {
+    Backoff pauses = new Backoff(Duration.ofMillis(100), Duration.ofSeconds(5), new Random());
+    try {
+      while (!closed) {
+        follower.awaitWork();
+        step(pauses);
+      }
+    } catch (InterruptedException e) {
+      // Closed. Open pages are not committed, so their next owner follows them.
     }
-    return List.of();
+  }
+
+  private void step(Backoff pauses) throws InterruptedException {
+    try {
+      throttle.await();
+      follower.step();
+      problem = "";
+      pauses.reset();
+    } catch (ExecutionException | RuntimeException e) {
+      if (!closed) {
+        problem = String.valueOf(e.getMessage());
+        log.warn("{} tries its pages again: {}", thread.getName(), e.toString());
+        TimeUnit.NANOSECONDS.sleep(pauses.nextNanos());
+      }
+    }
+  }
+
+  @Override
+  public int batchesAtATime() {
+    return MOST_OPEN_BATCHES;
   }
 
   /** There are no snapshots of pages. */
@@ -50,5 +97,8 @@ final class PageTarget implements SinkTarget {
   }
 
   @Override
-  public void close() {}
+  public void close() {
+    closed = true;
+    thread.interrupt();
+  }
 }

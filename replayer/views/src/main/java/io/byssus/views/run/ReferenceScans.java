@@ -1,6 +1,7 @@
 package io.byssus.views.run;
 
 import io.byssus.client.Namespace;
+import io.byssus.client.ReadOptions;
 import io.byssus.client.Scan;
 import io.byssus.client.ScanPage;
 import io.byssus.client.StoredRecord;
@@ -11,8 +12,10 @@ import java.util.List;
 /** Reads references to many rows in one call. */
 final class ReferenceScans {
   private final Namespace namespace;
+  private final ReadOptions options;
 
-  ReferenceScans(Namespace namespace) {
+  ReferenceScans(Namespace namespace, ReadOptions options) {
+    this.options = options;
     this.namespace = namespace;
   }
 
@@ -21,7 +24,7 @@ final class ReferenceScans {
       return List.of();
     }
     List<Scan> scans = questions.stream().map(ReferenceScans::scan).toList();
-    List<ScanPage> pages = namespace.multiScan(scans, StoredRows.LINEARIZABLE).pages();
+    List<ScanPage> pages = namespace.multiScan(scans, options).pages();
     List<List<String>> answers = new ArrayList<>();
     for (int i = 0; i < questions.size(); i++) {
       answers.add(rest(questions.get(i), pages.get(i)));
@@ -39,7 +42,7 @@ final class ReferenceScans {
         return found;
       }
       Scan next = scan(question).limit(question.limit() - (long) found.size());
-      page = namespace.scanPage(next.after(page.nextPage().get()), StoredRows.LINEARIZABLE);
+      page = namespace.scanPage(next.after(page.nextPage().get()), options);
     }
   }
 

@@ -1,8 +1,10 @@
 package io.byssus.views.run;
 
 import com.google.protobuf.ByteString;
+import io.byssus.changes.RowKey;
 import io.byssus.changes.TableName;
 import io.byssus.changes.TableRecord;
+import io.byssus.client.Namespace;
 import io.byssus.model.Limits;
 import io.byssus.sinks.RefusedRow;
 import io.byssus.sinks.RowChange;
@@ -13,10 +15,12 @@ import io.byssus.sinks.TablePartition;
 import io.byssus.views.pipeline.RowId;
 import io.byssus.views.pipeline.RowIndexer;
 import io.byssus.views.pipeline.RowState;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
@@ -27,7 +31,7 @@ final class RowTarget implements SinkTarget {
 
   private final Map<TableName, Integer> tables;
   private final RowIndexer indexer;
-  private final OldRows old;
+  private final Namespace rows;
   private final Executor threads;
   private final boolean firstLoad;
 
@@ -38,12 +42,12 @@ final class RowTarget implements SinkTarget {
   RowTarget(
       Map<TableName, Integer> tables,
       RowIndexer indexer,
-      OldRows old,
+      Namespace rows,
       Executor threads,
       boolean firstLoad) {
     this.tables = Map.copyOf(tables);
     this.indexer = indexer;
-    this.old = old;
+    this.rows = rows;
     this.threads = threads;
     this.firstLoad = firstLoad;
   }
@@ -59,13 +63,13 @@ final class RowTarget implements SinkTarget {
     int table = tables.get(from.table());
     for (RowChange change : changes.latest()) {
       problem(change).ifPresent(why -> refused.add(new RefusedRow(change, why)));
-      if (change.key().bytes() <= RowId.MOST_KEY_BYTES) {
+      if (RowId.fits(change.key())) {
         latest.add(state(table, change));
       }
     }
     List<RowState> earlier =
         changes.earlier().stream()
-            .filter(change -> change.key().bytes() <= RowId.MOST_KEY_BYTES)
+            .filter(change -> RowId.fits(change.key()))
             .map(change -> state(table, change))
             .toList();
     if (!latest.isEmpty()) {
@@ -75,9 +79,12 @@ final class RowTarget implements SinkTarget {
   }
 
   private static Optional<String> problem(RowChange change) {
-    if (change.key().bytes() > RowId.MOST_KEY_BYTES) {
+    if (!RowId.fits(change.key())) {
       return Optional.of(
-          "its key has " + change.key().bytes() + " bytes; views take " + RowId.MOST_KEY_BYTES);
+          "its key has "
+              + RowId.bytes(change.key())
+              + " bytes; views take "
+              + RowId.MOST_KEY_BYTES);
     }
     long bytes = tooLarge(change.state());
     return bytes > 0
@@ -110,12 +117,26 @@ final class RowTarget implements SinkTarget {
   public CompletableFuture<Void> sweep(TablePartition from, Sweep sweep) {
     return CompletableFuture.runAsync(
         () ->
-            old.find(
-                tables.get(from.table()),
-                from,
-                sweep,
-                rows -> indexer.index(rows, List.of(), false)),
+            KeyScan.rows(
+                rows, tables.get(from.table()), sweep.until(), old -> remove(from, sweep, old)),
         threads);
+  }
+
+  /** Rows that a snapshot did not find any more count as deleted when it began. */
+  private void remove(TablePartition from, Sweep sweep, Set<RowKey> old) {
+    List<RowState> deletions =
+        old.stream()
+            .filter(
+                key ->
+                    sweep.partitionKeys().isEmpty()
+                        || sweep.partitionKeys().contains(key.partitionKey()))
+            .filter(key -> from.holds(key.partitionKey().getBytes(StandardCharsets.UTF_8)))
+            .map(
+                key ->
+                    new RowState(
+                        new RowId(tables.get(from.table()), key), sweep.until(), Optional.empty()))
+            .toList();
+    indexer.index(deletions, List.of(), false);
   }
 
   @Override

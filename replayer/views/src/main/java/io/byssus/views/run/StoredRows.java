@@ -1,35 +1,59 @@
 package io.byssus.views.run;
 
 import io.byssus.client.Consistency;
+import io.byssus.client.Criticality;
 import io.byssus.client.Key;
 import io.byssus.client.Namespace;
 import io.byssus.client.OperationOptions;
 import io.byssus.client.ReadOptions;
 import io.byssus.client.StoredRecord;
 import io.byssus.client.StreamedWriter;
+import io.byssus.client.WriterOptions;
 import io.byssus.sinks.PendingWrites;
 import io.byssus.views.pipeline.RowId;
 import io.byssus.views.pipeline.RowStore;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
+import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /** The mirrored rows of a view in their namespace. */
 final class StoredRows implements RowStore, AutoCloseable {
   static final ReadOptions LINEARIZABLE =
       ReadOptions.defaults().withConsistency(Consistency.LINEARIZABLE);
 
-  private final Namespace namespace;
-  private final ReferenceScans scans;
-  private final StreamedWriter writer;
+  /** For builds, verifications and sweeps, which a busy store refuses before its users' calls. */
+  static final ReadOptions BACKGROUND = LINEARIZABLE.withCriticality(Criticality.SHEDDABLE);
 
-  StoredRows(Namespace namespace) {
+  private final Namespace namespace;
+  private final BooleanSupplier background;
+
+  private final Map<Criticality, StreamedWriter> writers = new EnumMap<>(Criticality.class);
+  private boolean closed;
+
+  /**
+   * @param background whether nobody waits for the documents at the moment
+   */
+  StoredRows(Namespace namespace, BooleanSupplier background) {
     this.namespace = namespace;
-    this.scans = new ReferenceScans(namespace);
-    this.writer = namespace.writer();
+    this.background = background;
+  }
+
+  private ReadOptions reads() {
+    return background.getAsBoolean() ? BACKGROUND : LINEARIZABLE;
+  }
+
+  private synchronized StreamedWriter writer() {
+    if (closed) {
+      throw new IllegalStateException("the view is being closed");
+    }
+    return writers.computeIfAbsent(
+        background.getAsBoolean() ? Criticality.SHEDDABLE : Criticality.DEFAULT,
+        criticality -> namespace.writer(WriterOptions.defaults().withCriticality(criticality)));
   }
 
   @Override
@@ -40,7 +64,7 @@ final class StoredRows implements RowStore, AutoCloseable {
     Map<Key, RowId> keys = new LinkedHashMap<>();
     ids.forEach(id -> keys.put(Key.of(id.text()), id));
     Map<RowId, StoredRow> rows = new LinkedHashMap<>();
-    for (var result : namespace.multiGet(keys.keySet(), LINEARIZABLE).results()) {
+    for (var result : namespace.multiGet(keys.keySet(), reads()).results()) {
       if (result.failure().isPresent()) {
         throw result.failure().get();
       }
@@ -53,7 +77,7 @@ final class StoredRows implements RowStore, AutoCloseable {
 
   @Override
   public List<List<String>> referring(List<Referring> questions) {
-    return scans.read(questions);
+    return new ReferenceScans(namespace, reads()).read(questions);
   }
 
   @Override
@@ -61,6 +85,7 @@ final class StoredRows implements RowStore, AutoCloseable {
     if (writes.isEmpty()) {
       return;
     }
+    StreamedWriter writer = writer();
     PendingWrites pending = new PendingWrites();
     for (RowWrite write : writes) {
       Key key = Key.of(write.target().text(), write.sortKey().getBytes(StandardCharsets.UTF_8));
@@ -76,7 +101,8 @@ final class StoredRows implements RowStore, AutoCloseable {
   }
 
   @Override
-  public void close() {
-    writer.close();
+  public synchronized void close() {
+    closed = true;
+    writers.values().forEach(StreamedWriter::close);
   }
 }

@@ -1,6 +1,8 @@
 package io.byssus.views.run;
 
 import io.byssus.changes.TableName;
+import io.byssus.changes.TablePatterns;
+import io.byssus.definitions.changes.ChangeSourceSpec;
 import io.byssus.definitions.changes.DatabaseConnection;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -13,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 
-/** What the tables of a database are like. */
+/** The tables of a database, as its change source captures them. */
 final class TableCatalog implements AutoCloseable {
   private static final String COLUMNS =
       "SELECT c.column_name, c.data_type, c.numeric_scale, c.collation_name, k.ordinal_position"
@@ -22,7 +24,11 @@ final class TableCatalog implements AutoCloseable {
           + " AND k.column_name = c.column_name AND k.constraint_name = 'PRIMARY'"
           + " WHERE c.table_schema = ? AND c.table_name = ? ORDER BY c.ordinal_position";
 
+  /** The type of a column whose texts the change source replaces by stars. */
+  static final String MASKED = "masked by its change source";
+
   private final Connection connection;
+  private final ChangeSourceSpec source;
 
   /**
    * A column.
@@ -34,23 +40,30 @@ final class TableCatalog implements AutoCloseable {
    */
   record Column(String name, String type, String collation, int place) {}
 
-  private TableCatalog(Connection connection) {
+  private TableCatalog(Connection connection, ChangeSourceSpec source) {
+    this.source = source;
     this.connection = connection;
   }
 
-  static TableCatalog open(DatabaseConnection database, String password) throws SQLException {
+  static TableCatalog open(ChangeSourceSpec source, String password) throws SQLException {
+    DatabaseConnection database = source.database();
     var login = new Properties();
     login.put("user", database.user());
     login.put("password", password);
     login.put("connectTimeout", "10000");
     login.put("socketTimeout", "30000");
     return new TableCatalog(
-        DriverManager.getConnection("jdbc:mariadb://" + database.address() + "/", login));
+        DriverManager.getConnection("jdbc:mariadb://" + database.address() + "/", login), source);
   }
 
-  /** The columns of a table by their names; none: there is no such table, or it may not be read. */
+  /** The columns of a table by their names; none: there is no such table, or it is not captured. */
   Map<String, Column> columns(TableName table) throws SQLException {
     Map<String, Column> columns = new LinkedHashMap<>();
+    if (!new TablePatterns(source.tables()).match(table)) {
+      return columns;
+    }
+    var leftOut = new TablePatterns(source.leftOut());
+    var masked = new TablePatterns(source.masked());
     try (PreparedStatement statement = connection.prepareStatement(COLUMNS)) {
       statement.setString(1, table.database());
       statement.setString(2, table.table());
@@ -58,8 +71,14 @@ final class TableCatalog implements AutoCloseable {
         while (rows.next()) {
           String collation = rows.getString(4) == null ? "" : rows.getString(4);
           String type = type(rows.getString(2), rows.getInt(3), collation);
-          columns.put(
-              rows.getString(1), new Column(rows.getString(1), type, collation, rows.getInt(5)));
+          String name = rows.getString(1);
+          int place = rows.getInt(5);
+          if (type.equals("text") && masked.matchColumn(table, name)) {
+            type = MASKED;
+          }
+          if (place > 0 || !leftOut.matchColumn(table, name)) {
+            columns.put(name, new Column(name, type, collation, place));
+          }
         }
       }
     }

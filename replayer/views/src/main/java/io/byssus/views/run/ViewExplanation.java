@@ -53,7 +53,7 @@ final class ViewExplanation {
             task.arguments().getOrDefault("partition_key", ""),
             task.arguments().getOrDefault("sort_key", ""));
     String rows = ViewRun.names(generation, context).rowNamespace();
-    try (StoredRows stored = new StoredRows(context.client().namespace(rows))) {
+    try (StoredRows stored = new StoredRows(context.client().namespace(rows), () -> false)) {
       var noting = new NotingStore(stored, new LinkedHashMap<>());
       var template = inputs.template(context);
       Optional<byte[]> document =

@@ -50,13 +50,4 @@ record ViewInputs(ViewSpec spec, ViewPlan plan, List<ViewSource> sources) {
     }
     return numbers;
   }
-
-  /** The topic of the table that has a document for each row. */
-  String rootTopic() {
-    return sources.stream()
-        .filter(source -> source.name().equals(spec.root().source()))
-        .map(source -> source.topics().topic(spec.root().name()))
-        .findFirst()
-        .orElseThrow();
-  }
 }

@@ -2,6 +2,7 @@ package io.byssus.views.run;
 
 import io.byssus.changes.TopicClock;
 import io.byssus.changes.TopicClock.Stage;
+import io.byssus.client.ByssusClientException;
 import io.byssus.clustermap.Backoff;
 import io.byssus.process.ConfigException;
 import io.byssus.proto.definitions.v1.GenerationState;
@@ -49,6 +50,8 @@ final class ViewLoop implements AutoCloseable {
   private final Thread thread;
   private volatile String problem = "it has not begun yet";
   private volatile Optional<ViewTasks> tasks = Optional.empty();
+  private volatile boolean refused;
+  private volatile List<String> warnings = List.of();
   private volatile long lag;
   private volatile long reachedMs = CLOCK.millis();
 
@@ -80,6 +83,8 @@ final class ViewLoop implements AutoCloseable {
             .setPart("documents")
             .setRunning(problem.isEmpty())
             .setError(problem)
+            .setRefused(refused)
+            .addAllWarnings(warnings)
             .setLagRecords(lag);
     List<PartStatus> parts = new ArrayList<>();
     Optional<ViewTasks> running = tasks;
@@ -149,7 +154,14 @@ final class ViewLoop implements AutoCloseable {
         run(admin);
       } catch (InterruptedException e) {
         // It is being closed.
+      } catch (ConfigException e) {
+        if (!e.getMessage().equals(problem)) {
+          log.warn("the view {} does not fit its tables: {}", names.application(), e.getMessage());
+        }
+        problem = e.getMessage();
+        refused = true;
       } catch (ExecutionException | RuntimeException | LinkageError e) {
+        refused = false;
         Throwable cause = e instanceof ExecutionException ? e.getCause() : e;
         problem = String.valueOf(cause.getMessage());
         if (cause instanceof RetriableException) {
@@ -167,16 +179,16 @@ final class ViewLoop implements AutoCloseable {
     if (!isServed()) {
       checkTables();
     }
+    refused = false;
     StreamsTopics topics = new StreamsTopics(admin);
     int partitions = inputs.partitions();
     topics.create(names.deadLetters(), 1, StreamsTopics.KEPT);
     topics.create(names.topics().topic(names.pages()), partitions, ResultTopics.SETTINGS);
-    List<TopicPartition> notifications =
-        topics.create(names.notifications(), partitions, ResultTopics.SETTINGS);
+
+    topics.create(names.notifications(), partitions, ResultTopics.SETTINGS);
     List<TopicPartition> results =
         topics.create(names.topics().topic(names.documents()), partitions, ResultTopics.SETTINGS);
-    try (ViewTasks running =
-        ViewTasks.start(names, inputs, admin, notifications, context, !isServed())) {
+    try (ViewTasks running = ViewTasks.start(names, inputs, admin, context, () -> !isServed())) {
       tasks = Optional.of(running);
       problem = "";
       look(admin, running, results);
@@ -185,14 +197,16 @@ final class ViewLoop implements AutoCloseable {
     }
   }
 
-  /** A database that is away keeps nothing from being captured later. */
+  /** What was captured can be built from while its database is away. */
   private void checkTables() {
     try {
       CatalogCheck.check(generation, context);
-    } catch (ConfigException e) {
-      throw e;
-    } catch (SQLException | RuntimeException e) {
-      log.info("the tables of {} are not checked: {}", names.application(), e.toString());
+      warnings = List.of();
+    } catch (SQLException e) {
+      warnings =
+          List.of(
+              "columns and keys were not checked, as the database did not answer: "
+                  + e.getMessage());
     }
   }
 
@@ -208,8 +222,7 @@ final class ViewLoop implements AutoCloseable {
         if (due || clock.isEmpty()) {
           List<Stage> way = stages(admin);
           if (due) {
-            running.notifyAll(inputs.rootTopic());
-            notified = true;
+            notified = backfill(running);
           }
           clock = Optional.of(new TopicClock(admin, context.kafka(), CLOCK, way));
         }
@@ -219,6 +232,17 @@ final class ViewLoop implements AutoCloseable {
         said = true;
       }
       closed.await(LOOK_NANOS, TimeUnit.NANOSECONDS);
+    }
+  }
+
+  /** Returns whether it is done. The tasks go on if it is not. */
+  private boolean backfill(ViewTasks running) {
+    try {
+      running.backfill();
+      return true;
+    } catch (ByssusClientException e) {
+      log.warn("the view {} tries its backfill again: {}", names.application(), e.toString());
+      return false;
     }
   }
 

@@ -1,7 +1,9 @@
 package io.byssus.views.run;
 
 import io.byssus.client.AlreadyExistsException;
+import io.byssus.client.Key;
 import io.byssus.client.Namespace;
+import io.byssus.client.WriteOptions;
 import io.byssus.client.admin.ConflictRule;
 import io.byssus.client.admin.NamespaceSettings;
 import io.byssus.proto.definitions.v1.PartStatus;
@@ -22,9 +24,10 @@ import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.common.TopicPartition;
 
 /** This process' tasks for a generation of a view, which all replayers divide among themselves. */
 final class ViewTasks implements AutoCloseable {
@@ -36,11 +39,15 @@ final class ViewTasks implements AutoCloseable {
 
   private static final int DOCUMENT_LOOPS = 2;
 
+  /** Stands among the mirrored rows once every root row was notified; no row has such a key. */
+  private static final Key BACKFILLED = Key.of("backfill", "done");
+
   private final List<ResultSink> indexers = new ArrayList<>();
   private final ResultSink pager;
+  private final PageTarget pages;
   private final List<DocumentLoop> workers = new ArrayList<>();
   private final List<DocumentTemplate> templates = new ArrayList<>();
-  private final ReplayerContext context;
+  private final Namespace rows;
   private final ViewPlan plan;
   private final NotificationSender sender;
 
@@ -51,30 +58,34 @@ final class ViewTasks implements AutoCloseable {
       ViewNames names,
       ViewInputs inputs,
       Admin admin,
-      List<TopicPartition> notifications,
       ReplayerContext context,
-      boolean firstLoad) {
-    Namespace rows = rows(names, context);
+      BooleanSupplier building) {
+    // What can fail comes before what must be closed.
+    for (int number = 0; number < DOCUMENT_LOOPS; number++) {
+      templates.add(inputs.template(context));
+    }
+    rows = rows(names, context);
     ExecutorService threads = closing(new TaskThreads("view-" + names.view())).executor();
-    StoredRows store = closing(new StoredRows(rows));
+    StoredRows store = closing(new StoredRows(rows, building));
     sender = closing(new NotificationSender(context.kafka(), names, inputs.partitions()));
-    NotificationRoom room = closing(new NotificationRoom(admin, names.workers(), notifications));
-    this.context = context;
+
     this.plan = inputs.plan();
     for (int number = 0; number < DOCUMENT_LOOPS; number++) {
-      DocumentTemplate template = inputs.template(context);
-      templates.add(template);
-      DocumentBuilder builder = new DocumentBuilder(inputs.plan(), store, template);
+
+      DocumentBuilder builder = new DocumentBuilder(inputs.plan(), store, templates.get(number));
       workers.add(closing(new DocumentLoop(context.kafka(), names, builder, number)));
     }
     PageFollower follower = new PageFollower(inputs.plan(), store, sender, PAGE_SIZE);
+    pages =
+        new PageTarget(
+            names.pagers(), follower, new NotificationThrottle(admin, names, inputs.partitions()));
     pager =
         closing(
             ResultSink.start(
                 names.pagers(),
                 names.topics(),
                 names.pages()::equals,
-                new PageTarget(follower, room, threads),
+                pages,
                 names.deadLetters(),
                 context));
     RowIndexer indexer = new RowIndexer(inputs.plan(), store, sender, PAGE_SIZE);
@@ -86,26 +97,27 @@ final class ViewTasks implements AutoCloseable {
                   source.topics(),
                   source.tables()::contains,
                   new RowTarget(
-                      inputs.numbers(source), indexer, new OldRows(rows), threads, firstLoad),
+                      inputs.numbers(source), indexer, rows, threads, building.getAsBoolean()),
                   names.deadLetters(),
                   context)));
     }
+    pages.start();
     workers.forEach(DocumentLoop::start);
   }
 
   /**
    * Starts them; returns at once.
    *
-   * @param firstLoad whether {@link #notifyAll} is still to be called, by this process or another
+   * @param building whether the generation is incomplete, so that {@link #backfill} is still to
+   *     come or under way
    */
   static ViewTasks start(
       ViewNames names,
       ViewInputs inputs,
       Admin admin,
-      List<TopicPartition> notifications,
       ReplayerContext context,
-      boolean firstLoad) {
-    return new ViewTasks(names, inputs, admin, notifications, context, firstLoad);
+      BooleanSupplier building) {
+    return new ViewTasks(names, inputs, admin, context, building);
   }
 
   private static Namespace rows(ViewNames names, ReplayerContext context) {
@@ -138,9 +150,12 @@ final class ViewTasks implements AutoCloseable {
     return workers.stream().anyMatch(DocumentLoop::leads);
   }
 
-  /** Notifies every row of a topic; returns when it is done. Nobody reads the view yet. */
-  void notifyAll(String topic) throws InterruptedException {
-    TopicKeys.read(context.kafka(), topic, some -> sender.send(new Affected(some, List.of())));
+  /** Notifies every root row, unless some replayer has done that; returns when it is durable. */
+  void backfill() {
+    if (rows.get(BACKFILLED, StoredRows.BACKGROUND).isEmpty()) {
+      KeyScan.roots(rows, some -> sender.send(new Affected(some, List.of())));
+      rows.put(BACKFILLED, new byte[0], WriteOptions.defaults().withVersion(1));
+    }
   }
 
   List<PartStatus> parts() {
@@ -163,8 +178,7 @@ final class ViewTasks implements AutoCloseable {
   void report(PartStatus.Builder documents) {
     documents.setRecords(documents());
     String problems =
-        workers.stream()
-            .map(DocumentLoop::problem)
+        Stream.concat(workers.stream().map(DocumentLoop::problem), Stream.of(pages.problem()))
             .filter(problem -> !problem.isEmpty())
             .distinct()
             .collect(Collectors.joining("; "));

@@ -2,6 +2,7 @@ package io.byssus.views.run;
 
 import io.byssus.changes.RowKey;
 import io.byssus.changes.TopicClock;
+import io.byssus.client.Namespace;
 import io.byssus.definitions.views.ViewSpec;
 import io.byssus.proto.operations.v1.OperationProgress;
 import io.byssus.replayer.OperationTask;
@@ -12,12 +13,14 @@ import io.byssus.views.ViewNames;
 import io.byssus.views.ViewSource;
 import io.byssus.views.pipeline.DocumentBuilder;
 import java.time.Clock;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 
 /** Computes documents anew, compares them with those that are served, and repairs them. */
@@ -27,84 +30,119 @@ final class ViewVerification {
 
   private static final int ALL = 100;
   private static final int MOST_NAMED = 20;
+
+  /** So many are judged together, which takes a wait for the pipeline. */
+  private static final int MOST_SUSPECTS = 50_000;
+
+  private static final int REPAIRED_AT_ONCE = 1_000;
   private static final long POLL_MILLIS = 100;
 
   private final OperationTask task;
   private final ReplayerContext context;
   private final ViewNames names;
   private final ViewInputs inputs;
+  private final Admin admin;
   private final int sample;
+  private final Set<RowKey> suspects = new LinkedHashSet<>();
+  private final List<String> named = new ArrayList<>();
   private long compared;
+  private long differing;
+  private long repaired;
 
   private ViewVerification(
-      OperationTask task, ReplayerContext context, ViewNames names, ViewInputs inputs) {
+      OperationTask task, RunnableGeneration generation, ReplayerContext context, Admin admin) {
     this.task = task;
     this.context = context;
-    this.names = names;
-    this.inputs = inputs;
+    this.names = ViewRun.names(generation, context);
+    this.inputs =
+        ViewInputs.of(context.clusterName(), (ViewSpec) generation.spec(), generation.inputs());
+    this.admin = admin;
     String percent = task.arguments().getOrDefault("sample", "" + ALL);
-    this.sample = percent.matches("[1-9][0-9]?|100") ? Integer.parseInt(percent) : 0;
+    if (!percent.matches("[1-9][0-9]?|100")) {
+      throw new IllegalArgumentException("sample: must be 1 to 100 percent");
+    }
+    this.sample = Integer.parseInt(percent);
   }
 
   /** Returns what came of it, for people. */
   static String run(OperationTask task, RunnableGeneration generation, ReplayerContext context)
-      throws ExecutionException, InterruptedException {
-    ViewInputs inputs =
-        ViewInputs.of(context.clusterName(), (ViewSpec) generation.spec(), generation.inputs());
-    ViewNames names = ViewRun.names(generation, context);
-    return new ViewVerification(task, context, names, inputs).run();
-  }
-
-  private String run() throws ExecutionException, InterruptedException {
-    if (sample == 0) {
-      throw new IllegalArgumentException("sample: must be 1 to 100 percent");
-    }
-    try (StoredRows rows = new StoredRows(context.client().namespace(names.rowNamespace()));
-        Admin admin = Admin.create(context.kafka().with(Map.of("client.id", "byssus-verify")))) {
-      DocumentBuilder builder = new DocumentBuilder(inputs.plan(), rows, inputs.template(context));
-      DocumentCheck check =
-          new DocumentCheck(
-              builder,
-              context.client().namespace(names.documentNamespace()),
-              () -> awaitArrival(admin));
-      Set<RowKey> suspects = new LinkedHashSet<>();
-      TopicKeys.read(
-          context.kafka(),
-          inputs.rootTopic(),
-          some -> {
-            compare(check, some, suspects);
-            compared += some.size();
-            report("comparing", suspects.size());
-          });
-      // Those whose rows are no more, too.
-      String documents = names.topics().topic(names.documents());
-      TopicKeys.read(context.kafka(), documents, some -> compare(check, some, suspects));
-      Set<RowKey> wrong = check.wrong(suspects);
-      report("waiting for changes to arrive", wrong.size());
-      String result = compared + " documents compared, " + wrong.size() + " differ" + named(wrong);
-      if (wrong.isEmpty() || !task.arguments().containsKey("repair")) {
-        return result;
+      throws InterruptedException {
+    try (Admin admin = Admin.create(context.kafka().with(Map.of("client.id", "byssus-verify")))) {
+      return new ViewVerification(task, generation, context, admin).run();
+    } catch (RuntimeException e) {
+      if (Thread.interrupted()) {
+        // Not a failure: another replayer begins it anew.
+        throw (InterruptedException) new InterruptedException().initCause(e);
       }
+      throw e;
+    }
+  }
+
+  private String run() {
+    Namespace rows = context.client().namespace(names.rowNamespace());
+    Namespace served = context.client().namespace(names.documentNamespace());
+    try (StoredRows store = new StoredRows(rows, () -> true)) {
+      var builder = new DocumentBuilder(inputs.plan(), store, inputs.template(context));
+      var check = new DocumentCheck(builder, served, () -> await(this::arrival));
+      KeyScan.documents(served, ids -> compare(check, sampled(ids)));
+      // A row without a document counts only if the filter does not explain that.
+      KeyScan.roots(rows, ids -> compare(check, check.suspects(check.absent(sampled(ids)))));
+      judge(check);
+    }
+    return compared
+        + " documents compared, "
+        + differing
+        + " differ"
+        + (named.isEmpty() ? "" : ": " + String.join(", ", named))
+        + (differing > named.size() ? ", …" : "")
+        + (differing > 0 && repairs() ? "\n" + repaired + " repaired" : "");
+  }
+
+  private boolean repairs() {
+    return task.arguments().containsKey("repair");
+  }
+
+  private List<RowKey> sampled(Set<RowKey> ids) {
+    return ids.stream().filter(id -> Math.floorMod(id.hashCode(), ALL) < sample).toList();
+  }
+
+  private void compare(DocumentCheck check, Collection<RowKey> ids) {
+    suspects.addAll(check.suspects(ids));
+    compared += ids.size();
+    report("comparing");
+    if (suspects.size() >= MOST_SUSPECTS) {
+      judge(check);
+    }
+  }
+
+  private void judge(DocumentCheck check) {
+    report("waiting for changes to arrive");
+    List<RowKey> wrong = List.copyOf(check.wrong(suspects));
+    suspects.clear();
+    differing += wrong.size();
+    for (RowKey id : wrong.subList(0, Math.min(wrong.size(), MOST_NAMED - named.size()))) {
+      named.add(
+          id.sortKey().isEmpty() ? id.partitionKey() : id.partitionKey() + "/" + id.sortKey());
+    }
+    if (repairs() && !wrong.isEmpty()) {
+      report("repairing");
       repair(wrong);
-      Set<RowKey> left = check.wrong(wrong);
-      report("repairing", left.size());
-      return result + "\n" + (wrong.size() - left.size()) + " repaired";
+      repaired += wrong.size() - check.wrong(wrong).size();
+    }
+    report("comparing");
+  }
+
+  private void repair(List<RowKey> wrong) {
+    var throttle = new NotificationThrottle(admin, names, inputs.partitions());
+    try (var sender = new NotificationSender(context.kafka(), names, inputs.partitions())) {
+      for (int from = 0; from < wrong.size(); from += REPAIRED_AT_ONCE) {
+        await(throttle::await);
+        sender.force(wrong.subList(from, Math.min(wrong.size(), from + REPAIRED_AT_ONCE)));
+      }
     }
   }
 
-  private void compare(DocumentCheck check, Set<RowKey> some, Set<RowKey> suspects) {
-    some.removeIf(id -> Math.floorMod(id.hashCode(), ALL) >= sample);
-    suspects.addAll(check.suspects(some));
-  }
-
-  private void repair(Set<RowKey> wrong) {
-    try (NotificationSender sender =
-        new NotificationSender(context.kafka(), names, inputs.partitions())) {
-      sender.force(wrong);
-    }
-  }
-
-  private void awaitArrival(Admin admin) throws ExecutionException, InterruptedException {
+  private void arrival() throws ExecutionException, InterruptedException {
     StreamsTopics topics = new StreamsTopics(admin);
     for (ViewSource source : inputs.sources()) {
       TopicClock time =
@@ -118,27 +156,29 @@ final class ViewVerification {
     }
   }
 
-  private void report(String step, long problems) {
+  private interface KafkaWait {
+    void run() throws ExecutionException, InterruptedException;
+  }
+
+  private static void await(KafkaWait wait) {
+    try {
+      wait.run();
+    } catch (ExecutionException e) {
+      throw new IllegalStateException("Kafka: " + e.getCause().getMessage(), e.getCause());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IllegalStateException("the verification was given up", e);
+    }
+  }
+
+  private void report(String step) {
     task.progress()
         .accept(
             OperationProgress.newBuilder()
                 .setDone(compared)
                 .setUnit("documents")
                 .setStep(step)
-                .setProblems(problems)
+                .setProblems(differing - repaired)
                 .build());
-  }
-
-  private static String named(Set<RowKey> wrong) {
-    return wrong.isEmpty()
-        ? ""
-        : wrong.stream()
-            .limit(MOST_NAMED)
-            .map(
-                id ->
-                    id.sortKey().isEmpty()
-                        ? id.partitionKey()
-                        : id.partitionKey() + "/" + id.sortKey())
-            .collect(Collectors.joining(", ", ": ", wrong.size() > MOST_NAMED ? ", …" : ""));
   }
 }

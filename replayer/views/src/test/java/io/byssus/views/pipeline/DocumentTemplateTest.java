@@ -102,13 +102,13 @@ class DocumentTemplateTest {
   private static Map<String, Object> small() {
     Map<String, Object> row = new LinkedHashMap<>();
     row.put("name", "Ada");
-    row.put("address", MissingRow.INSTANCE);
+    row.put("address", new MissingRow(Map.of()));
     return row;
   }
 
   private static Map<String, Object> row() {
     Map<String, Object> row = JsonValues.readObject(ROW.getBytes(StandardCharsets.UTF_8));
-    row.put("address", MissingRow.INSTANCE);
+    row.put("address", new MissingRow(Map.of()));
     return row;
   }
 

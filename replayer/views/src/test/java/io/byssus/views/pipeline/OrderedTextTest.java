@@ -28,6 +28,7 @@ class OrderedTextTest {
             1.5e3,
             "123456789012345678901234567890",
             "",
+            "1e5",
             "2026-01-31",
             "2026-02-01",
             "Amsterdam",
@@ -39,15 +40,26 @@ class OrderedTextTest {
   void keysAreInTheOrderOfTheirNumbersAndThenOfTheirTexts() {
     List<RowKey> keys =
         List.of(
+            new RowKey("-10", ""),
+            new RowKey("-9", ""),
+            new RowKey("-1", "-1.50"),
+            new RowKey("-1", "-1.25"),
+            new RowKey("-1", "9.50"),
+            new RowKey("-1", "10.00"),
             new RowKey("0", ""),
             new RowKey("2", ""),
             new RowKey("2", "9"),
             new RowKey("2", "10"),
             new RowKey("10", ""),
             new RowKey("1234567890", ""),
-            new RowKey("-1", ""),
+            new RowKey("9223372036854775807", ""),
+            new RowKey("18446744073709551615", ""),
             new RowKey("007", ""),
             new RowKey("a", "1/2"),
+            new RowKey("a", "1/10"),
+            new RowKey("a", "9/"),
+            new RowKey("a", "10/a/z"),
+            new RowKey("a", "10/a b/c"),
             new RowKey("a", "b\0c\1d"),
             new RowKey("a\0b", ""));
     inOrder(keys, OrderedText::ofKey);

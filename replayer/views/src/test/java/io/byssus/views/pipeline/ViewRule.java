@@ -6,7 +6,7 @@ enum ViewRule {
   LINEARIZABLE_OWN_ROW("the mirrored row is read linearizable before it is replaced", 70),
   LINEARIZABLE_DOCUMENTS("documents are computed from linearizable reads", 1),
   WRITE_BEFORE_LOOK_UP(
-      "rows and references are acknowledged before affected documents are sought", 2144),
+      "rows and references are acknowledged before affected documents are sought", 3329),
   NOTIFY_BEFORE_COMMIT(
       "notifications are durable before the offset of the change is committed", 10),
   OLD_KEYS("documents of the keys that a row held before are notified, too", 4),

@@ -12,6 +12,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class CatalogCheckTest {
   private static final String NUMBER = "whole number";
@@ -72,8 +75,8 @@ class CatalogCheckTest {
         "10: spec.joins[2].by: shop.orders.exact is text, and shop.customers.id is whole number",
         "11: spec.joins[3].by: shop.orders.code has the collation utf8mb4_general_ci, by which"
             + " different texts can be equal; give it one that ends with _bin",
-        "12: spec.joins[4].one: there is no table shop.gone, or the change source's user may not"
-            + " read it",
+        "12: spec.joins[4].one: ChangeSource shop captures no table shop.gone; check its name, the"
+            + " source's tables, and that its user may read it",
         "13: spec.joins[5].orderBy: shop.lines has no column price; it has order_id, line, hash");
   }
 
@@ -83,6 +86,58 @@ class CatalogCheckTest {
         List.of("{many: shop.lines, by: order_id, joins: [{one: shop.hashes, by: hash}]}"),
         "8: spec.joins[0].joins[0].by: shop.hashes.hash is binary, by which rows cannot be joined;"
             + " use another key");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          row.cod | shop.orders has no column cod; did you mean code?
+          row['cod'].size() | shop.orders has no column cod; did you mean code?
+          row.byer.name | shop.orders has no column byer; did you mean buyer?
+          row.buyer.nam + '!' | shop.customers has no column nam; did you mean name?
+          row.lines[0].lin | shop.lines has no column lin; did you mean line?
+          row.lines.filter(l, true).map(l, {'n': l.lin}) | shop.lines has no column lin; did you mean line?
+          row.lines.exists(row, row.lin > 1) | shop.lines has no column lin; did you mean line?
+          row.lines.line | a list has no column line; write .map(r, r.line) or [0].line
+          """)
+  void aColumnThatIsNotThereIsRefusedWhereverAnExpressionReadsIt(
+      String expression, String problem) {
+    problems(withField(expression), "10: spec.document.field: " + problem);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "size(row.buyer) == 0 ? row.code : row.buyer.name",
+        "row.lines.map(l, {'n': l.line}).map(m, m.n)",
+        "has(row.later) ? row.later : 0",
+        "'later' in row ? row['later'] : 0",
+        "row[row.code]"
+      })
+  void whatMayBeThereIsAccepted(String expression) {
+    assertEquals(
+        Map.of("field", expression), read(withField(expression).toArray(String[]::new)).document());
+  }
+
+  @Test
+  void filtersSeeOnlyTheColumnsOfTheirOwnTable() {
+    problems(
+        List.of(
+            "{name: buyer, one: shop.customers, by: id, where: row.nam != ''}\n"
+                + "  where: row.buyer.id > 0"),
+        "8: spec.joins[0].where: shop.customers has no column nam; did you mean name? (a filter"
+            + " sees no joins)",
+        "9: spec.where: shop.orders has no column buyer; it has id, customer_id, code, exact (a"
+            + " filter sees no joins)");
+  }
+
+  private static List<String> withField(String expression) {
+    return List.of(
+        "{name: buyer, one: shop.customers, by: customer_id}",
+        "{many: shop.lines, by: order_id}\n  document: {field: \"" + expression + "\"}");
   }
 
   private static void problems(List<String> joins, String... expected) {

@@ -1,0 +1,119 @@
+package io.byssus.expressions;
+
+import dev.cel.common.ast.CelConstant;
+import dev.cel.common.ast.CelExpr;
+import dev.cel.common.ast.CelExpr.CelCall;
+import dev.cel.common.ast.CelExpr.CelComprehension;
+import dev.cel.common.ast.CelExpr.CelSelect;
+import dev.cel.common.ast.CelExpr.ExprKind;
+import io.byssus.expressions.ValueShape.ListOf;
+import io.byssus.expressions.ValueShape.Row;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Finds the fields that an expression reads and its rows do not have. CEL's own checker cannot: to
+ * it a row is a map, so that {@code row["größe"]} and {@code size(row)} work.
+ */
+final class FieldCheck {
+  private final Set<String> problems = new LinkedHashSet<>();
+
+  /** What {@code has} or {@code in} asked about: the expression allows for it. */
+  private final Set<String> expected = new HashSet<>();
+
+  private FieldCheck() {}
+
+  static List<String> problems(CelExpr expression, Map<String, ValueShape> variables) {
+    var check = new FieldCheck();
+    check.visit(expression, variables);
+    check.problems.removeAll(check.expected);
+    return List.copyOf(check.problems);
+  }
+
+  /** Returns the shape of its value. */
+  private ValueShape visit(CelExpr expression, Map<String, ValueShape> scope) {
+    return switch (expression.getKind()) {
+      case IDENT -> scope.getOrDefault(expression.ident().name(), ValueShape.ANY);
+      case SELECT -> select(expression.select(), scope);
+      case CALL -> call(expression.call(), scope);
+      case COMPREHENSION -> comprehension(expression.comprehension(), scope);
+      case LIST -> new ListOf(common(visitAll(expression.list().elements(), scope)));
+      case MAP -> {
+        expression
+            .map()
+            .entries()
+            .forEach(entry -> visitAll(List.of(entry.key(), entry.value()), scope));
+        yield ValueShape.ANY;
+      }
+      default -> ValueShape.ANY;
+    };
+  }
+
+  private List<ValueShape> visitAll(List<CelExpr> expressions, Map<String, ValueShape> scope) {
+    return expressions.stream().map(each -> visit(each, scope)).toList();
+  }
+
+  private ValueShape select(CelSelect select, Map<String, ValueShape> scope) {
+    return field(
+        visit(select.operand(), scope), select.field(), select.testOnly() ? expected : problems);
+  }
+
+  private static ValueShape field(ValueShape of, String name, Set<String> found) {
+    if (of instanceof Row row) {
+      row.problem(name).ifPresent(found::add);
+      return row.fields().getOrDefault(name, ValueShape.ANY);
+    }
+    if (of instanceof ListOf) {
+      found.add("a list has no column %1$s; write .map(r, r.%1$s) or [0].%1$s".formatted(name));
+    }
+    return ValueShape.ANY;
+  }
+
+  private ValueShape call(CelCall call, Map<String, ValueShape> scope) {
+    call.target().ifPresent(target -> visit(target, scope));
+    List<ValueShape> arguments = visitAll(call.args(), scope);
+    return switch (call.function()) {
+      case "_[_]" ->
+          text(call.args().get(1))
+              .map(name -> field(arguments.get(0), name, problems))
+              .orElse(item(arguments.get(0)));
+      case "@in" -> {
+        text(call.args().get(0)).ifPresent(name -> field(arguments.get(1), name, expected));
+        yield ValueShape.ANY;
+      }
+      case "_+_" -> common(arguments);
+      case "_?_:_" -> common(arguments.subList(1, 3));
+      default -> ValueShape.ANY;
+    };
+  }
+
+  /** What {@code map}, {@code filter} and their like are expanded to. */
+  private ValueShape comprehension(CelComprehension loop, Map<String, ValueShape> scope) {
+    Map<String, ValueShape> inner = new HashMap<>(scope);
+    inner.put(loop.iterVar(), item(visit(loop.iterRange(), scope)));
+    return visit(loop.loopStep(), inner);
+  }
+
+  private static ValueShape item(ValueShape of) {
+    return of instanceof ListOf list ? list.item() : ValueShape.ANY;
+  }
+
+  /** The shape on which all that are known agree. */
+  private static ValueShape common(List<ValueShape> shapes) {
+    List<ValueShape> known =
+        shapes.stream().filter(shape -> !shape.equals(ValueShape.ANY)).distinct().toList();
+    return known.size() == 1 ? known.get(0) : ValueShape.ANY;
+  }
+
+  private static Optional<String> text(CelExpr expression) {
+    return expression.getKind() == ExprKind.Kind.CONSTANT
+            && expression.constant().getKind() == CelConstant.Kind.STRING_VALUE
+        ? Optional.of(expression.constant().stringValue())
+        : Optional.empty();
+  }
+}

@@ -1,0 +1,36 @@
+package io.byssus.expressions;
+
+import io.byssus.process.Spelling;
+import java.util.Map;
+import java.util.Optional;
+
+/** What is known of a value before an expression is evaluated. */
+public sealed interface ValueShape {
+  /** Nothing is known: any use is accepted. */
+  ValueShape ANY = new Any();
+
+  /** See {@link #ANY}. */
+  record Any() implements ValueShape {}
+
+  /**
+   * A row with exactly these fields.
+   *
+   * @param table for messages
+   */
+  record Row(String table, Map<String, ValueShape> fields) implements ValueShape {
+    /** What is wrong with reading a field, with a hint; empty: it is there. */
+    public Optional<String> problem(String field) {
+      if (fields.containsKey(field)) {
+        return Optional.empty();
+      }
+      String hint =
+          Spelling.nearest(field, fields.keySet())
+              .map(other -> "did you mean " + other + "?")
+              .orElse("it has " + String.join(", ", fields.keySet()));
+      return Optional.of(table + " has no column " + field + "; " + hint);
+    }
+  }
+
+  /** A list. */
+  record ListOf(ValueShape item) implements ValueShape {}
+}
