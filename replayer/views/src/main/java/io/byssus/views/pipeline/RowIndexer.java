@@ -32,11 +32,13 @@ public final class RowIndexer {
    * A changed row.
    *
    * @param state as its last change left it
+   * @param quiet see {@link Changes}
    * @param settled whether what it referred to is known to be in the store
    * @param now what it refers to
    * @param before what it referred to, as far as documents may still show it there
    */
-  record Move(RowState state, boolean settled, Set<Reference> now, Set<Reference> before) {
+  record Move(
+      RowState state, boolean quiet, boolean settled, Set<Reference> now, Set<Reference> before) {
     /** What it refers to no more. */
     Set<Reference> gone() {
       Set<Reference> gone = new LinkedHashSet<>(before);
@@ -62,22 +64,37 @@ public final class RowIndexer {
   }
 
   /**
-   * Indexes some changes of one partition; returns when their documents are notified.
+   * Some changes of one partition.
    *
    * @param latest the last change of each row
    * @param earlier the changes of these rows before it
    * @param quiet whether every document will be notified once the partition was read up to here, so
    *     that only deletions need to do it
    */
-  public void index(List<RowState> latest, List<RowState> earlier, boolean quiet) {
-    List<Move> moves = read(latest, earlier);
+  public record Changes(List<RowState> latest, List<RowState> earlier, boolean quiet) {}
+
+  /**
+   * Indexes the changes of some partitions, each step for all at once; returns when their documents
+   * are notified.
+   */
+  public void index(List<Changes> batches) {
+    List<Move> moves = read(batches);
     store.write(writes(moves));
-    notifications.send(affected(moves, quiet));
+    notifications.send(affected(moves));
     store.write(leftovers(moves));
   }
 
+  List<Move> read(List<Changes> batches) {
+    Map<RowId, StoredRow> mirrored =
+        store.rows(
+            batches.stream().flatMap(batch -> batch.latest.stream()).map(RowState::row).toList());
+    return batches.stream().flatMap(batch -> moves(batch, mirrored).stream()).toList();
+  }
+
   /** A change that is older than the mirrored row is passed over: the newer one comes again. */
-  List<Move> read(List<RowState> latest, List<RowState> earlier) {
+  private List<Move> moves(Changes batch, Map<RowId, StoredRow> mirrored) {
+    List<RowState> latest = batch.latest;
+    List<RowState> earlier = batch.earlier;
     long first =
         Math.min(
             latest.stream().mapToLong(RowState::version).min().orElse(0),
@@ -86,7 +103,7 @@ public final class RowIndexer {
     for (RowState state : earlier) {
       skipped.computeIfAbsent(state.row(), row -> new LinkedHashSet<>()).addAll(references(state));
     }
-    Map<RowId, StoredRow> mirrored = store.rows(latest.stream().map(RowState::row).toList());
+
     List<Move> moves = new ArrayList<>();
     for (RowState state : latest) {
       Optional<StoredRow> stored = Optional.ofNullable(mirrored.get(state.row()));
@@ -105,7 +122,7 @@ public final class RowIndexer {
           });
       boolean settled = version < first && !skipped.containsKey(state.row());
       before.addAll(skipped.getOrDefault(state.row(), Set.of()));
-      moves.add(new Move(state, settled, references(state), before));
+      moves.add(new Move(state, batch.quiet, settled, references(state), before));
     }
     return moves;
   }
@@ -131,10 +148,10 @@ public final class RowIndexer {
   }
 
   /** The documents that show the rows, or did. */
-  Affected affected(List<Move> moves, boolean quiet) {
+  Affected affected(List<Move> moves) {
     DocumentSearch search = new DocumentSearch(plan, store, pageSize);
     for (Move move : moves) {
-      if (!quiet || move.isDeleted()) {
+      if (!move.quiet || move.isDeleted()) {
         Set<Reference> references = new LinkedHashSet<>(move.now);
         references.addAll(move.before);
         search.add(move.state.row(), references);
@@ -156,7 +173,8 @@ public final class RowIndexer {
   }
 
   private Set<Reference> references(int table, Optional<ByteString> json) {
-    return json.map(row -> plan.references(table, JsonValues.readObject(row.toByteArray())))
+    return json.filter(row -> plan.refers(table))
+        .map(row -> plan.references(table, JsonValues.readObject(row.toByteArray())))
         .orElse(Set.of());
   }
 

@@ -96,6 +96,16 @@ public final class ViewPlan {
     return nodes.stream().filter(node -> node.table() == table).toList();
   }
 
+  /** Whether rows of a table hold keys of others at all. */
+  boolean refers(int table) {
+    for (Link link : links) {
+      if (link.from() == table) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /** What a row refers to. */
   Set<Reference> references(int table, Map<String, Object> row) {
     Set<Reference> references = new LinkedHashSet<>();

@@ -20,6 +20,7 @@ import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.clients.consumer.CommitFailedException;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
@@ -41,6 +42,7 @@ final class DocumentLoop implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(DocumentLoop.class);
   private static final Duration POLL = Duration.ofSeconds(1);
   private static final Duration MORE = Duration.ofMillis(100);
+  private static final Duration REST = Duration.ofMillis(20);
   private static final long LITTLE = 1_000;
 
   /** Between so many the group hears of this process. */
@@ -63,6 +65,7 @@ final class DocumentLoop implements AutoCloseable {
   private final CountDownLatch closed = new CountDownLatch(1);
   private final Backoff pauses =
       new Backoff(Duration.ofMillis(100), Duration.ofSeconds(10), new Random());
+  private final RoundPace pace = new RoundPace();
   private final Thread thread;
   private volatile Consumer<byte[], byte[]> consumer;
   private volatile String problem = "";
@@ -164,8 +167,11 @@ final class DocumentLoop implements AutoCloseable {
                 TRANSACTION_MILLIS,
                 "max.request.size",
                 StreamsSettings.MOST_RECORD_BYTES,
+                "batch.size",
+                1 << 16,
+                // The commit sends what lingers.
                 "linger.ms",
-                1)),
+                50)),
         bytes,
         bytes);
   }
@@ -195,6 +201,15 @@ final class DocumentLoop implements AutoCloseable {
   private void readAll(Consumer<byte[], byte[]> from) {
     notified = new NotifiedDocuments();
     read(from, POLL);
+    if (notified.isEmpty()) {
+      return;
+    }
+    if (notified.size() < AT_ONCE && !pace.left().isZero()) {
+      LockSupport.parkNanos(pace.left().toNanos());
+    }
+    // A poll returns what was fetched when the last round began; the rest takes another fetch.
+    read(from, REST);
+    pace.begin();
     while (isBehind(from)
         && notified.size() < MOST_DOCUMENTS
         && notified.notifications() < MOST_NOTIFICATIONS) {

@@ -47,7 +47,14 @@ final class NotificationSender implements Notifications, AutoCloseable {
         new KafkaProducer<>(
             kafka.with(
                 Map.of(
-                    "client.id", names.prefix() + "notifications", "acks", "all", "linger.ms", 1)),
+                    "client.id",
+                    names.prefix() + "notifications",
+                    "acks",
+                    "all",
+                    "batch.size",
+                    1 << 16,
+                    "linger.ms",
+                    50)),
             bytes,
             bytes);
     this.notifications = names.notifications();
@@ -80,7 +87,10 @@ final class NotificationSender implements Notifications, AutoCloseable {
     return Arrays.equals(value, FORCED);
   }
 
-  private static void await(List<Future<RecordMetadata>> sent) {
+  private void await(List<Future<RecordMetadata>> sent) {
+    if (!sent.isEmpty()) {
+      producer.flush();
+    }
     try {
       for (Future<RecordMetadata> one : sent) {
         one.get();

@@ -90,8 +90,13 @@ final class NotifiedDocuments {
     Map<TopicPartition, Map<RowKey, Optional<byte[]>>> own = new LinkedHashMap<>();
     parts.forEach(
         (partition, part) -> {
-          Map<RowKey, Optional<byte[]>> some = new LinkedHashMap<>(documents);
-          some.keySet().retainAll(part.ids);
+          Map<RowKey, Optional<byte[]>> some = new LinkedHashMap<>();
+          documents.forEach(
+              (id, document) -> {
+                if (part.ids.contains(id)) {
+                  some.put(id, document);
+                }
+              });
           own.put(partition, some);
         });
     return own;

@@ -13,7 +13,7 @@ import io.byssus.sinks.SinkTarget;
 import io.byssus.sinks.Sweep;
 import io.byssus.sinks.TablePartition;
 import io.byssus.views.pipeline.RowId;
-import io.byssus.views.pipeline.RowIndexer;
+import io.byssus.views.pipeline.RowIndexer.Changes;
 import io.byssus.views.pipeline.RowState;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -30,7 +30,7 @@ final class RowTarget implements SinkTarget {
   private static final int MOST_ROW_BYTES = Limits.MAX_VALUE_BYTES - (32 << 10);
 
   private final Map<TableName, Integer> tables;
-  private final RowIndexer indexer;
+  private final IndexQueue indexer;
   private final Namespace rows;
   private final Executor threads;
   private final boolean firstLoad;
@@ -41,7 +41,7 @@ final class RowTarget implements SinkTarget {
    */
   RowTarget(
       Map<TableName, Integer> tables,
-      RowIndexer indexer,
+      IndexQueue indexer,
       Namespace rows,
       Executor threads,
       boolean firstLoad) {
@@ -54,10 +54,7 @@ final class RowTarget implements SinkTarget {
 
   @Override
   public CompletableFuture<List<RefusedRow>> write(TablePartition from, RowChanges changes) {
-    return CompletableFuture.supplyAsync(() -> index(from, changes), threads);
-  }
 
-  private List<RefusedRow> index(TablePartition from, RowChanges changes) {
     List<RefusedRow> refused = new ArrayList<>();
     List<RowState> latest = new ArrayList<>();
     int table = tables.get(from.table());
@@ -72,10 +69,9 @@ final class RowTarget implements SinkTarget {
             .filter(change -> RowId.fits(change.key()))
             .map(change -> state(table, change))
             .toList();
-    if (!latest.isEmpty()) {
-      indexer.index(latest, earlier, firstLoad && !from.complete());
-    }
-    return refused;
+    return indexer
+        .add(new Changes(latest, earlier, firstLoad && !from.complete()))
+        .thenApply(indexed -> refused);
   }
 
   private static Optional<String> problem(RowChange change) {
@@ -136,7 +132,9 @@ final class RowTarget implements SinkTarget {
                     new RowState(
                         new RowId(tables.get(from.table()), key), sweep.until(), Optional.empty()))
             .toList();
-    indexer.index(deletions, List.of(), false);
+    if (!deletions.isEmpty()) {
+      indexer.add(new Changes(deletions, List.of(), false)).join();
+    }
   }
 
   @Override

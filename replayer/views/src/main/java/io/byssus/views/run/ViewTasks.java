@@ -37,7 +37,9 @@ final class ViewTasks implements AutoCloseable {
   /** Of the rows that refer to a changed one, so many are followed at once. */
   private static final int PAGE_SIZE = 1_000;
 
-  private static final int DOCUMENT_LOOPS = 2;
+  /** Workers, and rounds of indexing. Two at least: one computes while the other waits. */
+  private static final int AT_A_TIME =
+      Math.max(2, Math.min(4, Runtime.getRuntime().availableProcessors() / 2));
 
   /** Stands among the mirrored rows once every root row was notified; no row has such a key. */
   private static final Key BACKFILLED = Key.of("backfill", "done");
@@ -61,7 +63,7 @@ final class ViewTasks implements AutoCloseable {
       ReplayerContext context,
       BooleanSupplier building) {
     // What can fail comes before what must be closed.
-    for (int number = 0; number < DOCUMENT_LOOPS; number++) {
+    for (int number = 0; number < Math.min(AT_A_TIME, inputs.partitions()); number++) {
       templates.add(inputs.template(context));
     }
     rows = rows(names, context);
@@ -70,7 +72,7 @@ final class ViewTasks implements AutoCloseable {
     sender = closing(new NotificationSender(context.kafka(), names, inputs.partitions()));
 
     this.plan = inputs.plan();
-    for (int number = 0; number < DOCUMENT_LOOPS; number++) {
+    for (int number = 0; number < templates.size(); number++) {
 
       DocumentBuilder builder = new DocumentBuilder(inputs.plan(), store, templates.get(number));
       workers.add(closing(new DocumentLoop(context.kafka(), names, builder, number)));
@@ -88,7 +90,8 @@ final class ViewTasks implements AutoCloseable {
                 pages,
                 names.deadLetters(),
                 context));
-    RowIndexer indexer = new RowIndexer(inputs.plan(), store, sender, PAGE_SIZE);
+    IndexQueue indexer =
+        new IndexQueue(new RowIndexer(plan, store, sender, PAGE_SIZE)::index, threads, AT_A_TIME);
     for (ViewSource source : inputs.sources()) {
       indexers.add(
           closing(

@@ -7,6 +7,7 @@ import io.byssus.definitions.views.ViewTable;
 import io.byssus.definitions.yaml.Definitions;
 import io.byssus.expressions.JsonValues;
 import io.byssus.testkit.Seed;
+import io.byssus.views.pipeline.RowIndexer.Changes;
 import io.byssus.views.pipeline.RowStore.Referring;
 import io.byssus.views.pipeline.RowStore.RowWrite;
 import io.byssus.views.pipeline.RowStore.StoredRow;
@@ -51,7 +52,8 @@ final class MemoryView implements RowStore {
             new RowId(plan.tables().indexOf(new ViewTable("shop", "shop." + table)), key(id)),
             ++version,
             Optional.of(ByteString.copyFrom(JsonValues.write(row))));
-    new RowIndexer(plan, this, affected::set, pageSize).index(List.of(state), List.of(), false);
+    new RowIndexer(plan, this, affected::set, pageSize)
+        .index(List.of(new Changes(List.of(state), List.of(), false)));
     return affected.get();
   }
 

@@ -2,6 +2,7 @@ package io.byssus.views.pipeline;
 
 import com.google.protobuf.ByteString;
 import io.byssus.changes.RowKey;
+import io.byssus.views.pipeline.RowIndexer.Changes;
 import io.byssus.views.pipeline.RowIndexer.Move;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -40,7 +41,7 @@ final class ModelIndexer extends ModelTask<ModelDatabase.Change> {
     }
     boolean quiet = batch.start() < model.quietUntil[partition];
     if (model.keepsAll()) {
-      indexer.index(List.copyOf(latest.values()), earlier, quiet);
+      indexer.index(List.of(new Changes(List.copyOf(latest.values()), earlier, quiet)));
     } else {
       indexWithoutRule(List.copyOf(latest.values()), earlier, quiet);
     }
@@ -59,12 +60,17 @@ final class ModelIndexer extends ModelTask<ModelDatabase.Change> {
   private void indexWithoutRule(List<RowState> latest, List<RowState> earlier, boolean quiet) {
     List<Move> moves =
         indexer.read(
-            latest,
-            model.keeps(ViewRule.SKIPPED_KEYS)
-                ? earlier
-                : earlier.stream()
-                    .map(state -> new RowState(state.row(), state.version(), Optional.empty()))
-                    .toList());
+            List.of(
+                new Changes(
+                    latest,
+                    model.keeps(ViewRule.SKIPPED_KEYS)
+                        ? earlier
+                        : earlier.stream()
+                            .map(
+                                state ->
+                                    new RowState(state.row(), state.version(), Optional.empty()))
+                            .toList(),
+                    quiet)));
     ownRowsRead = true;
     List<Move> sought =
         moves.stream()
@@ -77,13 +83,13 @@ final class ModelIndexer extends ModelTask<ModelDatabase.Change> {
                 move ->
                     model.keeps(ViewRule.OLD_KEYS)
                         ? move
-                        : new Move(move.state(), move.settled(), move.now(), Set.of()))
+                        : new Move(move.state(), quiet, move.settled(), move.now(), Set.of()))
             .toList();
     if (model.keeps(ViewRule.WRITE_BEFORE_LOOK_UP)) {
       write(indexer.writes(moves));
-      send(indexer.affected(sought, quiet));
+      send(indexer.affected(sought));
     } else {
-      Affected affected = indexer.affected(sought, quiet);
+      Affected affected = indexer.affected(sought);
       write(indexer.writes(moves));
       send(affected);
     }

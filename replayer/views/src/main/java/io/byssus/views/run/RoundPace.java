@@ -1,0 +1,25 @@
+package io.byssus.views.run;
+
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Keeps rounds of work apart. However small, a round costs a barrier in each shard that it reads
+ * and several requests to Kafka: without a pause, a trickle of changes would keep all processors
+ * busy. The first round after a rest begins at once. Thread-safe.
+ */
+final class RoundPace {
+  private static final long APART_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+  private volatile long next = System.nanoTime();
+
+  /** Notes that a round begins. */
+  void begin() {
+    next = System.nanoTime() + APART_NANOS;
+  }
+
+  /** How long the next round should collect more work, unless it is full; zero: it is due. */
+  Duration left() {
+    return Duration.ofNanos(Math.max(0, next - System.nanoTime()));
+  }
+}
