@@ -7,8 +7,10 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
@@ -23,12 +25,12 @@ import org.HdrHistogram.Histogram;
 final class CaptureProbes {
   private static final long EVERY_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
   private static final int LOAD_ROWS = 100;
-  private static final int P99 = 99;
+  static final int P99 = 99;
   private static final double NANOS_OF_MILLI = 1e6;
   private static final Pattern ID = Pattern.compile("\"id\":\"?(\\d+)");
 
   private final CapturedDatabase database;
-  private final double perSecond;
+  private final String table;
   private final Map<Long, Long> committed = new ConcurrentHashMap<>();
 
   /** Where rows arrive. */
@@ -39,11 +41,11 @@ final class CaptureProbes {
   }
 
   /**
-   * @param perSecond the load's rows
+   * @param table takes the probes; all its columns but {@code id} have defaults
    */
-  CaptureProbes(CapturedDatabase database, double perSecond) {
+  CaptureProbes(CapturedDatabase database, String table) {
     this.database = database;
-    this.perSecond = perSecond;
+    this.table = table;
   }
 
   /** The number in a row's key. */
@@ -55,11 +57,17 @@ final class CaptureProbes {
     return Long.parseLong(id.group(1));
   }
 
-  /** Milliseconds. */
-  double p99(Arrivals arrivals, Duration length) throws Exception {
-    long end = System.nanoTime() + length.toNanos();
-    FutureTask<Void> load = begin("bench-load", () -> load(end));
-    FutureTask<Void> probes = begin("bench-probes", () -> probe(end));
+  /** Milliseconds, beside so many inserted rows a second. */
+  static double p99(CapturedDatabase database, double perSecond, Arrivals arrivals, Duration length)
+      throws Exception {
+    return new CaptureProbes(database, CapturedDatabase.PROBES)
+        .percentile(P99, arrivals, steady(database::insert, perSecond, length));
+  }
+
+  /** Milliseconds, of the probes that are committed while a load runs. */
+  double percentile(int percent, Arrivals arrivals, Work beside) throws Exception {
+    FutureTask<Void> load = begin("bench-load", beside);
+    FutureTask<Void> probes = begin("bench-probes", () -> probe(load));
     Histogram latencies = new Histogram(2);
     while (!probes.isDone() || !committed.isEmpty()) {
       arrivals.poll(
@@ -72,11 +80,21 @@ final class CaptureProbes {
     }
     probes.get();
     load.get();
-    return latencies.getValueAtPercentile(P99) / NANOS_OF_MILLI;
+    return latencies.getValueAtPercentile(percent) / NANOS_OF_MILLI;
   }
 
-  private interface Work {
+  /** Writes so many rows. */
+  interface Rows {
+    void write(int count) throws Exception;
+  }
+
+  interface Work {
     void run() throws Exception;
+  }
+
+  /** The probes that have not arrived. */
+  List<Long> open() {
+    return List.copyOf(committed.keySet());
   }
 
   private static FutureTask<Void> begin(String name, Work work) {
@@ -90,23 +108,27 @@ final class CaptureProbes {
     return task;
   }
 
-  private void load(long end) throws Exception {
-    long every = (long) (LOAD_ROWS * TimeUnit.SECONDS.toNanos(1) / perSecond);
-    for (long due = System.nanoTime(); due < end; due += every) {
-      TimeUnit.NANOSECONDS.sleep(due - System.nanoTime());
-      database.insert(LOAD_ROWS);
-    }
+  /** A load of so many rows a second. */
+  static Work steady(Rows rows, double perSecond, Duration length) {
+    return () -> {
+      long end = System.nanoTime() + length.toNanos();
+      long every = (long) (LOAD_ROWS * TimeUnit.SECONDS.toNanos(1) / perSecond);
+      for (long due = System.nanoTime(); due < end; due += every) {
+        TimeUnit.NANOSECONDS.sleep(due - System.nanoTime());
+        rows.write(LOAD_ROWS);
+      }
+    };
   }
 
-  private void probe(long end) throws Exception {
+  private void probe(Future<Void> load) throws Exception {
     try (Connection connection = database.connect();
         Statement last = connection.createStatement();
-        ResultSet found = last.executeQuery("SELECT MAX(id) FROM bench.probes");
+        ResultSet found = last.executeQuery("SELECT MAX(id) FROM bench." + table);
         PreparedStatement insert =
-            connection.prepareStatement("INSERT INTO bench.probes VALUES (1, ?)")) {
+            connection.prepareStatement("INSERT INTO bench." + table + " (id) VALUES (?)")) {
       found.next();
       long id = found.getLong(1);
-      for (long due = System.nanoTime(); due < end; due += EVERY_NANOS) {
+      for (long due = System.nanoTime(); !load.isDone(); due += EVERY_NANOS) {
         TimeUnit.NANOSECONDS.sleep(due - System.nanoTime());
         id++;
         // It may arrive before the database has answered; until then it counts from its beginning.

@@ -69,18 +69,10 @@ final class Captures {
                 new Ceiling(
                     new Contender("bare Kafka Connect into a topic", captures::probedBare),
                     Target.none())),
-            LATENCIES),
-        new BenchCase(
-            "change-to-document",
-            "p99 from a row's commit until its document can be read, at half of the highest load",
-            "ms",
-            new Contender(
-                "a view with one joined row", () -> captures.probed(CapturingCluster::startViews)),
-            List.of(new Ceiling(second(), Target.atMost(1))),
             LATENCIES));
   }
 
-  private static Contender second() {
+  static Contender second() {
     return new Contender("a second", () -> length -> SECOND_MILLIS);
   }
 
@@ -107,22 +99,13 @@ final class Captures {
         length -> rowsPerSecond(cluster.database(), cluster::awaitRows, length), cluster);
   }
 
-  private interface Start {
-    CapturingCluster of(Stage stage, JvmShape replayer) throws Exception;
-  }
-
   private Running probedMirror() throws Exception {
-    return probed(CapturingCluster::start);
-  }
-
-  private Running probed(Start start) throws Exception {
-    CapturingCluster cluster = start.of(stage, JvmShape.longLived(REPLAYER_HEAP));
+    CapturingCluster cluster = CapturingCluster.start(stage, JvmShape.longLived(REPLAYER_HEAP));
     rowsPerSecond(cluster.database(), cluster::awaitRows, Duration.ZERO);
     double half = rowsPerSecond(cluster.database(), cluster::awaitRows, Duration.ZERO) / 2;
     perSecond = half;
     return Running.of(
-        length -> new CaptureProbes(cluster.database(), half).p99(cluster::probes, length),
-        cluster);
+        length -> CaptureProbes.p99(cluster.database(), half, cluster::probes, length), cluster);
   }
 
   /** Kafka Connect and Kafka, each in a process of its own, and what is captured. */
@@ -194,8 +177,11 @@ final class Captures {
     BareReader reader = bare.reader(CapturedDatabase.PROBES);
     return Running.of(
         length ->
-            new CaptureProbes(bare.database(), perSecond)
-                .p99(ids -> reader.poll(key -> ids.accept(CaptureProbes.id(key))), length),
+            CaptureProbes.p99(
+                bare.database(),
+                perSecond,
+                ids -> reader.poll(key -> ids.accept(CaptureProbes.id(key))),
+                length),
         () -> {
           try (bare) {
             reader.close();

@@ -6,72 +6,143 @@ import io.byssus.bench.engine.Conduct;
 import io.byssus.bench.engine.Contender;
 import io.byssus.bench.engine.Running;
 import io.byssus.bench.engine.Target;
+import io.byssus.bench.stage.OrderChanges;
+import io.byssus.bench.stage.OrderChanges.Shape;
 import io.byssus.bench.stage.Stage;
 import io.byssus.bench.stage.ViewCluster;
-import io.byssus.cluster.JvmShape;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
-/**
- * Documents of captured rows, from the start of their making until all can be read, against Kafka
- * Streams' own foreign-key join of the same topics with a writer of the SDK behind it.
- */
+/** Materialised views: from changed rows until their documents can be read. */
 final class Views {
-  private static final int REPLAYER_HEAP = 1024;
+  private static final int CHANGES = 40_000;
+  private static final Tables TO_ONE = new Tables("one", new Shape(CHANGES, 4_000, false));
+  private static final Tables TO_MANY = new Tables("many", new Shape(CHANGES, 4_000, true));
+  private static final Tables SMALL = new Tables("small", new Shape(CHANGES, 1, false));
+  private static final Tables LARGE = new Tables("large", new Shape(500_000, 1, false));
+  private static final int PROBE_MILLIS = 10;
 
-  /** A round takes long, and the first ones are the JVM's compilers'. */
-  private static final Conduct CONDUCT = new Conduct(3, 2, 1, true);
+  /** Rounds of changes before the engine's own warm-up, which ends too soon for five JVMs. */
+  private static final int WARM_UPS = 6;
+
+  private static final Conduct CONDUCT = new Conduct(4, 1, 5, true);
 
   private final Stage stage;
 
-  /** The same for both, as an idle one costs the other something. */
-  private ViewCluster cluster;
-
-  private int users;
+  private record Tables(String name, Shape shape) {}
 
   private Views(Stage stage) {
     this.stage = stage;
   }
 
+  /** Those with the large table are the first: its load warms the processes up for the others. */
   static List<BenchCase> on(Stage stage) {
     Views views = new Views(stage);
+    List<Ceiling> second = List.of(new Ceiling(Captures.second(), Target.atMost(1)));
     return List.of(
         new BenchCase(
-            "views",
-            "documents of 120 bytes with one joined row, until all can be read",
+            "views-large-table",
+            "changed orders with their customer, until all can be read",
             "documents/s",
-            new Contender("a view", () -> views.made(ViewCluster::makeByView)),
+            new Contender("a view of 500,000 orders", () -> rate(views.view(LARGE))),
             List.of(
                 new Ceiling(
-                    new Contender(
-                        "Kafka Streams' foreign-key join and the SDK",
-                        () -> views.made(ViewCluster::makeByJoin)),
-                    Target.atLeast(1))),
-            CONDUCT));
+                    new Contender("a view of 40,000", () -> rate(views.view(SMALL))),
+                    Target.none())),
+            CONDUCT),
+        new BenchCase(
+            "views-fan-out",
+            "the longest time from a row's commit until its document can be read, while another row"
+                + " changes 500,000 documents",
+            "ms",
+            new Contender("a view with one joined row", views::besideFanOut),
+            second,
+            new Conduct(1, 2, 1, true)),
+        new BenchCase(
+            "change-to-document",
+            "p99 from a row's commit until its document can be read, at half of the highest load",
+            "ms",
+            new Contender("a view with one joined row", views::atHalfLoad),
+            second,
+            CONDUCT),
+        views.againstStreams("views", "orders with their customer", TO_ONE, 10_000),
+        views.againstStreams(
+            "views-to-many",
+            "orders with their customer and three items with products",
+            TO_MANY,
+            4_000));
   }
 
-  private interface Making {
-    void make(ViewCluster cluster) throws Exception;
+  private BenchCase againstStreams(String name, String what, Tables tables, int perCore) {
+    int cores = Runtime.getRuntime().availableProcessors();
+    return new BenchCase(
+        name,
+        "changed " + what + ", until all can be read",
+        "documents/s",
+        new Contender("a view", () -> rate(view(tables))),
+        List.of(
+            new Ceiling(
+                new Contender("Kafka Streams' foreign-key join and the SDK", () -> joined(tables)),
+                Target.atLeast(1)),
+            new Ceiling(
+                new Contender(perCore + " a second and core", () -> length -> perCore * cores),
+                Target.atLeast(1))),
+        CONDUCT);
   }
 
-  private Running made(Making making) throws Exception {
-    if (cluster == null) {
-      cluster = ViewCluster.start(stage, JvmShape.longLived(REPLAYER_HEAP));
+  private OrderChanges view(Tables tables) throws Exception {
+    return stage.views().view(tables.name, tables.shape);
+  }
+
+  private Running joined(Tables tables) throws Exception {
+    ViewCluster cluster = stage.views();
+    return Running.of(rate(cluster.join("joined-" + tables.name, tables.shape)), cluster::endJoins);
+  }
+
+  private static Running rate(OrderChanges orders) throws Exception {
+    for (int round = 0; round < WARM_UPS; round++) {
+      perSecond(orders);
     }
-    users++;
-    return Running.of(
-        length -> {
-          long begin = System.nanoTime();
-          making.make(cluster);
-          return ViewCluster.ORDERS / ((System.nanoTime() - begin) / 1e9);
-        },
-        this::leave);
+    return length -> perSecond(orders);
   }
 
-  private void leave() throws Exception {
-    users--;
-    if (users == 0) {
-      cluster.close();
-      cluster = null;
-    }
+  /** No two changes of a round concern the same document, so nothing is saved by merging. */
+  private static double perSecond(OrderChanges orders) throws Exception {
+    long begin = System.nanoTime();
+    orders.change(CHANGES);
+    orders.awaitLast();
+    double seconds = (System.nanoTime() - begin) / 1e9;
+    orders.awaitChanged(CHANGES);
+    return CHANGES / seconds;
+  }
+
+  private Running atHalfLoad() throws Exception {
+    OrderChanges orders = view(TO_ONE);
+    double half = rate(orders).measure(Duration.ZERO) / 2;
+    stage.report("the load is " + Math.round(half) + " changes a second");
+    return length ->
+        probed(TO_ONE, CaptureProbes.P99, CaptureProbes.steady(orders::change, half, length));
+  }
+
+  private Running besideFanOut() throws Exception {
+    OrderChanges orders = view(LARGE);
+    return length -> probed(LARGE, 100, orders::renameCustomers);
+  }
+
+  /** Probes are orders of the same view, committed in the database. */
+  private double probed(Tables tables, int percentile, CaptureProbes.Work load) throws Exception {
+    OrderChanges orders = view(tables);
+    var probes = new CaptureProbes(stage.views().database(), tables.name + "_orders");
+    double millis =
+        probes.percentile(
+            percentile,
+            ids -> {
+              TimeUnit.MILLISECONDS.sleep(PROBE_MILLIS);
+              orders.readable(probes.open()).forEach(ids::accept);
+            },
+            load);
+    orders.awaitAll();
+    return millis;
   }
 }

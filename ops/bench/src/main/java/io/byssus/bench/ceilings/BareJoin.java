@@ -5,24 +5,26 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.Optional;
+import java.util.Map;
 import java.util.Properties;
-import java.util.Set;
+import java.util.TreeMap;
 import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.serialization.Serdes;
+import org.apache.kafka.common.utils.Bytes;
 import org.apache.kafka.streams.KafkaStreams;
 import org.apache.kafka.streams.KeyValue;
 import org.apache.kafka.streams.StreamsBuilder;
 import org.apache.kafka.streams.StreamsConfig;
 import org.apache.kafka.streams.kstream.Consumed;
+import org.apache.kafka.streams.kstream.Grouped;
 import org.apache.kafka.streams.kstream.KTable;
 import org.apache.kafka.streams.kstream.Materialized;
 import org.apache.kafka.streams.kstream.Produced;
-import org.apache.kafka.streams.kstream.TableJoined;
+import org.apache.kafka.streams.state.KeyValueStore;
 
 /**
- * What a user of Kafka Streams would write for orders with their customers: its own foreign-key
- * join of two captured tables, exactly once. Runs in this process.
+ * What a user of Kafka Streams would write for orders with their customers and products: its own
+ * foreign-key joins of captured tables, exactly once. Runs in this process.
  */
 public final class BareJoin implements AutoCloseable {
   private static final JsonMapper JSON = new JsonMapper();
@@ -31,22 +33,15 @@ public final class BareJoin implements AutoCloseable {
 
   private final KafkaStreams streams;
 
-  /** Where rows lie. */
-  @FunctionalInterface
-  public interface PartitionOf {
-    /** The partition of a row. */
-    int of(String id, int partitions);
-  }
-
   /**
    * Starts it.
    *
-   * @param partition of a customer's number among so many partitions: the topic has an order of its
-   *     own
+   * @param tables what the topics begin with, before {@code orders}, {@code customers}, {@code
+   *     items} and {@code products}
+   * @param toMany whether documents list the products of their orders' items
    * @param to the topic of the documents; also the name of the application
    */
-  public BareJoin(
-      String bootstrap, String orders, String customers, PartitionOf partition, String to) {
+  public BareJoin(String bootstrap, String tables, boolean toMany, String to) {
     Properties settings = new Properties();
     settings.put(StreamsConfig.APPLICATION_ID_CONFIG, to);
     settings.put(StreamsConfig.BOOTSTRAP_SERVERS_CONFIG, bootstrap);
@@ -54,20 +49,21 @@ public final class BareJoin implements AutoCloseable {
     settings.put(StreamsConfig.NUM_STREAM_THREADS_CONFIG, 2);
     settings.put(StreamsConfig.consumerPrefix("auto.offset.reset"), "earliest");
     StreamsBuilder builder = new StreamsBuilder();
-    table(builder, orders)
-        .join(
-            table(builder, customers),
-            order -> "{\"id\":" + order.path("customer_id").asInt() + "}",
-            BareJoin::document,
-            // Customers lie where their keys belong in the store, and not where Kafka would put
-            // them.
-            TableJoined.with(
-                null,
-                (topic, key, none, partitions) ->
-                    Optional.of(Set.of(partition.of(key.replaceAll("\\D", ""), partitions)))))
-        .toStream()
-        .map((key, document) -> KeyValue.pair(document.path("id").asText(), document))
-        .to(to, Produced.with(Serdes.String(), ROWS));
+    KTable<String, JsonNode> documents =
+        table(builder, tables + "orders")
+            .join(
+                table(builder, tables + "customers"),
+                order -> key(order.get("customer_id")),
+                BareJoin::document,
+                toMany
+                    ? Materialized.<String, JsonNode, KeyValueStore<Bytes, byte[]>>as("documents")
+                        .withKeySerde(Serdes.String())
+                        .withValueSerde(ROWS)
+                    : Materialized.with(Serdes.String(), ROWS));
+    if (toMany) {
+      documents = documents.join(products(builder, tables), BareJoin::withProducts);
+    }
+    documents.toStream().to(to, Produced.with(Serdes.String(), ROWS));
     streams = new KafkaStreams(builder.build(), settings);
     streams.start();
   }
@@ -80,9 +76,43 @@ public final class BareJoin implements AutoCloseable {
         .toTable(Materialized.with(Serdes.String(), ROWS));
   }
 
+  private static String key(JsonNode id) {
+    return "{\"id\":" + id + "}";
+  }
+
+  /** For each order the names of its products, by the numbers of its items. */
+  private static KTable<String, JsonNode> products(StreamsBuilder builder, String tables) {
+    return table(builder, tables + "items")
+        .join(
+            table(builder, tables + "products"),
+            item -> key(item.get("product_id")),
+            (item, product) -> with(item, "name", product.get("name")),
+            Materialized.with(Serdes.String(), ROWS))
+        .groupBy(
+            (id, item) -> KeyValue.pair(key(item.get("order_id")), item),
+            Grouped.with(Serdes.String(), ROWS))
+        .aggregate(
+            JSON::createObjectNode,
+            (order, item, names) -> with(names, item.get("id").asText(), item.get("name")),
+            (order, item, names) -> ((ObjectNode) names).without(item.get("id").asText()),
+            Materialized.with(Serdes.String(), ROWS));
+  }
+
+  private static JsonNode withProducts(JsonNode document, JsonNode names) {
+    Map<Integer, JsonNode> ordered = new TreeMap<>();
+    names
+        .properties()
+        .forEach(name -> ordered.put(Integer.valueOf(name.getKey()), name.getValue()));
+    return with(document, "products", JSON.createArrayNode().addAll(ordered.values()));
+  }
+
+  private static JsonNode with(JsonNode object, String field, JsonNode value) {
+    return ((ObjectNode) object).set(field, value);
+  }
+
   private static JsonNode document(JsonNode order, JsonNode customer) {
     ObjectNode document = JSON.createObjectNode();
-    document.set("id", order.get("id"));
+
     document.set("note", order.get("note"));
     document.set("customer", customer.get("name"));
     return document;

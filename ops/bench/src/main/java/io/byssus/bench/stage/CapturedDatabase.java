@@ -34,7 +34,7 @@ public final class CapturedDatabase implements AutoCloseable {
     server.execute(
         "CREATE DATABASE bench",
         "CREATE TABLE bench.entries (id BIGINT PRIMARY KEY, note VARCHAR(100) NOT NULL)",
-        "CREATE TABLE bench.probes (one INT, id BIGINT, PRIMARY KEY (one, id))",
+        "CREATE TABLE bench.probes (one INT DEFAULT 1, id BIGINT, PRIMARY KEY (one, id))",
         "INSERT INTO bench.entries VALUES (0, 'first')",
         "INSERT INTO bench.probes VALUES (1, 0)");
     Connection connection = server.connect();

@@ -12,10 +12,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.LongConsumer;
 import java.util.stream.LongStream;
 
-/**
- * A cluster with a replayer that mirrors a MariaDB, or makes documents of its rows. For use by one
- * thread.
- */
+/** A cluster with a replayer that mirrors a MariaDB. For use by one thread. */
 public final class CapturingCluster implements AutoCloseable {
   private static final int LAST_ROWS = 200;
   private static final int NEXT_PROBES = 100;
@@ -40,19 +37,6 @@ public final class CapturingCluster implements AutoCloseable {
         namespaces: {name: "{table}"}
       """;
 
-  /** A document for each row of a table, with the entry of the same number. */
-  private static final String VIEW =
-      """
-      ---
-      apiVersion: byssus/v1
-      kind: View
-      metadata: {name: %1$s}
-      spec:
-        from: bench
-        table: bench.%1$s
-        joins: [{name: entry, one: bench.entries, by: id}]
-      """;
-
   private final ReplayerCluster cluster;
   private final CapturedDatabase database;
   private final Namespace rows;
@@ -68,40 +52,13 @@ public final class CapturingCluster implements AutoCloseable {
 
   /** Starts all; returns when the tables are mirrored. */
   public static CapturingCluster start(Stage stage, JvmShape replayer) throws Exception {
-    return start(
-        stage,
-        replayer,
-        (cluster, source) -> cluster.serve("Sink", CapturedDatabase.NAME, 2, source + SINK));
-  }
-
-  /** The same with documents in place of the rows. */
-  public static CapturingCluster startViews(Stage stage, JvmShape replayer) throws Exception {
-    return start(
-        stage,
-        replayer,
-        (cluster, source) -> {
-          String rows = VIEW.formatted(CapturedDatabase.ROWS);
-          cluster.serve("View", CapturedDatabase.ROWS, 1, source + rows);
-          String probes = VIEW.formatted(CapturedDatabase.PROBES);
-          cluster.serve("View", CapturedDatabase.PROBES, 1, probes);
-        });
-  }
-
-  /** Has what is captured served. */
-  @FunctionalInterface
-  private interface Serving {
-    void serve(ReplayerCluster cluster, String source) throws Exception;
-  }
-
-  private static CapturingCluster start(Stage stage, JvmShape replayer, Serving serving)
-      throws Exception {
     return ReplayerCluster.start(
         stage,
         replayer,
         cluster -> {
           CapturedDatabase database =
               cluster.add(CapturedDatabase.start(stage.newFolder("mariadb")));
-          serving.serve(cluster, source(cluster, database));
+          cluster.serve("Sink", CapturedDatabase.NAME, 2, source(cluster, database) + SINK);
           return new CapturingCluster(cluster, database);
         });
   }

@@ -24,7 +24,7 @@ public final class EventTopic implements AutoCloseable {
   /** When all events happened. */
   public static final String TIME = "2023-11-14T22:13:20.000Z";
 
-  private static final int PARTITIONS = 4;
+  static final int PARTITIONS = 4;
   private static final int USERS = 10_000;
 
   private final KafkaProducer<byte[], byte[]> producer;

@@ -22,11 +22,15 @@ final class Filling implements AutoCloseable {
 
   /** Writes a record, unless one has failed: that is told at the end. */
   void put(Key key, byte[] value) {
+    put(key, value, OperationOptions.defaults());
+  }
+
+  void put(Key key, byte[] value, OperationOptions options) {
     if (failed.get() == null) {
       writer.put(
           key,
           value,
-          OperationOptions.defaults(),
+          options,
           (result, failure) -> {
             if (failure != null) {
               failed.compareAndSet(null, failure);

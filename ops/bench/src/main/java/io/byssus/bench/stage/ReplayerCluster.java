@@ -115,7 +115,7 @@ final class ReplayerCluster implements AutoCloseable {
         "records cannot be read");
   }
 
-  private static void await(BooleanSupplier arrived, String problem)
+  static void await(BooleanSupplier arrived, String problem)
       throws InterruptedException, TimeoutException {
     long end = System.nanoTime() + LIMIT.toNanos();
     while (!arrived.getAsBoolean()) {

@@ -35,6 +35,7 @@ public final class Stage implements AutoCloseable {
   private final Preparation preparation;
   private final Closing open = new Closing();
   private ClusterProcesses cluster;
+  private ViewCluster views;
   private Exception unstarted;
   private LoadedNamespace loaded;
   private Exception unloaded;
@@ -64,6 +65,14 @@ public final class Stage implements AutoCloseable {
     this.plan = plan;
     this.progress = progress;
     this.preparation = preparation;
+  }
+
+  /** The cluster of all cases of views: it takes minutes to warm up. */
+  public ViewCluster views() throws Exception {
+    if (views == null) {
+      views = open.add(ViewCluster.start(this));
+    }
+    return views;
   }
 
   /** The records that are in the namespace. */

@@ -2,149 +2,175 @@ package io.byssus.bench.stage;
 
 import io.byssus.bench.ceilings.BareJoin;
 import io.byssus.bench.ceilings.BareReader;
-import io.byssus.changes.RowKey;
 import io.byssus.client.Key;
-import io.byssus.client.Namespace;
+import io.byssus.client.OperationOptions;
+import io.byssus.client.admin.ConflictRule;
+import io.byssus.client.admin.NamespaceSettings;
 import io.byssus.cluster.JvmShape;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.Statement;
 import java.time.Duration;
-import java.util.BitSet;
-import java.util.List;
-import java.util.stream.LongStream;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * A cluster with a replayer, and with captured orders and customers, of which documents can be made
- * again and again: each order with its customer. For use by one thread.
+ * A cluster with a replayer and a captured database, on which documents of orders are kept. For use
+ * by one thread.
  */
 public final class ViewCluster implements AutoCloseable {
-  /** So many orders there are. */
-  public static final int ORDERS = 100_000;
-
-  private static final int CUSTOMERS = 10_000;
-  private static final int SAMPLE = 200;
+  private static final int REPLAYER_HEAP = 1024;
   private static final Duration LIMIT = Duration.ofMinutes(5);
+
+  /** The database's own orders begin far above those of {@link OrderChanges}. */
+  private static final String TABLES =
+      """
+      CREATE TABLE bench.%1$s_orders (id INT PRIMARY KEY, customer_id INT, note VARCHAR(100))
+      CREATE TABLE bench.%1$s_customers (id INT PRIMARY KEY, name VARCHAR(50))
+      CREATE TABLE bench.%1$s_items (id INT PRIMARY KEY, order_id INT, product_id INT)
+      CREATE TABLE bench.%1$s_products (id INT PRIMARY KEY, name VARCHAR(50))
+      INSERT INTO bench.%1$s_orders (id) VALUES (100000000)
+      """;
+
   private static final String VIEW =
       """
       apiVersion: byssus/v1
       kind: View
-      metadata: {name: %s}
+      metadata: {name: %1$s}
       spec:
         from: bench
-        table: bench.orders
-        joins: [{name: customer, one: bench.customers, by: customer_id}]
-        document: {note: row.note, customer: row.customer.name}
+        table: bench.%1$s_orders
+        joins:
+          - {name: customer, one: bench.%1$s_customers, by: customer_id}
+      """;
+  private static final String TO_ONE = "  document: {note: row.note, customer: row.customer.name}";
+  private static final String TO_MANY =
+      """
+          - name: items
+            many: bench.%1$s_items
+            by: order_id
+            joins: [{name: product, one: bench.%1$s_products, by: product_id}]
+        document:
+          note: row.note
+          customer: row.customer.name
+          products: row.items.map(i, i.product.name)
       """;
 
   private final ReplayerCluster cluster;
-  private final String topics;
-  private int made;
+  private final CapturedDatabase database;
+  private final Map<String, OrderChanges> views = new HashMap<>();
+  private Closing joins = new Closing();
 
-  private ViewCluster(ReplayerCluster cluster, String topics) {
+  private ViewCluster(ReplayerCluster cluster, CapturedDatabase database) {
     this.cluster = cluster;
-    this.topics = topics;
+    this.database = database;
   }
 
-  /** Starts all; returns when the tables are captured. */
-  public static ViewCluster start(Stage stage, JvmShape replayer) throws Exception {
+  /** Starts all. */
+  static ViewCluster start(Stage stage) throws Exception {
     return ReplayerCluster.start(
         stage,
-        replayer,
-        cluster -> {
-          CapturedDatabase database =
-              cluster.add(CapturedDatabase.start(stage.newFolder("mariadb")));
-          fill(database);
-          cluster.client().definitions().apply(CapturingCluster.source(cluster, database));
-          int generation =
-              cluster
-                  .client()
-                  .definitions()
-                  .get("ChangeSource", "bench")
-                  .generations()
-                  .get(0)
-                  .number();
-          ViewCluster views =
-              new ViewCluster(cluster, "bench.changes.bench." + generation + ".bench.");
-          views.awaitCaptured("orders", ORDERS);
-          views.awaitCaptured("customers", CUSTOMERS);
-          return views;
-        });
+        JvmShape.longLived(REPLAYER_HEAP),
+        cluster ->
+            new ViewCluster(
+                cluster, cluster.add(CapturedDatabase.start(stage.newFolder("mariadb")))));
   }
 
-  private static void fill(CapturedDatabase database) throws Exception {
+  /** What is captured. */
+  public CapturedDatabase database() {
+    return database;
+  }
+
+  /**
+   * Has a view keep the documents of the table {@code NAME_orders}; returns when all can be read.
+   */
+  public OrderChanges view(String name, OrderChanges.Shape shape) throws Exception {
+    if (!views.containsKey(name)) {
+      views.put(name, create(name, shape));
+    }
+    return views.get(name);
+  }
+
+  private OrderChanges create(String name, OrderChanges.Shape shape) throws Exception {
     try (Connection connection = database.connect();
         Statement statement = connection.createStatement()) {
-      connection.setCatalog(CapturedDatabase.NAME);
-      statement.executeUpdate(
-          "CREATE TABLE bench.customers (id INT PRIMARY KEY, name VARCHAR(50) NOT NULL)");
-      statement.executeUpdate(
-          "CREATE TABLE bench.orders"
-              + " (id INT PRIMARY KEY, customer_id INT NOT NULL, note VARCHAR(100) NOT NULL)");
-      statement.executeUpdate(
-          "INSERT INTO bench.customers SELECT seq, CONCAT('customer ', seq) FROM seq_1_to_"
-              + CUSTOMERS);
-      statement.executeUpdate(
-          "INSERT INTO bench.orders SELECT seq, 1 + seq % "
-              + CUSTOMERS
-              + ", REPEAT(CHAR(97 + seq % 26), 90) FROM seq_1_to_"
-              + ORDERS);
+      for (String sql : TABLES.formatted(name).lines().toList()) {
+        statement.executeUpdate(sql);
+      }
     }
+    cluster.client().definitions().apply(CapturingCluster.source(cluster, database));
+    cluster.serve("View", name, 1, (VIEW + (shape.toMany() ? TO_MANY : TO_ONE)).formatted(name));
+    int source =
+        cluster.client().definitions().get("ChangeSource", "bench").generations().get(0).number();
+    return loaded(name, "bench.changes.bench." + source + ".bench." + name + "_", true, shape);
   }
 
-  private void awaitCaptured(String table, int rows) throws Exception {
-    try (BareReader reader = new BareReader(cluster.kafka(), topics + table, LIMIT)) {
-      reader.readUntil(rows);
-    }
-  }
-
-  /** Has a view make all documents; returns when they can be read. */
-  public void makeByView() throws Exception {
-    String name = "orders-" + made++;
-    cluster.serve("View", name, 1, VIEW.formatted(name));
-    awaitReadable(cluster.client().namespace(name));
-  }
-
-  /** Has Kafka Streams' own join make them, and writes them into a namespace by the SDK. */
-  public void makeByJoin() throws Exception {
-    String name = "joined-" + made++;
-    cluster.client().admin().createNamespace(name);
-    Namespace documents = cluster.client().namespace(name);
+  /** Has Kafka Streams' own join keep them, with a sink that writes as a view's does. */
+  public OrderChanges join(String name, OrderChanges.Shape shape) throws Exception {
+    cluster
+        .client()
+        .admin()
+        .createNamespace(NamespaceSettings.of(name).withConflictRule(ConflictRule.VERSION));
     EventTopic.create(cluster.kafka(), name);
-    try (BareJoin join =
-            new BareJoin(
-                cluster.kafka(),
-                topics + "orders",
-                topics + "customers",
-                (id, partitions) ->
-                    RowKey.partition(id.getBytes(StandardCharsets.UTF_8), partitions),
-                name);
-        BareReader results = new BareReader(cluster.kafka(), name, LIMIT);
-        Filling filling = new Filling(documents)) {
-      // An order comes twice where its customer was read after it.
-      BitSet seen = new BitSet(ORDERS);
-      while (seen.cardinality() < ORDERS) {
+    for (String table : OrderChanges.TABLES) {
+      EventTopic.create(cluster.kafka(), name + "-" + table);
+    }
+    joins.add(new BareJoin(cluster.kafka(), name + "-", shape.toMany(), name));
+    var closed = new AtomicBoolean();
+    FutureTask<Void> sink = new FutureTask<>(() -> carry(name, closed));
+    new Thread(sink, "bench-sink").start();
+    joins.<AutoCloseable>add(
+        () -> {
+          closed.set(true);
+          sink.get();
+        });
+    return loaded(name, name + "-", false, shape);
+  }
+
+  /** Ends what {@link #join} has started. */
+  public void endJoins() throws Exception {
+    Closing ended = joins;
+    joins = new Closing();
+    ended.close();
+  }
+
+  private Void carry(String name, AtomicBoolean closed) throws TimeoutException {
+    try (BareReader results = new BareReader(cluster.kafka(), name, LIMIT);
+        Filling filling = new Filling(cluster.client().namespace(name))) {
+      while (!closed.get()) {
         results.pollRecords(
             record -> {
-              String id = new String(record.key(), StandardCharsets.UTF_8);
-              filling.put(Key.of(id), record.value());
-              seen.set(Integer.parseInt(id));
+              // No order is deleted: a result without a value is followed by its document.
+              if (record.value() != null) {
+                String key = new String(record.key(), StandardCharsets.UTF_8);
+                filling.put(
+                    Key.of(key.substring(key.indexOf(':') + 1, key.length() - 1)),
+                    record.value(),
+                    OperationOptions.defaults().withVersion(record.offset() + 1));
+              }
             });
       }
     }
-    awaitReadable(documents);
+    return null;
   }
 
-  private void awaitReadable(Namespace documents) throws Exception {
-    List<Key> last =
-        LongStream.rangeClosed(ORDERS - SAMPLE + 1, ORDERS)
-            .mapToObj(id -> Key.of(Long.toString(id)))
-            .toList();
-    cluster.awaitReadable(documents, last);
+  private OrderChanges loaded(
+      String name, String topics, boolean captured, OrderChanges.Shape shape) throws Exception {
+    OrderChanges orders =
+        cluster.add(
+            new OrderChanges(
+                cluster.kafka(), topics, captured, shape, cluster.client().namespace(name)));
+    orders.load();
+    return orders;
   }
 
   @Override
   public void close() throws Exception {
-    cluster.close();
+    try (cluster) {
+      endJoins();
+    }
   }
 }
