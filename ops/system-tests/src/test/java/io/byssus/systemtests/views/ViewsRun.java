@@ -7,18 +7,15 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.ByssusClientException;
-import io.byssus.client.ChangeSubscription;
 import io.byssus.client.Consistency;
 import io.byssus.client.Key;
 import io.byssus.client.ReadOptions;
 import io.byssus.client.ScanAll;
 import io.byssus.client.ScanAllCursor;
 import io.byssus.client.StoredRecord;
-import io.byssus.client.changes.ChangeKind;
-import io.byssus.client.changes.ChangeOptions;
-import io.byssus.client.changes.DatabaseChange;
-import io.byssus.client.operations.OperationDescription;
-import io.byssus.client.operations.OperationState;
+import io.byssus.client.definitions.GenerationDescription;
+import io.byssus.cluster.ChildProcess;
+import io.byssus.cluster.NodeRole;
 import io.byssus.mariadb.EmbeddedMariaDb;
 import io.byssus.systemtests.TestCluster;
 import io.byssus.systemtests.faults.RandomKills;
@@ -27,20 +24,27 @@ import io.byssus.systemtests.faults.Victim;
 import io.byssus.testkit.Seed;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.common.TopicPartition;
 import org.awaitility.Awaitility;
-import org.awaitility.core.ConditionTimeoutException;
 
 /**
  * One run: views follow a database whose rows change all the time, while processes are killed in
@@ -50,6 +54,11 @@ import org.awaitility.core.ConditionTimeoutException;
 final class ViewsRun {
   private static final Duration LIMIT = Duration.ofMinutes(6);
   private static final List<String> VIEWS = List.of("orders", "customers", "accounts");
+  private static final int WATCHED = 200;
+
+  /** Longer than the deadline of a read. */
+  private static final Duration HOLD = Duration.ofSeconds(15);
+
   private static final JsonMapper JSON = new JsonMapper();
   private static final ReadOptions LINEARIZABLE =
       ReadOptions.defaults().withConsistency(Consistency.LINEARIZABLE);
@@ -93,6 +102,7 @@ final class ViewsRun {
       Future<Long> reads = threads.submit(() -> watch(client));
       kill(1, database, writer);
       if (size.kills.size() > 2) {
+        holdServers();
         await(
             "a verification begins beside a rebuild",
             () -> {
@@ -108,13 +118,13 @@ final class ViewsRun {
       }
       enough.set(true);
       long changes = writing.get();
+      awaitCaptured(client, database);
       long documents = 0;
       for (String view : VIEWS) {
         documents += compare(client, view, database.documents(view));
       }
       requireNothingLost(documents(client, "accounts"));
-      requireFresh(client);
-      requireVerified(client);
+      ViewOperations.check(cluster, client, database);
       return new Report(changes, documents, reads.get());
     } finally {
       enough.set(true);
@@ -141,7 +151,7 @@ final class ViewsRun {
       await(
           view + " is served",
           () -> {
-            int now = client.definitions().get("View", view).serving().orElseThrow().number();
+            int now = serving(client, view).number();
             number[0] = view.equals("orders") ? now : number[0];
             return now > after;
           });
@@ -149,49 +159,116 @@ final class ViewsRun {
     return number[0];
   }
 
-  /** Reads orders all the time; none may show an older revision after a newer one. */
+  static GenerationDescription serving(ByssusClient client, String view) {
+    return client.definitions().get("View", view).serving().orElseThrow();
+  }
+
+  /**
+   * No replica applies the log for a while: reads time out, and tasks must stop adding to the log.
+   */
+  private void holdServers() throws Exception {
+    List<ChildProcess> servers =
+        cluster.processes().nodes(NodeRole.SERVER).stream()
+            .map(cluster.processes()::process)
+            .toList();
+    try (Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.kafka()))) {
+      // After the kills, groups may still wait for members that have died.
+      await(
+          "documents are written",
+          () -> loggedDuring(admin, Duration.ofSeconds(1)) > size.perSecond);
+      long flowing = loggedDuring(admin, HOLD);
+      for (ChildProcess server : servers) {
+        server.suspend();
+      }
+      long draining = loggedDuring(admin, HOLD);
+      long held = loggedDuring(admin, HOLD);
+      for (ChildProcess server : servers) {
+        server.resume();
+      }
+      String seen =
+          "log records in %s: %d, then with servers held %d and %d"
+              .formatted(HOLD, flowing, draining, held);
+      System.out.println(seen);
+      assertTrue(held < flowing / 4, seen);
+    }
+  }
+
+  private long loggedDuring(Admin admin, Duration length) throws Exception {
+    long before = logged(admin);
+    TimeUnit.NANOSECONDS.sleep(length.toNanos());
+    return logged(admin) - before;
+  }
+
+  private long logged(Admin admin) throws Exception {
+    Map<TopicPartition, OffsetSpec> ends = new HashMap<>();
+    for (int shard = 0; shard < cluster.shards(); shard++) {
+      ends.put(new TopicPartition(TestCluster.WAL_TOPIC, shard), OffsetSpec.latest());
+    }
+    return admin.listOffsets(ends).all().get().values().stream()
+        .mapToLong(end -> end.offset())
+        .sum();
+  }
+
+  /**
+   * Reads orders all the time; within a generation none may show an older revision after a newer
+   * one.
+   */
   private long watch(ByssusClient client) throws IOException, InterruptedException {
-    RandomGenerator random = seed.part(9).random();
+    List<Key> ids = IntStream.rangeClosed(1, WATCHED).mapToObj(id -> Key.of("" + id)).toList();
     Map<String, Integer> newest = new TreeMap<>();
     long reads = 0;
     while (!enough.get()) {
-      String id = Integer.toString(1 + random.nextInt(Math.min(50, size.orders)));
       try {
-        Optional<StoredRecord> order = client.namespace("orders").get(Key.of(id), LINEARIZABLE);
-        int now = order.isEmpty() ? 0 : JSON.readTree(order.get().value()).get("revision").asInt();
-        int last = newest.getOrDefault(id, 0);
-        if (now > 0 && now < last) {
-          throw new AssertionError("order " + id + " shows " + now + " after " + last);
+        String generation = serving(client, "orders").namespaces().get("orders");
+        for (StoredRecord order :
+            client.namespace(generation).multiGet(ids, LINEARIZABLE).records().values()) {
+          int now = JSON.readTree(order.value()).get("revision").asInt();
+          int highest = newest.merge(generation + " " + order.key(), now, Math::max);
+          assertEquals(highest, now, () -> "order " + order.key() + " goes back");
+          reads++;
         }
-        newest.put(id, Math.max(now, last));
-        reads++;
       } catch (ByssusClientException e) {
         // The process that answers was killed.
-        TimeUnit.MILLISECONDS.sleep(50);
       }
+      TimeUnit.MILLISECONDS.sleep(100);
     }
     return reads;
   }
 
-  private static int compare(ByssusClient client, String view, Map<String, JsonNode> expected) {
-    try {
-      await(view, () -> documents(client, view).equals(expected));
-    } catch (ConditionTimeoutException e) {
-      Map<String, JsonNode> found = documents(client, view);
-      expected.forEach(
-          (id, document) -> {
-            if (!document.equals(found.get(id))) {
-              throw new AssertionError(
-                  view + " " + id + " is " + found.get(id) + ", and MariaDB says " + document, e);
-            }
-          });
-      found.keySet().removeAll(expected.keySet());
-      throw new AssertionError(view + " has documents without a row: " + found, e);
+  /** Once any row of a last transaction has arrived, all before it are captured. */
+  private static void awaitCaptured(ByssusClient client, Orders database) throws SQLException {
+    try (Connection connection = database.connect();
+        Statement statement = connection.createStatement()) {
+      statement.executeUpdate(
+          "INSERT INTO shop.account SELECT -CAST(seq AS INT), 0, 1 FROM shop.seq_1_to_9");
     }
+    await(
+        "the last change arrives",
+        () -> documents(client, "accounts").keySet().stream().anyMatch(id -> id.startsWith("-")));
+  }
+
+  static void awaitFresh(ByssusClient client, String view) {
+    await(
+        view + " shows all that is captured",
+        () -> client.views().freshness(view).get(0).asOf().isPresent());
+  }
+
+  /** Compares once, as soon as the view claims to be fresh: so that claim is checked, too. */
+  private static int compare(ByssusClient client, String view, Map<String, JsonNode> expected) {
+    awaitFresh(client, view);
+    Map<String, JsonNode> found = documents(client, view);
+    Set<String> ids = new TreeSet<>(expected.keySet());
+    ids.addAll(found.keySet());
+    ids.forEach(
+        id ->
+            assertEquals(
+                expected.get(id),
+                found.get(id),
+                () -> view + " " + id + " differs from MariaDB's answer"));
     return expected.size();
   }
 
-  private static Map<String, JsonNode> documents(ByssusClient client, String view) {
+  static Map<String, JsonNode> documents(ByssusClient client, String view) {
     Map<String, JsonNode> documents = new TreeMap<>();
     try (ScanAllCursor all = client.namespace(view).scanAll(ScanAll.defaults(), LINEARIZABLE)) {
       for (StoredRecord record : all) {
@@ -210,39 +287,7 @@ final class ViewsRun {
     }
   }
 
-  /** A change that a subscriber has seen is in a document that is read as of that change. */
-  private static void requireFresh(ByssusClient client) {
-    ChangeOptions orders = ChangeOptions.fromBeginning().tables("shop.orders");
-    try (ChangeSubscription changes = client.changes("shop").subscribe(orders)) {
-      DatabaseChange change =
-          changes.next().changes().stream()
-              .filter(each -> each.kind() == ChangeKind.WRITTEN)
-              .findFirst()
-              .orElseThrow();
-      String id = change.key().replaceAll("[^0-9]", "");
-      client.views().get("orders", Key.of(id), "shop", change);
-    }
-    assertTrue(client.views().freshness("orders").get(0).asOf().isPresent());
-  }
-
-  private static void requireVerified(ByssusClient client) {
-    OperationDescription verified = operate(client, "verify", Map.of());
-    assertEquals(0, verified.progress().problems(), verified::result);
-    String id = documents(client, "orders").keySet().iterator().next();
-    String explained = operate(client, "explain", Map.of("partition_key", id)).result();
-    assertTrue(explained.contains("shop.orders " + id + " (offset "), explained);
-    assertTrue(explained.contains("make {\"revision\":"), explained);
-  }
-
-  private static OperationDescription operate(
-      ByssusClient client, String kind, Map<String, String> arguments) {
-    long id = client.operations().start(kind, "View", "orders", arguments).id();
-    OperationDescription ended = client.operations().await(id, now -> {});
-    assertEquals(OperationState.SUCCEEDED, ended.state(), ended::error);
-    return ended;
-  }
-
-  private static void await(String what, Callable<Boolean> condition) {
+  static void await(String what, Callable<Boolean> condition) {
     Awaitility.await(what)
         .atMost(LIMIT)
         .pollInterval(Duration.ofMillis(500))

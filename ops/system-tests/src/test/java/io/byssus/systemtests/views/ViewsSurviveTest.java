@@ -1,7 +1,9 @@
 package io.byssus.systemtests.views;
 
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.byssus.cluster.NodeRole;
 import io.byssus.cluster.ProcessesConfig;
 import io.byssus.systemtests.FaultSuite;
 import io.byssus.systemtests.TestCluster;
@@ -23,13 +25,31 @@ import org.junit.jupiter.api.extension.ExtendWith;
  */
 @ExtendWith(FaultSuite.class)
 final class ViewsSurviveTest {
+  private static final ViewsRun.Size SHORT =
+      new ViewsRun.Size(500, 100, 1_000, List.of(Map.of(), Map.of(Victim.REPLAYER, 1)));
+
+  @Test
+  void documentsAreRightAfterAReplayerWasKilled() throws Exception {
+    run(config -> config.withNodes(1, 1, 1).withReplayers(1), SHORT, Seed.of("ViewsSurviveTest"));
+  }
+
   @Test
   @Tag("faults")
-  void documentsAreRightAfterAReplayerWasKilled() throws Exception {
-    run(
-        config -> config.withNodes(1, 1, 1).withReplayers(2),
-        new ViewsRun.Size(500, 200, 1_000, List.of(Map.of(), Map.of(Victim.REPLAYER, 1))),
-        Seed.of("ViewsSurviveTest"));
+  void theSameRunFailsWhereTheStoreLosesWrites() throws Exception {
+    Seed seed = Seed.of("ViewsSurviveTest");
+    TestCluster.with(
+        "planted-views",
+        8,
+        config ->
+            config
+                .withNodes(1, 1, 1)
+                .withReplayers(1)
+                .withProperty(NodeRole.SERVER, "byssus.test.skip-every", "20"),
+        cluster -> {
+          AssertionError found =
+              assertThrows(AssertionError.class, new ViewsRun(cluster, SHORT, seed)::run);
+          assertTrue(found.getMessage().contains("differs from MariaDB's answer"), found::toString);
+        });
   }
 
   @Test
@@ -79,7 +99,7 @@ final class ViewsSurviveTest {
         cluster -> {
           report[0] = new ViewsRun(cluster, size, seed).run();
           System.out.println("views, seed " + seed.value() + ": " + report[0]);
-          assertTrue(report[0].documents() > 0);
+          assertTrue(report[0].documents() > 0 && report[0].reads() > 0);
         });
     return report[0];
   }
