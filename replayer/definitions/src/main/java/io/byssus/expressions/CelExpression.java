@@ -80,9 +80,13 @@ public final class CelExpression {
     }
   }
 
-  /** A message for each field that it reads and that variables of these shapes do not have. */
-  public List<String> unknownFields(Map<String, ValueShape> variables) {
-    return FieldCheck.problems(syntax.getExpr(), variables);
+  /**
+   * What goes wrong with variables of these shapes: unknown fields, and mixed types.
+   *
+   * @param condition whether it must come to true or false
+   */
+  public List<String> problems(Map<String, ValueShape> variables, boolean condition) {
+    return FieldCheck.problems(syntax.getExpr(), variables, condition);
   }
 
   /**

@@ -8,6 +8,7 @@ import dev.cel.common.ast.CelExpr.CelSelect;
 import dev.cel.common.ast.CelExpr.ExprKind;
 import io.byssus.expressions.ValueShape.ListOf;
 import io.byssus.expressions.ValueShape.Row;
+import io.byssus.expressions.ValueShape.Scalar;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -17,8 +18,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Finds the fields that an expression reads and its rows do not have. CEL's own checker cannot: to
- * it a row is a map, so that {@code row["größe"]} and {@code size(row)} work.
+ * Finds the fields that an expression reads and its rows do not have, and operands that do not go
+ * together. CEL's own checker cannot: to it a row is a map, so that {@code row["größe"]} and {@code
+ * size(row)} work.
  */
 final class FieldCheck {
   private final Set<String> problems = new LinkedHashSet<>();
@@ -28,9 +30,13 @@ final class FieldCheck {
 
   private FieldCheck() {}
 
-  static List<String> problems(CelExpr expression, Map<String, ValueShape> variables) {
+  static List<String> problems(
+      CelExpr expression, Map<String, ValueShape> variables, boolean condition) {
     var check = new FieldCheck();
-    check.visit(expression, variables);
+    ValueShape value = check.visit(expression, variables);
+    if (condition) {
+      check.condition(value);
+    }
     check.problems.removeAll(check.expected);
     return List.copyOf(check.problems);
   }
@@ -39,6 +45,7 @@ final class FieldCheck {
   private ValueShape visit(CelExpr expression, Map<String, ValueShape> scope) {
     return switch (expression.getKind()) {
       case IDENT -> scope.getOrDefault(expression.ident().name(), ValueShape.ANY);
+      case CONSTANT -> constant(expression.constant());
       case SELECT -> select(expression.select(), scope);
       case CALL -> call(expression.call(), scope);
       case COMPREHENSION -> comprehension(expression.comprehension(), scope);
@@ -84,10 +91,57 @@ final class FieldCheck {
               .orElse(item(arguments.get(0)));
       case "@in" -> {
         text(call.args().get(0)).ifPresent(name -> field(arguments.get(1), name, expected));
-        yield ValueShape.ANY;
+        operands(call, List.of(arguments.get(0), item(arguments.get(1))));
+        yield Scalar.BOOL;
       }
-      case "_+_" -> common(arguments);
-      case "_?_:_" -> common(arguments.subList(1, 3));
+      case "_+_", "_-_", "_*_", "_/_", "_%_" -> operands(call, arguments);
+      case "_==_", "_!=_", "_<_", "_<=_", "_>_", "_>=_" -> {
+        operands(call, arguments);
+        yield Scalar.BOOL;
+      }
+      case "_&&_", "_||_", "!_" -> {
+        arguments.forEach(this::condition);
+        yield Scalar.BOOL;
+      }
+      case "_?_:_" -> {
+        condition(arguments.get(0));
+        yield common(arguments.subList(1, 3));
+      }
+      case "int", "size" -> Scalar.INT;
+      case "double" -> Scalar.DOUBLE;
+      case "string" -> Scalar.STRING;
+      default -> ValueShape.ANY;
+    };
+  }
+
+  private ValueShape operands(CelCall call, List<ValueShape> both) {
+    if (both.get(0) instanceof Scalar left
+        && both.get(1) instanceof Scalar right
+        && left != right) {
+      problems.add(
+          left
+              + " "
+              + call.function().replaceAll("[_@]", "")
+              + " "
+              + right
+              + " mixes types; convert by int(), double() or string() (BIGINT and DECIMAL columns"
+              + " are strings, BOOLEAN is an int)");
+    }
+    return common(both);
+  }
+
+  private void condition(ValueShape value) {
+    if (value instanceof Scalar type && type != Scalar.BOOL) {
+      problems.add("a condition is of type " + type + "; compare it, as in row.active == 1");
+    }
+  }
+
+  private static ValueShape constant(CelConstant constant) {
+    return switch (constant.getKind()) {
+      case STRING_VALUE -> Scalar.STRING;
+      case INT64_VALUE -> Scalar.INT;
+      case DOUBLE_VALUE -> Scalar.DOUBLE;
+      case BOOLEAN_VALUE -> Scalar.BOOL;
       default -> ValueShape.ANY;
     };
   }
@@ -96,7 +150,9 @@ final class FieldCheck {
   private ValueShape comprehension(CelComprehension loop, Map<String, ValueShape> scope) {
     Map<String, ValueShape> inner = new HashMap<>(scope);
     inner.put(loop.iterVar(), item(visit(loop.iterRange(), scope)));
-    return visit(loop.loopStep(), inner);
+    inner.put(loop.accuVar(), ValueShape.ANY);
+    inner.put(loop.accuVar(), visit(loop.loopStep(), inner));
+    return visit(loop.result(), inner);
   }
 
   private static ValueShape item(ValueShape of) {

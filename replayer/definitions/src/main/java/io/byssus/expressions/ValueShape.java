@@ -1,6 +1,7 @@
 package io.byssus.expressions;
 
 import io.byssus.process.Spelling;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
@@ -28,6 +29,19 @@ public sealed interface ValueShape {
               .map(other -> "did you mean " + other + "?")
               .orElse("it has " + String.join(", ", fields.keySet()));
       return Optional.of(table + " has no column " + field + "; " + hint);
+    }
+  }
+
+  /** What a column or a constant is to CEL, which never converts by itself. */
+  enum Scalar implements ValueShape {
+    STRING,
+    INT,
+    DOUBLE,
+    BOOL;
+
+    @Override
+    public String toString() {
+      return name().toLowerCase(Locale.ROOT);
     }
   }
 

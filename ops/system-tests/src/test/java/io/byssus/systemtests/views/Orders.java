@@ -150,6 +150,10 @@ final class Orders implements AutoCloseable {
     return server.connect();
   }
 
+  void truncateProducts() {
+    server.execute("TRUNCATE shop.product");
+  }
+
   void kill() {
     server.kill();
   }

@@ -100,6 +100,7 @@ final class ViewsRun {
       kill(0, database, writer);
       int first = awaitServing(client, 0);
       Future<Long> reads = threads.submit(() -> watch(client));
+      database.truncateProducts();
       kill(1, database, writer);
       if (size.kills.size() > 2) {
         holdServers();

@@ -97,7 +97,7 @@ public record ViewJoin(
   private static ViewJoin read(Section join, ViewTable above, TableCheck check, int depth) {
     String from =
         join.reference("from", ChangeSourceSpec.KIND.name())
-            .about("the change source of its table; by default that of the view")
+            .about("the change source of its table; by default that of the table above")
             .orElse(above.source());
     Optional<String> one =
         ViewTable.read(join, "one").about("a table of which one row is joined").optional();

@@ -16,11 +16,15 @@ public final class DocumentBuilder {
   /** Of rows as JSON; as documents are made of them they take some ten times that. */
   private static final long MOST_BYTES = 6 << 20;
 
+  /** Of the rows of a single document. */
+  private static final long MOST_MEBIBYTES_OF_ONE = 16;
+
   private static final int FIRST_AT_ONCE = 250;
   private static final int MOST_AT_ONCE = 10_000;
 
   private final ViewPlan plan;
   private final RowStore store;
+  private final RowReader reader;
   private final DocumentTemplate template;
 
   /** So many documents fit into memory, as it seems. */
@@ -30,6 +34,7 @@ public final class DocumentBuilder {
   public DocumentBuilder(ViewPlan plan, RowStore store, DocumentTemplate template) {
     this.plan = plan;
     this.store = store;
+    this.reader = new RowReader(store);
     this.template = template;
   }
 
@@ -51,8 +56,18 @@ public final class DocumentBuilder {
     int next = 0;
     while (next < all.size()) {
       List<RowKey> some = all.subList(next, Math.min(all.size(), next + atOnce));
-      JoinedRows rows = new JoinedRows(plan, store, some.size() == 1 ? Long.MAX_VALUE : MOST_BYTES);
+      JoinedRows rows =
+          new JoinedRows(
+              plan, store, reader, some.size() == 1 ? MOST_MEBIBYTES_OF_ONE << 20 : MOST_BYTES);
       Optional<Map<RowKey, Map<String, Object>>> found = rows.read(some);
+      if (found.isEmpty() && some.size() == 1) {
+        String why =
+            "its rows have more than "
+                + MOST_MEBIBYTES_OF_ONE
+                + " MiB; give its lists a limit, or leave large columns out of the change source";
+        parts.accept(Map.of(all.get(next++), Optional.of(template.marker(why))));
+        continue;
+      }
       if (found.isEmpty()) {
         atOnce = some.size() / 2;
         continue;

@@ -19,6 +19,8 @@ final class DocumentSearch {
   /** A search reads a page of references per level, or so many for each row that it began with. */
   private static final int REFERENCES_PER_ROW = 16;
 
+  private static final int USUAL_FAN_OUT = 8;
+
   private final ViewPlan plan;
   private final RowStore store;
   private final int pageSize;
@@ -123,24 +125,32 @@ final class DocumentSearch {
     if (to.isEmpty()) {
       return;
     }
-    int limit = Math.max(1, Math.min(pageSize, budget / to.size()));
+    int share = Math.min(pageSize, budget / to.size());
     List<List<String>> found =
         store.referring(
             to.stream()
                 .map(
                     place ->
-                        new Referring(place.id(), place.node.link(), place.after, false, limit))
+                        new Referring(
+                            place.id(), place.node.link(), place.after, false, limit(place, share)))
                 .toList());
     for (int i = 0; i < to.size(); i++) {
       Place place = to.get(i);
       List<String> referring = found.get(i);
       referring.forEach(text -> up(place, place.node.link().key(text)));
-      if (referring.size() == limit) {
+      if (referring.size() == limit(place, share)) {
         pages
             .computeIfAbsent(place.origin, none -> new ArrayList<>())
-            .add(new ReferencePage(place.node.number(), place.row, referring.get(limit - 1)));
+            .add(
+                new ReferencePage(
+                    place.node.number(), place.row, referring.get(referring.size() - 1)));
       }
     }
+  }
+
+  /** Leaves room for the next level: one page here is cheaper than one for each row above. */
+  private static int limit(Place place, int share) {
+    return Math.max(1, place.node.fansOutAbove() ? share / USUAL_FAN_OUT : share);
   }
 
   private void up(Place from, RowKey row) {

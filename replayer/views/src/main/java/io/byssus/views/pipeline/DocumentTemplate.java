@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
@@ -73,11 +74,17 @@ public final class DocumentTemplate {
   private byte[] apply(DocumentFunction made, Map<String, Object> row) {
     try {
       return JsonValues.write(Objects.requireNonNull(made.apply(plain(row)), "it returned null"));
-    } catch (Exception | LinkageError | StackOverflowError e) {
+    } catch (Exception | Error e) {
       // Whatever others' code does, it must not stop the documents behind this one.
-      failed(made.getClass().getName() + ": " + e);
-      return JsonValues.write(Map.of("byssus_error", "DOCUMENT_FAILED", "reason", problem));
+      return marker(made.getClass().getName() + ": " + e);
     }
+  }
+
+  /** What is served in place of a document that cannot be made; the same bytes in every process. */
+  byte[] marker(String why) {
+    failed(why);
+    return JsonValues.write(
+        new TreeMap<>(Map.of("byssus_error", "DOCUMENT_FAILED", "reason", why)));
   }
 
   /** A copy without classes of ours: rows are shared by documents, and others may change theirs. */

@@ -1,5 +1,6 @@
 package io.byssus.views.pipeline;
 
+import com.google.protobuf.NullValue;
 import io.byssus.definitions.views.RowExpression;
 import io.byssus.definitions.views.ViewJoin;
 import io.byssus.expressions.CelExpression;
@@ -14,9 +15,6 @@ import java.util.Optional;
 final class JoinNode {
   private static final String ALL = "true";
 
-  /** What CEL says of a column that rows do not have; one that is NULL is there. */
-  private static final String ABSENT = "is not present";
-
   private final int number;
   private final int table;
   private final Optional<JoinNode> above;
@@ -25,6 +23,7 @@ final class JoinNode {
   private final Optional<CelExpression> where;
   private final List<JoinNode> joins = new ArrayList<>();
   private final MissingRow missing;
+  private final String filter;
   private volatile String problem = "";
 
   /**
@@ -43,6 +42,7 @@ final class JoinNode {
     this.above = above;
     this.link = link;
     this.join = join;
+    this.filter = where;
     this.missing = missing(join.map(ViewJoin::joins).orElse(List.of()));
     this.where = where.equals(ALL) ? Optional.empty() : Optional.of(RowExpression.of(where));
     above.ifPresent(node -> node.joins.add(this));
@@ -81,6 +81,13 @@ final class JoinNode {
     return join.isPresent() && join.get().many();
   }
 
+  /** Whether a row above this one may itself stand in many documents. */
+  boolean fansOutAbove() {
+    return above
+        .filter(node -> node.above.isPresent() && (!node.isMany() || node.fansOutAbove()))
+        .isPresent();
+  }
+
   /** The columns by which it is joined; the root has none. */
   Link link() {
     return link.orElseThrow();
@@ -96,13 +103,29 @@ final class JoinNode {
     return problem;
   }
 
+  /** Notes that a list is full; that is worth a warning unless the definition asked for fewer. */
+  void listIsFull() {
+    if (join().limit() == ViewJoin.MOST_ROWS) {
+      problem =
+          "a list "
+              + join().name()
+              + " has reached the limit of "
+              + ViewJoin.MOST_ROWS
+              + " rows; its document lacks any others";
+    }
+  }
+
   /** Whether a row counts here; one for which the condition cannot be evaluated does not. */
   boolean holds(Map<String, Object> row) {
     try {
       return where.isEmpty() || where.get().holds(RowExpression.variables(row));
     } catch (IllegalArgumentException e) {
-      if (e.getMessage().contains(ABSENT)) {
-        problem = "no row counts, as a column is gone: " + e.getMessage();
+      // As in SQL, a comparison with NULL is no fault.
+      if (row.entrySet().stream()
+          .noneMatch(
+              column ->
+                  column.getValue() instanceof NullValue && filter.contains(column.getKey()))) {
+        problem = "rows are left out, as their filter fails: " + e.getMessage();
       }
       return false;
     }

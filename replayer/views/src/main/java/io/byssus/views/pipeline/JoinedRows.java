@@ -1,11 +1,12 @@
 package io.byssus.views.pipeline;
 
-import com.google.protobuf.ByteString;
 import io.byssus.changes.RowKey;
+import io.byssus.definitions.views.ViewJoin;
 import io.byssus.expressions.JsonValues;
 import io.byssus.views.pipeline.RowStore.Referring;
 import io.byssus.views.pipeline.RowStore.StoredRow;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -19,13 +20,17 @@ import java.util.Set;
  * joined stands in the row above under the join's name.
  */
 final class JoinedRows {
-  /** What a row takes in memory beside its columns. */
-  private static final int ROW_BYTES = 100;
+  /** Of all lists together, in one call. */
+  private static final int MOST_REFERENCES = 100_000;
 
   private final ViewPlan plan;
   private final RowStore store;
   private final long mostBytes;
-  private long bytes;
+  private final RowReader reader;
+  private long readBytes;
+
+  /** A row counts here each time that it stands in a document. */
+  private long usedBytes;
 
   /** What was read of all that is joined. */
   private final Map<RowId, StoredRow> stored = new HashMap<>();
@@ -41,13 +46,15 @@ final class JoinedRows {
    *
    * @param above the row whose list it is
    * @param after the last reference that was read
+   * @param page how many references to ask for; grows where a filter leaves rows out
    */
-  private record OpenList(JoinNode node, Place above, List<Object> items, String after) {}
+  private record OpenList(JoinNode node, Place above, List<Object> items, String after, int page) {}
 
   /**
    * @param mostBytes more are not read
    */
-  JoinedRows(ViewPlan plan, RowStore store, long mostBytes) {
+  JoinedRows(ViewPlan plan, RowStore store, RowReader reader, long mostBytes) {
+    this.reader = reader;
     this.plan = plan;
     this.store = store;
     this.mostBytes = mostBytes;
@@ -58,31 +65,24 @@ final class JoinedRows {
     Map<RowKey, Map<String, Object>> roots = new LinkedHashMap<>();
     JoinNode root = plan.root();
     List<RowId> wanted = ids.stream().map(id -> new RowId(root.table(), id)).toList();
-    Map<RowId, StoredRow> found = store.rows(wanted);
-    count(found);
+    read(wanted);
     List<Place> level = new ArrayList<>();
-    for (RowId id : bytes > mostBytes ? List.<RowId>of() : wanted) {
-      Map<String, Object> row = row(id, found);
+    for (RowId id : bytes() > mostBytes ? List.<RowId>of() : wanted) {
+      Map<String, Object> row = row(id, stored);
       if (row != null && root.holds(row)) {
         roots.put(id.key(), row);
         level.add(new Place(root, id, row));
       }
     }
-    while (!level.isEmpty() && bytes <= mostBytes) {
+    while (!level.isEmpty() && bytes() <= mostBytes) {
       level = join(level);
     }
-    return bytes <= mostBytes ? Optional.of(roots) : Optional.empty();
+    return bytes() <= mostBytes ? Optional.of(roots) : Optional.empty();
   }
 
   /** How much was read. */
   long bytes() {
-    return bytes;
-  }
-
-  private void count(Map<RowId, StoredRow> found) {
-    for (StoredRow row : found.values()) {
-      bytes += ROW_BYTES + row.json().map(ByteString::size).orElse(0);
-    }
+    return Math.max(readBytes, usedBytes);
   }
 
   private static Map<String, Object> row(RowId id, Map<RowId, StoredRow> rows) {
@@ -103,14 +103,14 @@ final class JoinedRows {
         above.row.put(node.join().name(), node.missing());
         if (node.isMany()) {
           List<Object> items = new ArrayList<>();
-          lists.add(new OpenList(node, above, items, ""));
+          lists.add(new OpenList(node, above, items, "", node.join().limit()));
         } else {
           ones.computeIfAbsent(node, none -> new ArrayList<>()).add(above);
         }
       }
     }
     joinOnes(ones, next);
-    while (!lists.isEmpty() && bytes <= mostBytes) {
+    while (!lists.isEmpty() && bytes() <= mostBytes) {
       lists = fill(lists, next);
     }
     return next;
@@ -137,15 +137,12 @@ final class JoinedRows {
     return node.link().reference(above.row).map(Reference::row);
   }
 
-  private void read(Set<RowId> wanted) {
-    wanted.removeAll(stored.keySet());
-    if (!wanted.isEmpty() && bytes + (long) wanted.size() * ROW_BYTES <= mostBytes) {
-      Map<RowId, StoredRow> found = store.rows(wanted);
-      count(found);
-      stored.putAll(found);
-    } else {
-      bytes += (long) wanted.size() * ROW_BYTES;
-    }
+  private void read(Collection<RowId> wanted) {
+    readBytes +=
+        reader.read(
+            wanted.stream().filter(id -> !stored.containsKey(id)).toList(),
+            mostBytes - readBytes,
+            stored);
   }
 
   /**
@@ -156,6 +153,9 @@ final class JoinedRows {
    */
   private Map<String, Object> joined(
       JoinNode node, RowId id, Optional<Reference> expected, List<Place> next) {
+    if (bytes() > mostBytes) {
+      return null;
+    }
     boolean hasJoins = !node.joins().isEmpty();
     Map<String, Object> row = hasJoins ? null : shared.get(id);
     if (row == null) {
@@ -171,6 +171,7 @@ final class JoinedRows {
         || !node.holds(row)) {
       return null;
     }
+    usedBytes += RowReader.bytes(stored.get(id));
     if (hasJoins) {
       next.add(new Place(node, id, row));
     }
@@ -179,6 +180,7 @@ final class JoinedRows {
 
   /** Reads on in lists; returns those that are neither full nor at their end. */
   private List<OpenList> fill(List<OpenList> lists, List<Place> next) {
+    int share = Math.max(1, MOST_REFERENCES / lists.size());
     List<List<String>> found =
         store.referring(
             lists.stream()
@@ -189,7 +191,7 @@ final class JoinedRows {
                             list.node.link(),
                             list.after,
                             list.node.join().descending(),
-                            left(list)))
+                            Math.min(share, list.page)))
                 .toList());
     Set<RowId> wanted = new LinkedHashSet<>();
     for (int i = 0; i < lists.size(); i++) {
@@ -201,12 +203,21 @@ final class JoinedRows {
     for (int i = 0; i < lists.size(); i++) {
       OpenList list = lists.get(i);
       List<String> referring = found.get(i);
-      int asked = left(list);
-      referring.forEach(text -> add(list, text, next));
+      int asked = Math.min(share, list.page);
+      for (int n = 0; n < referring.size() && left(list) > 0; n++) {
+        add(list, referring.get(n), next);
+      }
       list.above.row.put(list.node.join().name(), list.items);
-      if (left(list) > 0 && referring.size() == asked) {
+      if (left(list) == 0) {
+        list.node.listIsFull();
+      } else if (referring.size() == asked) {
         open.add(
-            new OpenList(list.node, list.above, list.items, referring.get(referring.size() - 1)));
+            new OpenList(
+                list.node,
+                list.above,
+                list.items,
+                referring.get(referring.size() - 1),
+                Math.min(ViewJoin.MOST_ROWS, 4 * asked)));
       }
     }
     return open;

@@ -23,6 +23,12 @@ import java.util.Optional;
 record MirroredRow(Optional<ByteString> row, List<String> owed) {
   private static final JsonFactory JSON = new JsonFactory();
 
+  /**
+   * Begins the value of a deleted row. A sweep may delete a row at the version that it has, and of
+   * equal versions the greater bytes win: this is greater than what JSON begins with.
+   */
+  private static final char DELETED = '~';
+
   MirroredRow {
     owed = List.copyOf(owed);
   }
@@ -33,6 +39,9 @@ record MirroredRow(Optional<ByteString> row, List<String> owed) {
       return row.get();
     }
     ByteString.Output bytes = ByteString.newOutput();
+    if (row.isEmpty()) {
+      bytes.write(DELETED);
+    }
     try (JsonGenerator json = JSON.createGenerator(bytes)) {
       json.writeStartArray();
       json.writeRawValue(row.map(ByteString::toStringUtf8).orElse("null"));
@@ -48,10 +57,11 @@ record MirroredRow(Optional<ByteString> row, List<String> owed) {
 
   /** Reads {@link #toValue}. */
   static MirroredRow of(byte[] value) {
-    if (value.length > 0 && value[0] == '{') {
+    if (value[0] == '{') {
       return new MirroredRow(Optional.of(UnsafeByteOperations.unsafeWrap(value)), List.of());
     }
-    try (JsonParser json = JSON.createParser(value)) {
+    int start = value[0] == DELETED ? 1 : 0;
+    try (JsonParser json = JSON.createParser(value, start, value.length - start)) {
       json.nextToken();
       Optional<ByteString> row = Optional.empty();
       if (json.nextToken() == JsonToken.START_OBJECT) {

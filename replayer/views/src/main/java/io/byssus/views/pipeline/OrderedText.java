@@ -33,7 +33,9 @@ final class OrderedText {
   /** A key has limits: longer texts are ordered by their beginning. */
   private static final int MOST_LETTERS = 60;
 
-  private static final Pattern DECIMAL = Pattern.compile("-?[0-9]+([.][0-9]+)?");
+  private static final Pattern DECIMAL = Pattern.compile("-?\\d{1,65}([.]\\d{1,38})?");
+  private static final Pattern TIME = Pattern.compile("-?\\d{2,3}:\\d\\d:\\d\\d([.]\\d{1,6})?");
+  private static final Pattern TIMESTAMP = Pattern.compile("[-\\d]{10}T[:.\\d]{8,15}Z");
 
   private OrderedText() {}
 
@@ -121,16 +123,21 @@ final class OrderedText {
     if (value instanceof Long || value instanceof Double) {
       return ofNumber(new BigDecimal(value.toString()));
     }
-    if (value instanceof Boolean flag) {
-      return ofNumber(flag ? BigDecimal.ONE : BigDecimal.ZERO);
-    }
+
     if (!(value instanceof String text)) {
       return NULL;
     }
-    if (text.length() <= MOST_LETTERS && DECIMAL.matcher(text).matches()) {
+    if (DECIMAL.matcher(text).matches()) {
       return ofNumber(new BigDecimal(text));
     }
 
+    if (TIME.matcher(text).matches()) {
+      return ofNumber(new BigDecimal(text.replace(":", "")));
+    }
+    if (TIMESTAMP.matcher(text).matches()) {
+      // Fractions have no zeros at their end, and Z is greater than a point or a digit.
+      return TEXT + text.substring(0, text.length() - 1);
+    }
     return TEXT + escaped(beginning(text));
   }
 

@@ -1,18 +1,22 @@
 package io.byssus.views.pipeline;
 
+import io.byssus.changes.RowKey;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
  * Notifies the documents of rows that many others refer to, a page at a time.
  *
  * <p>Each such row has a <em>walk</em> through its references. Walks take turns, so a short one
- * never waits for the end of a long one. A row that changes during its walk gets one more walk
+ * never waits for the end of a long one. Every other step belongs to the oldest walk alone, so a
+ * long one ends however many short ones come. A row that changes during its walk gets one more walk
  * afterwards, however often it changes: the documents already passed may show its earlier state.
  *
  * <p>Nothing here is durable: a page's offset is committed when its walk has ended. {@link #add} is
@@ -29,6 +33,11 @@ public final class PageFollower {
   /** By the first page of their rows, in the order of their turns. Guarded by this. */
   private final Map<ReferencePage, Walk> walks = new LinkedHashMap<>();
 
+  /** The walks that have begun, the oldest first. Guarded by this. */
+  private final Set<Walk> begun = new LinkedHashSet<>();
+
+  private boolean oldestsTurn;
+
   private static final class Walk {
     private final ReferencePage row;
 
@@ -36,7 +45,6 @@ public final class PageFollower {
     private final Deque<ReferencePage> left = new ArrayDeque<>();
 
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
-    private boolean begun;
 
     /** Follows this one; null: the row has not changed since it began. */
     private Walk next;
@@ -64,7 +72,7 @@ public final class PageFollower {
   /** Completes once every document from this page on was notified after this call. */
   public synchronized CompletableFuture<Void> add(ReferencePage page) {
     Walk walk = walks.computeIfAbsent(page.first(), row -> new Walk(page));
-    if (walk.begun) {
+    if (begun.contains(walk)) {
       if (walk.next == null) {
         walk.next = new Walk(page);
       }
@@ -90,20 +98,30 @@ public final class PageFollower {
     }
   }
 
-  /** Follows the pages whose turn it is. If it throws, the next step follows them again. */
-  public void step() {
+  /**
+   * Follows the pages whose turn it is. If it throws, a later step follows them again.
+   *
+   * @return how many documents it has notified
+   */
+  public int step() {
     List<Turn> turns = turns();
     DocumentSearch search = new DocumentSearch(plan, store, pageSize);
     turns.forEach(turn -> search.add(turn.page));
-    notifications.send(new Affected(search.run().documents(), List.of()));
+    Set<RowKey> documents = search.run().documents();
+    notifications.send(new Affected(documents, List.of()));
     advance(turns, search).forEach(walk -> walk.ended.complete(null));
+    return documents.size();
   }
 
   private synchronized List<Turn> turns() {
     List<Turn> turns = new ArrayList<>();
-    List<Walk> due = walks.values().stream().limit(MOST_PAGES_IN_STEP).toList();
+    oldestsTurn = !oldestsTurn && !begun.isEmpty();
+    List<Walk> due =
+        oldestsTurn
+            ? List.of(begun.iterator().next())
+            : walks.values().stream().limit(MOST_PAGES_IN_STEP).toList();
     for (Walk walk : due) {
-      walk.begun = true;
+      begun.add(walk);
       walk.left.stream()
           .limit(MOST_PAGES_IN_STEP / due.size())
           .forEach(page -> turns.add(new Turn(walk, page)));
@@ -126,6 +144,7 @@ public final class PageFollower {
         continue;
       }
       ended.add(walk);
+      begun.remove(walk);
       if (walk.next != null) {
         walks.put(walk.row, walk.next);
       }

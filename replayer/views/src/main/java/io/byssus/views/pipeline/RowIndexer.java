@@ -133,10 +133,7 @@ public final class RowIndexer {
     for (Move move : moves) {
       Set<Reference> gone = move.gone();
       List<String> owed = gone.stream().map(Reference::text).toList();
-      writes.add(
-          move.isDeleted() && gone.isEmpty()
-              ? write(move, Optional.empty())
-              : write(move, Optional.of(new MirroredRow(move.state.json(), owed).toValue())));
+      writes.add(write(move, Optional.of(new MirroredRow(move.state.json(), owed).toValue())));
       for (Reference reference : move.now) {
         if (!move.settled || !move.before.contains(reference)) {
           writes.add(write(move, reference, PRESENT));
@@ -160,10 +157,13 @@ public final class RowIndexer {
     return search.run();
   }
 
-  /** A deleted row has served once its documents are notified. */
+  /**
+   * A deleted row keeps its record until its documents are notified: a sweep that is repeated knows
+   * only the rows that it finds in the store.
+   */
   List<RowWrite> leftovers(List<Move> moves) {
     return moves.stream()
-        .filter(move -> move.isDeleted() && !move.before.isEmpty())
+        .filter(Move::isDeleted)
         .map(move -> write(move, Optional.empty()))
         .toList();
   }

@@ -106,8 +106,8 @@ final class CatalogCheck implements TableCheck {
     } else if (!isUsable(table)) {
       settings.problem(setting, table.table() + " has no primary key; give it one");
     }
-    problem(where, table, List.of())
-        .ifPresent(problem -> settings.problem("where", problem + " (a filter sees no joins)"));
+    problem(where, shape(table, List.of()), true)
+        .ifPresent(problem -> settings.problem("where", problem));
   }
 
   private boolean isUsable(ViewTable table) {
@@ -116,8 +116,12 @@ final class CatalogCheck implements TableCheck {
 
   @Override
   public Optional<String> problem(String expression, ViewTable table, List<ViewJoin> joins) {
+    return problem(expression, shape(table, joins), false);
+  }
+
+  private static Optional<String> problem(String expression, ValueShape row, boolean condition) {
     List<String> problems =
-        RowExpression.of(expression).unknownFields(Map.of(RowExpression.ROW, shape(table, joins)));
+        RowExpression.of(expression).problems(Map.of(RowExpression.ROW, row), condition);
     return problems.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", problems));
   }
 
@@ -128,7 +132,7 @@ final class CatalogCheck implements TableCheck {
 
   private ValueShape.Row row(ViewTable table, List<ViewJoin> joins) {
     Map<String, ValueShape> fields = new LinkedHashMap<>();
-    tables.get(table).keySet().forEach(column -> fields.put(column, ValueShape.ANY));
+    tables.get(table).forEach((name, column) -> fields.put(name, column.value()));
     for (ViewJoin join : joins) {
       ValueShape joined = shape(join.table(), join.joins());
       fields.put(join.name(), join.many() ? new ValueShape.ListOf(joined) : joined);

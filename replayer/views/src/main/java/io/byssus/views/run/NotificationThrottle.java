@@ -13,7 +13,7 @@ import org.apache.kafka.common.TopicPartition;
 
 /**
  * Paces whatever notifies documents in bulk by the progress of the workers, so that other changes
- * never queue behind much of it. Thread-safe.
+ * never queue behind much of it. For one thread.
  */
 final class NotificationThrottle {
   /** Of a partition; worked off in a fraction of a second. */
@@ -21,9 +21,17 @@ final class NotificationThrottle {
 
   private static final long POLL_MILLIS = 20;
 
+  /** About so many notifications follow each wait. */
+  static final int BATCH = 1_000;
+
+  private static final long MOST_CREDIT = 20_000;
+
   private final Admin admin;
   private final String workers;
   private final Map<TopicPartition, OffsetSpec> latest = new HashMap<>();
+
+  /** Notifications that may pass without a wait. */
+  private long credit;
 
   NotificationThrottle(Admin admin, ViewNames names, int partitions) {
     this.admin = admin;
@@ -34,25 +42,35 @@ final class NotificationThrottle {
   }
 
   /**
-   * Waits until little is left of the notifications that there are now. Later ones do not count:
-   * workers that are always busy would keep the caller waiting for ever.
+   * Counts notifications. After a batch of them, waits until little is left of the notifications
+   * that there are now. Later ones do not count: workers that are always busy would keep the caller
+   * waiting for ever. Where others have much waiting, the caller may add half as much before it
+   * waits again.
    */
-  void await() throws ExecutionException, InterruptedException {
+  void sent(int notifications) throws ExecutionException, InterruptedException {
+    credit -= notifications;
+    if (credit > 0) {
+      return;
+    }
     Map<TopicPartition, ListOffsetsResultInfo> ends = admin.listOffsets(latest).all().get();
-    while (!isNear(ends)) {
+    long found = excess(ends);
+    for (long left = found; left > 0; left = excess(ends)) {
       TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
     }
+    credit = Math.max(BATCH, Math.min(MOST_CREDIT, found / 2));
   }
 
-  private boolean isNear(Map<TopicPartition, ListOffsetsResultInfo> ends)
+  private long excess(Map<TopicPartition, ListOffsetsResultInfo> ends)
       throws ExecutionException, InterruptedException {
     Map<TopicPartition, OffsetAndMetadata> committed =
         admin.listConsumerGroupOffsets(workers).partitionsToOffsetAndMetadata().get();
     return ends.entrySet().stream()
-        .allMatch(
+        .mapToLong(
             end -> {
               OffsetAndMetadata done = committed.get(end.getKey());
-              return end.getValue().offset() - (done == null ? 0 : done.offset()) <= MOST_WAITING;
-            });
+              return Math.max(
+                  0, end.getValue().offset() - (done == null ? 0 : done.offset()) - MOST_WAITING);
+            })
+        .sum();
   }
 }

@@ -72,8 +72,7 @@ final class PageTarget implements SinkTarget {
 
   private void step(Backoff pauses) throws InterruptedException {
     try {
-      throttle.await();
-      follower.step();
+      throttle.sent(follower.step());
       problem = "";
       pauses.reset();
     } catch (ExecutionException | RuntimeException e) {

@@ -4,6 +4,7 @@ import io.byssus.changes.TableName;
 import io.byssus.changes.TablePatterns;
 import io.byssus.definitions.changes.ChangeSourceSpec;
 import io.byssus.definitions.changes.DatabaseConnection;
+import io.byssus.expressions.ValueShape.Scalar;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.PreparedStatement;
@@ -37,8 +38,9 @@ final class TableCatalog implements AutoCloseable {
    *     or the database's own word
    * @param collation by which texts are compared; empty: it is none
    * @param place in the primary key, from 1 on; 0: it is not in it
+   * @param value what it is in expressions
    */
-  record Column(String name, String type, String collation, int place) {}
+  record Column(String name, String type, String collation, int place, Scalar value) {}
 
   private TableCatalog(Connection connection, ChangeSourceSpec source) {
     this.source = source;
@@ -77,7 +79,7 @@ final class TableCatalog implements AutoCloseable {
             type = MASKED;
           }
           if (place > 0 || !leftOut.matchColumn(table, name)) {
-            columns.put(name, new Column(name, type, collation, place));
+            columns.put(name, new Column(name, type, collation, place, value(rows.getString(2))));
           }
         }
       }
@@ -90,6 +92,14 @@ final class TableCatalog implements AutoCloseable {
       case "tinyint", "smallint", "mediumint", "int", "bigint", "year" -> "whole number";
       case "decimal" -> scale == 0 ? "whole number" : "decimal with " + scale + " places";
       default -> collation.isEmpty() || type.equals("enum") ? type : "text";
+    };
+  }
+
+  private static Scalar value(String type) {
+    return switch (type) {
+      case "tinyint", "smallint", "mediumint", "int", "year" -> Scalar.INT;
+      case "float", "double" -> Scalar.DOUBLE;
+      default -> Scalar.STRING;
     };
   }
 

@@ -188,7 +188,7 @@ final class ViewLoop implements AutoCloseable {
     topics.create(names.notifications(), partitions, ResultTopics.SETTINGS);
     List<TopicPartition> results =
         topics.create(names.topics().topic(names.documents()), partitions, ResultTopics.SETTINGS);
-    try (ViewTasks running = ViewTasks.start(names, inputs, admin, context, () -> !isServed())) {
+    try (ViewTasks running = new ViewTasks(names, inputs, admin, context, () -> !isServed())) {
       tasks = Optional.of(running);
       problem = "";
       look(admin, running, results);
@@ -239,8 +239,10 @@ final class ViewLoop implements AutoCloseable {
   private boolean backfill(ViewTasks running) {
     try {
       running.backfill();
+      problem = "";
       return true;
     } catch (ByssusClientException e) {
+      problem = "the backfill is tried again: " + e.getMessage();
       log.warn("the view {} tries its backfill again: {}", names.application(), e.toString());
       return false;
     }

@@ -28,14 +28,18 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** This process' tasks for a generation of a view, which all replayers divide among themselves. */
 final class ViewTasks implements AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(ViewTasks.class);
+
   /** Longer than a task can pause: a repeated write must not bring a deleted row back. */
   private static final Duration REMEMBER_DELETES = Duration.ofDays(7);
 
   /** Of the rows that refer to a changed one, so many are followed at once. */
-  private static final int PAGE_SIZE = 1_000;
+  private static final int PAGE_SIZE = NotificationThrottle.BATCH;
 
   /** Workers, and rounds of indexing. Two at least: one computes while the other waits. */
   private static final int AT_A_TIME =
@@ -56,7 +60,13 @@ final class ViewTasks implements AutoCloseable {
   /** Closed from the last to the first. */
   private final Deque<AutoCloseable> parts = new ArrayDeque<>();
 
-  private ViewTasks(
+  /**
+   * Starts them; returns at once.
+   *
+   * @param building whether the generation is incomplete, so that {@link #backfill} is still to
+   *     come or under way
+   */
+  ViewTasks(
       ViewNames names,
       ViewInputs inputs,
       Admin admin,
@@ -106,21 +116,6 @@ final class ViewTasks implements AutoCloseable {
     }
     pages.start();
     workers.forEach(DocumentLoop::start);
-  }
-
-  /**
-   * Starts them; returns at once.
-   *
-   * @param building whether the generation is incomplete, so that {@link #backfill} is still to
-   *     come or under way
-   */
-  static ViewTasks start(
-      ViewNames names,
-      ViewInputs inputs,
-      Admin admin,
-      ReplayerContext context,
-      BooleanSupplier building) {
-    return new ViewTasks(names, inputs, admin, context, building);
   }
 
   private static Namespace rows(ViewNames names, ReplayerContext context) {
@@ -204,7 +199,7 @@ final class ViewTasks implements AutoCloseable {
       try {
         parts.pop().close();
       } catch (Exception e) {
-        throw new IllegalStateException("a part of a view did not close", e);
+        log.warn("a part of a view did not close; the others are closed", e);
       }
     }
   }

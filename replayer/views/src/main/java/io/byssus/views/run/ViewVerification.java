@@ -34,7 +34,7 @@ final class ViewVerification {
   /** So many are judged together, which takes a wait for the pipeline. */
   private static final int MOST_SUSPECTS = 50_000;
 
-  private static final int REPAIRED_AT_ONCE = 1_000;
+  private static final int REPAIRED_AT_ONCE = NotificationThrottle.BATCH;
   private static final long POLL_MILLIS = 100;
 
   private final OperationTask task;
@@ -136,8 +136,9 @@ final class ViewVerification {
     var throttle = new NotificationThrottle(admin, names, inputs.partitions());
     try (var sender = new NotificationSender(context.kafka(), names, inputs.partitions())) {
       for (int from = 0; from < wrong.size(); from += REPAIRED_AT_ONCE) {
-        await(throttle::await);
+
         sender.force(wrong.subList(from, Math.min(wrong.size(), from + REPAIRED_AT_ONCE)));
+        await(() -> throttle.sent(REPAIRED_AT_ONCE));
       }
     }
   }

@@ -1,8 +1,14 @@
 package io.byssus.views.pipeline;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class DocumentBuilderTest {
@@ -23,5 +29,53 @@ class DocumentBuilderTest {
     view.put("tags", 1, Map.of("product_id", 7), 10);
 
     assertEquals("{\"items\":[[\"Acme\",1],[null,0]]}", view.document(1));
+  }
+
+  @Test
+  void aDocumentOfTooManyBytesIsAMarkerAndItsRowsAreNeverReadAtOnce() {
+    var view = new MemoryView("joins: [{many: shop.items, by: o}]");
+    view.put("orders", 1, Map.of(), 10);
+    IntStream.range(0, 200)
+        .forEach(id -> view.put("items", id, Map.of("o", 1, "text", "x".repeat(100_000)), 10));
+
+    assertTrue(view.document(1).contains("its rows have more than 16 MiB"));
+    assertTrue(view.mostRowsRead < 50);
+  }
+
+  @Test
+  void documentsThatShareALargeRowComeInSmallParts() {
+    var view = new MemoryView("joins: [{one: shop.customer, by: c}]");
+    view.put("customer", 1, Map.of("text", "x".repeat(500_000)), 10);
+    IntStream.range(0, 40).forEach(id -> view.put("orders", id, Map.of("c", 1), 10));
+    List<Integer> parts = new ArrayList<>();
+    view.builder()
+        .build(
+            IntStream.range(0, 40).mapToObj(MemoryView::key).toList(),
+            part -> parts.add(part.size()));
+
+    assertEquals(List.of(10, 10, 10, 10), parts);
+  }
+
+  @Test
+  void aShortListFindsItsRowBehindManyThatDoNotCountInFewScans() {
+    var view = new MemoryView("joins: [{many: shop.items, by: o, where: row.n >= 900, limit: 1}]");
+    view.put("orders", 1, Map.of(), 10);
+    IntStream.range(0, 1_000)
+        .forEach(id -> view.put("items", id, new TreeMap<>(Map.of("o", 1, "n", id)), 10));
+
+    assertEquals("{\"items\":[{\"n\":900,\"o\":1}]}", view.document(1));
+    assertTrue(view.scans < 10);
+  }
+
+  @Test
+  void aFilterThatFailsIsReportedUnlessItsColumnIsNull() {
+    var view = new MemoryView("where: row.total > 100");
+    view.put("orders", 1, Collections.singletonMap("total", null), 10);
+    view.put("orders", 2, Map.of("total", "200"), 10);
+
+    assertEquals("none", view.document(1));
+    assertEquals("", view.plan.problem());
+    assertEquals("none", view.document(2));
+    assertTrue(view.plan.problem().contains("their filter fails: row.total > 100"));
   }
 }

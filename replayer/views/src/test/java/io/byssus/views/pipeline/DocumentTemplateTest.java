@@ -91,12 +91,12 @@ class DocumentTemplateTest {
             Map.of(),
             Optional.of(
                 given -> {
-                  throw new IllegalStateException("no \"nick\"");
+                  throw new AssertionError("no \"nick\"");
                 }));
     Map<String, Object> document = JsonValues.readObject(template.write(row()));
     assertEquals("DOCUMENT_FAILED", document.get("byssus_error"));
     assertEquals(template.problem(), document.get("reason"));
-    assertTrue(template.problem().endsWith("IllegalStateException: no \"nick\""));
+    assertTrue(template.problem().endsWith("AssertionError: no \"nick\""));
   }
 
   private static Map<String, Object> small() {

@@ -25,6 +25,8 @@ final class MemoryView implements RowStore {
   private final ViewSpec spec;
   private final ModelStore store = new ModelStore(new Seed(0).random());
   private long version;
+  int scans;
+  int mostRowsRead;
 
   /**
    * @param settings of a view of the table {@code shop.orders}
@@ -49,19 +51,37 @@ final class MemoryView implements RowStore {
     var affected = new AtomicReference<Affected>();
     var state =
         new RowState(
-            new RowId(plan.tables().indexOf(new ViewTable("shop", "shop." + table)), key(id)),
-            ++version,
-            Optional.of(ByteString.copyFrom(JsonValues.write(row))));
+            row(table, id), ++version, Optional.of(ByteString.copyFrom(JsonValues.write(row))));
     new RowIndexer(plan, this, affected::set, pageSize)
         .index(List.of(new Changes(List.of(state), List.of(), false)));
     return affected.get();
   }
 
+  /** Deletes the row that was put last, at its own version, as a sweep right behind it does. */
+  void sweep(String table, long id, Notifications notifications) {
+    new RowIndexer(plan, this, notifications, 10)
+        .index(
+            List.of(
+                new Changes(
+                    List.of(new RowState(row(table, id), version, Optional.empty())),
+                    List.of(),
+                    false)));
+  }
+
+  RowId row(String table, long id) {
+    return new RowId(plan.tables().indexOf(new ViewTable("shop", "shop." + table)), key(id));
+  }
+
+  DocumentBuilder builder() {
+    return new DocumentBuilder(plan, this, new DocumentTemplate(spec.document(), Optional.empty()));
+  }
+
   String document(long id) {
-    var builder =
-        new DocumentBuilder(plan, this, new DocumentTemplate(spec.document(), Optional.empty()));
-    return new String(
-        builder.build(List.of(key(id))).get(key(id)).orElseThrow(), StandardCharsets.UTF_8);
+    return builder()
+        .build(List.of(key(id)))
+        .get(key(id))
+        .map(json -> new String(json, StandardCharsets.UTF_8))
+        .orElse("none");
   }
 
   @Override
@@ -72,11 +92,13 @@ final class MemoryView implements RowStore {
       cell.value()
           .ifPresent(value -> rows.put(id, StoredRow.of(cell.version(), value.toByteArray())));
     }
+    mostRowsRead = Math.max(mostRowsRead, rows.size());
     return rows;
   }
 
   @Override
   public List<List<String>> referring(List<Referring> questions) {
+    scans++;
     return questions.stream().map(this::answer).toList();
   }
 

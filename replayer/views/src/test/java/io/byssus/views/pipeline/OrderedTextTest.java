@@ -67,6 +67,20 @@ class OrderedTextTest {
   }
 
   @Test
+  void timesAreInTheOrderOfTheClock() {
+    inOrder(
+        List.of("-838:59:59", "-00:00:01", "00:00:00", "25:00:00", "25:00:00.5", "100:00:00"),
+        OrderedText::ofValue);
+    inOrder(
+        List.of(
+            "2026-03-29T02:30:00Z",
+            "2026-03-29T02:30:00.1Z",
+            "2026-03-29T02:30:00.15Z",
+            "2026-03-29T02:30:01Z"),
+        OrderedText::ofValue);
+  }
+
+  @Test
   void aLongTextEndsBetweenLetters() {
     String letters = "x".repeat(59);
     assertEquals("7" + letters, OrderedText.ofValue(letters + "\uD83D\uDE00 and more"));

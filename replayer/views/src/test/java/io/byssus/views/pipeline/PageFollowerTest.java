@@ -108,9 +108,24 @@ class PageFollowerTest {
     shop.follower.step();
     CompletableFuture<?> few = shop.change("customer", 2);
     shop.follower.step();
+    shop.follower.step();
 
     assertTrue(few.isDone());
     assertFalse(many.isDone());
+  }
+
+  @Test
+  void aLongWalkEndsHoweverManyShortOnesCome() {
+    var shop = new Shop();
+    shop.orders(0, 0, 30);
+    CompletableFuture<?> many = shop.change("customer", 0);
+    for (int other = 1; other <= 20 * 200; other++) {
+      assertFalse(shop.follower.add(new ReferencePage(1, MemoryView.key(other), "")).isDone());
+      if (other % 200 == 0) {
+        shop.follower.step();
+      }
+    }
+    assertTrue(many.isDone());
   }
 
   @Test

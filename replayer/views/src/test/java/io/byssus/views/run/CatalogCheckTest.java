@@ -2,10 +2,12 @@ package io.byssus.views.run;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.definitions.views.ViewSpec;
 import io.byssus.definitions.views.ViewTable;
 import io.byssus.definitions.yaml.Definitions;
+import io.byssus.expressions.ValueShape.Scalar;
 import io.byssus.process.ConfigException;
 import io.byssus.views.run.TableCatalog.Column;
 import java.util.LinkedHashMap;
@@ -23,23 +25,28 @@ class CatalogCheckTest {
       Map.of(
           table("orders"),
           columns(
-              new Column("id", NUMBER, "", 1),
-              new Column("customer_id", NUMBER, "", 0),
-              new Column("code", "text", "utf8mb4_general_ci", 0),
-              new Column("exact", "text", "utf8mb4_bin", 0)),
+              column("id", NUMBER, "", 1),
+              column("customer_id", NUMBER, "", 0),
+              column("code", "text", "utf8mb4_general_ci", 0),
+              column("exact", "text", "utf8mb4_bin", 0)),
           table("customers"),
-          columns(new Column("id", NUMBER, "", 1), new Column("name", "text", "utf8mb4_bin", 0)),
+          columns(column("id", NUMBER, "", 1), column("name", "text", "utf8mb4_bin", 0)),
           table("lines"),
           columns(
-              new Column("order_id", NUMBER, "", 1),
-              new Column("line", NUMBER, "", 2),
-              new Column("hash", "binary", "", 0)),
+              column("order_id", NUMBER, "", 1),
+              column("line", NUMBER, "", 2),
+              column("hash", "binary", "", 0)),
           table("codes"),
-          columns(new Column("code", "text", "utf8mb4_bin", 1)),
+          columns(column("code", "text", "utf8mb4_bin", 1)),
           table("hashes"),
-          columns(new Column("hash", "binary", "", 1)),
+          columns(column("hash", "binary", "", 1)),
           table("gone"),
           Map.of());
+
+  private static Column column(String name, String type, String collation, int place) {
+    return new Column(
+        name, type, collation, place, type.equals(NUMBER) ? Scalar.INT : Scalar.STRING);
+  }
 
   private static ViewTable table(String name) {
     return new ViewTable("shop", "shop." + name);
@@ -115,7 +122,8 @@ class CatalogCheckTest {
         "row.lines.map(l, {'n': l.line}).map(m, m.n)",
         "has(row.later) ? row.later : 0",
         "'later' in row ? row['later'] : 0",
-        "row[row.code]"
+        "row[row.code]",
+        "int(row.code) > 100 && row.code != null && row.lines.exists_one(l, l.line == 1)"
       })
   void whatMayBeThereIsAccepted(String expression) {
     assertEquals(
@@ -128,10 +136,24 @@ class CatalogCheckTest {
         List.of(
             "{name: buyer, one: shop.customers, by: id, where: row.nam != ''}\n"
                 + "  where: row.buyer.id > 0"),
-        "8: spec.joins[0].where: shop.customers has no column nam; did you mean name? (a filter"
-            + " sees no joins)",
-        "9: spec.where: shop.orders has no column buyer; it has id, customer_id, code, exact (a"
-            + " filter sees no joins)");
+        "8: spec.joins[0].where: shop.customers has no column nam; did you mean name?",
+        "9: spec.where: shop.orders has no column buyer; it has id, customer_id, code, exact");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "row.code > 100, string > int mixes types",
+    "row.code in [1], string in int mixes types",
+    "row.id == true, int == bool mixes types",
+    "row.id * 1.5 > 2.0, int * double mixes types",
+    "row.id, a condition is of type int",
+    "true && !row.id, a condition is of type int"
+  })
+  void aFilterThatNoRowCouldPassIsRefused(String filter, String problem) {
+    ConfigException refused =
+        assertThrows(
+            ConfigException.class, () -> read("{one: shop.customers, by: id}\n  where: " + filter));
+    assertTrue(refused.getMessage().contains("spec.where: " + problem), refused::getMessage);
   }
 
   private static List<String> withField(String expression) {
