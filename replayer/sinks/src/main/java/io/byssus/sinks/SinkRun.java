@@ -105,6 +105,12 @@ public final class SinkRun implements GenerationRun {
 
   /** Opens a consumer of a group, as all that carries topics of a generation has one. */
   public static KafkaConsumer<byte[], byte[]> consumer(WalConfig kafka, String group) {
+    return consumer(kafka, group, Map.of());
+  }
+
+  /** The same with some settings replaced. */
+  public static KafkaConsumer<byte[], byte[]> consumer(
+      WalConfig kafka, String group, Map<String, Object> own) {
     Map<String, Object> settings = new HashMap<>();
     settings.put("group.id", group);
     settings.put("client.id", group);
@@ -119,6 +125,7 @@ public final class SinkRun implements GenerationRun {
     settings.put("max.poll.records", 2_000);
     settings.put("max.partition.fetch.bytes", 512 * 1024);
     settings.put("fetch.max.bytes", 16 * 1024 * 1024);
+    settings.putAll(own);
     return new KafkaConsumer<>(
         kafka.with(settings), new ByteArrayDeserializer(), new ByteArrayDeserializer());
   }

@@ -56,8 +56,8 @@ final class ViewsRun {
   private static final List<String> VIEWS = List.of("orders", "customers", "accounts");
   private static final int WATCHED = 200;
 
-  /** Longer than the deadline of a read. */
-  private static final Duration HOLD = Duration.ofSeconds(15);
+  /** Twice this is longer than the deadline of a task's read. */
+  private static final Duration HOLD = Duration.ofSeconds(17);
 
   private static final JsonMapper JSON = new JsonMapper();
   private static final ReadOptions LINEARIZABLE =

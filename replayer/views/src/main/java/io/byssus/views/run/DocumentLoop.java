@@ -24,6 +24,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.clients.consumer.CommitFailedException;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
+import org.apache.kafka.clients.consumer.RangeAssignor;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -121,7 +122,7 @@ final class DocumentLoop implements AutoCloseable {
 
   private void run() {
     while (isOpen()) {
-      try (Consumer<byte[], byte[]> opened = SinkRun.consumer(kafka, names.workers());
+      try (Consumer<byte[], byte[]> opened = consumer();
           Producer<byte[], byte[]> producer = producer()) {
         consumer = opened;
         producer.initTransactions();
@@ -151,6 +152,23 @@ final class DocumentLoop implements AutoCloseable {
         closed.countDown();
       }
     }
+  }
+
+  /**
+   * Rebalances eagerly, so that a worker has nothing to compute while it joins its group. A
+   * consumer sends no heartbeats during a join: one that computed meanwhile could be evicted, and
+   * its return would do the same to the others. Members are sorted by their names, so each
+   * replayer's first worker gets a partition before any second one.
+   */
+  private Consumer<byte[], byte[]> consumer() {
+    return SinkRun.consumer(
+        kafka,
+        names.workers(),
+        Map.of(
+            "client.id",
+            thread.getName(),
+            "partition.assignment.strategy",
+            RangeAssignor.class.getName()));
   }
 
   private Producer<byte[], byte[]> producer() {

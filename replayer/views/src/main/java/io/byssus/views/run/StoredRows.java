@@ -13,6 +13,7 @@ import io.byssus.sinks.PendingWrites;
 import io.byssus.views.pipeline.RowId;
 import io.byssus.views.pipeline.RowStore;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
@@ -23,8 +24,14 @@ import java.util.function.BooleanSupplier;
 
 /** The mirrored rows of a view in their namespace. */
 final class StoredRows implements RowStore, AutoCloseable {
-  static final ReadOptions LINEARIZABLE =
-      ReadOptions.defaults().withConsistency(Consistency.LINEARIZABLE);
+  /**
+   * Long, so that tasks wait for replicas that lag. A round that gives up is repeated with all its
+   * writes, which makes them lag more.
+   */
+  private static final Duration DEADLINE = Duration.ofSeconds(30);
+
+  private static final ReadOptions LINEARIZABLE =
+      ReadOptions.defaults().withConsistency(Consistency.LINEARIZABLE).withDeadline(DEADLINE);
 
   /** For builds, verifications and sweeps, which a busy store refuses before its users' calls. */
   static final ReadOptions BACKGROUND = LINEARIZABLE.withCriticality(Criticality.SHEDDABLE);
@@ -53,7 +60,9 @@ final class StoredRows implements RowStore, AutoCloseable {
     }
     return writers.computeIfAbsent(
         background.getAsBoolean() ? Criticality.SHEDDABLE : Criticality.DEFAULT,
-        criticality -> namespace.writer(WriterOptions.defaults().withCriticality(criticality)));
+        criticality ->
+            namespace.writer(
+                WriterOptions.defaults().withDeadline(DEADLINE).withCriticality(criticality)));
   }
 
   @Override
