@@ -71,6 +71,10 @@ class SourceTreeTest {
           Map.entry(
               "replayer/views/src/main/java/io/byssus/views/run/ViewVerification.java", POLLED),
           Map.entry(
+              "replayer/views/src/main/java/io/byssus/views/run/NotificationThrottle.java", POLLED),
+          Map.entry("replayer/views/src/main/java/io/byssus/views/run/PageTarget.java", OWN_THREAD),
+          Map.entry("ops/bench/src/main/java/io/byssus/bench/cases/Views.java", POLLED),
+          Map.entry(
               "replayer/changes/src/main/java/io/byssus/changes/verify/TableComparison.java",
               "an operation's own thread: the database it reads from rests as long as it has"
                   + " worked"));
