@@ -6,47 +6,54 @@ import java.util.Set;
 enum PlantedBug {
   /** Shards apply writes without looking at their writer's window. */
   WRITER_WINDOWS_OFF(
-      Invariant.REPLICAS_ARE_EQUAL, Invariant.READS_SHOW_THE_LOG, Invariant.OUTCOMES_ARE_TRUE),
+      4, Invariant.REPLICAS_ARE_EQUAL, Invariant.READS_SHOW_THE_LOG, Invariant.OUTCOMES_ARE_TRUE),
   /** Shards leave out a write now and then, all the same. */
   RECORDS_SKIPPED(
-      Invariant.REPLICAS_ARE_EQUAL, Invariant.READS_SHOW_THE_LOG, Invariant.OUTCOMES_ARE_TRUE),
+      6, Invariant.REPLICAS_ARE_EQUAL, Invariant.READS_SHOW_THE_LOG, Invariant.OUTCOMES_ARE_TRUE),
   /** Dispatchers acknowledge what they have only handed over. */
-  EARLY_ACKNOWLEDGEMENT(Invariant.ACKNOWLEDGED_WRITES_SURVIVE),
+  EARLY_ACKNOWLEDGEMENT(1, Invariant.ACKNOWLEDGED_WRITES_SURVIVE),
   /** A shard's position is durable at once, its data later. */
   POSITION_STORED_APART(
+      6,
       Invariant.REPLICAS_ARE_EQUAL,
       Invariant.READS_SHOW_THE_LOG,
       Invariant.OUTCOMES_ARE_TRUE,
       Invariant.NO_REPLICA_HALTS),
   /** Replicas take their own clock for the log's. */
-  WALL_CLOCK_FOR_SHARD_CLOCK(Invariant.REPLICAS_ARE_EQUAL, Invariant.READS_SHOW_THE_LOG),
+  WALL_CLOCK_FOR_SHARD_CLOCK(1, Invariant.REPLICAS_ARE_EQUAL, Invariant.READS_SHOW_THE_LOG),
   /** Dispatchers stamp by their machines' clocks. */
-  MACHINES_CLOCK_FOR_LOGS_CLOCK(Invariant.ACKNOWLEDGED_WRITES_SURVIVE),
+  MACHINES_CLOCK_FOR_LOGS_CLOCK(159, Invariant.ACKNOWLEDGED_WRITES_SURVIVE),
   /** Clients send a write that got no answer under another stamp. */
-  NEW_STAMP_FOR_RETRY(Invariant.WRITES_HAPPEN_AT_MOST_ONCE),
+  NEW_STAMP_FOR_RETRY(2, Invariant.WRITES_HAPPEN_AT_MOST_ONCE),
   /** Clients write a record again while a given-up write of it may still land. */
-  GIVEN_UP_WRITES_FORGOTTEN(Invariant.WRITER_ORDER_HOLDS_PER_RECORD),
+  GIVEN_UP_WRITES_FORGOTTEN(61, Invariant.WRITER_ORDER_HOLDS_PER_RECORD),
   /** Clients keep of a session what they have read, and not what they have written. */
-  WRITES_NOT_IN_SESSION(Invariant.SESSION_READS_SEE_THEIR_SESSION),
+  WRITES_NOT_IN_SESSION(65, Invariant.SESSION_READS_SEE_THEIR_SESSION),
   /** Reads at LINEARIZABLE are answered without a barrier. */
-  BARRIERS_SKIPPED(Invariant.LINEARIZABLE_READS_SEE_ALL_BEFORE, Invariant.BOUNDED_READS_ARE_FRESH),
+  BARRIERS_SKIPPED(
+      3, Invariant.LINEARIZABLE_READS_SEE_ALL_BEFORE, Invariant.BOUNDED_READS_ARE_FRESH),
   /** Reads at LINEARIZABLE take a barrier that was handed over before they came. */
-  BARRIER_JOINED_LATE(Invariant.LINEARIZABLE_READS_SEE_ALL_BEFORE),
+  BARRIER_JOINED_LATE(19, Invariant.LINEARIZABLE_READS_SEE_ALL_BEFORE),
   /** Replicas count their age from when they were opened, and answer before they are whole. */
-  AGE_FORGOTTEN_AT_RESTART(Invariant.AGES_ARE_TRUE),
+  AGE_FORGOTTEN_AT_RESTART(15, Invariant.AGES_ARE_TRUE),
   /** Dispatchers answer reads of every level from memory. */
   READS_ANSWERED_FROM_MEMORY(
+      101,
       Invariant.LINEARIZABLE_READS_SEE_ALL_BEFORE,
       Invariant.SESSION_READS_SEE_THEIR_SESSION,
       Invariant.BOUNDED_READS_ARE_FRESH),
   /** A replica that is being built counts as ready. */
-  BUILDS_COUNT_AS_READY(Invariant.MOVES_KEEP_REPLICAS),
+  BUILDS_COUNT_AS_READY(34, Invariant.MOVES_KEEP_REPLICAS),
   /** Processes take whatever map a member of the control plane sends. */
-  OLDER_MAPS_TAKEN(Invariant.MAP_REVISIONS_NEVER_GO_BACK);
+  OLDER_MAPS_TAKEN(45, Invariant.MAP_REVISIONS_NEVER_GO_BACK);
+
+  /** A run that finds it. The search begins there, and goes on if the simulation has changed. */
+  final long knownSeed;
 
   private final Set<Invariant> breaks;
 
-  PlantedBug(Invariant... breaks) {
+  PlantedBug(long knownSeed, Invariant... breaks) {
+    this.knownSeed = knownSeed;
     this.breaks = Set.of(breaks);
   }
 

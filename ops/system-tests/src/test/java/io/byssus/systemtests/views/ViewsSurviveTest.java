@@ -29,6 +29,7 @@ final class ViewsSurviveTest {
       new ViewsRun.Size(500, 100, 1_000, List.of(Map.of(), Map.of(Victim.REPLAYER, 1)));
 
   @Test
+  @Tag("faults")
   void documentsAreRightAfterAReplayerWasKilled() throws Exception {
     run(config -> config.withNodes(1, 1, 1).withReplayers(1), SHORT, Seed.of("ViewsSurviveTest"));
   }
