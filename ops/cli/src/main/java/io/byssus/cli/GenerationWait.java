@@ -78,8 +78,7 @@ final class GenerationWait {
           waiting.remove(each);
         } else if (isRefused(now) && nanos.getAsLong() - begin > SILENCE_NANOS) {
           // No sooner: the report may be from before a table was corrected.
-          each.toldAt -= PAUSE_NANOS;
-          tell(each, doing(now.current().orElseThrow().parts()), nanos.getAsLong());
+          printIfNew(each, doing(now.current().orElseThrow().parts()), nanos.getAsLong());
           err.println(
               each
                   + " cannot be built; correct the definition or its tables, and apply it again"
@@ -173,7 +172,13 @@ final class GenerationWait {
   }
 
   private void tell(Awaited awaited, String what, long now) {
-    if (!what.equals(awaited.told) && now - awaited.toldAt >= PAUSE_NANOS) {
+    if (now - awaited.toldAt >= PAUSE_NANOS) {
+      printIfNew(awaited, what, now);
+    }
+  }
+
+  private void printIfNew(Awaited awaited, String what, long now) {
+    if (!what.equals(awaited.told)) {
       err.println("waiting for " + awaited + ": " + what);
       awaited.told = what;
       awaited.toldAt = now;

@@ -26,12 +26,12 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(FaultSuite.class)
 final class ViewsSurviveTest {
   private static final ViewsRun.Size SHORT =
-      new ViewsRun.Size(500, 100, 1_000, List.of(Map.of(), Map.of(Victim.REPLAYER, 1)));
+      new ViewsRun.Size(500, 200, 1_000, List.of(Map.of(), Map.of(Victim.REPLAYER, 1)));
 
   @Test
   @Tag("faults")
   void documentsAreRightAfterAReplayerWasKilled() throws Exception {
-    run(config -> config.withNodes(1, 1, 1).withReplayers(1), SHORT, Seed.of("ViewsSurviveTest"));
+    run(config -> config.withNodes(1, 1, 1).withReplayers(2), SHORT, Seed.of("ViewsSurviveTest"));
   }
 
   @Test

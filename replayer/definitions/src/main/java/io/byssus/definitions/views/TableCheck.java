@@ -4,7 +4,7 @@ import io.byssus.process.Section;
 import java.util.List;
 import java.util.Optional;
 
-/** Checks a view against its tables, for whoever can ask the database. */
+/** Checks a view against its tables. Only replayers have access to the database. */
 public interface TableCheck {
   /** Checks nothing. */
   TableCheck NONE = new TableCheck() {};

@@ -20,7 +20,6 @@ import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.clients.consumer.CommitFailedException;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
@@ -222,8 +221,8 @@ final class DocumentLoop implements AutoCloseable {
     if (notified.isEmpty()) {
       return;
     }
-    if (notified.size() < AT_ONCE && !pace.left().isZero()) {
-      LockSupport.parkNanos(pace.left().toNanos());
+    if (notified.size() < AT_ONCE) {
+      pace.await();
     }
     // A poll returns what was fetched when the last round began; the rest takes another fetch.
     read(from, REST);

@@ -7,7 +7,6 @@ import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 /**
@@ -63,7 +62,7 @@ final class IndexQueue {
   /** The next round; empty: this thread is not needed any more. */
   private List<Waiting> next() {
     if (!isFull()) {
-      LockSupport.parkNanos(pace.left().toNanos());
+      pace.await();
     }
     return take();
   }

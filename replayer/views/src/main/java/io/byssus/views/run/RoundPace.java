@@ -1,7 +1,7 @@
 package io.byssus.views.run;
 
-import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * Keeps rounds of work apart. However small, a round costs a barrier in each shard that it reads
@@ -18,8 +18,8 @@ final class RoundPace {
     next = System.nanoTime() + APART_NANOS;
   }
 
-  /** How long the next round should collect more work, unless it is full; zero: it is due. */
-  Duration left() {
-    return Duration.ofNanos(Math.max(0, next - System.nanoTime()));
+  /** Waits until the next round is due, so that it collects more work. A full round skips this. */
+  void await() {
+    LockSupport.parkNanos(next - System.nanoTime());
   }
 }

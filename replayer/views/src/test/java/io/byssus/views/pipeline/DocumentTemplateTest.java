@@ -91,12 +91,26 @@ class DocumentTemplateTest {
             Map.of(),
             Optional.of(
                 given -> {
-                  throw new AssertionError("no \"nick\"");
+                  throw new IllegalStateException("no \"nick\"");
                 }));
     Map<String, Object> document = JsonValues.readObject(template.write(row()));
     assertEquals("DOCUMENT_FAILED", document.get("byssus_error"));
     assertEquals(template.problem(), document.get("reason"));
-    assertTrue(template.problem().endsWith("AssertionError: no \"nick\""));
+    assertTrue(template.problem().endsWith("IllegalStateException: no \"nick\""));
+  }
+
+  @Test
+  void anErrorOfAClassLeavesAMarkerToo() {
+    var template =
+        new DocumentTemplate(
+            Map.of(),
+            Optional.of(
+                given -> {
+                  throw new AssertionError("no nick");
+                }));
+    assertEquals(
+        "DOCUMENT_FAILED", JsonValues.readObject(template.write(row())).get("byssus_error"));
+    assertTrue(template.problem().endsWith("AssertionError: no nick"));
   }
 
   private static Map<String, Object> small() {
