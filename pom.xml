@@ -32,25 +32,28 @@
     <module>client-sdk/example</module>
     <module>client-sdk/spark</module>
     <module>client-sdk/spark-example</module>
-    <module>ops/process</module>
-    <module>replayer/wal</module>
-    <module>replayer/definitions</module>
-    <module>replayer/connect-sink</module>
+    <module>control-plane/runtime</module>
     <module>control-plane/state</module>
     <module>control-plane/node</module>
-    <module>server/storage</module>
-    <module>server/node</module>
-    <module>dispatcher</module>
+    <module>replayer/wal</module>
+    <module>replayer/definitions</module>
+    <module>replayer/tables</module>
+    <module>replayer/connect-sink</module>
     <module>replayer/node</module>
     <module>replayer/sinks</module>
     <module>replayer/changes</module>
     <module>replayer/signals</module>
     <module>replayer/merge-queue</module>
     <module>replayer/views</module>
+    <module>server/storage</module>
+    <module>server/node</module>
+    <module>dispatcher</module>
     <module>ops/simulation</module>
     <module>ops/cluster</module>
-    <module>ops/bench</module>
     <module>ops/cli</module>
+    <module>ops/demo</module>
+    <module>ops/bench</module>
+    <module>ops/distribution</module>
     <module>ops/system-tests</module>
   </modules>
 
@@ -154,7 +157,7 @@
       </dependency>
       <dependency>
         <groupId>io.byssus</groupId>
-        <artifactId>byssus-process</artifactId>
+        <artifactId>byssus-runtime</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -175,6 +178,11 @@
       <dependency>
         <groupId>io.byssus</groupId>
         <artifactId>byssus-definitions</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.byssus</groupId>
+        <artifactId>byssus-tables</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -235,6 +243,11 @@
       <dependency>
         <groupId>io.byssus</groupId>
         <artifactId>byssus-cli</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.byssus</groupId>
+        <artifactId>byssus-demo</artifactId>
         <version>${project.version}</version>
       </dependency>
 

@@ -26,7 +26,7 @@
     </dependency>
     <dependency>
       <groupId>io.byssus</groupId>
-      <artifactId>byssus-process</artifactId>
+      <artifactId>byssus-runtime</artifactId>
     </dependency>
     <dependency>
       <groupId>io.byssus</groupId>

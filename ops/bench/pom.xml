@@ -53,6 +53,18 @@
       <artifactId>byssus-cluster</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.byssus</groupId>
+      <artifactId>byssus-tables</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.byssus</groupId>
+      <artifactId>byssus-cli</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>info.picocli</groupId>
+      <artifactId>picocli</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.grpc</groupId>
       <artifactId>grpc-stub</artifactId>
     </dependency>
@@ -103,11 +115,6 @@
     <dependency>
       <groupId>org.awaitility</groupId>
       <artifactId>awaitility</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>ch.qos.logback</groupId>
-      <artifactId>logback-classic</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

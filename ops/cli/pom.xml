@@ -19,8 +19,6 @@
     <!-- Outside of a git checkout these stay. -->
     <git.commit.id.describe>unknown</git.commit.id.describe>
     <git.commit.time>unknown</git.commit.time>
-    <!-- The launcher needs the folder only; packing takes most of its build's time. -->
-    <byssus.tar.skip>false</byssus.tar.skip>
   </properties>
 
   <dependencies>
@@ -45,20 +43,8 @@
       <artifactId>byssus-merge-queue</artifactId>
     </dependency>
     <dependency>
-      <groupId>io.byssus</groupId>
-      <artifactId>byssus-views</artifactId>
-    </dependency>
-    <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-clients</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.byssus</groupId>
-      <artifactId>byssus-bench</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.byssus</groupId>
-      <artifactId>byssus-embedded-mariadb</artifactId>
     </dependency>
     <dependency>
       <groupId>info.picocli</groupId>
@@ -71,10 +57,6 @@
     <dependency>
       <groupId>org.apache.commons</groupId>
       <artifactId>commons-csv</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.hdrhistogram</groupId>
-      <artifactId>HdrHistogram</artifactId>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
@@ -115,37 +97,6 @@
     </resources>
     <plugins>
       <plugin>
-        <artifactId>maven-enforcer-plugin</artifactId>
-        <executions>
-          <execution>
-            <!-- Here alone: this class path holds that of every other module, and reading all jars takes seconds. -->
-            <id>duplicates</id>
-            <phase>process-classes</phase>
-            <goals>
-              <goal>enforce</goal>
-            </goals>
-            <configuration>
-              <rules>
-                <banDuplicateClasses>
-                  <scopes>
-                    <scope>compile</scope>
-                    <scope>runtime</scope>
-                    <scope>provided</scope>
-                  </scopes>
-                  <findAllDuplicates>true</findAllDuplicates>
-                  <ignoreClasses>
-                    <!-- Three of Debezium's jars hold it, each the same. -->
-                    <ignoreClass>io.debezium.Module</ignoreClass>
-                    <!-- Several jars of Parquet hold what they need of it, all of one version. -->
-                    <ignoreClass>shaded.parquet.it.unimi.dsi.fastutil.*</ignoreClass>
-                  </ignoreClasses>
-                </banDuplicateClasses>
-              </rules>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
         <groupId>io.github.git-commit-id</groupId>
         <artifactId>git-commit-id-maven-plugin</artifactId>
         <executions>
@@ -168,42 +119,6 @@
                 <includeOnlyProperty>^git.commit.id.describe$</includeOnlyProperty>
                 <includeOnlyProperty>^git.commit.time$</includeOnlyProperty>
               </includeOnlyProperties>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <artifactId>maven-assembly-plugin</artifactId>
-        <configuration>
-          <finalName>byssus-${project.version}</finalName>
-          <appendAssemblyId>false</appendAssemblyId>
-          <attach>false</attach>
-          <tarLongFileMode>posix</tarLongFileMode>
-        </configuration>
-        <executions>
-          <execution>
-            <id>folder</id>
-            <phase>package</phase>
-            <goals>
-              <goal>single</goal>
-            </goals>
-            <configuration>
-              <descriptors>
-                <descriptor>src/assembly/folder.xml</descriptor>
-              </descriptors>
-            </configuration>
-          </execution>
-          <execution>
-            <id>tar</id>
-            <phase>package</phase>
-            <goals>
-              <goal>single</goal>
-            </goals>
-            <configuration>
-              <skipAssembly>${byssus.tar.skip}</skipAssembly>
-              <descriptors>
-                <descriptor>src/assembly/tar.xml</descriptor>
-              </descriptors>
             </configuration>
           </execution>
         </executions>

@@ -30,7 +30,7 @@
     </dependency>
     <dependency>
       <groupId>io.byssus</groupId>
-      <artifactId>byssus-process</artifactId>
+      <artifactId>byssus-runtime</artifactId>
     </dependency>
     <dependency>
       <groupId>io.byssus</groupId>

@@ -33,6 +33,11 @@
     </dependency>
     <dependency>
       <groupId>io.byssus</groupId>
+      <artifactId>byssus-demo</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.byssus</groupId>
       <artifactId>byssus-cluster</artifactId>
       <scope>test</scope>
     </dependency>

@@ -34,15 +34,15 @@
     </dependency>
     <dependency>
       <groupId>io.byssus</groupId>
-      <artifactId>byssus-process</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.byssus</groupId>
-      <artifactId>byssus-wal</artifactId>
+      <artifactId>byssus-runtime</artifactId>
     </dependency>
     <dependency>
       <groupId>io.byssus</groupId>
       <artifactId>byssus-definitions</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.byssus</groupId>
+      <artifactId>byssus-tables</artifactId>
     </dependency>
     <dependency>
       <groupId>io.byssus</groupId>

@@ -31,7 +31,7 @@
     </dependency>
     <dependency>
       <groupId>io.byssus</groupId>
-      <artifactId>byssus-definitions</artifactId>
+      <artifactId>byssus-tables</artifactId>
     </dependency>
 
     <!-- Every worker has these. -->
@@ -77,7 +77,7 @@
                   <include>io.byssus:byssus-connect-sink</include>
                   <include>io.byssus:byssus-client</include>
                   <include>io.byssus:byssus-cluster-map</include>
-                  <include>io.byssus:byssus-definitions</include>
+                  <include>io.byssus:byssus-tables</include>
                   <include>io.byssus:byssus-proto</include>
                   <include>io.grpc:*</include>
                   <include>io.perfmark:*</include>
@@ -93,14 +93,6 @@
                 </excludes>
               </artifactSet>
               <filters>
-                <filter>
-                  <artifact>io.byssus:byssus-definitions</artifact>
-                  <includes>
-                    <include>io/byssus/changes/KeyExpression*</include>
-                    <include>io/byssus/changes/RowKey*</include>
-                    <include>io/byssus/changes/TableName*</include>
-                  </includes>
-                </filter>
                 <filter>
                   <!-- The SDK reads bytes alike without them, and a relocated class would not find them. -->
                   <artifact>io.grpc:grpc-netty-shaded</artifact>

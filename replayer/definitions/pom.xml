@@ -13,7 +13,7 @@
 
   <artifactId>byssus-definitions</artifactId>
   <name>replayer/definitions</name>
-  <description>Definitions: what is declared in YAML, and its checks</description>
+  <description>Definitions in YAML, expressions in CEL, and the plug-in interface of feature families</description>
 
   <properties>
     <errorprone.plugin>-Xplugin:ErrorProne</errorprone.plugin>
@@ -30,19 +30,11 @@
     </dependency>
     <dependency>
       <groupId>io.byssus</groupId>
-      <artifactId>byssus-process</artifactId>
+      <artifactId>byssus-client</artifactId>
     </dependency>
     <dependency>
       <groupId>io.byssus</groupId>
-      <artifactId>byssus-wal</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.grpc</groupId>
-      <artifactId>grpc-netty-shaded</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.kafka</groupId>
-      <artifactId>kafka-clients</artifactId>
+      <artifactId>byssus-runtime</artifactId>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
@@ -60,11 +52,6 @@
     <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.byssus</groupId>
-      <artifactId>byssus-embedded-kafka</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -34,11 +34,7 @@
     </dependency>
     <dependency>
       <groupId>io.byssus</groupId>
-      <artifactId>byssus-process</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.byssus</groupId>
-      <artifactId>byssus-wal</artifactId>
+      <artifactId>byssus-runtime</artifactId>
     </dependency>
     <dependency>
       <groupId>io.byssus</groupId>

@@ -34,7 +34,7 @@
     </dependency>
     <dependency>
       <groupId>io.byssus</groupId>
-      <artifactId>byssus-process</artifactId>
+      <artifactId>byssus-runtime</artifactId>
     </dependency>
     <dependency>
       <groupId>io.byssus</groupId>
@@ -43,6 +43,10 @@
     <dependency>
       <groupId>io.byssus</groupId>
       <artifactId>byssus-definitions</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.byssus</groupId>
+      <artifactId>byssus-tables</artifactId>
     </dependency>
     <dependency>
       <groupId>io.byssus</groupId>

@@ -21,6 +21,10 @@
       <artifactId>byssus-proto</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.byssus</groupId>
+      <artifactId>byssus-runtime</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-clients</artifactId>
     </dependency>
@@ -47,11 +51,6 @@
     <dependency>
       <groupId>io.byssus</groupId>
       <artifactId>byssus-embedded-kafka</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>ch.qos.logback</groupId>
-      <artifactId>logback-classic</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

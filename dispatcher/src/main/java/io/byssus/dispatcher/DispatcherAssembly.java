@@ -1,20 +1,13 @@
 package io.byssus.dispatcher;
 
-import io.byssus.changes.ChangeService;
-import io.byssus.changes.StoredGenerations;
 import io.byssus.clustermap.ClusterMapWatcher;
 import io.byssus.clustermap.ControlPlaneClient;
-import io.byssus.clustermap.NodeLease;
-import io.byssus.clustermap.WatchHub;
-import io.byssus.clustermap.quotas.QuotaGate;
 import io.byssus.clustermap.replicas.EventLoops;
 import io.byssus.clustermap.replicas.ReplicaBoard;
 import io.byssus.clustermap.replicas.ReplicaWatcher;
 import io.byssus.clustermap.replicas.ReplicaWatcherHost;
 import io.byssus.clustermap.replicas.ServerChannels;
 import io.byssus.clustermap.replicas.ShardRouter;
-import io.byssus.definitions.changes.ChangeSourceSpec;
-import io.byssus.definitions.changes.SinkSpec;
 import io.byssus.dispatcher.calls.DispatcherMetrics;
 import io.byssus.dispatcher.calls.LeaderCalls;
 import io.byssus.dispatcher.calls.NamespaceResolver;
@@ -26,30 +19,28 @@ import io.byssus.dispatcher.reads.CollectedReads;
 import io.byssus.dispatcher.reads.ReadPath;
 import io.byssus.dispatcher.writes.FullNamespaces;
 import io.byssus.dispatcher.writes.Writes;
-import io.byssus.mergequeue.service.MergeQueueRouter;
 import io.byssus.model.StampTimes;
-import io.byssus.process.ClockWatch;
-import io.byssus.process.DataDirectory;
-import io.byssus.process.DirectMemory;
-import io.byssus.process.ForwardCriticality;
-import io.byssus.process.ForwardRequestId;
-import io.byssus.process.GrpcListener;
-import io.byssus.process.HostPort;
-import io.byssus.process.MetricsEndpoint;
-import io.byssus.process.PaidCalls;
-import io.byssus.process.ProcessLifecycle;
-import io.byssus.process.ProcessMetrics;
-import io.byssus.process.Readiness;
-import io.byssus.process.RequestId;
 import io.byssus.proto.admin.v1.NodeRole;
-import io.byssus.proto.changes.v1.ChangeServiceGrpc;
 import io.byssus.proto.internal.v1.Cluster;
 import io.byssus.proto.internal.v1.ControlPlaneServiceGrpc;
 import io.byssus.proto.internal.v1.Node;
 import io.byssus.proto.kv.v1.KvServiceGrpc;
-import io.byssus.proto.operations.v1.OperationServiceGrpc;
-import io.byssus.signals.service.SignalService;
-import io.byssus.views.service.ViewService;
+import io.byssus.runtime.ClockWatch;
+import io.byssus.runtime.DataDirectory;
+import io.byssus.runtime.DirectMemory;
+import io.byssus.runtime.ForwardCriticality;
+import io.byssus.runtime.ForwardRequestId;
+import io.byssus.runtime.GrpcListener;
+import io.byssus.runtime.MetricsEndpoint;
+import io.byssus.runtime.PaidCalls;
+import io.byssus.runtime.ProcessLifecycle;
+import io.byssus.runtime.ProcessMetrics;
+import io.byssus.runtime.Readiness;
+import io.byssus.runtime.RequestId;
+import io.byssus.runtime.config.HostPort;
+import io.byssus.runtime.membership.NodeLease;
+import io.byssus.runtime.membership.WatchHub;
+import io.byssus.runtime.quotas.QuotaGate;
 import io.byssus.wal.ElapsedClock;
 import io.byssus.wal.KafkaWal;
 import io.byssus.wal.LogClock;
@@ -61,6 +52,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -208,21 +200,18 @@ final class DispatcherAssembly {
                 FollowedMap.of(map), () -> map.connectedTo().isPresent(), System::nanoTime));
     metrics.registry().gauge("byssus.dispatcher.map.watchers", watches, WatchHub::watchers);
     LeaderCalls leader = new LeaderCalls(controlPlane, System::nanoTime);
-    ChangeService changes = changes(controlPlane, map);
     OperationService operations = new OperationService(leader);
-    metrics.registry().gauge("byssus.dispatcher.subscribers", changes, ChangeService::subscribers);
-    List<BindableService> rarelyCalled =
-        List.of(
-            new AdminService(leader, sizer),
-            new DefinitionService(leader),
-            operations,
-            changes,
-            closing(
-                "events",
-                new SignalService(
-                    new CollectedReads(reads, System::nanoTime), config.kafka(), controlPlane)),
-            closing("queues", new MergeQueueRouter(() -> map.current().nodes(), controlPlane)),
-            closing("views", new ViewService(config.kafka(), controlPlane, changes)));
+    FamilyHost families =
+        new FamilyHost(
+            config.kafka(),
+            controlPlane,
+            map::current,
+            new CollectedReads(reads, System::nanoTime),
+            metrics.registry(),
+            lifecycle);
+    List<BindableService> rarelyCalled = new ArrayList<>(families.services());
+    rarelyCalled.addAll(
+        List.of(new AdminService(leader, sizer), new DefinitionService(leader), operations));
     GrpcListener listener =
         listen(kv, new MapService(watches), rarelyCalled, loops, metrics.registry());
     try {
@@ -234,7 +223,7 @@ final class DispatcherAssembly {
       // Closed first: streams would never end by themselves.
       closing("streams of writes", kv.streams());
       lifecycle.closeAtStop("streams of the map", watches::endStreams);
-      closing("subscriptions", changes);
+      families.closeStreamsAtStop();
       closing("streams of operations", operations);
     }
     MapFollower follower =
@@ -325,15 +314,6 @@ final class DispatcherAssembly {
             hooks));
   }
 
-  private ChangeService changes(ControlPlaneClient controlPlane, ClusterMapWatcher map) {
-    return new ChangeService(
-        config.kafka(),
-        () -> map.current().cluster().map(Cluster::getName).orElse(""),
-        new StoredGenerations(controlPlane, ChangeSourceSpec.KIND.name(), System::nanoTime),
-        new StoredGenerations(controlPlane, SinkSpec.KIND.name(), System::nanoTime),
-        Runtime.getRuntime().maxMemory() / 8);
-  }
-
   private GrpcListener listen(
       KvService kv,
       MapService maps,
@@ -351,10 +331,14 @@ final class DispatcherAssembly {
             // Nothing else here takes much of it.
             .restingBytes(DirectMemory.maxBytes() / 2)
             .serviceOnEventLoop(maps)
-            .endless(ControlPlaneServiceGrpc.getWatchMethod())
-            .endless(ChangeServiceGrpc.getSubscribeMethod())
-            .endless(OperationServiceGrpc.getWatchOperationMethod());
-    rarelyCalled.forEach(listener::service);
+            .endless(ControlPlaneServiceGrpc.getWatchMethod());
+    for (BindableService service : rarelyCalled) {
+      listener.service(service);
+      // The server streams of these services are watches and subscriptions.
+      service.bindService().getServiceDescriptor().getMethods().stream()
+          .filter(method -> !method.getType().serverSendsOneMessage())
+          .forEach(listener::endless);
+    }
     return listener.start();
   }
 

@@ -1,10 +1,10 @@
 package io.byssus.dispatcher;
 
-import io.byssus.process.ConfigReader;
-import io.byssus.process.HostPort;
-import io.byssus.process.ProcessConfig;
-import io.byssus.process.Section;
-import io.byssus.wal.WalConfig;
+import io.byssus.runtime.ProcessConfig;
+import io.byssus.runtime.config.ConfigReader;
+import io.byssus.runtime.config.HostPort;
+import io.byssus.runtime.config.Section;
+import io.byssus.runtime.kafka.KafkaClients;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -30,7 +30,7 @@ public record DispatcherConfig(
     Map<String, String> labels,
     ProcessConfig process,
     List<HostPort> controlPlane,
-    WalConfig kafka,
+    KafkaClients kafka,
     Optional<Path> data,
     Duration lagLimit,
     int mostCalls) {
@@ -46,14 +46,14 @@ public record DispatcherConfig(
 
   /** A dispatcher with the usual bounds, no labels and no data directory. */
   public DispatcherConfig(
-      String nodeId, ProcessConfig process, List<HostPort> controlPlane, WalConfig kafka) {
+      String nodeId, ProcessConfig process, List<HostPort> controlPlane, KafkaClients kafka) {
     this(nodeId, Map.of(), process, controlPlane, kafka, Optional.empty(), LAG_LIMIT, MOST_CALLS);
   }
 
   /**
    * Reads a file.
    *
-   * @throws io.byssus.process.ConfigException with all that is wrong with it
+   * @throws io.byssus.runtime.config.ConfigException with all that is wrong with it
    */
   public static DispatcherConfig read(Path file) {
     return ConfigReader.read(file, DispatcherConfig::read);
@@ -73,8 +73,8 @@ public record DispatcherConfig(
         r.integer("most-calls", 1, 1_000_000).orElse(MOST_CALLS));
   }
 
-  private static WalConfig readKafka(Section k) {
-    return new WalConfig(
+  private static KafkaClients readKafka(Section k) {
+    return new KafkaClients(
         k.string("bootstrap").required(), k.properties("properties").orElse(Map.of()));
   }
 }

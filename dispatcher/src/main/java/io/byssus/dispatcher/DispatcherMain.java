@@ -1,11 +1,11 @@
 package io.byssus.dispatcher;
 
 import io.byssus.model.ByssusException;
-import io.byssus.process.ConfigException;
-import io.byssus.process.ExitWithStdin;
-import io.byssus.process.NodeLives;
-import io.byssus.process.ProcessLifecycle;
-import io.byssus.process.Readiness;
+import io.byssus.runtime.ExitWithStdin;
+import io.byssus.runtime.NodeLives;
+import io.byssus.runtime.ProcessLifecycle;
+import io.byssus.runtime.Readiness;
+import io.byssus.runtime.config.ConfigException;
 import java.io.IOException;
 import java.nio.file.Path;
 

@@ -1,8 +1,8 @@
 package io.byssus.dispatcher;
 
-import io.byssus.process.HostPort;
-import io.byssus.process.ProcessLifecycle;
-import io.byssus.process.Readiness;
+import io.byssus.runtime.ProcessLifecycle;
+import io.byssus.runtime.Readiness;
+import io.byssus.runtime.config.HostPort;
 import java.io.IOException;
 
 /**

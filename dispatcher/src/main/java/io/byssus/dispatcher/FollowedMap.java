@@ -2,8 +2,8 @@ package io.byssus.dispatcher;
 
 import io.byssus.clustermap.ClusterImage;
 import io.byssus.clustermap.ClusterMapWatcher;
-import io.byssus.clustermap.WatchedMap;
 import io.byssus.proto.internal.v1.MapChange;
+import io.byssus.runtime.membership.WatchedMap;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

@@ -1,9 +1,9 @@
 package io.byssus.dispatcher;
 
-import io.byssus.clustermap.WatchHub;
 import io.byssus.proto.internal.v1.ControlPlaneServiceGrpc.ControlPlaneServiceImplBase;
 import io.byssus.proto.internal.v1.WatchRequest;
 import io.byssus.proto.internal.v1.WatchResponse;
+import io.byssus.runtime.membership.WatchHub;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 

@@ -39,20 +39,19 @@ class DefinitionTest {
   private static String source(String name, String more) {
     return """
     apiVersion: byssus/v1
-    kind: ChangeSource
+    kind: Source
     metadata: {name: %s}
     spec:
-      mariadb: {address: "127.0.0.1:3306", user: byssus, passwordFile: shop}
-      tables: [shop.orders]
+      table: shop.orders
     %s---
     """
         .formatted(name, more);
   }
 
-  private static String sink(String name, String from, String more) {
+  private static String copy(String name, String from, String more) {
     return """
     apiVersion: byssus/v1
-    kind: Sink
+    kind: Copy
     metadata: {name: %s}
     spec:
       from: %s
@@ -64,47 +63,43 @@ class DefinitionTest {
   @Test
   void whatIsAppliedIsToldInTheOrderOfTheText() {
     List<AppliedDefinition> applied =
-        apply(sink("orders", "shop", "  tables: [shop.customers]\n") + source("shop", ""));
-    assertEquals("Sink orders CREATED", told(applied.get(0)));
-    assertEquals("ChangeSource shop CREATED", told(applied.get(1)));
+        apply(copy("orders", "shop", "  table: shop.customers\n") + source("shop", ""));
+    assertEquals("Copy orders CREATED", told(applied.get(0)));
+    assertEquals("Source shop CREATED", told(applied.get(1)));
     assertEquals(
-        List.of("ChangeSource shop does not capture shop.customers"),
-        applied.get(0).getWarningsList());
-    Definition sink = get("Sink", "orders");
-    assertEquals("shop", sink.getGenerations(0).getInputs(0).getName());
+        List.of("Source shop does not capture shop.customers"), applied.get(0).getWarningsList());
+    Definition copy = get("Copy", "orders");
+    assertEquals("shop", copy.getGenerations(0).getInputs(0).getName());
     assertTrue(
         definitions()
             .listDefinitions(ListDefinitionsRequest.getDefaultInstance())
             .getDefinitionsList()
-            .contains(sink));
+            .contains(copy));
   }
 
   @Test
   void onlyWhatMeansSomethingElseIsBuiltAnew() {
     apply(source("stock", ""));
-    apply(sink("stocked", "stock", ""));
+    apply(copy("stocked", "stock", ""));
     AppliedDefinition same = apply("# for the web shop\n" + source("stock", "")).get(0);
-    assertEquals("ChangeSource stock UNCHANGED", told(same));
-    assertTrue(get("ChangeSource", "stock").getGenerations(0).getYaml().startsWith("# for"));
+    assertEquals("Source stock UNCHANGED", told(same));
+    assertTrue(get("Source", "stock").getGenerations(0).getYaml().startsWith("# for"));
 
     String changed = source("stock", "  partitions: 8\n");
     ApplyDefinitionsRequest check =
         ApplyDefinitionsRequest.newBuilder().setYaml(changed).setValidateOnly(true).build();
     AppliedDefinition checked = definitions().applyDefinitions(check).getApplied(0);
-    assertEquals("ChangeSource stock CHANGED", told(checked));
+    assertEquals("Source stock CHANGED", told(checked));
     assertEquals(
-        List.of("Sink stocked reads from it, and is built anew too"), checked.getWarningsList());
-    assertEquals(1, get("ChangeSource", "stock").getGenerationsCount());
+        List.of("Copy stocked reads from it, and is built anew too"), checked.getWarningsList());
+    assertEquals(1, get("Source", "stock").getGenerationsCount());
 
     apply(changed);
-    assertEquals(2, get("ChangeSource", "stock").getGenerationsCount());
+    assertEquals(2, get("Source", "stock").getGenerationsCount());
     Definition back =
         definitions()
             .rollbackDefinition(
-                RollbackDefinitionRequest.newBuilder()
-                    .setKind("ChangeSource")
-                    .setName("stock")
-                    .build())
+                RollbackDefinitionRequest.newBuilder().setKind("Source").setName("stock").build())
             .getDefinition();
     assertEquals(GenerationState.SERVING, back.getGenerations(1).getState());
   }
@@ -116,12 +111,12 @@ class DefinitionTest {
         List.of(
             new FieldProblem(
                 "yaml",
-                "5:9: there is no ChangeSource sakile (did you mean sakila?); declare it here, or"
+                "5:9: there is no Source sakile (did you mean sakila?); declare it here, or"
                     + " apply it first")),
-        refused(sink("films", "sakile", "")).problems());
+        refused(copy("films", "sakile", "")).problems());
     ByssusException wrong = refused(source("A", "  x: 1\n"));
     assertEquals(ErrorCode.INVALID_REQUEST, wrong.code());
-    assertEquals("7:3: unknown setting spec.x", wrong.problems().get(1).problem());
+    assertEquals("6:3: unknown setting spec.x", wrong.problems().get(1).problem());
     assertTrue(wrong.getMessage().startsWith("2 problems, the first in line 3: "), wrong::toString);
   }
 
@@ -138,11 +133,11 @@ class DefinitionTest {
   @Test
   void whatIsNotThereIsAnErrorThatNamesWhatIs() {
     apply(source("crm", ""));
-    ByssusException none = TestCluster.failure(() -> get("ChangeSource", "crn"));
+    ByssusException none = TestCluster.failure(() -> get("Source", "crn"));
     assertEquals(ErrorCode.DEFINITION_NOT_FOUND, none.code());
-    assertEquals("there is no ChangeSource crn; did you mean crm?", none.getMessage());
+    assertEquals("there is no Source crn; did you mean crm?", none.getMessage());
     DeleteDefinitionRequest delete =
-        DeleteDefinitionRequest.newBuilder().setKind("ChangeSource").setName("crm").build();
+        DeleteDefinitionRequest.newBuilder().setKind("Source").setName("crm").build();
     definitions().deleteDefinition(delete);
     assertEquals(
         ErrorCode.DEFINITION_NOT_FOUND,

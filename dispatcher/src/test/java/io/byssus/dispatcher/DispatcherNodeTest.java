@@ -9,11 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.byssus.dispatcher.calls.TestHooks;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
-import io.byssus.process.ConfigException;
-import io.byssus.process.HostPort;
-import io.byssus.process.ProcessConfig;
-import io.byssus.process.ProcessLifecycle;
-import io.byssus.process.Readiness;
 import io.byssus.proto.admin.v1.AdminServiceGrpc;
 import io.byssus.proto.admin.v1.DescribeNamespaceRequest;
 import io.byssus.proto.admin.v1.ListNodesRequest;
@@ -24,10 +19,15 @@ import io.byssus.proto.internal.v1.Node;
 import io.byssus.proto.internal.v1.ShardAssignment;
 import io.byssus.proto.kv.v1.KvServiceGrpc;
 import io.byssus.proto.log.v1.LogRecord;
+import io.byssus.runtime.ProcessConfig;
+import io.byssus.runtime.ProcessLifecycle;
+import io.byssus.runtime.Readiness;
+import io.byssus.runtime.config.ConfigException;
+import io.byssus.runtime.config.HostPort;
+import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.wal.InMemoryWal;
 import io.byssus.wal.LogClock;
 import io.byssus.wal.Wal;
-import io.byssus.wal.WalConfig;
 import io.grpc.ManagedChannel;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
@@ -298,7 +298,7 @@ class DispatcherNodeTest {
             Map.of("zone", "a"),
             new ProcessConfig(ANY, ANY, ANY),
             List.of(controlPlane.address()),
-            new WalConfig("127.0.0.1:1"),
+            new KafkaClients("127.0.0.1:1"),
             data,
             Duration.ofSeconds(60),
             mostCalls);

@@ -4,13 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.clustermap.ClusterImage;
-import io.byssus.clustermap.WatchedMap.Step;
 import io.byssus.proto.internal.v1.ClusterMap;
 import io.byssus.proto.internal.v1.MapChange;
 import io.byssus.proto.internal.v1.NamespaceEntry;
 import io.byssus.proto.internal.v1.Node;
 import io.byssus.proto.internal.v1.ShardAssignment;
 import io.byssus.proto.log.v1.NamespaceRules;
+import io.byssus.runtime.membership.WatchedMap.Step;
 import io.byssus.testkit.Seed;
 import java.util.ArrayList;
 import java.util.List;

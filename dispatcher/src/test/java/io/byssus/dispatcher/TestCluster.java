@@ -5,10 +5,6 @@ import io.byssus.dispatcher.calls.TestHooks;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.model.GrpcErrors;
-import io.byssus.process.HostPort;
-import io.byssus.process.ProcessConfig;
-import io.byssus.process.ProcessLifecycle;
-import io.byssus.process.Readiness;
 import io.byssus.proto.admin.v1.NodeRole;
 import io.byssus.proto.internal.v1.Cluster;
 import io.byssus.proto.internal.v1.LogIdentity;
@@ -24,10 +20,14 @@ import io.byssus.proto.kv.v1.PutRequest;
 import io.byssus.proto.kv.v1.WriteOptions;
 import io.byssus.proto.kv.v1.WriteResponse;
 import io.byssus.proto.log.v1.LogRecord;
+import io.byssus.runtime.ProcessConfig;
+import io.byssus.runtime.ProcessLifecycle;
+import io.byssus.runtime.Readiness;
+import io.byssus.runtime.config.HostPort;
+import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.wal.InMemoryWal;
 import io.byssus.wal.LogEntry;
 import io.byssus.wal.Wal;
-import io.byssus.wal.WalConfig;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
@@ -139,7 +139,7 @@ public final class TestCluster implements AutoCloseable {
             Map.of(),
             new ProcessConfig(any, any, any),
             List.of(controlPlane.address()),
-            new WalConfig("127.0.0.1:1"),
+            new KafkaClients("127.0.0.1:1"),
             Optional.empty(),
             Duration.ofSeconds(60),
             4_000);

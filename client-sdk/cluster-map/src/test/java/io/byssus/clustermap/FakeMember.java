@@ -4,12 +4,8 @@ import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.model.GrpcErrors;
 import io.byssus.proto.internal.v1.ControlPlaneServiceGrpc;
-import io.byssus.proto.internal.v1.DeregisterNodeRequest;
-import io.byssus.proto.internal.v1.DeregisterNodeResponse;
 import io.byssus.proto.internal.v1.HeartbeatRequest;
 import io.byssus.proto.internal.v1.HeartbeatResponse;
-import io.byssus.proto.internal.v1.RegisterNodeRequest;
-import io.byssus.proto.internal.v1.RegisterNodeResponse;
 import io.byssus.proto.internal.v1.WatchRequest;
 import io.byssus.proto.internal.v1.WatchResponse;
 import io.grpc.Server;
@@ -38,10 +34,6 @@ final class FakeMember implements AutoCloseable {
   /** The cluster that it is of; those that say another are refused. */
   volatile String clusterId = "c";
 
-  /** Answers to registrations; throws what the member refuses with. */
-  volatile Function<RegisterNodeRequest, RegisterNodeResponse> onRegister =
-      request -> RegisterNodeResponse.newBuilder().setLeaseMs(300).build();
-
   /** Answers to heartbeats; empty: none at all, as of a member that hangs. */
   volatile Function<HeartbeatRequest, Optional<HeartbeatResponse>> onHeartbeat =
       request -> Optional.of(HeartbeatResponse.newBuilder().setLeaseMs(300).build());
@@ -49,9 +41,7 @@ final class FakeMember implements AutoCloseable {
   /** What a watch does once it is open. */
   volatile BiConsumer<WatchRequest, StreamObserver<WatchResponse>> onWatch = (request, steps) -> {};
 
-  final List<RegisterNodeRequest> registrations = new CopyOnWriteArrayList<>();
   final List<HeartbeatRequest> heartbeats = new CopyOnWriteArrayList<>();
-  final List<DeregisterNodeRequest> deregistrations = new CopyOnWriteArrayList<>();
   final List<WatchRequest> watches = new CopyOnWriteArrayList<>();
 
   FakeMember() throws IOException {
@@ -105,23 +95,9 @@ final class FakeMember implements AutoCloseable {
 
   private final class Service extends ControlPlaneServiceGrpc.ControlPlaneServiceImplBase {
     @Override
-    public void registerNode(
-        RegisterNodeRequest request, StreamObserver<RegisterNodeResponse> answer) {
-      registrations.add(request);
-      answer(answer, () -> Optional.of(onRegister.apply(request)));
-    }
-
-    @Override
     public void heartbeat(HeartbeatRequest request, StreamObserver<HeartbeatResponse> answer) {
       heartbeats.add(request);
       answer(answer, () -> onHeartbeat.apply(request));
-    }
-
-    @Override
-    public void deregisterNode(
-        DeregisterNodeRequest request, StreamObserver<DeregisterNodeResponse> answer) {
-      deregistrations.add(request);
-      answer(answer, () -> Optional.of(DeregisterNodeResponse.getDefaultInstance()));
     }
 
     @Override

@@ -3,7 +3,7 @@ package io.byssus.dispatcher.definitions;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.model.FieldProblem;
-import io.byssus.process.ConfigProblem;
+import io.byssus.runtime.config.ConfigProblem;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;

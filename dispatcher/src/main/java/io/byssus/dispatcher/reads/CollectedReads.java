@@ -1,18 +1,18 @@
 package io.byssus.dispatcher.reads;
 
+import io.byssus.definitions.family.StoreReads;
 import io.byssus.dispatcher.calls.CallDeadline;
 import io.byssus.proto.kv.v1.MultiScanRequest;
 import io.byssus.proto.kv.v1.MultiScanResponse;
 import io.byssus.proto.kv.v1.ScanShardRequest;
 import io.byssus.proto.kv.v1.ScanShardResponse;
-import io.byssus.signals.service.SignalReads;
 import io.grpc.Context;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 
 /** Scans for other parts of this process. */
-public final class CollectedReads implements SignalReads {
+public final class CollectedReads implements StoreReads {
   private static final long MOST_BYTES = 4L << 20;
 
   private final ReadPath reads;

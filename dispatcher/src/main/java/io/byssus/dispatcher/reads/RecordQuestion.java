@@ -1,11 +1,11 @@
 package io.byssus.dispatcher.reads;
 
 import io.byssus.clustermap.replicas.ReadLevel;
-import io.byssus.process.CallCriticality;
 import io.byssus.proto.internal.v1.ShardGetRequest;
 import io.byssus.proto.internal.v1.ShardView;
 import io.byssus.proto.kv.v1.Criticality;
 import io.byssus.proto.kv.v1.Key;
+import io.byssus.runtime.CallCriticality;
 
 /**
  * What one read of a record asks, whatever its level: reads that ask the same are equal.

@@ -2,11 +2,11 @@ package io.byssus.dispatcher.writes;
 
 import io.byssus.dispatcher.calls.CallDeadline;
 import io.byssus.model.Limits;
-import io.byssus.process.CallCriticality;
 import io.byssus.proto.internal.v1.AwaitAppliedResponse;
 import io.byssus.proto.internal.v1.WriteOutcome;
 import io.byssus.proto.kv.v1.Criticality;
 import io.byssus.proto.log.v1.WriterStamp;
+import io.byssus.runtime.CallCriticality;
 import io.grpc.Context;
 import java.time.Duration;
 import java.util.ArrayDeque;

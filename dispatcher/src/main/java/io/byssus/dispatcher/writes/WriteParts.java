@@ -1,11 +1,11 @@
 package io.byssus.dispatcher.writes;
 
-import io.byssus.clustermap.quotas.QuotaGate;
 import io.byssus.dispatcher.calls.DispatcherMetrics;
 import io.byssus.dispatcher.calls.NamespaceResolver;
 import io.byssus.dispatcher.calls.TestHooks;
 import io.byssus.proto.log.v1.NamespaceRules;
 import io.byssus.proto.log.v1.Write;
+import io.byssus.runtime.quotas.QuotaGate;
 import java.time.Clock;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;

@@ -1,6 +1,5 @@
 package io.byssus.dispatcher.writes;
 
-import io.byssus.clustermap.quotas.QuotaGate;
 import io.byssus.dispatcher.calls.CallDeadline;
 import io.byssus.dispatcher.calls.NamespaceResolver;
 import io.byssus.model.ByssusException;
@@ -10,6 +9,7 @@ import io.byssus.model.Stamps;
 import io.byssus.proto.internal.v1.NamespaceEntry;
 import io.byssus.proto.kv.v1.WriteResponse;
 import io.byssus.proto.log.v1.WriterStamp;
+import io.byssus.runtime.quotas.QuotaGate;
 import io.grpc.Context;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;

@@ -1,6 +1,5 @@
 package io.byssus.dispatcher.writes;
 
-import io.byssus.clustermap.quotas.QuotaGate;
 import io.byssus.dispatcher.calls.CallDeadline;
 import io.byssus.dispatcher.calls.NamespaceResolver;
 import io.byssus.model.ByssusException;
@@ -10,6 +9,7 @@ import io.byssus.proto.kv.v1.WriteStreamOpen;
 import io.byssus.proto.kv.v1.WriteStreamOpened;
 import io.byssus.proto.kv.v1.WriteStreamRequest;
 import io.byssus.proto.kv.v1.WriteStreamResponse;
+import io.byssus.runtime.quotas.QuotaGate;
 import io.grpc.Context;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;

@@ -1,13 +1,13 @@
 package io.byssus.dispatcher.writes;
 
 import io.byssus.clustermap.ClusterImage;
-import io.byssus.clustermap.quotas.QuotaGate;
 import io.byssus.dispatcher.calls.CallDeadline;
 import io.byssus.dispatcher.calls.DispatcherMetrics;
 import io.byssus.dispatcher.calls.NamespaceResolver;
 import io.byssus.dispatcher.calls.TestHooks;
 import io.byssus.proto.internal.v1.AwaitAppliedResponse;
 import io.byssus.proto.log.v1.WriterStamp;
+import io.byssus.runtime.quotas.QuotaGate;
 import io.byssus.wal.LogHost;
 import java.time.Clock;
 import java.time.Duration;

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.clustermap.ClusterImage;
-import io.byssus.clustermap.quotas.QuotaGate;
 import io.byssus.dispatcher.TestCluster;
 import io.byssus.dispatcher.calls.DispatcherMetrics;
 import io.byssus.dispatcher.calls.NamespaceResolver;
@@ -27,6 +26,7 @@ import io.byssus.proto.log.v1.ConflictRule;
 import io.byssus.proto.log.v1.LogRecord;
 import io.byssus.proto.log.v1.NamespaceRules;
 import io.byssus.proto.log.v1.WriterStamp;
+import io.byssus.runtime.quotas.QuotaGate;
 import io.byssus.wal.LogClock;
 import io.byssus.wal.LogHost;
 import io.byssus.wal.Wal;

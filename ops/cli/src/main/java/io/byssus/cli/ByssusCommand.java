@@ -1,10 +1,34 @@
 package io.byssus.cli;
 
+import io.byssus.cli.admin.AdminCommand;
+import io.byssus.cli.changes.ChangesCommand;
+import io.byssus.cli.core.CommandPlugin;
+import io.byssus.cli.core.ExitCodes;
+import io.byssus.cli.core.Failures;
+import io.byssus.cli.core.Streams;
+import io.byssus.cli.definitions.ApplyCommand;
+import io.byssus.cli.definitions.DeleteCommand;
+import io.byssus.cli.definitions.DescribeCommand;
+import io.byssus.cli.definitions.DiffCommand;
+import io.byssus.cli.definitions.GetCommand;
+import io.byssus.cli.definitions.RollbackCommand;
+import io.byssus.cli.definitions.SchemaCommand;
+import io.byssus.cli.kv.KvCommand;
+import io.byssus.cli.mq.MqCommand;
+import io.byssus.cli.operations.OperationsCommand;
+import io.byssus.cli.roles.LocalCommand;
+import io.byssus.cli.roles.RoleCommand;
+import io.byssus.cli.signals.SignalsCommand;
+import io.byssus.cli.transfer.ExportCommand;
+import io.byssus.cli.transfer.ImportCommand;
+import io.byssus.cli.views.ViewsCommand;
 import io.byssus.controlplane.node.ControlPlaneMain;
 import io.byssus.dispatcher.DispatcherMain;
 import io.byssus.replayer.ReplayerMain;
 import io.byssus.server.ServerMain;
 import java.io.PrintWriter;
+import java.util.Comparator;
+import java.util.ServiceLoader;
 import java.util.stream.Collectors;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -27,58 +51,19 @@ import picocli.CommandLine.Model.OptionSpec;
       "  byssus kv put t hello world",
       "  byssus kv get t hello"
     })
-final class ByssusCommand {
+public final class ByssusCommand {
   private ByssusCommand() {}
 
   /** The command line with all its commands, on these streams. */
-  static CommandLine on(Streams streams) {
+  public static CommandLine on(Streams streams) {
     CommandLine byssus =
         new CommandLine(new ByssusCommand())
-            .addSubcommand(new DemoCommand(streams))
             .addSubcommand(new LocalCommand(streams))
-            .addSubcommand(
-                new CommandLine(new KvCommand())
-                    .addSubcommand(new KvPutCommand(streams))
-                    .addSubcommand(new KvGetCommand(streams))
-                    .addSubcommand(new KvMgetCommand(streams))
-                    .addSubcommand(new KvScanCommand(streams))
-                    .addSubcommand(new KvVersionsCommand(streams))
-                    .addSubcommand(new KvIncrCommand(streams))
-                    .addSubcommand(new KvDeleteCommand(streams)))
-            .addSubcommand(
-                new CommandLine(new ChangesCommand())
-                    .addSubcommand(new ChangesTailCommand(streams))
-                    .addSubcommand(new ChangesSnapshotCommand(streams))
-                    .addSubcommand(new ChangesDeadLettersCommand(streams))
-                    .addSubcommand(new ChangesVerifyCommand(streams)))
-            .addSubcommand(
-                new CommandLine(new SignalsCommand())
-                    .addSubcommand(new SignalsTestCommand(streams))
-                    .addSubcommand(new SignalsSendCommand(streams))
-                    .addSubcommand(new SignalsQueryCommand(streams))
-                    .addSubcommand(new SignalsSessionCommand(streams))
-                    .addSubcommand(new SignalsMembersCommand(streams)))
-            .addSubcommand(
-                new CommandLine(new MqCommand())
-                    .addSubcommand(new MqEnqueueCommand(streams))
-                    .addSubcommand(new MqStatusCommand(streams))
-                    .addSubcommand(new MqCancelCommand(streams))
-                    .addSubcommand(new MqPrioritiseCommand(streams))
-                    .addSubcommand(new MqPauseCommand(streams))
-                    .addSubcommand(new MqResumeCommand(streams))
-                    .addSubcommand(new MqReportCommand(streams))
-                    .addSubcommand(new MqWorkerCommand(streams))
-                    .addSubcommand(new MqGithubCommand(streams))
-                    .addSubcommand(new MqReplayCommand(streams))
-                    .addSubcommand(new MqAuditCommand(streams)))
-            .addSubcommand(
-                new CommandLine(new ViewsCommand())
-                    .addSubcommand(new ViewsGetCommand(streams))
-                    .addSubcommand(new ViewsScanCommand(streams))
-                    .addSubcommand(new ViewsWatchCommand(streams))
-                    .addSubcommand(new ViewsFreshnessCommand(streams))
-                    .addSubcommand(new ViewsVerifyCommand(streams))
-                    .addSubcommand(new ViewsExplainCommand(streams)))
+            .addSubcommand(KvCommand.create(streams))
+            .addSubcommand(ChangesCommand.create(streams))
+            .addSubcommand(SignalsCommand.create(streams))
+            .addSubcommand(MqCommand.create(streams))
+            .addSubcommand(ViewsCommand.create(streams))
             .addSubcommand(new ExportCommand(streams))
             .addSubcommand(new ImportCommand(streams))
             .addSubcommand(new ApplyCommand(streams))
@@ -88,42 +73,19 @@ final class ByssusCommand {
             .addSubcommand(new DeleteCommand(streams))
             .addSubcommand(new RollbackCommand(streams))
             .addSubcommand(new SchemaCommand(streams))
-            .addSubcommand(
-                new CommandLine(new OperationsCommand())
-                    .addSubcommand(new OperationsListCommand(streams))
-                    .addSubcommand(new OperationsWatchCommand(streams))
-                    .addSubcommand(new OperationsCancelCommand(streams)))
-            .addSubcommand(new BenchCommand(streams))
-            .addSubcommand(
-                new CommandLine(new AdminCommand())
-                    .addSubcommand(new AdminInitCommand(streams))
-                    .addSubcommand(new AdminStatusCommand(streams))
-                    .addSubcommand(new AdminMoveShardCommand(streams))
-                    .addSubcommand(new AdminDrainCommand(streams))
-                    .addSubcommand(new AdminRebalanceCommand(streams))
-                    .addSubcommand(new AdminRebalanceCommand.Plan(streams))
-                    .addSubcommand(new AdminReplicasCommand(streams))
-                    .addSubcommand(new AdminFinishUpgradeCommand(streams))
-                    .addSubcommand(new AdminClusterCommand(streams))
-                    .addSubcommand(
-                        new CommandLine(new NamespacesCommand())
-                            .addSubcommand(new NamespacesCreateCommand(streams))
-                            .addSubcommand(new NamespacesUpdateCommand(streams))
-                            .addSubcommand(new NamespacesDeleteCommand(streams))
-                            .addSubcommand(new NamespacesUndeleteCommand(streams))
-                            .addSubcommand(new NamespacesQuotaCommand(streams))
-                            .addSubcommand(new NamespacesListCommand(streams))
-                            .addSubcommand(new NamespacesDescribeCommand(streams)))
-                    .addSubcommand(new AdminNodesCommand(streams))
-                    .addSubcommand(new AdminShardsCommand(streams)))
-            .addSubcommand(
-                "control-plane", role("a member of the control plane", ControlPlaneMain::run))
-            .addSubcommand("server", role("a server", ServerMain::run))
-            .addSubcommand("dispatcher", role("a dispatcher", DispatcherMain::run))
-            .addSubcommand(
-                "replayer", role("a replayer, which runs definitions,", ReplayerMain::run))
-            .addSubcommand(new CompletionCommand(streams))
-            .addSubcommand(new HelpCommand());
+            .addSubcommand(OperationsCommand.create(streams))
+            .addSubcommand(AdminCommand.create(streams));
+    ServiceLoader.load(CommandPlugin.class).stream()
+        .sorted(Comparator.comparing(provider -> provider.type().getName()))
+        .forEach(provider -> byssus.addSubcommand(provider.get().command(streams)));
+    byssus
+        .addSubcommand(
+            "control-plane", role("a member of the control plane", ControlPlaneMain::run))
+        .addSubcommand("server", role("a server", ServerMain::run))
+        .addSubcommand("dispatcher", role("a dispatcher", DispatcherMain::run))
+        .addSubcommand("replayer", role("a replayer, which runs definitions,", ReplayerMain::run))
+        .addSubcommand(new CompletionCommand(streams))
+        .addSubcommand(new HelpCommand());
     CommandSpec top = byssus.getCommandSpec();
     top.usageMessage().exitCodeListHeading("%nExit codes:%n").exitCodeList(ExitCodes.help());
     everyCommand(byssus);

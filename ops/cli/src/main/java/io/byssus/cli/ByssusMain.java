@@ -1,5 +1,8 @@
 package io.byssus.cli;
 
+import io.byssus.cli.core.Logging;
+import io.byssus.cli.core.Streams;
+
 /** The {@code byssus} command. */
 public final class ByssusMain {
   private ByssusMain() {}

@@ -1,5 +1,7 @@
 package io.byssus.cli;
 
+import io.byssus.cli.core.ExitCodes;
+import io.byssus.cli.core.Streams;
 import java.util.concurrent.Callable;
 import picocli.AutoComplete;
 import picocli.CommandLine.Command;

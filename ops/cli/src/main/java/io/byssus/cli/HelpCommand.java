@@ -1,5 +1,6 @@
 package io.byssus.cli;
 
+import io.byssus.cli.core.ExitCodes;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;

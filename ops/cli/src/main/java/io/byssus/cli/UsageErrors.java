@@ -1,7 +1,8 @@
 package io.byssus.cli;
 
+import io.byssus.cli.core.ExitCodes;
 import io.byssus.model.NamespaceNames;
-import io.byssus.process.Spelling;
+import io.byssus.runtime.config.Spelling;
 import java.io.PrintWriter;
 import java.util.Arrays;
 import java.util.List;

@@ -2,7 +2,7 @@
 <configuration>
   <statusListener class="ch.qos.logback.core.status.NopStatusListener"/>
 
-  <conversionRule conversionWord="requestId" class="io.byssus.process.RequestIdConverter"/>
+  <conversionRule conversionWord="requestId" class="io.byssus.runtime.RequestIdConverter"/>
 
   <appender name="file" class="ch.qos.logback.core.rolling.RollingFileAppender">
     <file>${byssus.log.file}</file>

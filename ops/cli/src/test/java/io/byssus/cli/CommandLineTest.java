@@ -1,12 +1,12 @@
 package io.byssus.cli;
 
+
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,7 +20,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import picocli.CommandLine;
 
 /** Whole commands, from their words to their output and exit code, against a stand-in. */
 class CommandLineTest {
@@ -245,73 +244,6 @@ class CommandLineTest {
     assertEquals(2, execute(words.isEmpty() ? new String[0] : words.split(" ")), this::errors);
     assertTrue(!errors().isBlank() && text().isEmpty(), errors());
     assertTrue(!errors().contains("\tat "), errors());
-  }
-
-  @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "--help",
-        "kv --help",
-        "kv put --help",
-        "kv delete --help",
-        "kv get --help",
-        "kv incr --help",
-        "export --help",
-        "kv versions --help",
-        "kv scan --help",
-        "admin --help",
-        "admin namespaces --help",
-        "admin namespaces create --help",
-        "admin namespaces update --help",
-        "admin namespaces delete --help",
-        "admin namespaces undelete --help",
-        "admin init --help",
-        "local --help",
-        "demo --help",
-        "server --help"
-      })
-  void helpFitsATerminalAndTeaches(String words) {
-    assertEquals(0, execute(words.split(" ")));
-    assertTrue(text().lines().allMatch(line -> line.length() <= 100), text());
-    assertTrue(text().startsWith("Usage: byssus"), text());
-    assertTrue(!text().contains("exit-with-stdin"), text());
-  }
-
-  @Test
-  void helpShowsWhatDashDashHelpDoes() {
-    execute("admin", "namespaces", "create", "--help");
-    String expected = text();
-    assertEquals(0, execute("help", "admin", "namespaces", "create"), this::errors);
-    assertEquals(expected, text());
-    execute("--help");
-    expected = text();
-    assertEquals(0, execute("help"), this::errors);
-    assertEquals(expected, text());
-  }
-
-  @Test
-  void listsOfCommandsHoldWholeSentences() {
-    Streams nowhere = new Streams(InputStream.nullInputStream(), System.out, System.err, false);
-    sentences(ByssusCommand.on(nowhere));
-  }
-
-  private static void sentences(CommandLine command) {
-    for (CommandLine each : command.getSubcommands().values()) {
-      String[] description = each.getCommandSpec().usageMessage().description();
-      String name = each.getCommandSpec().qualifiedName();
-      assertTrue(description.length > 0, name);
-      assertTrue(description[0].matches("[A-Z].{10,90}\\."), name + ": " + description[0]);
-      sentences(each);
-    }
-  }
-
-  @Test
-  void theTopHelpListsCommandsAndExitCodes() {
-    execute("--help");
-    for (String word : List.of("demo", "local", "kv", "admin", "control-plane", "Exit codes:")) {
-      assertTrue(text().contains(word), text());
-    }
-    ExitCodes.help().values().forEach(meaning -> assertTrue(text().contains(meaning), meaning));
   }
 
   @Test

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.byssus.cli.core.ExitCodes;
 import io.byssus.client.Acknowledgement;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.Key;

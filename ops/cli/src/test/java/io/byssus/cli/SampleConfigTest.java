@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.controlplane.node.ControlPlaneConfig;
 import io.byssus.dispatcher.DispatcherConfig;
-import io.byssus.process.ConfigReader;
 import io.byssus.replayer.ReplayerConfig;
+import io.byssus.runtime.config.ConfigReader;
 import io.byssus.server.ServerConfig;
 import java.nio.file.Path;
 import java.time.Duration;

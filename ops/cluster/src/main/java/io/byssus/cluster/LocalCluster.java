@@ -8,15 +8,15 @@ import io.byssus.controlplane.node.ControlPlaneNode;
 import io.byssus.dispatcher.DispatcherConfig;
 import io.byssus.dispatcher.DispatcherNode;
 import io.byssus.kafka.EmbeddedKafka;
-import io.byssus.process.ConfigReader;
-import io.byssus.process.DataDirectory;
-import io.byssus.process.ProcessLifecycle;
-import io.byssus.process.Readiness;
 import io.byssus.proto.admin.v1.AdminServiceGrpc;
 import io.byssus.proto.admin.v1.InitClusterRequest;
 import io.byssus.proto.internal.v1.ShardAssignment;
 import io.byssus.replayer.ReplayerConfig;
 import io.byssus.replayer.ReplayerNode;
+import io.byssus.runtime.DataDirectory;
+import io.byssus.runtime.ProcessLifecycle;
+import io.byssus.runtime.Readiness;
+import io.byssus.runtime.config.ConfigReader;
 import io.byssus.server.ServerConfig;
 import io.byssus.server.ServerNode;
 import java.io.IOException;
@@ -71,7 +71,7 @@ public final class LocalCluster implements AutoCloseable {
    *
    * @param progress is given what is waited for, as each step begins: "Kafka to start"
    * @param onFault is given why Kafka cannot go on, should that happen, now or later
-   * @throws io.byssus.process.DirectoryInUseException where another process has the directory
+   * @throws io.byssus.runtime.DirectoryInUseException where another process has the directory
    * @throws IOException where the directory cannot be used or the port is taken
    * @throws ClusterFailure where what is asked does not go with the data, or the cluster does not
    *     become ready

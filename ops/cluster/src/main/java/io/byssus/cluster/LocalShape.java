@@ -1,6 +1,6 @@
 package io.byssus.cluster;
 
-import io.byssus.process.DataDirectory;
+import io.byssus.runtime.DataDirectory;
 import java.io.IOException;
 import java.io.StringReader;
 import java.io.StringWriter;

@@ -1,7 +1,7 @@
 package io.byssus.cluster;
 
-import io.byssus.process.DataDirectory;
-import io.byssus.process.DirectoryInUseException;
+import io.byssus.runtime.DataDirectory;
+import io.byssus.runtime.DirectoryInUseException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.DirectoryStream;

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.byssus.process.ConfigReader;
+import io.byssus.runtime.config.ConfigReader;
 import io.byssus.server.ServerConfig;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,7 +1,6 @@
 package io.byssus.simulation;
 
 import io.byssus.clustermap.ClusterImage;
-import io.byssus.clustermap.quotas.QuotaGate;
 import io.byssus.clustermap.replicas.EventLoops;
 import io.byssus.clustermap.replicas.ReplicaBoard;
 import io.byssus.clustermap.replicas.ServerCalls;
@@ -26,6 +25,7 @@ import io.byssus.proto.kv.v1.ResolveResponse;
 import io.byssus.proto.kv.v1.WriteOptions;
 import io.byssus.proto.kv.v1.WriteResponse;
 import io.byssus.proto.log.v1.Write;
+import io.byssus.runtime.quotas.QuotaGate;
 import io.byssus.wal.LogHost;
 import io.byssus.wal.Wal;
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;

@@ -11,8 +11,8 @@ import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.proto.internal.v1.LogIdentity;
 import io.byssus.proto.log.v1.LogRecord;
+import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.wal.KafkaWal;
-import io.byssus.wal.WalConfig;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -134,7 +134,7 @@ final class BrokerFaultsTest {
                 + "\" password=\""
                 + PASSWORD
                 + "\";");
-    return new KafkaWal(new WalConfig(brokers, login), log, 1);
+    return new KafkaWal(new KafkaClients(brokers, login), log, 1);
   }
 
   /** What a write fails with; null where it is acknowledged. */

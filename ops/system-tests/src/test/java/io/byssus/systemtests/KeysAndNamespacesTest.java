@@ -4,8 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.byssus.cli.cities.Cities;
-import io.byssus.cli.cities.City;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.Consistency;
 import io.byssus.client.Key;
@@ -16,6 +14,8 @@ import io.byssus.client.Scan;
 import io.byssus.client.ScanPage;
 import io.byssus.client.StoredRecord;
 import io.byssus.client.WriteResult;
+import io.byssus.demo.cities.Cities;
+import io.byssus.demo.cities.City;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -63,8 +63,8 @@ class LauncherTest {
       echo "$*" >> "%1$s/mvn-calls"
       [ ! -f "%1$s/mvn-fails" ] || exit 1
       [ ! -f "%1$s/mvn-takes-its-time" ] || sleep 2
-      mkdir -p ops/cli/target/byssus-1.0/lib
-      cp "%1$s/command.jar" "ops/cli/target/byssus-1.0/lib/command.jar"
+      mkdir -p ops/distribution/target/byssus-1.0/lib
+      cp "%1$s/command.jar" "ops/distribution/target/byssus-1.0/lib/command.jar"
       """;
 
   @TempDir Path temp;
@@ -112,7 +112,7 @@ class LauncherTest {
     assertEquals("--version", second.line("arguments"));
     assertEquals("", second.errors());
     assertEquals(1, builds());
-    assertTrue(Files.readString(temp.resolve("mvn-calls")).contains("-pl ops/cli -am"));
+    assertTrue(Files.readString(temp.resolve("mvn-calls")).contains("-pl ops/distribution -am"));
   }
 
   @Test

@@ -3,10 +3,6 @@ package io.byssus.systemtests;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.byssus.changes.ChangeTopics;
-import io.byssus.changes.ControlRecords;
-import io.byssus.changes.RowKey;
-import io.byssus.changes.TableName;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.Consistency;
 import io.byssus.client.Key;
@@ -15,13 +11,17 @@ import io.byssus.client.ReadOptions;
 import io.byssus.client.ScanAll;
 import io.byssus.client.StoredRecord;
 import io.byssus.definitions.DefinitionName;
-import io.byssus.definitions.changes.SinkSpec;
+import io.byssus.definitions.family.GenerationRun;
+import io.byssus.definitions.family.ReplayerContext;
+import io.byssus.definitions.family.RunnableGeneration;
 import io.byssus.proto.definitions.v1.GenerationState;
-import io.byssus.replayer.GenerationRun;
-import io.byssus.replayer.ReplayerContext;
-import io.byssus.replayer.RunnableGeneration;
+import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.sinks.SinkRun;
-import io.byssus.wal.WalConfig;
+import io.byssus.sinks.SinkSpec;
+import io.byssus.tables.ChangeTopics;
+import io.byssus.tables.ControlRecords;
+import io.byssus.tables.RowKey;
+import io.byssus.tables.TableName;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -83,7 +83,7 @@ final class SinksTest {
       ReplayerContext context =
           new ReplayerContext(
               "test",
-              new WalConfig(kafka),
+              new KafkaClients(kafka),
               client,
               connector -> new ReplayerContext.ConnectorStatus(false, "", ""),
               secret -> secret,

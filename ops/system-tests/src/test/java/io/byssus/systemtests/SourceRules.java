@@ -14,6 +14,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** The rules that keep the tree as it is meant to be; each yields what violates it, for people. */
 final class SourceRules {
@@ -44,6 +45,33 @@ final class SourceRules {
       above.add(module.artifactId());
     }
     return violations;
+  }
+
+  /**
+   * A top-level folder depends only on those before it. The exception is a module that depends on
+   * no other, such as the embedded Kafka: tests anywhere may use it, but main code may not.
+   */
+  static List<String> dependenciesOnLaterFolders(List<String> folders, List<Module> modules) {
+    var violations = new ArrayList<String>();
+    for (Module user : modules) {
+      for (Module used : modules) {
+        boolean later = folders.indexOf(used.folder()) > folders.indexOf(user.folder());
+        if (later
+            && user.dependencies().contains(used.artifactId())
+            && (!used.dependencies().isEmpty() || importsInMainCode(user, used))) {
+          violations.add(user.path() + " depends on " + used.path() + ", in a later folder");
+        }
+      }
+    }
+    return violations;
+  }
+
+  private static boolean importsInMainCode(Module user, Module used) {
+    Set<String> packages =
+        used.mainSources().stream().map(JavaSource::packageName).collect(Collectors.toSet());
+    return user.mainSources().stream()
+        .flatMap(source -> source.imports().stream())
+        .anyMatch(name -> packageOf(name, packages).isPresent());
   }
 
   /** No module of one group names a module of another: they meet on the wire. */

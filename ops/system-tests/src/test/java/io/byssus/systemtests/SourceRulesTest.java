@@ -25,6 +25,28 @@ class SourceRulesTest {
   }
 
   @Test
+  void aDependencyOnALaterFolderIsFoundUnlessOnlyTestsUseAStandaloneModule() {
+    var fixture = source("ops/kafka/src/main/K.java", "package io.byssus.kafka;");
+    var importer = "import io.byssus.kafka.K;";
+    var modules =
+        List.of(
+            new Module("ops/kafka", "k", Set.of(), List.of(fixture)),
+            module("proto", "p", Set.of()),
+            module("ops/process", "o", Set.of("p")),
+            module("server/a", "a", Set.of("p", "o")),
+            new Module(
+                "server/b", "b", Set.of("k"), List.of(source("b/src/main/B.java", importer))),
+            new Module(
+                "server/c", "c", Set.of("k"), List.of(source("c/src/test/C.java", importer))));
+
+    assertEquals(
+        List.of(
+            "server/a depends on ops/process, in a later folder",
+            "server/b depends on ops/kafka, in a later folder"),
+        SourceRules.dependenciesOnLaterFolders(List.of("proto", "server", "ops"), modules));
+  }
+
+  @Test
   void processesThatDoNotMeetOnTheWireAreFound() {
     var modules =
         List.of(

@@ -27,6 +27,11 @@ record SourceTree(Path root, List<Module> modules) {
    */
   record Module(
       String path, String artifactId, Set<String> dependencies, List<JavaSource> sources) {
+    /** The top-level folder that contains the module. */
+    String folder() {
+      return path.split("/")[0];
+    }
+
     List<JavaSource> mainSources() {
       return sources.stream().filter(JavaSource::isMain).toList();
     }

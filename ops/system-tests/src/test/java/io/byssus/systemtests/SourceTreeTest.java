@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.systemtests.SourceTree.Module;
 import java.nio.file.Files;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -15,8 +16,12 @@ import org.junit.jupiter.api.Test;
 
 /** Holds this repository to the rules of its layout and style. */
 class SourceTreeTest {
-  private static final Set<String> TOP_FOLDERS =
-      Set.of("proto", "server", "control-plane", "dispatcher", "replayer", "client-sdk", "ops");
+  /** In dependency order. */
+  private static final List<String> TOP_FOLDERS =
+      List.of("proto", "client-sdk", "control-plane", "replayer", "server", "dispatcher", "ops");
+
+  private static final List<String> FAMILIES =
+      List.of("replayer/changes", "replayer/signals", "replayer/views", "replayer/merge-queue");
   private static final Set<String> TOP_FILES = Set.of("pom.xml", "README.md", "LICENSE", "byssus");
   // What Maven and the launcher make.
   private static final Set<String> BUILT = Set.of("target");
@@ -56,18 +61,17 @@ class SourceTreeTest {
           Map.entry(
               "replayer/changes/src/main/java/io/byssus/changes/source/TableTopics.java",
               OWN_THREAD),
-          Map.entry("ops/cli/src/main/java/io/byssus/cli/GenerationWait.java", POLLED),
+          Map.entry("ops/cli/src/main/java/io/byssus/cli/definitions/GenerationWait.java", POLLED),
           Map.entry(
-              "ops/cli/src/main/java/io/byssus/cli/demo/KillStep.java",
+              "ops/demo/src/main/java/io/byssus/demo/KillStep.java",
               "the demo's load lasts as long as it is told"),
-          Map.entry("ops/cli/src/main/java/io/byssus/cli/demo/DocumentChangesStep.java", POLLED),
-          Map.entry("ops/cli/src/main/java/io/byssus/cli/demo/DocumentsStep.java", POLLED),
-          Map.entry("ops/cli/src/main/java/io/byssus/cli/demo/MirrorStep.java", POLLED),
-          Map.entry("ops/cli/src/main/java/io/byssus/cli/demo/ResultsStep.java", POLLED),
-          Map.entry("ops/cli/src/main/java/io/byssus/cli/demo/RowChangesStep.java", POLLED),
+          Map.entry("ops/demo/src/main/java/io/byssus/demo/DocumentChangesStep.java", POLLED),
+          Map.entry("ops/demo/src/main/java/io/byssus/demo/DocumentsStep.java", POLLED),
+          Map.entry("ops/demo/src/main/java/io/byssus/demo/MirrorStep.java", POLLED),
+          Map.entry("ops/demo/src/main/java/io/byssus/demo/ResultsStep.java", POLLED),
+          Map.entry("ops/demo/src/main/java/io/byssus/demo/RowChangesStep.java", POLLED),
           Map.entry(
-              "replayer/definitions/src/main/java/io/byssus/views/service/ViewProgress.java",
-              POLLED),
+              "replayer/views/src/main/java/io/byssus/views/service/ViewProgress.java", POLLED),
           Map.entry(
               "replayer/views/src/main/java/io/byssus/views/run/ViewVerification.java", POLLED),
           Map.entry(
@@ -135,10 +139,40 @@ class SourceTreeTest {
   }
 
   @Test
+  void topLevelFoldersFormNoCycle() {
+    none(SourceRules.dependenciesOnLaterFolders(TOP_FOLDERS, tree.modules()));
+  }
+
+  @Test
   void theProcessesMeetOnlyOnTheWire() {
+    List<Module> withoutRuntime =
+        tree.modules().stream()
+            .filter(module -> !module.path().equals("control-plane/runtime"))
+            .toList();
     none(
         SourceRules.dependenciesAmong(
-            List.of("server", "dispatcher", "control-plane"), tree.modules()));
+            List.of("server", "dispatcher", "control-plane"), withoutRuntime));
+  }
+
+  @Test
+  void familiesAndTheDispatcherDoNotDependOnEachOther() {
+    var groups = new ArrayList<>(FAMILIES);
+    groups.add("dispatcher");
+    none(SourceRules.dependenciesAmong(groups, tree.modules()));
+  }
+
+  @Test
+  void theHostsOfFamiliesNameNoFamily() {
+    List<JavaSource> hosts =
+        tree.mainSources().stream()
+            .filter(source -> source.path().matches("(dispatcher|replayer/(definitions|node))/.*"))
+            .toList();
+    assertTrue(hosts.size() > 100);
+    for (String family : List.of("changes", "sinks", "tables", "signals", "views", "mergequeue")) {
+      for (String root : List.of("io.byssus.", "io.byssus.proto.", "io.byssus.client.")) {
+        none(SourceRules.usedOutside(List.of(), root + family, hosts));
+      }
+    }
   }
 
   @Test

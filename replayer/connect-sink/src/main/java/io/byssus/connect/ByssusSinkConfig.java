@@ -1,7 +1,7 @@
 package io.byssus.connect;
 
-import io.byssus.changes.KeyExpression;
 import io.byssus.model.NamespaceNames;
+import io.byssus.tables.KeyExpression;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;

@@ -1,9 +1,9 @@
 package io.byssus.connect;
 
-import io.byssus.changes.KeyExpression;
-import io.byssus.changes.RowKey;
-import io.byssus.changes.TableName;
 import io.byssus.client.Key;
+import io.byssus.tables.KeyExpression;
+import io.byssus.tables.RowKey;
+import io.byssus.tables.TableName;
 import java.math.BigDecimal;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -1,7 +1,7 @@
 package io.byssus.definitions;
 
-import io.byssus.process.Section;
-import io.byssus.process.Setting;
+import io.byssus.runtime.config.Section;
+import io.byssus.runtime.config.Setting;
 import java.util.regex.Pattern;
 
 /** Settings that name a Java class of others. */

@@ -1,6 +1,6 @@
 package io.byssus.definitions;
 
-import io.byssus.process.Section;
+import io.byssus.runtime.config.Section;
 import java.util.List;
 import java.util.Map;
 

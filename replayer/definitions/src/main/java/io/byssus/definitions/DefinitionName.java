@@ -1,6 +1,6 @@
 package io.byssus.definitions;
 
-import io.byssus.process.SettingReference;
+import io.byssus.runtime.config.SettingReference;
 
 /**
  * What a definition is found by.

@@ -1,6 +1,6 @@
 package io.byssus.expressions;
 
-import io.byssus.process.Spelling;
+import io.byssus.runtime.config.Spelling;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;

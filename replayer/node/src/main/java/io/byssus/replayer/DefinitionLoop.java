@@ -2,14 +2,15 @@ package io.byssus.replayer;
 
 import io.byssus.client.ByssusClient;
 import io.byssus.clustermap.ClusterImage;
+import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.model.ByssusException;
-import io.byssus.process.Readiness;
 import io.byssus.proto.internal.v1.Cluster;
 import io.byssus.replayer.connect.ConnectHost;
 import io.byssus.replayer.connect.ConnectSettings;
 import io.byssus.replayer.connect.ConnectorName;
 import io.byssus.replayer.connect.ConnectorState;
 import io.byssus.replayer.connect.SecretFiles;
+import io.byssus.runtime.Readiness;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
 import java.util.List;

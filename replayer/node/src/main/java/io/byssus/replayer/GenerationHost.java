@@ -1,5 +1,6 @@
 package io.byssus.replayer;
 
+import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.proto.definitions.v1.GenerationState;
 import io.byssus.proto.internal.v1.GenerationReport;
 import io.byssus.replayer.connect.WantedConnectors;

@@ -1,6 +1,8 @@
 package io.byssus.replayer;
 
 import io.byssus.clustermap.Backoff;
+import io.byssus.definitions.family.GenerationRun;
+import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.proto.definitions.v1.PartStatus;
 import io.byssus.proto.internal.v1.GenerationReport;
 import java.time.Duration;

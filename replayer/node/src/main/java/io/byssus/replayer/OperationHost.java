@@ -1,5 +1,8 @@
 package io.byssus.replayer;
 
+import io.byssus.definitions.family.Family;
+import io.byssus.definitions.family.OperationTask;
+import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.proto.definitions.v1.GenerationState;
 import io.byssus.proto.internal.v1.OperationReport;
 import io.byssus.proto.operations.v1.Operation;

@@ -1,6 +1,8 @@
 package io.byssus.replayer;
 
 import io.byssus.definitions.DefinitionName;
+import io.byssus.definitions.family.Family;
+import io.byssus.definitions.family.RunnableGeneration;
 import io.byssus.proto.definitions.v1.GenerationState;
 import java.util.Optional;
 

@@ -2,37 +2,31 @@ package io.byssus.replayer;
 
 import io.byssus.clustermap.ClusterMapWatcher;
 import io.byssus.clustermap.ControlPlaneClient;
-import io.byssus.clustermap.NodeLease;
-import io.byssus.process.DataDirectory;
-import io.byssus.process.ForwardRequestId;
-import io.byssus.process.GrpcListener;
-import io.byssus.process.HostPort;
-import io.byssus.process.MetricsEndpoint;
-import io.byssus.process.ProcessLifecycle;
-import io.byssus.process.ProcessMetrics;
-import io.byssus.process.Readiness;
+import io.byssus.definitions.family.Family;
 import io.byssus.proto.admin.v1.NodeRole;
 import io.byssus.proto.internal.v1.Node;
 import io.byssus.replayer.connect.ConnectHost;
 import io.byssus.replayer.connect.WorkerCallService;
+import io.byssus.runtime.DataDirectory;
+import io.byssus.runtime.ForwardRequestId;
+import io.byssus.runtime.GrpcListener;
+import io.byssus.runtime.MetricsEndpoint;
+import io.byssus.runtime.ProcessLifecycle;
+import io.byssus.runtime.ProcessMetrics;
+import io.byssus.runtime.Readiness;
+import io.byssus.runtime.config.HostPort;
+import io.byssus.runtime.membership.NodeLease;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
-import java.util.ServiceConfigurationError;
-import java.util.ServiceLoader;
 import java.util.UUID;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Puts a replayer's parts together. Each is registered to be closed as soon as it exists; they are
  * closed in the opposite order, so that each finds what it needs.
  */
 final class ReplayerAssembly {
-  private static final Logger log = LoggerFactory.getLogger(ReplayerAssembly.class);
   private static final String MAP_FILE = "cluster-map";
 
   private final ReplayerConfig config;
@@ -49,23 +43,6 @@ final class ReplayerAssembly {
     this.readiness = readiness;
     this.lifecycle = lifecycle;
     this.families = families;
-  }
-
-  /** The families on the class path; one that cannot be loaded takes none of the others with it. */
-  static List<Family> families() {
-    List<Family> found = new ArrayList<>();
-    Iterator<Family> families =
-        ServiceLoader.load(Family.class, Family.class.getClassLoader()).iterator();
-    while (true) {
-      try {
-        if (!families.hasNext()) {
-          return found;
-        }
-        found.add(families.next());
-      } catch (ServiceConfigurationError | LinkageError e) {
-        log.error("a family of definitions cannot be loaded; its definitions do not run here", e);
-      }
-    }
   }
 
   /** Starts the parts, or none of them. */
@@ -99,7 +76,7 @@ final class ReplayerAssembly {
         GrpcListener.on(config.process().listen(), readiness, metrics.registry())
             .name("replayer-grpc")
             .service(new WorkerCallService(connect));
-    families.forEach(family -> family.services().forEach(services::service));
+    families.forEach(family -> family.replayerServices().forEach(services::service));
     GrpcListener listener = closing("listener", services.start());
     String reachedAt = reachedAt(listener.address());
     ClientHost client = closing("client", new ClientHost());

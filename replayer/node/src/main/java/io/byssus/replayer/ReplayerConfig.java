@@ -1,10 +1,10 @@
 package io.byssus.replayer;
 
-import io.byssus.process.ConfigReader;
-import io.byssus.process.HostPort;
-import io.byssus.process.ProcessConfig;
-import io.byssus.process.Section;
-import io.byssus.wal.WalConfig;
+import io.byssus.runtime.ProcessConfig;
+import io.byssus.runtime.config.ConfigReader;
+import io.byssus.runtime.config.HostPort;
+import io.byssus.runtime.config.Section;
+import io.byssus.runtime.kafka.KafkaClients;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +31,7 @@ public record ReplayerConfig(
     Map<String, String> labels,
     ProcessConfig process,
     List<HostPort> controlPlane,
-    WalConfig kafka,
+    KafkaClients kafka,
     Optional<Path> data,
     Optional<Path> plugins,
     Optional<Path> secrets,
@@ -53,7 +53,7 @@ public record ReplayerConfig(
   /**
    * Reads a file.
    *
-   * @throws io.byssus.process.ConfigException with all that is wrong with it
+   * @throws io.byssus.runtime.config.ConfigException with all that is wrong with it
    */
   public static ReplayerConfig read(Path file) {
     return ConfigReader.read(file, ReplayerConfig::read);
@@ -74,8 +74,8 @@ public record ReplayerConfig(
         r.path("history").optional());
   }
 
-  private static WalConfig readKafka(Section k) {
-    return new WalConfig(
+  private static KafkaClients readKafka(Section k) {
+    return new KafkaClients(
         k.string("bootstrap").required(), k.properties("properties").orElse(Map.of()));
   }
 }

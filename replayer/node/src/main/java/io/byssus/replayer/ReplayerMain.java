@@ -1,11 +1,12 @@
 package io.byssus.replayer;
 
+import io.byssus.definitions.family.Families;
 import io.byssus.model.ByssusException;
-import io.byssus.process.ConfigException;
-import io.byssus.process.ExitWithStdin;
-import io.byssus.process.NodeLives;
-import io.byssus.process.ProcessLifecycle;
-import io.byssus.process.Readiness;
+import io.byssus.runtime.ExitWithStdin;
+import io.byssus.runtime.NodeLives;
+import io.byssus.runtime.ProcessLifecycle;
+import io.byssus.runtime.Readiness;
+import io.byssus.runtime.config.ConfigException;
 import java.io.IOException;
 import java.nio.file.Path;
 
@@ -41,7 +42,7 @@ public final class ReplayerMain {
       NodeLives.run(
           process,
           (readiness, life) ->
-              new ReplayerAssembly(config, readiness, life, ReplayerAssembly.families()).start());
+              new ReplayerAssembly(config, readiness, life, Families.load()).start());
     } catch (IOException | ByssusException e) {
       System.err.println("byssus replayer: " + e.getMessage());
       return FAILED;

@@ -1,8 +1,9 @@
 package io.byssus.replayer;
 
-import io.byssus.process.HostPort;
-import io.byssus.process.ProcessLifecycle;
-import io.byssus.process.Readiness;
+import io.byssus.definitions.family.Families;
+import io.byssus.runtime.ProcessLifecycle;
+import io.byssus.runtime.Readiness;
+import io.byssus.runtime.config.HostPort;
 import java.io.IOException;
 
 /**
@@ -27,8 +28,7 @@ public final class ReplayerNode implements AutoCloseable {
    */
   public static ReplayerNode start(ReplayerConfig config) throws IOException {
     Readiness readiness = new Readiness();
-    return new ReplayerAssembly(
-            config, readiness, new ProcessLifecycle(readiness), ReplayerAssembly.families())
+    return new ReplayerAssembly(config, readiness, new ProcessLifecycle(readiness), Families.load())
         .start();
   }
 

@@ -4,13 +4,13 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.byssus.kafka.EmbeddedKafka;
-import io.byssus.process.HostPort;
-import io.byssus.process.ProcessConfig;
-import io.byssus.process.ProcessLifecycle;
-import io.byssus.process.Readiness;
 import io.byssus.proto.definitions.v1.GenerationState;
 import io.byssus.replayer.connectors.ConnectorFamily;
-import io.byssus.wal.WalConfig;
+import io.byssus.runtime.ProcessConfig;
+import io.byssus.runtime.ProcessLifecycle;
+import io.byssus.runtime.Readiness;
+import io.byssus.runtime.config.HostPort;
+import io.byssus.runtime.kafka.KafkaClients;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -46,7 +46,7 @@ class ConnectorDefinitionTest {
               Map.of(),
               new ProcessConfig(ANY, ANY, ANY),
               List.of(controlPlane.address()),
-              new WalConfig(kafka.bootstrapServers()),
+              new KafkaClients(kafka.bootstrapServers()),
               Optional.empty(),
               Optional.of(plugins),
               Optional.empty(),

@@ -1,6 +1,5 @@
 package io.byssus.replayer;
 
-import io.byssus.process.HostPort;
 import io.byssus.proto.admin.v1.NodeRole;
 import io.byssus.proto.definitions.v1.Generation;
 import io.byssus.proto.definitions.v1.GenerationState;
@@ -21,6 +20,7 @@ import io.byssus.proto.internal.v1.RegisterNodeResponse;
 import io.byssus.proto.internal.v1.StoredDefinition;
 import io.byssus.proto.internal.v1.WatchRequest;
 import io.byssus.proto.internal.v1.WatchResponse;
+import io.byssus.runtime.config.HostPort;
 import io.grpc.Server;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;

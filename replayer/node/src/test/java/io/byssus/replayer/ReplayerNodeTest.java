@@ -5,12 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.byssus.process.HostPort;
-import io.byssus.process.ProcessConfig;
-import io.byssus.process.ProcessLifecycle;
-import io.byssus.process.Readiness;
 import io.byssus.proto.definitions.v1.GenerationState;
-import io.byssus.wal.WalConfig;
+import io.byssus.runtime.ProcessConfig;
+import io.byssus.runtime.ProcessLifecycle;
+import io.byssus.runtime.Readiness;
+import io.byssus.runtime.config.HostPort;
+import io.byssus.runtime.kafka.KafkaClients;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -40,7 +40,7 @@ class ReplayerNodeTest {
             new ProcessConfig(ANY, ANY, ANY),
             List.of(controlPlane),
             // Nothing is there: what needs no Kafka runs all the same.
-            new WalConfig("127.0.0.1:1"),
+            new KafkaClients("127.0.0.1:1"),
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),

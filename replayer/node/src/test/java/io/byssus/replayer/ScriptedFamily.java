@@ -1,9 +1,13 @@
 package io.byssus.replayer;
 
 import io.byssus.definitions.DefinitionKind;
-import io.byssus.definitions.connectors.ConnectorSpec;
+import io.byssus.definitions.family.Family;
+import io.byssus.definitions.family.GenerationRun;
+import io.byssus.definitions.family.ReplayerContext;
+import io.byssus.definitions.family.RunnableGeneration;
 import io.byssus.proto.definitions.v1.PartStatus;
 import io.byssus.proto.internal.v1.GenerationReport;
+import io.byssus.replayer.connectors.ConnectorSpec;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

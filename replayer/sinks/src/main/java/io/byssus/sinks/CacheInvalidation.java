@@ -1,6 +1,6 @@
 package io.byssus.sinks;
 
-import io.byssus.changes.KeyExpression;
+import io.byssus.tables.KeyExpression;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

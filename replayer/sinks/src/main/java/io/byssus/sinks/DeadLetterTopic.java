@@ -1,7 +1,7 @@
 package io.byssus.sinks;
 
+import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.wal.DeadLetterAppender;
-import io.byssus.wal.WalConfig;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 final class DeadLetterTopic implements DeadLetters {
   private static final Logger log = LoggerFactory.getLogger(DeadLetterTopic.class);
 
-  private final WalConfig kafka;
+  private final KafkaClients kafka;
   private final String topic;
   private final Runnable counted;
 
@@ -31,7 +31,7 @@ final class DeadLetterTopic implements DeadLetters {
   /**
    * @param counted called with each dead letter
    */
-  DeadLetterTopic(WalConfig kafka, String topic, Runnable counted) {
+  DeadLetterTopic(KafkaClients kafka, String topic, Runnable counted) {
     this.kafka = kafka;
     this.topic = topic;
     this.counted = counted;

@@ -1,10 +1,10 @@
 package io.byssus.sinks;
 
-import io.byssus.changes.TableName;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.Consistency;
 import io.byssus.client.Key;
 import io.byssus.client.ReadOptions;
+import io.byssus.tables.TableName;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;

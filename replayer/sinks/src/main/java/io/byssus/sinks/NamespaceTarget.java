@@ -1,11 +1,11 @@
 package io.byssus.sinks;
 
-import io.byssus.changes.TableName;
 import io.byssus.client.AlreadyExistsException;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.NamespaceNotFoundException;
 import io.byssus.client.admin.ConflictRule;
 import io.byssus.client.admin.NamespaceSettings;
+import io.byssus.tables.TableName;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -1,6 +1,5 @@
 package io.byssus.sinks;
 
-import io.byssus.definitions.changes.SinkSpec;
 import io.byssus.expressions.JsonValues;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;

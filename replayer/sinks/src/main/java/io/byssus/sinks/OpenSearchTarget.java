@@ -1,7 +1,6 @@
 package io.byssus.sinks;
 
-import io.byssus.changes.TableName;
-import io.byssus.definitions.changes.SinkSpec;
+import io.byssus.tables.TableName;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.byssus.sinks;
 
-import io.byssus.changes.ControlRecords;
-import io.byssus.changes.RowKey;
-import io.byssus.changes.TableRecord;
-import io.byssus.changes.TableRecordReader;
+import io.byssus.tables.ControlRecords;
+import io.byssus.tables.RowKey;
+import io.byssus.tables.TableRecord;
+import io.byssus.tables.TableRecordReader;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.byssus.sinks;
 
-import io.byssus.changes.KeyExpression;
-import io.byssus.changes.TableRecord;
+import io.byssus.tables.KeyExpression;
+import io.byssus.tables.TableRecord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

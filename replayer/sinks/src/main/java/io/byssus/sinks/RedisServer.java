@@ -1,6 +1,5 @@
 package io.byssus.sinks;
 
-import io.byssus.definitions.changes.SinkSpec;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;

@@ -1,8 +1,8 @@
 package io.byssus.sinks;
 
-import io.byssus.changes.ControlRecords;
 import io.byssus.replayer.streams.StreamsTopics;
-import io.byssus.wal.WalConfig;
+import io.byssus.runtime.kafka.KafkaClients;
+import io.byssus.tables.ControlRecords;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -55,7 +55,7 @@ public final class ResultTopics {
    * Marks in every partition of results that what there was at the beginning is processed: from
    * then on they can be served. Saying it again does no harm.
    */
-  public static void endBeginning(WalConfig kafka, Collection<TopicPartition> results)
+  public static void endBeginning(KafkaClients kafka, Collection<TopicPartition> results)
       throws ExecutionException, InterruptedException {
     var bytes = new ByteArraySerializer();
     Map<String, Object> settings = Map.of("acks", "all", "client.id", "byssus-results");

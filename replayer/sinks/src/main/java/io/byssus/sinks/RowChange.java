@@ -2,8 +2,8 @@ package io.byssus.sinks;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
-import io.byssus.changes.RowKey;
-import io.byssus.changes.TableRecord;
+import io.byssus.tables.RowKey;
+import io.byssus.tables.TableRecord;
 import java.util.Optional;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 

@@ -1,9 +1,9 @@
 package io.byssus.sinks;
 
 import com.google.protobuf.ByteString;
-import io.byssus.changes.RowKey;
-import io.byssus.changes.TableRecord;
 import io.byssus.expressions.JsonValues;
+import io.byssus.tables.RowKey;
+import io.byssus.tables.TableRecord;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;

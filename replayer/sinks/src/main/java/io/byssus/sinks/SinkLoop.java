@@ -1,9 +1,9 @@
 package io.byssus.sinks;
 
-import io.byssus.changes.ChangeTopics;
-import io.byssus.changes.TableName;
 import io.byssus.clustermap.Backoff;
 import io.byssus.proto.definitions.v1.PartStatus;
+import io.byssus.tables.ChangeTopics;
+import io.byssus.tables.TableName;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -1,9 +1,8 @@
 package io.byssus.sinks;
 
-import io.byssus.changes.SinkLetters;
-import io.byssus.changes.TableName;
 import io.byssus.model.NamespaceNames;
 import io.byssus.model.XxHash64;
+import io.byssus.tables.TableName;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.regex.Pattern;

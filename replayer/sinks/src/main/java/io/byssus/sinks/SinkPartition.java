@@ -1,7 +1,7 @@
 package io.byssus.sinks;
 
-import io.byssus.changes.ControlRecords;
 import io.byssus.clustermap.Backoff;
+import io.byssus.tables.ControlRecords;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

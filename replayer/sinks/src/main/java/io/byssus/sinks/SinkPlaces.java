@@ -1,8 +1,8 @@
 package io.byssus.sinks;
 
-import io.byssus.changes.TableName;
-import io.byssus.replayer.ReplayerContext;
-import io.byssus.replayer.RunnableGeneration;
+import io.byssus.definitions.family.ReplayerContext;
+import io.byssus.definitions.family.RunnableGeneration;
+import io.byssus.tables.TableName;
 
 /** Where a generation of a sink keeps what it has carried, for those who look after it. */
 public final class SinkPlaces {

@@ -1,6 +1,6 @@
 package io.byssus.sinks;
 
-import io.byssus.replayer.ReplayerContext;
+import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.replayer.streams.StreamsRemoval;
 import java.util.List;
 

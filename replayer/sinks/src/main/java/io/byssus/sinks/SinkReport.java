@@ -1,7 +1,7 @@
 package io.byssus.sinks;
 
-import io.byssus.changes.TableName;
 import io.byssus.proto.definitions.v1.PartStatus;
+import io.byssus.tables.TableName;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

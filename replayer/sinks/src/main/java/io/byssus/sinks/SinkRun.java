@@ -1,18 +1,17 @@
 package io.byssus.sinks;
 
-import io.byssus.changes.ChangeTopics;
-import io.byssus.changes.KeyExpression;
-import io.byssus.changes.TableName;
-import io.byssus.definitions.changes.SinkSpec;
+import io.byssus.definitions.family.GenerationRun;
+import io.byssus.definitions.family.ReplayerContext;
+import io.byssus.definitions.family.RunnableGeneration;
 import io.byssus.model.NamespaceNames;
 import io.byssus.proto.definitions.v1.GenerationState;
 import io.byssus.proto.definitions.v1.PartStatus;
 import io.byssus.proto.internal.v1.GenerationReport;
-import io.byssus.replayer.GenerationRun;
-import io.byssus.replayer.ReplayerContext;
-import io.byssus.replayer.RunnableGeneration;
-import io.byssus.views.ViewNames;
-import io.byssus.wal.WalConfig;
+import io.byssus.runtime.kafka.KafkaClients;
+import io.byssus.tables.ChangeTopics;
+import io.byssus.tables.KeyExpression;
+import io.byssus.tables.TableName;
+import io.byssus.tables.ViewNames;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
@@ -104,13 +103,13 @@ public final class SinkRun implements GenerationRun {
   }
 
   /** Opens a consumer of a group, as all that carries topics of a generation has one. */
-  public static KafkaConsumer<byte[], byte[]> consumer(WalConfig kafka, String group) {
+  public static KafkaConsumer<byte[], byte[]> consumer(KafkaClients kafka, String group) {
     return consumer(kafka, group, Map.of());
   }
 
   /** The same with some settings replaced. */
   public static KafkaConsumer<byte[], byte[]> consumer(
-      WalConfig kafka, String group, Map<String, Object> own) {
+      KafkaClients kafka, String group, Map<String, Object> own) {
     Map<String, Object> settings = new HashMap<>();
     settings.put("group.id", group);
     settings.put("client.id", group);

@@ -1,6 +1,6 @@
 package io.byssus.sinks;
 
-import io.byssus.changes.TableName;
+import io.byssus.tables.TableName;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;

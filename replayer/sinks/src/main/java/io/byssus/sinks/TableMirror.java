@@ -1,6 +1,5 @@
 package io.byssus.sinks;
 
-import io.byssus.changes.TableRecord;
 import io.byssus.client.Consistency;
 import io.byssus.client.Key;
 import io.byssus.client.Namespace;
@@ -12,6 +11,7 @@ import io.byssus.client.StoredRecord;
 import io.byssus.client.StreamedWriter;
 import io.byssus.client.WriterOptions;
 import io.byssus.model.Limits;
+import io.byssus.tables.TableRecord;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Iterator;

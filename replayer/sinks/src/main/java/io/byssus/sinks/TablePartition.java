@@ -1,7 +1,7 @@
 package io.byssus.sinks;
 
-import io.byssus.changes.RowKey;
-import io.byssus.changes.TableName;
+import io.byssus.tables.RowKey;
+import io.byssus.tables.TableName;
 
 /**
  * One partition of a table's topic.

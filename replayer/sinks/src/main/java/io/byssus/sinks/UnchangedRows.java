@@ -1,7 +1,7 @@
 package io.byssus.sinks;
 
-import io.byssus.changes.RowKey;
-import io.byssus.changes.TableRecord;
+import io.byssus.tables.RowKey;
+import io.byssus.tables.TableRecord;
 import java.util.HashSet;
 import java.util.Set;
 

@@ -2,7 +2,7 @@ package io.byssus.sinks;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.byssus.process.HostPort;
+import io.byssus.runtime.config.HostPort;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.byssus.sinks;
 
-import io.byssus.process.HostPort;
+import io.byssus.runtime.config.HostPort;
 import java.io.IOException;
 import java.util.Set;
 

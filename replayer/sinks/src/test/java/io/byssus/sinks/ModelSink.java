@@ -1,8 +1,8 @@
 package io.byssus.sinks;
 
-import io.byssus.changes.ControlRecords;
-import io.byssus.changes.TableName;
-import io.byssus.changes.TableRecord;
+import io.byssus.tables.ControlRecords;
+import io.byssus.tables.TableName;
+import io.byssus.tables.TableRecord;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;

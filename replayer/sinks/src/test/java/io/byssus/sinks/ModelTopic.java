@@ -1,7 +1,7 @@
 package io.byssus.sinks;
 
-import io.byssus.changes.ControlRecords;
-import io.byssus.changes.RowKey;
+import io.byssus.tables.ControlRecords;
+import io.byssus.tables.RowKey;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;

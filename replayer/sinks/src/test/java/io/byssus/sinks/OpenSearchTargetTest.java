@@ -5,10 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
-import io.byssus.changes.RowKey;
-import io.byssus.changes.TableRecord;
-import io.byssus.definitions.changes.SinkSpec;
 import io.byssus.opensearch.EmbeddedOpenSearch;
+import io.byssus.tables.RowKey;
+import io.byssus.tables.TableRecord;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;

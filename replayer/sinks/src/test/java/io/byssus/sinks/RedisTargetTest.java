@@ -6,11 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
-import io.byssus.changes.KeyExpression;
-import io.byssus.changes.RowKey;
-import io.byssus.changes.TableRecord;
-import io.byssus.definitions.changes.SinkSpec;
-import io.byssus.process.HostPort;
+import io.byssus.runtime.config.HostPort;
+import io.byssus.tables.KeyExpression;
+import io.byssus.tables.RowKey;
+import io.byssus.tables.TableRecord;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.time.Duration;

@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.byssus.changes.ChangeTopics;
-import io.byssus.changes.TableName;
 import io.byssus.kafka.EmbeddedKafka;
-import io.byssus.wal.WalConfig;
+import io.byssus.runtime.kafka.KafkaClients;
+import io.byssus.tables.ChangeTopics;
+import io.byssus.tables.TableName;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -180,7 +180,7 @@ class SinkLoopTest {
     SinkLoop loop =
         new SinkLoop(
             names.sink(),
-            () -> SinkRun.consumer(new WalConfig(kafka.bootstrapServers()), names.group()),
+            () -> SinkRun.consumer(new KafkaClients(kafka.bootstrapServers()), names.group()),
             topics,
             table -> true,
             new BatchCarrier(mirror, buried));

@@ -3,9 +3,9 @@ package io.byssus.sinks;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.ByteString;
-import io.byssus.changes.RowKey;
-import io.byssus.changes.TableName;
-import io.byssus.changes.TableRecord;
+import io.byssus.tables.RowKey;
+import io.byssus.tables.TableName;
+import io.byssus.tables.TableRecord;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;

@@ -2,10 +2,10 @@ package io.byssus.sinks;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.byssus.changes.ChangeTopics;
-import io.byssus.changes.ControlRecords;
-import io.byssus.changes.RowKey;
-import io.byssus.changes.TableName;
+import io.byssus.tables.ChangeTopics;
+import io.byssus.tables.ControlRecords;
+import io.byssus.tables.RowKey;
+import io.byssus.tables.TableName;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,7 @@
 package io.byssus.wal;
 
 import io.byssus.model.Limits;
+import io.byssus.runtime.kafka.KafkaClients;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
@@ -22,7 +23,7 @@ public final class DeadLetterAppender implements AutoCloseable {
   private final KafkaProducer<byte[], byte[]> producer;
 
   /** Opens the topic. Never waits for Kafka. */
-  public DeadLetterAppender(WalConfig config, String topic) {
+  public DeadLetterAppender(KafkaClients config, String topic) {
     Map<String, Object> settings = new HashMap<>();
     settings.put("client.id", "byssus-dead-letters");
     settings.put("acks", "all");

@@ -5,6 +5,7 @@ import io.byssus.model.ErrorCode;
 import io.byssus.model.Limits;
 import io.byssus.proto.internal.v1.LogIdentity;
 import io.byssus.proto.log.v1.LogRecord;
+import io.byssus.runtime.kafka.KafkaClients;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -51,7 +52,7 @@ public final class KafkaWal implements Wal {
    *
    * @param identity what the log must be
    */
-  public KafkaWal(WalConfig config, LogIdentity identity, int shardCount) {
+  public KafkaWal(KafkaClients config, LogIdentity identity, int shardCount) {
     this(config, identity, shardCount, Map.of("compression.type", "lz4"));
   }
 
@@ -59,12 +60,12 @@ public final class KafkaWal implements Wal {
    * The same for what servers write by themselves: a few bytes each time, for which a compressor
    * would cost more than all else that the producer does.
    */
-  public static KafkaWal forMarks(WalConfig config, LogIdentity identity, int shardCount) {
+  public static KafkaWal forMarks(KafkaClients config, LogIdentity identity, int shardCount) {
     return new KafkaWal(config, identity, shardCount, Map.of("compression.type", "none"));
   }
 
   private KafkaWal(
-      WalConfig config, LogIdentity identity, int shardCount, Map<String, Object> encoding) {
+      KafkaClients config, LogIdentity identity, int shardCount, Map<String, Object> encoding) {
     this.topic = identity.getTopic();
     this.clusterId = identity.getKafkaClusterId();
     this.place = "Kafka at " + config.bootstrapServers();

@@ -1,6 +1,7 @@
 package io.byssus.wal;
 
 import io.byssus.proto.internal.v1.LogIdentity;
+import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.wal.LogEnds.Answer;
 import io.byssus.wal.LogEnds.End;
 import java.time.Duration;
@@ -57,7 +58,11 @@ final class LogIdentityCheck<C> implements AutoCloseable {
    * @param right what the process has to do with the log's topic
    */
   LogIdentityCheck(
-      WalConfig config, String clientId, LogIdentity expected, int shardCount, AclOperation right) {
+      KafkaClients config,
+      String clientId,
+      LogIdentity expected,
+      int shardCount,
+      AclOperation right) {
     this.settings =
         config.with(
             Map.of(

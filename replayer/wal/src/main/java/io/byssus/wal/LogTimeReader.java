@@ -1,5 +1,6 @@
 package io.byssus.wal;
 
+import io.byssus.runtime.kafka.KafkaClients;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -24,7 +25,7 @@ final class LogTimeReader {
   private static final Logger log = LoggerFactory.getLogger(LogTimeReader.class);
   private static final int LIMIT_MILLIS = 1_000;
 
-  private final WalConfig config;
+  private final KafkaClients config;
   private final String topic;
   private final int shardCount;
   private final LogClock clock;
@@ -35,7 +36,7 @@ final class LogTimeReader {
    *
    * @param clock is given the answer
    */
-  LogTimeReader(WalConfig config, String topic, int shardCount, LogClock clock) {
+  LogTimeReader(KafkaClients config, String topic, int shardCount, LogClock clock) {
     this.config = config;
     this.topic = topic;
     this.shardCount = shardCount;

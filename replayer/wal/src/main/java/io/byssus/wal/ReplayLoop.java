@@ -1,6 +1,7 @@
 package io.byssus.wal;
 
 import io.byssus.proto.internal.v1.LogIdentity;
+import io.byssus.runtime.kafka.KafkaClients;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -67,7 +68,7 @@ final class ReplayLoop implements AutoCloseable {
    */
   ReplayLoop(
       String name,
-      WalConfig config,
+      KafkaClients config,
       LogIdentity identity,
       BooleanSupplier logIsOurs,
       Consumer<String> foreign,

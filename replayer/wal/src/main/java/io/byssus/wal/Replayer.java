@@ -1,6 +1,7 @@
 package io.byssus.wal;
 
 import io.byssus.proto.internal.v1.LogIdentity;
+import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.wal.LogIdentityCheck.Verdict;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -45,7 +46,7 @@ public final class Replayer implements AutoCloseable {
    * @param identity what the log must be
    * @param threads how many shards are applied at once
    */
-  public Replayer(WalConfig config, LogIdentity identity, int shardCount, int threads) {
+  public Replayer(KafkaClients config, LogIdentity identity, int shardCount, int threads) {
     this.check =
         new LogIdentityCheck<>(
             config, "byssus-replay-probe", identity, shardCount, AclOperation.READ);

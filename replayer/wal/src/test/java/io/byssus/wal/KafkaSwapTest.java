@@ -8,6 +8,7 @@ import io.byssus.kafka.EmbeddedKafka;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.proto.internal.v1.LogIdentity;
+import io.byssus.runtime.kafka.KafkaClients;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -38,7 +39,7 @@ class KafkaSwapTest {
     kafka.close();
     kafka = EmbeddedKafka.start(directory.resolve("ours"), port);
     LogIdentity ours = Topics.create(kafka, TOPIC, 1);
-    WalConfig config = new WalConfig(kafka.bootstrapServers());
+    KafkaClients config = new KafkaClients(kafka.bootstrapServers());
     CollectingTarget target = new CollectingTarget(0, 0, -1);
     try (KafkaWal wal = new KafkaWal(config, ours, 1);
         Replayer replayer = new Replayer(config, ours, 1, 1)) {
@@ -91,7 +92,7 @@ class KafkaSwapTest {
   }
 
   private static void fill(EmbeddedKafka kafka, LogIdentity identity, int count) throws Exception {
-    try (KafkaWal wal = new KafkaWal(new WalConfig(kafka.bootstrapServers()), identity, 1)) {
+    try (KafkaWal wal = new KafkaWal(new KafkaClients(kafka.bootstrapServers()), identity, 1)) {
       Awaitility.await().atMost(LIMIT).until(() -> !wal.shut(0));
       CompletableFuture<Long> last = null;
       for (int i = 0; i < count; i++) {

@@ -8,6 +8,7 @@ import io.byssus.kafka.EmbeddedKafka;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.proto.internal.v1.LogIdentity;
+import io.byssus.runtime.kafka.KafkaClients;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -48,7 +49,7 @@ class KafkaWalTest extends WalContract {
   void open() throws Exception {
     topic = "wal-" + topics++;
     identity = Topics.create(kafka, topic, SHARDS);
-    wal = new KafkaWal(new WalConfig(kafka.bootstrapServers()), identity, SHARDS);
+    wal = new KafkaWal(new KafkaClients(kafka.bootstrapServers()), identity, SHARDS);
     awaitOpen();
   }
 
@@ -71,7 +72,7 @@ class KafkaWalTest extends WalContract {
   List<LogEntry> read(int shard, long from, int count) {
     CollectingTarget target = new CollectingTarget(shard, from, -1);
     try (Replayer replayer =
-        new Replayer(new WalConfig(kafka.bootstrapServers()), identity, SHARDS, 1)) {
+        new Replayer(new KafkaClients(kafka.bootstrapServers()), identity, SHARDS, 1)) {
       replayer.start(target);
       target.awaitEntries(count);
     }
@@ -122,7 +123,7 @@ class KafkaWalTest extends WalContract {
     wal.close();
     wal =
         new KafkaWal(
-            new WalConfig(kafka.bootstrapServers()),
+            new KafkaClients(kafka.bootstrapServers()),
             identity.toBuilder().setKafkaClusterId("another").build(),
             SHARDS);
     Awaitility.await()
@@ -138,14 +139,14 @@ class KafkaWalTest extends WalContract {
     Topics.appendAt(kafka, topic, 1, tomorrow);
     wal.append(1, Records.small(2)).get(30, TimeUnit.SECONDS);
     wal.close();
-    wal = new KafkaWal(new WalConfig(kafka.bootstrapServers()), identity, SHARDS);
+    wal = new KafkaWal(new KafkaClients(kafka.bootstrapServers()), identity, SHARDS);
     awaitOpen();
     assertEquals(tomorrow, wal.clock().stampMillis());
   }
 
   @Test
   void theFirstLookEndsWithoutKafkaToo() throws Exception {
-    try (KafkaWal alone = new KafkaWal(new WalConfig("127.0.0.1:1"), identity, SHARDS)) {
+    try (KafkaWal alone = new KafkaWal(new KafkaClients("127.0.0.1:1"), identity, SHARDS)) {
       alone.firstLook().get(30, TimeUnit.SECONDS);
       assertEquals(ErrorCode.LOG_UNAVAILABLE, codeOf(alone.append(0, Records.small(1))));
     }
@@ -157,7 +158,7 @@ class KafkaWalTest extends WalContract {
     EmbeddedKafka other = EmbeddedKafka.start(home);
     int port = other.port();
     LogIdentity log = Topics.create(other, "away", 1);
-    try (KafkaWal away = new KafkaWal(new WalConfig(other.bootstrapServers()), log, 1)) {
+    try (KafkaWal away = new KafkaWal(new KafkaClients(other.bootstrapServers()), log, 1)) {
       Awaitility.await().atMost(Duration.ofSeconds(30)).until(() -> !away.shut(0));
       away.append(0, Records.small(1)).get(30, TimeUnit.SECONDS);
       other.close();

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 
+import io.byssus.runtime.kafka.KafkaClients;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -20,7 +21,7 @@ class ProducerHostTest {
           () -> {
             made.incrementAndGet();
             return new GuardedProducer(
-                new WalConfig("127.0.0.1:1").with(Map.of()), "cluster", foreign -> {});
+                new KafkaClients("127.0.0.1:1").with(Map.of()), "cluster", foreign -> {});
           });
 
   @AfterEach

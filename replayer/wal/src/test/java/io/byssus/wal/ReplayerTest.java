@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.kafka.EmbeddedKafka;
 import io.byssus.proto.internal.v1.LogIdentity;
+import io.byssus.runtime.kafka.KafkaClients;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -59,8 +60,8 @@ class ReplayerTest {
     wal.close();
   }
 
-  private static WalConfig config() {
-    return new WalConfig(kafka.bootstrapServers());
+  private static KafkaClients config() {
+    return new KafkaClients(kafka.bootstrapServers());
   }
 
   private void append(int shard, int count) {
@@ -198,7 +199,7 @@ class ReplayerTest {
     EmbeddedKafka other = EmbeddedKafka.start(home);
     int port = other.port();
     LogIdentity log = Topics.create(other, "corrupt", 2);
-    try (KafkaWal writer = new KafkaWal(new WalConfig(other.bootstrapServers()), log, 2)) {
+    try (KafkaWal writer = new KafkaWal(new KafkaClients(other.bootstrapServers()), log, 2)) {
       Awaitility.await()
           .atMost(Duration.ofSeconds(30))
           .until(() -> !writer.shut(0) && !writer.shut(1));
@@ -210,7 +211,7 @@ class ReplayerTest {
     CollectingTarget damaged = new CollectingTarget(0, 0, -1);
     CollectingTarget whole = new CollectingTarget(1, 0, -1);
     try (EmbeddedKafka again = EmbeddedKafka.start(home, port);
-        Replayer reader = new Replayer(new WalConfig(again.bootstrapServers()), log, 2, 1)) {
+        Replayer reader = new Replayer(new KafkaClients(again.bootstrapServers()), log, 2, 1)) {
       reader.start(damaged);
       reader.start(whole);
       whole.awaitEntries(1);

@@ -2,11 +2,11 @@ package io.byssus.server;
 
 import io.byssus.clustermap.ClusterImage;
 import io.byssus.clustermap.ClusterMapWatcher;
-import io.byssus.clustermap.NodeLease;
-import io.byssus.process.DataDirectory;
-import io.byssus.process.Readiness;
 import io.byssus.proto.admin.v1.ReplicaState;
 import io.byssus.proto.internal.v1.Node;
+import io.byssus.runtime.DataDirectory;
+import io.byssus.runtime.Readiness;
+import io.byssus.runtime.membership.NodeLease;
 import io.byssus.wal.LogHost;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

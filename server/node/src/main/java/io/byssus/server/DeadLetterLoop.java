@@ -2,10 +2,10 @@ package io.byssus.server;
 
 import io.byssus.clustermap.ClusterImage;
 import io.byssus.model.ByssusException;
+import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.storage.DeadLetter;
 import io.byssus.storage.Shard;
 import io.byssus.wal.DeadLetterAppender;
-import io.byssus.wal.WalConfig;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
@@ -27,11 +27,11 @@ final class DeadLetterLoop implements AutoCloseable {
   private final String nodeId;
   private final ReplicaHost host;
   private final Supplier<ClusterImage> map;
-  private final WalConfig kafka;
+  private final KafkaClients kafka;
   private final ScheduledExecutorService clock;
   private DeadLetterAppender appender;
 
-  DeadLetterLoop(String nodeId, ReplicaHost host, Supplier<ClusterImage> map, WalConfig kafka) {
+  DeadLetterLoop(String nodeId, ReplicaHost host, Supplier<ClusterImage> map, KafkaClients kafka) {
     this.nodeId = nodeId;
     this.host = host;
     this.map = map;

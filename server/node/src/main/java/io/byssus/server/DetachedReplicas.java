@@ -5,10 +5,10 @@ import io.byssus.proto.internal.v1.Cluster;
 import io.byssus.proto.internal.v1.ClusterMap;
 import io.byssus.proto.internal.v1.Node;
 import io.byssus.proto.internal.v1.ShardAssignment;
+import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.storage.NodeStorage;
 import io.byssus.storage.Shard;
 import io.byssus.storage.StorageConfig;
-import io.byssus.wal.WalConfig;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Path;
 import java.util.Map;
@@ -26,7 +26,8 @@ public final class DetachedReplicas implements AutoCloseable {
   private final NodeStorage storage;
   private final ReplicaHost host;
 
-  private DetachedReplicas(Path shards, WalConfig kafka, StorageConfig storage, int applyThreads) {
+  private DetachedReplicas(
+      Path shards, KafkaClients kafka, StorageConfig storage, int applyThreads) {
     this.storage = new NodeStorage(storage);
     this.host =
         new ReplicaHost(
@@ -47,7 +48,7 @@ public final class DetachedReplicas implements AutoCloseable {
    * @param applyThreads how many replicas are applied at once
    */
   public static DetachedReplicas start(
-      Path shards, WalConfig kafka, Cluster cluster, StorageConfig storage, int applyThreads) {
+      Path shards, KafkaClients kafka, Cluster cluster, StorageConfig storage, int applyThreads) {
     DetachedReplicas replicas = new DetachedReplicas(shards, kafka, storage, applyThreads);
     try {
       replicas.host.follow(map(cluster));

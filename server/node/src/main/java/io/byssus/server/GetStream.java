@@ -1,8 +1,6 @@
 package io.byssus.server;
 
 import io.byssus.model.ByssusException;
-import io.byssus.process.InternalFaults;
-import io.byssus.process.RequestId;
 import io.byssus.proto.internal.v1.ShardGetAnswer;
 import io.byssus.proto.internal.v1.ShardGetQuestion;
 import io.byssus.proto.internal.v1.ShardGetStreamRequest;
@@ -10,6 +8,8 @@ import io.byssus.proto.internal.v1.ShardGetStreamResponse;
 import io.byssus.proto.internal.v1.ShardServiceGrpc;
 import io.byssus.proto.kv.v1.GetResponse;
 import io.byssus.proto.kv.v1.KeyError;
+import io.byssus.runtime.InternalFaults;
+import io.byssus.runtime.RequestId;
 import io.grpc.Context;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;

@@ -2,9 +2,9 @@ package io.byssus.server;
 
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
-import io.byssus.process.CallCriticality;
-import io.byssus.process.LatencyBuckets;
 import io.byssus.proto.kv.v1.Criticality;
+import io.byssus.runtime.CallCriticality;
+import io.byssus.runtime.LatencyBuckets;
 import io.grpc.Context;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;

@@ -1,6 +1,6 @@
 package io.byssus.server;
 
-import io.byssus.process.DirectMemory;
+import io.byssus.runtime.DirectMemory;
 import io.byssus.storage.NodeStorage;
 import io.byssus.storage.StorageConfig;
 import io.micrometer.core.instrument.Gauge;

@@ -1,12 +1,12 @@
 package io.byssus.server;
 
 import io.byssus.clustermap.ClusterImage;
-import io.byssus.clustermap.quotas.QuotaGate;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
-import io.byssus.process.PaidCalls;
 import io.byssus.proto.admin.v1.NamespaceState;
 import io.byssus.proto.internal.v1.NamespaceEntry;
+import io.byssus.runtime.PaidCalls;
+import io.byssus.runtime.quotas.QuotaGate;
 import io.grpc.Context;
 import io.grpc.Deadline;
 import java.time.Duration;

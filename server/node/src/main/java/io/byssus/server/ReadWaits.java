@@ -1,7 +1,7 @@
 package io.byssus.server;
 
 import io.byssus.model.ByssusException;
-import io.byssus.process.PaidCalls;
+import io.byssus.runtime.PaidCalls;
 import io.grpc.Context;
 import io.grpc.Deadline;
 import java.time.Duration;

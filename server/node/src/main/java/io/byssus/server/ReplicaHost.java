@@ -8,6 +8,7 @@ import io.byssus.proto.internal.v1.LogIdentity;
 import io.byssus.proto.internal.v1.Node;
 import io.byssus.proto.internal.v1.ReplicaReport;
 import io.byssus.proto.internal.v1.ShardAssignment;
+import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.storage.NodeStorage;
 import io.byssus.storage.Shard;
 import io.byssus.storage.ShardIdentity;
@@ -15,7 +16,6 @@ import io.byssus.wal.ElapsedClock;
 import io.byssus.wal.HaltReason;
 import io.byssus.wal.ReplayHaltedException;
 import io.byssus.wal.Replayer;
-import io.byssus.wal.WalConfig;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -45,7 +45,7 @@ final class ReplicaHost implements AutoCloseable {
   private final String instanceId;
   private final Path shards;
   private final NodeStorage storage;
-  private final WalConfig kafka;
+  private final KafkaClients kafka;
   private final int applyThreads;
   private final ReplicaMetrics metrics;
   private final KeptCopies keptCopies;
@@ -59,7 +59,7 @@ final class ReplicaHost implements AutoCloseable {
       String instanceId,
       Path shards,
       NodeStorage storage,
-      WalConfig kafka,
+      KafkaClients kafka,
       int applyThreads,
       ReplicaMetrics metrics) {
     this.nodeId = nodeId;

@@ -1,12 +1,12 @@
 package io.byssus.server;
 
-import io.byssus.process.DataSize;
-import io.byssus.process.DirectMemory;
-import io.byssus.process.HostPort;
-import io.byssus.process.ProcessConfig;
-import io.byssus.process.Section;
+import io.byssus.runtime.DirectMemory;
+import io.byssus.runtime.ProcessConfig;
+import io.byssus.runtime.config.DataSize;
+import io.byssus.runtime.config.HostPort;
+import io.byssus.runtime.config.Section;
+import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.storage.StorageConfig;
-import io.byssus.wal.WalConfig;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -30,7 +30,7 @@ public record ServerConfig(
     Map<String, String> labels,
     Path data,
     List<HostPort> controlPlane,
-    WalConfig kafka,
+    KafkaClients kafka,
     StorageConfig storage,
     int applyThreads) {
   /** How many replicas are applied at once where the configuration does not say. */
@@ -60,8 +60,8 @@ public record ServerConfig(
         file.integer("apply-threads", 1, 256).orElse(USUAL_APPLY_THREADS));
   }
 
-  private static WalConfig readKafka(Section kafka) {
-    return new WalConfig(
+  private static KafkaClients readKafka(Section kafka) {
+    return new KafkaClients(
         kafka.string("bootstrap").required(), kafka.properties("properties").orElse(Map.of()));
   }
 

@@ -10,9 +10,9 @@ import io.byssus.proto.internal.v1.LogIdentity;
 import io.byssus.proto.log.v1.IncarnationStart;
 import io.byssus.proto.log.v1.LogRecord;
 import io.byssus.proto.log.v1.Tick;
+import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.storage.StorageConfig;
 import io.byssus.wal.KafkaWal;
-import io.byssus.wal.WalConfig;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -35,7 +35,7 @@ class DetachedReplicasTest {
   void theLogIsFollowedAndAReplicaThatHaltsFailsWhoeverWaits() throws Exception {
     try (EmbeddedKafka kafka = EmbeddedKafka.start(directory.resolve("kafka"))) {
       LogIdentity log = createLog(kafka);
-      WalConfig config = new WalConfig(kafka.bootstrapServers());
+      KafkaClients config = new KafkaClients(kafka.bootstrapServers());
       try (KafkaWal wal = new KafkaWal(config, log, 2)) {
         wal.firstLook().get(LIMIT_SECONDS, TimeUnit.SECONDS);
         Awaitility.await().until(() -> !wal.shut(0) && !wal.shut(1));

@@ -1,8 +1,8 @@
 package io.byssus.server;
 
 import io.byssus.clustermap.ClusterImage;
-import io.byssus.clustermap.quotas.QuotaGate;
 import io.byssus.proto.admin.v1.NodeRole;
+import io.byssus.runtime.quotas.QuotaGate;
 import java.util.SplittableRandom;
 import java.util.function.Supplier;
 

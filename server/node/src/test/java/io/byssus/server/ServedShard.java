@@ -11,10 +11,6 @@ import io.byssus.model.ErrorCode;
 import io.byssus.model.GrpcErrors;
 import io.byssus.model.Position;
 import io.byssus.model.ShardHash;
-import io.byssus.process.GrpcListener;
-import io.byssus.process.HostPort;
-import io.byssus.process.ProcessMetrics;
-import io.byssus.process.Readiness;
 import io.byssus.proto.admin.v1.NamespaceState;
 import io.byssus.proto.internal.v1.Cluster;
 import io.byssus.proto.internal.v1.ClusterMap;
@@ -34,11 +30,15 @@ import io.byssus.proto.log.v1.NamespaceRules;
 import io.byssus.proto.log.v1.Operation;
 import io.byssus.proto.log.v1.Write;
 import io.byssus.proto.log.v1.WriterStamp;
+import io.byssus.runtime.GrpcListener;
+import io.byssus.runtime.ProcessMetrics;
+import io.byssus.runtime.Readiness;
+import io.byssus.runtime.config.HostPort;
+import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.storage.NodeStorage;
 import io.byssus.storage.StorageConfig;
 import io.byssus.testkit.Seed;
 import io.byssus.wal.KafkaWal;
-import io.byssus.wal.WalConfig;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
@@ -90,7 +90,7 @@ final class ServedShard implements AutoCloseable {
   ServedShard(Path directory) throws Exception {
     kafka = EmbeddedKafka.start(directory.resolve("kafka"));
     LogIdentity log = createLog();
-    WalConfig config = new WalConfig(kafka.bootstrapServers());
+    KafkaClients config = new KafkaClients(kafka.bootstrapServers());
     wal = new KafkaWal(config, log, 2);
     Awaitility.await().atMost(Duration.ofSeconds(30)).until(() -> !wal.shut(0));
     wal.append(
@@ -239,7 +239,7 @@ final class ServedShard implements AutoCloseable {
             "instance-2",
             directory,
             storage,
-            new WalConfig(kafka.bootstrapServers()),
+            new KafkaClients(kafka.bootstrapServers()),
             1,
             new ReplicaMetrics(metrics.registry(), storage))) {
       impostor.follow(map);

@@ -1,9 +1,9 @@
 package io.byssus.controlplane.node;
 
-import io.byssus.process.HostPort;
-import io.byssus.process.ProcessConfig;
-import io.byssus.process.Section;
-import io.byssus.process.Setting;
+import io.byssus.runtime.ProcessConfig;
+import io.byssus.runtime.config.HostPort;
+import io.byssus.runtime.config.Section;
+import io.byssus.runtime.config.Setting;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,10 +1,10 @@
 package io.byssus.controlplane.node;
 
-import io.byssus.process.ConfigException;
-import io.byssus.process.ConfigReader;
-import io.byssus.process.ExitWithStdin;
-import io.byssus.process.ProcessLifecycle;
-import io.byssus.process.Readiness;
+import io.byssus.runtime.ExitWithStdin;
+import io.byssus.runtime.ProcessLifecycle;
+import io.byssus.runtime.Readiness;
+import io.byssus.runtime.config.ConfigException;
+import io.byssus.runtime.config.ConfigReader;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.function.UnaryOperator;

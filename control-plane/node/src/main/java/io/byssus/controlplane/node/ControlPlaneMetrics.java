@@ -1,10 +1,10 @@
 package io.byssus.controlplane.node;
 
-import io.byssus.clustermap.WatchHub;
 import io.byssus.controlplane.placement.PlacementPlanner;
 import io.byssus.proto.admin.v1.NamespaceState;
 import io.byssus.proto.admin.v1.NodeRole;
 import io.byssus.proto.internal.v1.Node;
+import io.byssus.runtime.membership.WatchHub;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;

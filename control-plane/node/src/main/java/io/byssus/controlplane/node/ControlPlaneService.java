@@ -1,8 +1,6 @@
 package io.byssus.controlplane.node;
 
 import io.byssus.clustermap.ClusterImage;
-import io.byssus.clustermap.NodeLease;
-import io.byssus.clustermap.WatchHub;
 import io.byssus.controlplane.state.ControlPlaneState;
 import io.byssus.controlplane.state.Decision;
 import io.byssus.model.ByssusException;
@@ -25,6 +23,8 @@ import io.byssus.proto.internal.v1.RegisterNodeRequest;
 import io.byssus.proto.internal.v1.RegisterNodeResponse;
 import io.byssus.proto.internal.v1.WatchRequest;
 import io.byssus.proto.internal.v1.WatchResponse;
+import io.byssus.runtime.membership.NodeLease;
+import io.byssus.runtime.membership.WatchHub;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;

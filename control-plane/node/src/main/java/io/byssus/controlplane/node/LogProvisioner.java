@@ -5,7 +5,7 @@ import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.proto.internal.v1.Cluster;
 import io.byssus.proto.internal.v1.LogIdentity;
-import io.byssus.wal.KafkaClientSettings;
+import io.byssus.runtime.kafka.KafkaClientSettings;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.byssus.controlplane.node;
 
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.util.Endpoint;
-import io.byssus.process.HostPort;
+import io.byssus.runtime.config.HostPort;
 
 /**
  * A member of the control plane.

@@ -2,7 +2,7 @@ package io.byssus.controlplane.node;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.byssus.process.DataDirectory;
+import io.byssus.runtime.DataDirectory;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.stream.Collectors;

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.byssus.process.ConfigException;
-import io.byssus.process.ConfigReader;
-import io.byssus.process.HostPort;
+import io.byssus.runtime.config.ConfigException;
+import io.byssus.runtime.config.ConfigReader;
+import io.byssus.runtime.config.HostPort;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.clustermap.ClusterMapWatcher;
 import io.byssus.clustermap.ControlPlaneClient;
-import io.byssus.clustermap.NodeLease;
 import io.byssus.kafka.EmbeddedKafka;
 import io.byssus.kafka.KafkaAdmin;
 import io.byssus.model.ByssusException;
@@ -23,6 +22,7 @@ import io.byssus.proto.admin.v1.NamespaceSpec;
 import io.byssus.proto.admin.v1.ReplicaState;
 import io.byssus.proto.admin.v1.ShardDescription;
 import io.byssus.proto.internal.v1.ReplicaReport;
+import io.byssus.runtime.membership.NodeLease;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

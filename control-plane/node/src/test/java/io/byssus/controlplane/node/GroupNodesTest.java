@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.byssus.clustermap.NodeLease;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.model.GrpcErrors;
@@ -15,6 +14,7 @@ import io.byssus.proto.admin.v1.ListNodesRequest;
 import io.byssus.proto.admin.v1.NodeDescription;
 import io.byssus.proto.admin.v1.NodeRole;
 import io.byssus.proto.internal.v1.Node;
+import io.byssus.runtime.membership.NodeLease;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.StatusRuntimeException;

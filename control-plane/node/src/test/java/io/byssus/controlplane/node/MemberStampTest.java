@@ -3,7 +3,7 @@ package io.byssus.controlplane.node;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.byssus.process.DataDirectory;
+import io.byssus.runtime.DataDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;

@@ -4,10 +4,10 @@ import static org.awaitility.Awaitility.await;
 
 import com.alipay.sofa.jraft.storage.RaftMetaStorage;
 import io.byssus.clustermap.ControlPlaneClient;
-import io.byssus.process.HostPort;
-import io.byssus.process.ProcessConfig;
-import io.byssus.process.ProcessLifecycle;
-import io.byssus.process.Readiness;
+import io.byssus.runtime.ProcessConfig;
+import io.byssus.runtime.ProcessLifecycle;
+import io.byssus.runtime.Readiness;
+import io.byssus.runtime.config.HostPort;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

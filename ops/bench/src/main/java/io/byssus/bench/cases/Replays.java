@@ -15,10 +15,10 @@ import io.byssus.bench.stage.Stage;
 import io.byssus.cluster.ThrowAwayFolder;
 import io.byssus.proto.internal.v1.Cluster;
 import io.byssus.proto.internal.v1.LogIdentity;
+import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.server.DetachedReplicas;
 import io.byssus.server.ServerConfig;
 import io.byssus.storage.StorageConfig;
-import io.byssus.wal.WalConfig;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -128,7 +128,7 @@ final class Replays {
     try (DetachedReplicas replicas =
         DetachedReplicas.start(
             folder.resolve("shards"),
-            new WalConfig(log.bootstrap()),
+            new KafkaClients(log.bootstrap()),
             cluster(log),
             new StorageConfig(
                 stage.cacheBytes(),

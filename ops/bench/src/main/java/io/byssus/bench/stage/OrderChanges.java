@@ -1,8 +1,8 @@
 package io.byssus.bench.stage;
 
-import io.byssus.changes.RowKey;
 import io.byssus.client.Key;
 import io.byssus.client.Namespace;
+import io.byssus.tables.RowKey;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;

@@ -1,6 +1,5 @@
 package io.byssus.systemtests.capture;
 
-import io.byssus.changes.ChangeTopics;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.definitions.GenerationDescription;
 import io.byssus.client.definitions.PartDescription;
@@ -10,6 +9,7 @@ import io.byssus.systemtests.TestCluster;
 import io.byssus.systemtests.faults.RandomKills;
 import io.byssus.systemtests.faults.Strike;
 import io.byssus.systemtests.faults.Victim;
+import io.byssus.tables.ChangeTopics;
 import io.byssus.testkit.Seed;
 import io.byssus.testkit.Violation;
 import io.byssus.testkit.Violations;

@@ -1,6 +1,6 @@
 package io.byssus.systemtests.capture;
 
-import io.byssus.changes.RowKey;
+import io.byssus.tables.RowKey;
 import java.util.List;
 
 /**

@@ -1,10 +1,10 @@
 package io.byssus.systemtests.capture;
 
-import io.byssus.changes.ChangeTopics;
-import io.byssus.changes.ControlRecords;
-import io.byssus.changes.TableName;
-import io.byssus.changes.TableRecord;
-import io.byssus.changes.TableRecordReader;
+import io.byssus.tables.ChangeTopics;
+import io.byssus.tables.ControlRecords;
+import io.byssus.tables.TableName;
+import io.byssus.tables.TableRecord;
+import io.byssus.tables.TableRecordReader;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashSet;

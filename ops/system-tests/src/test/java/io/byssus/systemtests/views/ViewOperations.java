@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.byssus.changes.RowKey;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.ChangeSubscription;
 import io.byssus.client.InvalidRequestException;
@@ -17,7 +16,8 @@ import io.byssus.client.definitions.GenerationDescription;
 import io.byssus.client.operations.OperationDescription;
 import io.byssus.client.operations.OperationState;
 import io.byssus.systemtests.TestCluster;
-import io.byssus.views.ViewNames;
+import io.byssus.tables.RowKey;
+import io.byssus.tables.ViewNames;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.producer.KafkaProducer;

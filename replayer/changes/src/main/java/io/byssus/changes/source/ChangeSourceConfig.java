@@ -1,12 +1,12 @@
 package io.byssus.changes.source;
 
-import io.byssus.changes.ChangeTopics;
 import io.byssus.changes.mariadb.MariaDbTask;
-import io.byssus.definitions.changes.ChangeSourceSpec;
-import io.byssus.definitions.changes.DatabaseConnection;
 import io.byssus.model.XxHash64;
-import io.byssus.wal.KafkaClientSettings;
-import io.byssus.wal.WalConfig;
+import io.byssus.runtime.kafka.KafkaClientSettings;
+import io.byssus.runtime.kafka.KafkaClients;
+import io.byssus.tables.ChangeSourceSpec;
+import io.byssus.tables.ChangeTopics;
+import io.byssus.tables.DatabaseConnection;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
@@ -61,7 +61,7 @@ public final class ChangeSourceConfig {
    * @param source the definition's name
    */
   public static Map<String, String> of(
-      String cluster, String source, int generation, ChangeSourceSpec spec, WalConfig kafka) {
+      String cluster, String source, int generation, ChangeSourceSpec spec, KafkaClients kafka) {
     String prefix = ChangeTopics.of(cluster, source, generation).prefix();
     // Nothing else may log in under these, or it and this source would end each other's binlog.
     String identity = prefix.substring(0, prefix.length() - 1);
@@ -148,7 +148,7 @@ public final class ChangeSourceConfig {
     }
   }
 
-  private static void kafka(Map<String, String> config, String prefix, WalConfig kafka) {
+  private static void kafka(Map<String, String> config, String prefix, KafkaClients kafka) {
     Map<String, Object> settings =
         KafkaClientSettings.of(kafka.bootstrapServers(), kafka.properties(), Map.of());
     settings.forEach(

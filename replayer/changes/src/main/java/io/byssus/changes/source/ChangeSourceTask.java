@@ -1,11 +1,11 @@
 package io.byssus.changes.source;
 
-import io.byssus.changes.ChangeTopics;
-import io.byssus.changes.ControlRecords;
-import io.byssus.changes.TableName;
 import io.byssus.changes.mariadb.MariaDbTask;
 import io.byssus.changes.source.RequestReader.Read;
 import io.byssus.changes.source.TopicRecords.Position;
+import io.byssus.tables.ChangeTopics;
+import io.byssus.tables.ControlRecords;
+import io.byssus.tables.TableName;
 import io.debezium.DebeziumException;
 import java.util.ArrayList;
 import java.util.HashMap;

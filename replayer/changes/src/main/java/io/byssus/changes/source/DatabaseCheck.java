@@ -1,8 +1,8 @@
 package io.byssus.changes.source;
 
-import io.byssus.changes.ControlRecords;
-import io.byssus.changes.TableName;
 import io.byssus.model.Limits;
+import io.byssus.tables.ControlRecords;
+import io.byssus.tables.TableName;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;

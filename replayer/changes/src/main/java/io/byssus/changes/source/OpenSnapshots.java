@@ -3,7 +3,7 @@ package io.byssus.changes.source;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.byssus.changes.TableName;
+import io.byssus.tables.TableName;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package io.byssus.changes.source;
 
-import io.byssus.changes.SnapshotRequest;
+import io.byssus.tables.SnapshotRequest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,12 +1,12 @@
 package io.byssus.changes.source;
 
-import io.byssus.changes.ChangeTopics;
-import io.byssus.definitions.changes.ChangeSourceSpec;
+import io.byssus.definitions.family.GenerationRun;
+import io.byssus.definitions.family.ReplayerContext;
+import io.byssus.definitions.family.RunnableGeneration;
 import io.byssus.proto.definitions.v1.PartStatus;
 import io.byssus.proto.internal.v1.GenerationReport;
-import io.byssus.replayer.GenerationRun;
-import io.byssus.replayer.ReplayerContext;
-import io.byssus.replayer.RunnableGeneration;
+import io.byssus.tables.ChangeSourceSpec;
+import io.byssus.tables.ChangeTopics;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;

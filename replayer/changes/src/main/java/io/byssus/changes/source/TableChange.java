@@ -1,6 +1,6 @@
 package io.byssus.changes.source;
 
-import io.byssus.changes.TableName;
+import io.byssus.tables.TableName;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.kafka.connect.data.Struct;

@@ -1,12 +1,12 @@
 package io.byssus.changes.source;
 
-import io.byssus.changes.RowKey;
-import io.byssus.changes.SnapshotRequest;
-import io.byssus.changes.TableName;
 import io.byssus.changes.mariadb.BinlogPosition;
 import io.byssus.changes.mariadb.MariaDbTask;
 import io.byssus.changes.mariadb.TableCopy;
 import io.byssus.changes.source.TopicRecords.Position;
+import io.byssus.tables.RowKey;
+import io.byssus.tables.SnapshotRequest;
+import io.byssus.tables.TableName;
 import java.sql.SQLException;
 import java.util.ArrayDeque;
 import java.util.HashSet;

@@ -2,13 +2,13 @@ package io.byssus.changes.source;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
-import io.byssus.changes.RowKey;
-import io.byssus.changes.TableName;
 import io.byssus.changes.mariadb.TableCopy;
 import io.byssus.changes.mariadb.TableReader;
-import io.byssus.definitions.changes.ChangeSourceSpec;
-import io.byssus.definitions.changes.DatabaseConnection;
-import io.byssus.wal.WalConfig;
+import io.byssus.runtime.kafka.KafkaClients;
+import io.byssus.tables.ChangeSourceSpec;
+import io.byssus.tables.DatabaseConnection;
+import io.byssus.tables.RowKey;
+import io.byssus.tables.TableName;
 import java.sql.SQLException;
 import java.util.Collection;
 import java.util.HashMap;
@@ -46,7 +46,7 @@ public final class TableRows implements AutoCloseable {
    * @throws IllegalStateException where its database is none that can be read so
    */
   public static TableRows of(
-      String cluster, String source, ChangeSourceSpec spec, String password, WalConfig kafka) {
+      String cluster, String source, ChangeSourceSpec spec, String password, KafkaClients kafka) {
     if (spec.database().engine() != DatabaseConnection.Engine.MARIADB) {
       throw new IllegalStateException("only the tables of a MariaDB can be compared so far");
     }

@@ -1,7 +1,7 @@
 package io.byssus.changes.source;
 
-import io.byssus.changes.ChangeTopics;
-import io.byssus.changes.TableName;
+import io.byssus.tables.ChangeTopics;
+import io.byssus.tables.TableName;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -1,10 +1,10 @@
 package io.byssus.changes.source;
 
-import io.byssus.changes.ControlRecords;
-import io.byssus.changes.RowKey;
-import io.byssus.changes.SnapshotRequest;
-import io.byssus.changes.TableName;
 import io.byssus.model.Limits;
+import io.byssus.tables.ControlRecords;
+import io.byssus.tables.RowKey;
+import io.byssus.tables.SnapshotRequest;
+import io.byssus.tables.TableName;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;

@@ -1,6 +1,6 @@
 package io.byssus.changes.verify;
 
-import io.byssus.changes.RowKey;
+import io.byssus.tables.RowKey;
 import java.sql.SQLException;
 import java.util.Set;
 

@@ -1,7 +1,7 @@
 package io.byssus.changes.verify;
 
-import io.byssus.changes.RowKey;
-import io.byssus.changes.TableName;
+import io.byssus.tables.RowKey;
+import io.byssus.tables.TableName;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.byssus.changes.verify;
 
 import com.google.protobuf.ByteString;
-import io.byssus.changes.RowKey;
+import io.byssus.tables.RowKey;
 import java.util.Collection;
 import java.util.Iterator;
 import java.util.Map;

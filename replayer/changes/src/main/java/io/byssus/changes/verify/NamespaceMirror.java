@@ -2,7 +2,6 @@ package io.byssus.changes.verify;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
-import io.byssus.changes.RowKey;
 import io.byssus.client.Consistency;
 import io.byssus.client.Key;
 import io.byssus.client.Namespace;
@@ -11,6 +10,7 @@ import io.byssus.client.ReadOptions;
 import io.byssus.client.ScanAll;
 import io.byssus.client.ScanAllCursor;
 import io.byssus.client.StoredRecord;
+import io.byssus.tables.RowKey;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;

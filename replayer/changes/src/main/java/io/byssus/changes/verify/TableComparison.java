@@ -1,12 +1,12 @@
 package io.byssus.changes.verify;
 
 import com.google.protobuf.ByteString;
-import io.byssus.changes.RowKey;
-import io.byssus.changes.TableName;
-import io.byssus.changes.TableRecord;
 import io.byssus.changes.source.TableRows;
 import io.byssus.changes.verify.Differences.Kind;
 import io.byssus.model.Limits;
+import io.byssus.tables.RowKey;
+import io.byssus.tables.TableName;
+import io.byssus.tables.TableRecord;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,14 +1,14 @@
 package io.byssus.changes.verify;
 
-import io.byssus.changes.ChangeTopics;
-import io.byssus.changes.RowKey;
-import io.byssus.changes.SnapshotRequest;
-import io.byssus.changes.SnapshotRequests;
-import io.byssus.changes.TableName;
-import io.byssus.changes.TableRecord;
-import io.byssus.changes.TableRecordReader;
+import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.sinks.UnchangedRows;
-import io.byssus.wal.WalConfig;
+import io.byssus.tables.ChangeTopics;
+import io.byssus.tables.RowKey;
+import io.byssus.tables.SnapshotRequest;
+import io.byssus.tables.SnapshotRequests;
+import io.byssus.tables.TableName;
+import io.byssus.tables.TableRecord;
+import io.byssus.tables.TableRecordReader;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -34,7 +34,7 @@ final class TopicWindow implements ChangeWindow, AutoCloseable {
   private static final long LOOK_NANOS = TimeUnit.SECONDS.toNanos(5);
   private static final long FIRST_WAIT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-  private final WalConfig kafka;
+  private final KafkaClients kafka;
   private final ChangeTopics topics;
   private final TableName table;
   private final Consumer<String> waits;
@@ -57,7 +57,11 @@ final class TopicWindow implements ChangeWindow, AutoCloseable {
    * @param waits receives what is being waited for
    */
   TopicWindow(
-      WalConfig kafka, ChangeTopics topics, TableName table, String group, Consumer<String> waits) {
+      KafkaClients kafka,
+      ChangeTopics topics,
+      TableName table,
+      String group,
+      Consumer<String> waits) {
     this.kafka = kafka;
     this.topics = topics;
     this.table = table;
@@ -79,7 +83,8 @@ final class TopicWindow implements ChangeWindow, AutoCloseable {
     requests.assign(List.of(requestsPartition));
   }
 
-  private static KafkaConsumer<byte[], byte[]> consumer(WalConfig kafka, Map<String, Object> more) {
+  private static KafkaConsumer<byte[], byte[]> consumer(
+      KafkaClients kafka, Map<String, Object> more) {
     Map<String, Object> settings = new HashMap<>(more);
     settings.put("client.id", "byssus-verification");
     settings.put("enable.auto.commit", false);

@@ -1,19 +1,19 @@
 package io.byssus.changes.verify;
 
-import io.byssus.changes.ChangeTopics;
-import io.byssus.changes.SnapshotRequest;
-import io.byssus.changes.SnapshotRequests;
-import io.byssus.changes.TableName;
-import io.byssus.changes.TablePatterns;
 import io.byssus.changes.source.TableRows;
-import io.byssus.definitions.changes.ChangeSourceSpec;
-import io.byssus.definitions.changes.SinkSpec;
+import io.byssus.definitions.family.OperationTask;
+import io.byssus.definitions.family.ReplayerContext;
+import io.byssus.definitions.family.RunnableGeneration;
 import io.byssus.proto.operations.v1.OperationProgress;
-import io.byssus.replayer.OperationTask;
-import io.byssus.replayer.ReplayerContext;
-import io.byssus.replayer.RunnableGeneration;
+import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.sinks.SinkPlaces;
-import io.byssus.wal.WalConfig;
+import io.byssus.sinks.SinkSpec;
+import io.byssus.tables.ChangeSourceSpec;
+import io.byssus.tables.ChangeTopics;
+import io.byssus.tables.SnapshotRequest;
+import io.byssus.tables.SnapshotRequests;
+import io.byssus.tables.TableName;
+import io.byssus.tables.TablePatterns;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -177,7 +177,7 @@ public final class Verification {
   }
 
   /** Repairs rows by snapshots, which every mirror of the table gets. */
-  static TableComparison.Repair repair(WalConfig kafka, ChangeTopics topics, TableName table) {
+  static TableComparison.Repair repair(KafkaClients kafka, ChangeTopics topics, TableName table) {
     return keys -> {
       List<SnapshotRequest> requests = new ArrayList<>();
       List<String> all = List.copyOf(keys);

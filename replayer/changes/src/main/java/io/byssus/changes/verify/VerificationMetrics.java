@@ -2,7 +2,6 @@ package io.byssus.changes.verify;
 
 import io.byssus.client.operations.OperationDescription;
 import io.byssus.client.operations.OperationState;
-import io.byssus.definitions.changes.VerificationSpec;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Instant;

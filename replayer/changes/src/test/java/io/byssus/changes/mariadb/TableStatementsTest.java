@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.changes.source.Capture;
 import io.byssus.changes.source.ChangeSourceConfig;
-import io.byssus.wal.WalConfig;
+import io.byssus.runtime.kafka.KafkaClients;
 import io.debezium.config.Configuration;
 import io.debezium.connector.mariadb.MariaDbConnectorConfig;
 import io.debezium.relational.Column;
@@ -22,7 +22,7 @@ class TableStatementsTest {
           new MariaDbConnectorConfig(
               Configuration.from(
                   ChangeSourceConfig.of(
-                      "test", "parsed", 1, Capture.spec(1, "d.*"), new WalConfig("none:1")))),
+                      "test", "parsed", 1, Capture.spec(1, "d.*"), new KafkaClients("none:1")))),
           Tables.TableFilter.includeAll());
 
   @ParameterizedTest

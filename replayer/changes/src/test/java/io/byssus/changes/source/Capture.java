@@ -1,13 +1,13 @@
 package io.byssus.changes.source;
 
-import io.byssus.changes.ChangeTopics;
-import io.byssus.changes.SnapshotRequest;
-import io.byssus.changes.TableName;
-import io.byssus.definitions.changes.ChangeSourceSpec;
-import io.byssus.definitions.changes.DatabaseConnection;
 import io.byssus.mariadb.EmbeddedMariaDb;
-import io.byssus.process.HostPort;
-import io.byssus.wal.WalConfig;
+import io.byssus.runtime.config.HostPort;
+import io.byssus.runtime.kafka.KafkaClients;
+import io.byssus.tables.ChangeSourceSpec;
+import io.byssus.tables.ChangeTopics;
+import io.byssus.tables.DatabaseConnection;
+import io.byssus.tables.SnapshotRequest;
+import io.byssus.tables.TableName;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -71,7 +71,7 @@ public final class Capture implements AutoCloseable {
 
   private Capture(String name, ChangeSourceSpec spec) {
     String kafka = Servers.kafka().bootstrapServers();
-    config = new HashMap<>(ChangeSourceConfig.of("test", name, 1, spec, new WalConfig(kafka)));
+    config = new HashMap<>(ChangeSourceConfig.of("test", name, 1, spec, new KafkaClients(kafka)));
     // Replayers put these in.
     config.put("database.password", EmbeddedMariaDb.CAPTURE_PASSWORD);
     config.replaceAll((setting, value) -> value.replace("${kafka:bootstrap.servers}", kafka));

@@ -3,8 +3,8 @@ package io.byssus.changes.source;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.byssus.changes.TableName;
 import io.byssus.mariadb.EmbeddedMariaDb;
+import io.byssus.tables.TableName;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;

@@ -3,10 +3,10 @@ package io.byssus.changes.source;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.byssus.changes.TableName;
-import io.byssus.definitions.changes.ChangeSourceSpec;
 import io.byssus.mariadb.EmbeddedMariaDb;
-import io.byssus.wal.WalConfig;
+import io.byssus.runtime.kafka.KafkaClients;
+import io.byssus.tables.ChangeSourceSpec;
+import io.byssus.tables.TableName;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -106,7 +106,7 @@ class DatabaseCheckTest {
 
   private static Map<String, String> config(ChangeSourceSpec spec) {
     Map<String, String> config =
-        new HashMap<>(ChangeSourceConfig.of("test", "check", 1, spec, new WalConfig("none:1")));
+        new HashMap<>(ChangeSourceConfig.of("test", "check", 1, spec, new KafkaClients("none:1")));
     config.put("database.password", EmbeddedMariaDb.CAPTURE_PASSWORD);
     return config;
   }

@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.byssus.changes.SnapshotRequest;
-import io.byssus.changes.TableName;
 import io.byssus.mariadb.EmbeddedMariaDb;
+import io.byssus.tables.SnapshotRequest;
+import io.byssus.tables.TableName;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

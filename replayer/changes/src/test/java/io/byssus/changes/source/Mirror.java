@@ -1,9 +1,9 @@
 package io.byssus.changes.source;
 
-import io.byssus.changes.RowKey;
-import io.byssus.changes.TableName;
-import io.byssus.changes.TableRecord;
-import io.byssus.changes.TableRecordReader;
+import io.byssus.tables.RowKey;
+import io.byssus.tables.TableName;
+import io.byssus.tables.TableRecord;
+import io.byssus.tables.TableRecordReader;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;

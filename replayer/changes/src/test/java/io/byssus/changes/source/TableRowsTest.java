@@ -4,11 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.byssus.changes.RowKey;
-import io.byssus.changes.TableName;
-import io.byssus.definitions.changes.ChangeSourceSpec;
 import io.byssus.mariadb.EmbeddedMariaDb;
-import io.byssus.wal.WalConfig;
+import io.byssus.runtime.kafka.KafkaClients;
+import io.byssus.tables.ChangeSourceSpec;
+import io.byssus.tables.RowKey;
+import io.byssus.tables.TableName;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -58,7 +58,7 @@ class TableRowsTest {
         "rows",
         spec,
         EmbeddedMariaDb.CAPTURE_PASSWORD,
-        new WalConfig(Servers.kafka().bootstrapServers()));
+        new KafkaClients(Servers.kafka().bootstrapServers()));
   }
 
   @Test

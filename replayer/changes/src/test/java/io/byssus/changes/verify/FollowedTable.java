@@ -1,9 +1,9 @@
 package io.byssus.changes.verify;
 
 import com.google.protobuf.ByteString;
-import io.byssus.changes.RowKey;
-import io.byssus.changes.TableRecord;
-import io.byssus.changes.TableRecordReader;
+import io.byssus.tables.RowKey;
+import io.byssus.tables.TableRecord;
+import io.byssus.tables.TableRecordReader;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;

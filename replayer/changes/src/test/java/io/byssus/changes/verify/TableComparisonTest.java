@@ -3,15 +3,15 @@ package io.byssus.changes.verify;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.byssus.changes.ChangeTopics;
-import io.byssus.changes.RowKey;
-import io.byssus.changes.SnapshotRequest;
-import io.byssus.changes.TableName;
 import io.byssus.changes.source.Capture;
 import io.byssus.changes.source.Servers;
 import io.byssus.changes.source.TableRows;
 import io.byssus.mariadb.EmbeddedMariaDb;
-import io.byssus.wal.WalConfig;
+import io.byssus.runtime.kafka.KafkaClients;
+import io.byssus.tables.ChangeTopics;
+import io.byssus.tables.RowKey;
+import io.byssus.tables.SnapshotRequest;
+import io.byssus.tables.TableName;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -30,7 +30,7 @@ class TableComparisonTest {
   private static final TableName TABLE = new TableName("compared", "t");
 
   private final EmbeddedMariaDb database = Servers.mariadb();
-  private final WalConfig kafka = new WalConfig(Servers.kafka().bootstrapServers());
+  private final KafkaClients kafka = new KafkaClients(Servers.kafka().bootstrapServers());
   private final ChangeTopics topics = ChangeTopics.of("test", "compared", 1);
   private final Capture capture =
       Capture.of("compared", Capture.spec(database.port(), "compared.t"));

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.byssus.client.operations.OperationDescription;
 import io.byssus.client.operations.OperationProgress;
 import io.byssus.client.operations.OperationState;
-import io.byssus.definitions.changes.VerificationSpec;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,7 +1,7 @@
 package io.byssus.definitions.yaml;
 
 import io.byssus.definitions.DefinitionName;
-import io.byssus.process.SettingReference;
+import io.byssus.runtime.config.SettingReference;
 import java.util.List;
 
 /**

@@ -1,42 +1,37 @@
 package io.byssus.definitions.yaml;
 
 import io.byssus.definitions.DefinitionKind;
-import io.byssus.definitions.changes.ChangeSourceSpec;
-import io.byssus.definitions.changes.SinkSpec;
-import io.byssus.definitions.changes.VerificationSpec;
-import io.byssus.definitions.connectors.ConnectorSpec;
-import io.byssus.definitions.mergequeue.MergeQueueSpec;
-import io.byssus.definitions.signals.SegmentSpec;
-import io.byssus.definitions.signals.SessionSpec;
-import io.byssus.definitions.signals.SignalSpec;
-import io.byssus.definitions.views.ViewSpec;
-import java.util.LinkedHashMap;
-import java.util.List;
+import io.byssus.definitions.family.Families;
+import io.byssus.definitions.family.Family;
+import java.util.Collections;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
-/** All kinds of definitions. */
+/** The kinds of definitions of all families on the class path. */
 public final class DefinitionKinds {
-  private static final List<DefinitionKind<?>> ALL =
-      List.of(
-          ChangeSourceSpec.KIND,
-          SinkSpec.KIND,
-          VerificationSpec.KIND,
-          ConnectorSpec.KIND,
-          SignalSpec.KIND,
-          SegmentSpec.KIND,
-          SessionSpec.KIND,
-          MergeQueueSpec.KIND,
-          ViewSpec.KIND);
+  private static final SortedMap<String, DefinitionKind<?>> ALL = load();
 
   private DefinitionKinds() {}
 
-  /** The kinds by their names. */
+  private static SortedMap<String, DefinitionKind<?>> load() {
+    var kinds = new TreeMap<String, DefinitionKind<?>>();
+    for (Family family : Families.load()) {
+      for (DefinitionKind<?> kind : family.kinds()) {
+        if (kinds.put(kind.name(), kind) != null) {
+          throw new IllegalStateException(
+              "two families declare the kind " + kind.name() + "; remove the jar of one of them");
+        }
+      }
+    }
+    return Collections.unmodifiableSortedMap(kinds);
+  }
+
+  /** The kinds by name, in alphabetical order. */
   public static Map<String, DefinitionKind<?>> byName() {
-    var kinds = new LinkedHashMap<String, DefinitionKind<?>>();
-    ALL.forEach(kind -> kinds.put(kind.name(), kind));
-    return kinds;
+    return ALL;
   }
 
   /**
@@ -45,8 +40,7 @@ public final class DefinitionKinds {
    */
   public static Optional<String> meant(String text) {
     String word = text.toLowerCase(Locale.ROOT).replaceAll("[-_ ]", "");
-    return ALL.stream()
-        .map(DefinitionKind::name)
+    return ALL.keySet().stream()
         .filter(name -> isMeant(word, name.toLowerCase(Locale.ROOT), initials(name)))
         .findFirst();
   }

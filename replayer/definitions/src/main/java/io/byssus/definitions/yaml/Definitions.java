@@ -2,11 +2,11 @@ package io.byssus.definitions.yaml;
 
 import io.byssus.definitions.DefinitionKind;
 import io.byssus.definitions.DefinitionName;
-import io.byssus.process.ConfigException;
-import io.byssus.process.ConfigProblem;
-import io.byssus.process.ConfigReader;
-import io.byssus.process.Section;
-import io.byssus.process.YamlDocument;
+import io.byssus.runtime.config.ConfigException;
+import io.byssus.runtime.config.ConfigProblem;
+import io.byssus.runtime.config.ConfigReader;
+import io.byssus.runtime.config.Section;
+import io.byssus.runtime.config.YamlDocument;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -8,7 +8,7 @@ import io.byssus.client.mergequeue.NewChange;
 import io.byssus.client.mergequeue.QueueStatus;
 import io.byssus.client.mergequeue.QueuedChange;
 import io.byssus.mergequeue.state.ChangeFields;
-import io.byssus.process.HostPort;
+import io.byssus.runtime.config.HostPort;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;

@@ -2,7 +2,7 @@ package io.byssus.mergequeue.github;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import io.byssus.process.HostPort;
+import io.byssus.runtime.config.HostPort;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.ExecutorService;

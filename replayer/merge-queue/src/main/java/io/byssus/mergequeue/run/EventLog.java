@@ -1,11 +1,11 @@
 package io.byssus.mergequeue.run;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.proto.mergequeue.v1.QueueEvent;
 import io.byssus.proto.mergequeue.v1.RecordedEvent;
-import io.byssus.replayer.ReplayerContext;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * The state follows from the history alone, so that callers may see it before its transaction has
  * ended: a process that does it again comes to the same. Thread-safe.
  */
-final class LiveQueue implements AutoCloseable {
+public final class LiveQueue implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(LiveQueue.class);
   private static final long APPEND_NANOS = TimeUnit.SECONDS.toNanos(10);
 

@@ -36,10 +36,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** Answers for the queues that this process runs. */
-final class MergeQueueService extends MergeQueueServiceImplBase {
+public final class MergeQueueService extends MergeQueueServiceImplBase {
   private final Map<String, LiveQueue> live;
 
-  MergeQueueService(Map<String, LiveQueue> live) {
+  public MergeQueueService(Map<String, LiveQueue> live) {
     this.live = live;
   }
 

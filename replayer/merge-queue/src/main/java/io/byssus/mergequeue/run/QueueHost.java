@@ -1,6 +1,6 @@
 package io.byssus.mergequeue.run;
 
-import io.byssus.replayer.ReplayerContext;
+import io.byssus.definitions.family.ReplayerContext;
 import java.util.Map;
 
 /**

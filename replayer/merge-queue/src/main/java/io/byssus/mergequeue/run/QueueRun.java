@@ -1,22 +1,29 @@
 package io.byssus.mergequeue.run;
 
+import static io.byssus.client.definitions.GenerationState.REMOVING;
+
 import io.byssus.client.AlreadyExistsException;
+import io.byssus.client.RefusedException;
 import io.byssus.client.admin.NamespaceSettings;
-import io.byssus.definitions.mergequeue.MergeQueueSpec;
+import io.byssus.definitions.DefinitionName;
+import io.byssus.definitions.family.GenerationRun;
+import io.byssus.definitions.family.ReplayerContext;
+import io.byssus.definitions.family.RunnableGeneration;
+import io.byssus.mergequeue.spec.MergeQueueSpec;
 import io.byssus.mergequeue.state.QueueStateMachine;
+import io.byssus.model.ErrorCode;
 import io.byssus.proto.definitions.v1.GenerationState;
 import io.byssus.proto.definitions.v1.PartStatus;
 import io.byssus.proto.internal.v1.GenerationReport;
 import io.byssus.proto.mergequeue.v1.CheckSettings;
 import io.byssus.proto.mergequeue.v1.MergeMethod;
 import io.byssus.proto.mergequeue.v1.QueueSettings;
-import io.byssus.replayer.GenerationRun;
-import io.byssus.replayer.ReplayerContext;
-import io.byssus.replayer.RunnableGeneration;
 import io.byssus.replayer.streams.StreamsLoop;
+import io.byssus.replayer.streams.StreamsRemoval;
 import io.byssus.replayer.streams.StreamsTopics;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
@@ -26,7 +33,7 @@ import org.apache.kafka.streams.KafkaStreams;
  * This process' part of a generation. All generations of a definition run the same queue, as
  * members of one group; the one that serves has its settings written into the history.
  */
-final class QueueRun implements GenerationRun, StreamsLoop.Application {
+public final class QueueRun implements GenerationRun, StreamsLoop.Application {
   /** Kept passes are of no use once the branch has moved on for long. */
   private static final Duration KEEP_CHECKS = Duration.ofDays(30);
 
@@ -43,7 +50,7 @@ final class QueueRun implements GenerationRun, StreamsLoop.Application {
   }
 
   /** Starts it; returns at once. */
-  static QueueRun start(
+  public static QueueRun start(
       RunnableGeneration generation, ReplayerContext context, Map<String, LiveQueue> live) {
     var names = new QueueNames(context.clusterName(), generation.definition().name());
     QueueRun run = new QueueRun(generation, new QueueHost(names, context, live));
@@ -125,5 +132,27 @@ final class QueueRun implements GenerationRun, StreamsLoop.Application {
   @Override
   public void close() {
     loop.close();
+  }
+
+  /** Removes the history, once the last generation of the definition is removed. */
+  public static void remove(RunnableGeneration generation, ReplayerContext context) {
+    if (isDefined(generation.definition(), context)) {
+      return;
+    }
+    QueueNames names = new QueueNames(context.clusterName(), generation.definition().name());
+    StreamsRemoval.remove(
+        context, names.application(), List.of(names.application()), List.of(names.checks()));
+  }
+
+  private static boolean isDefined(DefinitionName name, ReplayerContext context) {
+    try {
+      return context.client().definitions().get(name.kind(), name.name()).generations().stream()
+          .anyMatch(generation -> generation.state() != REMOVING);
+    } catch (RefusedException e) {
+      if (e.code() == ErrorCode.DEFINITION_NOT_FOUND) {
+        return false;
+      }
+      throw e;
+    }
   }
 }

@@ -1,7 +1,7 @@
 package io.byssus.replayer.connect;
 
-import io.byssus.wal.KafkaClientSettings;
-import io.byssus.wal.WalConfig;
+import io.byssus.runtime.kafka.KafkaClientSettings;
+import io.byssus.runtime.kafka.KafkaClients;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -20,7 +20,7 @@ import java.util.Optional;
 public record ConnectSettings(
     String clusterName,
     String nodeId,
-    WalConfig kafka,
+    KafkaClients kafka,
     Optional<Path> plugins,
     Optional<Path> secrets) {
 

@@ -1,7 +1,7 @@
 package io.byssus.replayer.connect;
 
-import io.byssus.wal.KafkaClientSettings;
-import io.byssus.wal.WalConfig;
+import io.byssus.runtime.kafka.KafkaClientSettings;
+import io.byssus.runtime.kafka.KafkaClients;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
@@ -20,7 +20,7 @@ final class KafkaCheck {
   private KafkaCheck() {}
 
   /** Returns when Kafka answers; throws where it does not within ten seconds, or is interrupted. */
-  static void answers(WalConfig kafka) {
+  static void answers(KafkaClients kafka) {
     Admin admin =
         Admin.create(
             KafkaClientSettings.of(

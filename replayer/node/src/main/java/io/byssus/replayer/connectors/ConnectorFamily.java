@@ -1,11 +1,10 @@
 package io.byssus.replayer.connectors;
 
 import io.byssus.definitions.DefinitionKind;
-import io.byssus.definitions.connectors.ConnectorSpec;
-import io.byssus.replayer.Family;
-import io.byssus.replayer.GenerationRun;
-import io.byssus.replayer.ReplayerContext;
-import io.byssus.replayer.RunnableGeneration;
+import io.byssus.definitions.family.Family;
+import io.byssus.definitions.family.GenerationRun;
+import io.byssus.definitions.family.ReplayerContext;
+import io.byssus.definitions.family.RunnableGeneration;
 import java.util.List;
 
 /**

@@ -1,10 +1,9 @@
 package io.byssus.replayer.connectors;
 
-import io.byssus.definitions.connectors.ConnectorSpec;
+import io.byssus.definitions.family.GenerationRun;
+import io.byssus.definitions.family.ReplayerContext.ConnectorStatus;
 import io.byssus.proto.definitions.v1.PartStatus;
 import io.byssus.proto.internal.v1.GenerationReport;
-import io.byssus.replayer.GenerationRun;
-import io.byssus.replayer.ReplayerContext.ConnectorStatus;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Function;

@@ -1,7 +1,7 @@
 package io.byssus.replayer.streams;
 
 import io.byssus.clustermap.Backoff;
-import io.byssus.replayer.ReplayerContext;
+import io.byssus.definitions.family.ReplayerContext;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package io.byssus.replayer.streams;
 
 import io.byssus.client.NamespaceNotFoundException;
-import io.byssus.replayer.ReplayerContext;
+import io.byssus.definitions.family.ReplayerContext;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -1,7 +1,7 @@
 package io.byssus.replayer.streams;
 
-import io.byssus.replayer.ReplayerContext;
-import io.byssus.wal.WalConfig;
+import io.byssus.definitions.family.ReplayerContext;
+import io.byssus.runtime.kafka.KafkaClients;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -23,7 +23,7 @@ public final class StreamsSettings {
     return context.caches().resolve("streams");
   }
 
-  static Properties of(WalConfig kafka, String application, Path state) {
+  static Properties of(KafkaClients kafka, String application, Path state) {
     Map<String, Object> ours = new HashMap<>();
     ours.put(StreamsConfig.APPLICATION_ID_CONFIG, application);
     ours.put(StreamsConfig.STATE_DIR_CONFIG, state.toString());

@@ -1,9 +1,9 @@
 package io.byssus.replayer.connect;
 
-import io.byssus.process.GrpcListener;
-import io.byssus.process.HostPort;
-import io.byssus.process.Readiness;
-import io.byssus.wal.WalConfig;
+import io.byssus.runtime.GrpcListener;
+import io.byssus.runtime.Readiness;
+import io.byssus.runtime.config.HostPort;
+import io.byssus.runtime.kafka.KafkaClients;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -21,7 +21,7 @@ final class TestReplayer implements AutoCloseable {
   TestReplayer(String nodeId, String bootstrap, Path secrets) throws IOException {
     settings =
         new ConnectSettings(
-            "test", nodeId, new WalConfig(bootstrap), Optional.empty(), Optional.of(secrets));
+            "test", nodeId, new KafkaClients(bootstrap), Optional.empty(), Optional.of(secrets));
     listener =
         GrpcListener.on(new HostPort("127.0.0.1", 0), new Readiness(), metrics)
             .service(new WorkerCallService(connect))

@@ -1,8 +1,8 @@
 package io.byssus.signals.events;
 
 import io.byssus.client.signals.EventFunction;
-import io.byssus.definitions.signals.ProtobufType;
 import io.byssus.replayer.PluginClasses;
+import io.byssus.signals.spec.ProtobufType;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;

@@ -1,8 +1,8 @@
 package io.byssus.signals.run;
 
+import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.signals.events.HistoryFile;
 import io.byssus.signals.events.HistoryFolder;
-import io.byssus.wal.WalConfig;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -88,7 +88,7 @@ final class HistoryCopy implements AutoCloseable {
    */
   HistoryCopy(
       Admin admin,
-      WalConfig kafka,
+      KafkaClients kafka,
       List<TopicPartition> partitions,
       HistoryFolder folder,
       List<String> files,
@@ -200,7 +200,7 @@ final class HistoryCopy implements AutoCloseable {
     copied.accept(count);
   }
 
-  private static KafkaConsumer<byte[], byte[]> place(WalConfig kafka, String topic) {
+  private static KafkaConsumer<byte[], byte[]> place(KafkaClients kafka, String topic) {
     Map<String, Object> settings = new HashMap<>();
     settings.put(ConsumerConfig.GROUP_ID_CONFIG, topic);
     settings.put(ConsumerConfig.ENABLE_AUTO_COMMIT_CONFIG, false);
@@ -213,7 +213,7 @@ final class HistoryCopy implements AutoCloseable {
     return new KafkaConsumer<>(kafka.with(settings), bytes, bytes);
   }
 
-  private static KafkaProducer<byte[], byte[]> producer(WalConfig kafka, String topic) {
+  private static KafkaProducer<byte[], byte[]> producer(KafkaClients kafka, String topic) {
     Map<String, Object> settings = new HashMap<>();
     settings.put(ProducerConfig.TRANSACTIONAL_ID_CONFIG, topic + "." + UUID.randomUUID());
     settings.put(ProducerConfig.TRANSACTION_TIMEOUT_CONFIG, 10_000);

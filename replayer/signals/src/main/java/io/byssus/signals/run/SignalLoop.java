@@ -1,9 +1,8 @@
 package io.byssus.signals.run;
 
-import io.byssus.changes.TopicClock;
 import io.byssus.client.ByssusClientException;
 import io.byssus.definitions.DefinitionName;
-import io.byssus.replayer.ReplayerContext;
+import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.replayer.streams.StreamsLoop;
 import io.byssus.replayer.streams.StreamsTopics;
 import io.byssus.signals.events.HistoryFolder;
@@ -11,6 +10,7 @@ import io.byssus.signals.topology.EventCounts;
 import io.byssus.signals.topology.SignalPlan;
 import io.byssus.signals.topology.SignalTopology;
 import io.byssus.sinks.ResultTopics;
+import io.byssus.tables.TopicClock;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;

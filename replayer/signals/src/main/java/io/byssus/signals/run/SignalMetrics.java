@@ -1,6 +1,6 @@
 package io.byssus.signals.run;
 
-import io.byssus.process.LatencyBuckets;
+import io.byssus.runtime.LatencyBuckets;
 import io.byssus.signals.topology.EventCounts;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;

@@ -1,11 +1,11 @@
 package io.byssus.signals.run;
 
-import io.byssus.changes.ChangeTopics;
-import io.byssus.changes.TableName;
 import io.byssus.definitions.DefinitionName;
-import io.byssus.definitions.signals.EventSource;
-import io.byssus.definitions.signals.EventSpec;
-import io.byssus.definitions.signals.SegmentSpec;
+import io.byssus.signals.spec.EventSource;
+import io.byssus.signals.spec.EventSpec;
+import io.byssus.signals.spec.SegmentSpec;
+import io.byssus.tables.ChangeTopics;
+import io.byssus.tables.TableName;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;

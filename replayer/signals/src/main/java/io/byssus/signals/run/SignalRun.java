@@ -1,18 +1,21 @@
 package io.byssus.signals.run;
 
-import io.byssus.definitions.signals.EventSpec;
+import io.byssus.definitions.family.GenerationRun;
+import io.byssus.definitions.family.ReplayerContext;
+import io.byssus.definitions.family.RunnableGeneration;
 import io.byssus.proto.definitions.v1.PartStatus;
 import io.byssus.proto.internal.v1.GenerationReport;
-import io.byssus.replayer.GenerationRun;
-import io.byssus.replayer.ReplayerContext;
-import io.byssus.replayer.RunnableGeneration;
+import io.byssus.replayer.streams.StreamsRemoval;
 import io.byssus.signals.events.EventPlugins;
+import io.byssus.signals.spec.EventSpec;
 import io.byssus.signals.topology.EventCounts;
 import io.byssus.signals.topology.SignalPlan;
 import io.byssus.sinks.ResultSink;
+import java.util.ArrayList;
+import java.util.List;
 
 /** This process' part of a generation: the application, and the sink that carries its results. */
-final class SignalRun implements GenerationRun {
+public final class SignalRun implements GenerationRun {
   private final SignalNames names;
   private final SignalLoop loop;
   private final ResultSink sink;
@@ -26,7 +29,7 @@ final class SignalRun implements GenerationRun {
   }
 
   /** Starts it; returns at once. */
-  static SignalRun start(RunnableGeneration generation, ReplayerContext context) {
+  public static SignalRun start(RunnableGeneration generation, ReplayerContext context) {
     SignalNames names = names(generation, context);
     ResultSink sink =
         ResultSink.start(
@@ -97,5 +100,21 @@ final class SignalRun implements GenerationRun {
     metrics.close();
     loop.close();
     sink.close();
+  }
+
+  private static List<String> groups(SignalNames names, EventSpec spec) {
+    List<String> groups = new ArrayList<>(List.of(names.application(), names.sinkGroup()));
+    groups.addAll(names.histories(spec).values());
+    return groups;
+  }
+
+  /** Removes the generation's topics, groups and namespaces. */
+  public static void remove(RunnableGeneration generation, ReplayerContext context) {
+    SignalNames names = names(generation, context);
+    StreamsRemoval.remove(
+        context,
+        names.application(),
+        groups(names, (EventSpec) generation.spec()),
+        names.namespaces().values());
   }
 }

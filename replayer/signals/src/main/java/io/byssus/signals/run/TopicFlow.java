@@ -1,17 +1,17 @@
 package io.byssus.signals.run;
 
-import io.byssus.changes.TopicClock.Stage;
 import io.byssus.client.ByssusClientException;
 import io.byssus.client.DefinitionsClient;
 import io.byssus.client.definitions.GenerationDescription;
 import io.byssus.client.definitions.GenerationState;
 import io.byssus.definitions.DefinitionName;
-import io.byssus.definitions.signals.EventSource;
-import io.byssus.definitions.signals.EventSpec;
-import io.byssus.definitions.signals.SignalSpec;
 import io.byssus.definitions.yaml.Definitions;
 import io.byssus.replayer.streams.StreamsTopics;
+import io.byssus.signals.spec.EventSource;
+import io.byssus.signals.spec.EventSpec;
+import io.byssus.signals.spec.SignalSpec;
 import io.byssus.signals.topology.SignalTopology;
+import io.byssus.tables.TopicClock.Stage;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;

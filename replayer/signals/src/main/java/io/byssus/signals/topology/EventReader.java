@@ -1,17 +1,17 @@
 package io.byssus.signals.topology;
 
 import com.google.protobuf.Timestamp;
-import io.byssus.changes.ControlRecords;
-import io.byssus.changes.TableRecord;
-import io.byssus.changes.TableRecordReader;
 import io.byssus.client.signals.EventFunction;
-import io.byssus.definitions.signals.EventSource;
 import io.byssus.expressions.CelExpression;
 import io.byssus.expressions.JsonValues;
 import io.byssus.model.Limits;
-import io.byssus.signals.SignalKey;
 import io.byssus.signals.events.EventPlugins;
 import io.byssus.signals.events.ProtobufEvents;
+import io.byssus.signals.spec.EventSource;
+import io.byssus.signals.spec.SignalKey;
+import io.byssus.tables.ControlRecords;
+import io.byssus.tables.TableRecord;
+import io.byssus.tables.TableRecordReader;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.OffsetDateTime;

@@ -1,8 +1,8 @@
 package io.byssus.signals.topology;
 
-import io.byssus.definitions.signals.SignalSpec;
 import io.byssus.expressions.CelExpression;
 import io.byssus.expressions.JsonValues;
+import io.byssus.signals.spec.SignalSpec;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,6 +1,6 @@
 package io.byssus.signals.topology;
 
-import io.byssus.definitions.signals.EventSource;
+import io.byssus.signals.spec.EventSource;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,6 +1,6 @@
 package io.byssus.signals.topology;
 
-import io.byssus.signals.SignalKey;
+import io.byssus.signals.spec.SignalKey;
 import io.byssus.signals.topology.UserRules.RowName;
 import io.byssus.signals.topology.UserRules.Span;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.byssus.signals.topology;
 
-import io.byssus.signals.SignalKey;
+import io.byssus.signals.spec.SignalKey;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.byssus.signals.topology;
 
-import io.byssus.definitions.signals.SessionValue;
 import io.byssus.expressions.CelExpression;
 import io.byssus.expressions.JsonValues;
-import io.byssus.signals.SignalKey;
+import io.byssus.signals.spec.SessionValue;
+import io.byssus.signals.spec.SignalKey;
 import io.byssus.signals.topology.UserRules.RowName;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;

@@ -1,7 +1,7 @@
 package io.byssus.signals.topology;
 
-import io.byssus.definitions.signals.EventSpec;
 import io.byssus.signals.events.EventPlugins;
+import io.byssus.signals.spec.EventSpec;
 import java.util.List;
 import java.util.Map;
 

@@ -1,7 +1,7 @@
 package io.byssus.signals.topology;
 
-import io.byssus.definitions.signals.SignalSpec;
-import io.byssus.signals.SignalKey;
+import io.byssus.signals.spec.SignalKey;
+import io.byssus.signals.spec.SignalSpec;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import org.apache.kafka.common.header.internals.RecordHeaders;

@@ -1,7 +1,7 @@
 package io.byssus.signals.topology;
 
-import io.byssus.definitions.signals.EventSpec;
-import io.byssus.definitions.signals.SignalSpec;
+import io.byssus.signals.spec.EventSpec;
+import io.byssus.signals.spec.SignalSpec;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.HashMap;

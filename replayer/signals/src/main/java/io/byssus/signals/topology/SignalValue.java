@@ -1,9 +1,9 @@
 package io.byssus.signals.topology;
 
-import io.byssus.definitions.signals.SignalSpec;
 import io.byssus.expressions.CelExpression;
 import io.byssus.expressions.JsonValues;
 import io.byssus.model.Limits;
+import io.byssus.signals.spec.SignalSpec;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.byssus.signals.topology;
 
-import io.byssus.changes.TableRecord;
-import io.byssus.changes.TableRecordReader;
+import io.byssus.tables.TableRecord;
+import io.byssus.tables.TableRecordReader;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

@@ -1,12 +1,12 @@
 package io.byssus.signals.topology;
 
-import io.byssus.definitions.signals.EventSource;
-import io.byssus.definitions.signals.EventSpec;
-import io.byssus.definitions.signals.SegmentSpec;
-import io.byssus.definitions.signals.SessionSpec;
-import io.byssus.definitions.signals.SignalJoin;
-import io.byssus.definitions.signals.SignalSpec;
 import io.byssus.expressions.CelExpression;
+import io.byssus.signals.spec.EventSource;
+import io.byssus.signals.spec.EventSpec;
+import io.byssus.signals.spec.SegmentSpec;
+import io.byssus.signals.spec.SessionSpec;
+import io.byssus.signals.spec.SignalJoin;
+import io.byssus.signals.spec.SignalSpec;
 import java.util.List;
 import java.util.Optional;
 

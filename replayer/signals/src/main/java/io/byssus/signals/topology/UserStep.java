@@ -1,6 +1,6 @@
 package io.byssus.signals.topology;
 
-import io.byssus.signals.SignalKey;
+import io.byssus.signals.spec.SignalKey;
 import io.byssus.signals.topology.UserRules.RowName;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

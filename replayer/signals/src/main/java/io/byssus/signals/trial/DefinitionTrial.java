@@ -1,15 +1,15 @@
 package io.byssus.signals.trial;
 
-import io.byssus.changes.RowKey;
-import io.byssus.changes.TableRecord;
-import io.byssus.definitions.signals.EventSource;
-import io.byssus.definitions.signals.EventSpec;
 import io.byssus.definitions.yaml.CheckedDefinition;
-import io.byssus.signals.SignalKey;
 import io.byssus.signals.events.EventPlugins;
+import io.byssus.signals.spec.EventSource;
+import io.byssus.signals.spec.EventSpec;
+import io.byssus.signals.spec.SignalKey;
 import io.byssus.signals.topology.SignalPlan;
 import io.byssus.signals.topology.TopologyTrial;
 import io.byssus.signals.topology.TopologyTrial.Change;
+import io.byssus.tables.RowKey;
+import io.byssus.tables.TableRecord;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -3,7 +3,7 @@ package io.byssus.signals.topology;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.byssus.signals.SignalKey;
+import io.byssus.signals.spec.SignalKey;
 import io.byssus.testkit.RandomRuns;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,10 +1,10 @@
 package io.byssus.signals.topology;
 
-import io.byssus.changes.RowKey;
-import io.byssus.changes.TableRecord;
-import io.byssus.definitions.signals.EventSpec;
 import io.byssus.definitions.yaml.Definitions;
 import io.byssus.signals.events.EventPlugins;
+import io.byssus.signals.spec.EventSpec;
+import io.byssus.tables.RowKey;
+import io.byssus.tables.TableRecord;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package io.byssus.views.pipeline;
 
-import io.byssus.changes.RowKey;
+import io.byssus.tables.RowKey;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.byssus.views.pipeline;
 
 import com.google.protobuf.ByteString;
-import io.byssus.changes.RowKey;
 import io.byssus.expressions.JsonValues;
+import io.byssus.tables.RowKey;
 import io.byssus.views.pipeline.RowStore.Referring;
 import io.byssus.views.pipeline.RowStore.StoredRow;
 import java.util.ArrayList;

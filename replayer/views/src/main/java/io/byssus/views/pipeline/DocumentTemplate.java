@@ -2,10 +2,10 @@ package io.byssus.views.pipeline;
 
 import com.google.protobuf.NullValue;
 import io.byssus.client.views.DocumentFunction;
-import io.byssus.definitions.views.RowExpression;
 import io.byssus.expressions.CelExpression;
 import io.byssus.expressions.JsonValues;
 import io.byssus.expressions.MissingRow;
+import io.byssus.views.spec.RowExpression;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.byssus.views.pipeline;
 
 import com.google.protobuf.NullValue;
-import io.byssus.definitions.views.RowExpression;
-import io.byssus.definitions.views.ViewJoin;
 import io.byssus.expressions.CelExpression;
 import io.byssus.expressions.MissingRow;
+import io.byssus.views.spec.RowExpression;
+import io.byssus.views.spec.ViewJoin;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.byssus.views.pipeline;
 
-import io.byssus.changes.RowKey;
-import io.byssus.definitions.views.ViewJoin;
 import io.byssus.expressions.JsonValues;
+import io.byssus.tables.RowKey;
 import io.byssus.views.pipeline.RowStore.Referring;
 import io.byssus.views.pipeline.RowStore.StoredRow;
+import io.byssus.views.spec.ViewJoin;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;

@@ -1,6 +1,6 @@
 package io.byssus.views.pipeline;
 
-import io.byssus.changes.RowKey;
+import io.byssus.tables.RowKey;
 import java.math.BigDecimal;
 import java.util.StringJoiner;
 import java.util.regex.Pattern;

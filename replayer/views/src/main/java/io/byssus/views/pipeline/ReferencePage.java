@@ -1,6 +1,6 @@
 package io.byssus.views.pipeline;
 
-import io.byssus.changes.RowKey;
+import io.byssus.tables.RowKey;
 
 /**
  * Documents that are still to be found: those above the rows that refer to one, after some of them.

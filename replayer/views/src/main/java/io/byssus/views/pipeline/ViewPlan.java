@@ -1,9 +1,9 @@
 package io.byssus.views.pipeline;
 
-import io.byssus.changes.TableRecord;
-import io.byssus.definitions.views.ViewJoin;
-import io.byssus.definitions.views.ViewSpec;
-import io.byssus.definitions.views.ViewTable;
+import io.byssus.tables.TableRecord;
+import io.byssus.views.spec.ViewJoin;
+import io.byssus.views.spec.ViewSpec;
+import io.byssus.views.spec.ViewTable;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -1,18 +1,18 @@
 package io.byssus.views.run;
 
 import io.byssus.client.definitions.GenerationDescription;
-import io.byssus.definitions.changes.ChangeSourceSpec;
-import io.byssus.definitions.views.RowExpression;
-import io.byssus.definitions.views.TableCheck;
-import io.byssus.definitions.views.ViewJoin;
-import io.byssus.definitions.views.ViewSpec;
-import io.byssus.definitions.views.ViewTable;
+import io.byssus.definitions.family.ReplayerContext;
+import io.byssus.definitions.family.RunnableGeneration;
 import io.byssus.definitions.yaml.Definitions;
 import io.byssus.expressions.ValueShape;
-import io.byssus.process.Section;
-import io.byssus.replayer.ReplayerContext;
-import io.byssus.replayer.RunnableGeneration;
+import io.byssus.runtime.config.Section;
+import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.views.run.TableCatalog.Column;
+import io.byssus.views.spec.RowExpression;
+import io.byssus.views.spec.TableCheck;
+import io.byssus.views.spec.ViewJoin;
+import io.byssus.views.spec.ViewSpec;
+import io.byssus.views.spec.ViewTable;
 import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -52,7 +52,7 @@ final class CatalogCheck implements TableCheck {
   /**
    * Checks a generation of a view.
    *
-   * @throws io.byssus.process.ConfigException with all that is wrong, each with its line
+   * @throws io.byssus.runtime.config.ConfigException with all that is wrong, each with its line
    * @throws SQLException where a database does not answer
    */
   static void check(RunnableGeneration generation, ReplayerContext context) throws SQLException {

@@ -1,12 +1,12 @@
 package io.byssus.views.run;
 
-import io.byssus.changes.RowKey;
-import io.byssus.changes.TableRecord;
 import io.byssus.client.Key;
 import io.byssus.client.MultiGetResult.KeyResult;
 import io.byssus.client.Namespace;
 import io.byssus.client.StoredRecord;
 import io.byssus.model.Limits;
+import io.byssus.tables.RowKey;
+import io.byssus.tables.TableRecord;
 import io.byssus.views.pipeline.DocumentBuilder;
 import io.byssus.views.pipeline.EmittedDocuments;
 import java.util.Collection;

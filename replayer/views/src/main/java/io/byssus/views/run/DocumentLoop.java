@@ -1,14 +1,14 @@
 package io.byssus.views.run;
 
-import io.byssus.changes.RowKey;
 import io.byssus.client.ByssusClientException;
 import io.byssus.clustermap.Backoff;
 import io.byssus.replayer.streams.StreamsSettings;
+import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.sinks.SinkRun;
-import io.byssus.views.ViewNames;
+import io.byssus.tables.RowKey;
+import io.byssus.tables.ViewNames;
 import io.byssus.views.pipeline.DocumentBuilder;
 import io.byssus.views.pipeline.EmittedDocuments;
-import io.byssus.wal.WalConfig;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -54,7 +54,7 @@ final class DocumentLoop implements AutoCloseable {
   private static final Duration CLOSE_LIMIT = Duration.ofSeconds(5);
   private static final int TRANSACTION_MILLIS = 8_000;
 
-  private final WalConfig kafka;
+  private final KafkaClients kafka;
   private final ViewNames names;
   private final DocumentBuilder builder;
   private final Map<TopicPartition, EmittedDocuments> emitted = new HashMap<>();
@@ -72,7 +72,7 @@ final class DocumentLoop implements AutoCloseable {
   private volatile boolean leads;
   private final AtomicLong documents = new AtomicLong();
 
-  DocumentLoop(WalConfig kafka, ViewNames names, DocumentBuilder builder, int number) {
+  DocumentLoop(KafkaClients kafka, ViewNames names, DocumentBuilder builder, int number) {
     this.kafka = kafka;
     this.names = names;
     this.builder = builder;

@@ -1,10 +1,10 @@
 package io.byssus.views.run;
 
-import io.byssus.changes.RowKey;
-import io.byssus.changes.TableRecord;
-import io.byssus.changes.TableRecordReader;
 import io.byssus.expressions.JsonValues;
 import io.byssus.model.Limits;
+import io.byssus.tables.RowKey;
+import io.byssus.tables.TableRecord;
+import io.byssus.tables.TableRecordReader;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;

@@ -1,9 +1,9 @@
 package io.byssus.views.run;
 
-import io.byssus.changes.RowKey;
 import io.byssus.client.Namespace;
 import io.byssus.client.ScanAll;
 import io.byssus.client.StoredRecord;
+import io.byssus.tables.RowKey;
 import io.byssus.views.pipeline.RowId;
 import io.byssus.views.pipeline.ViewPlan;
 import java.util.LinkedHashSet;

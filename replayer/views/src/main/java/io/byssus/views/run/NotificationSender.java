@@ -1,13 +1,13 @@
 package io.byssus.views.run;
 
-import io.byssus.changes.DocumentNotifications;
-import io.byssus.changes.RowKey;
 import io.byssus.expressions.JsonValues;
-import io.byssus.views.ViewNames;
+import io.byssus.runtime.kafka.KafkaClients;
+import io.byssus.tables.DocumentNotifications;
+import io.byssus.tables.RowKey;
+import io.byssus.tables.ViewNames;
 import io.byssus.views.pipeline.Affected;
 import io.byssus.views.pipeline.Notifications;
 import io.byssus.views.pipeline.ReferencePage;
-import io.byssus.wal.WalConfig;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -41,7 +41,7 @@ final class NotificationSender implements Notifications, AutoCloseable {
   /**
    * @param partitions of either topic
    */
-  NotificationSender(WalConfig kafka, ViewNames names, int partitions) {
+  NotificationSender(KafkaClients kafka, ViewNames names, int partitions) {
     var bytes = new ByteArraySerializer();
     this.producer =
         new KafkaProducer<>(

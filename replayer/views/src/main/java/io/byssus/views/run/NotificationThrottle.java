@@ -1,6 +1,6 @@
 package io.byssus.views.run;
 
-import io.byssus.views.ViewNames;
+import io.byssus.tables.ViewNames;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;

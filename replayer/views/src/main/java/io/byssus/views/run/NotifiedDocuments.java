@@ -1,6 +1,6 @@
 package io.byssus.views.run;
 
-import io.byssus.changes.RowKey;
+import io.byssus.tables.RowKey;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

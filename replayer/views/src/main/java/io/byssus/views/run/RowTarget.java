@@ -1,9 +1,6 @@
 package io.byssus.views.run;
 
 import com.google.protobuf.ByteString;
-import io.byssus.changes.RowKey;
-import io.byssus.changes.TableName;
-import io.byssus.changes.TableRecord;
 import io.byssus.client.Namespace;
 import io.byssus.model.Limits;
 import io.byssus.sinks.RefusedRow;
@@ -12,6 +9,9 @@ import io.byssus.sinks.RowChanges;
 import io.byssus.sinks.SinkTarget;
 import io.byssus.sinks.Sweep;
 import io.byssus.sinks.TablePartition;
+import io.byssus.tables.RowKey;
+import io.byssus.tables.TableName;
+import io.byssus.tables.TableRecord;
 import io.byssus.views.pipeline.RowId;
 import io.byssus.views.pipeline.RowIndexer.Changes;
 import io.byssus.views.pipeline.RowState;

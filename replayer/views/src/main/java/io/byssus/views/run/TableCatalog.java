@@ -1,10 +1,10 @@
 package io.byssus.views.run;
 
-import io.byssus.changes.TableName;
-import io.byssus.changes.TablePatterns;
-import io.byssus.definitions.changes.ChangeSourceSpec;
-import io.byssus.definitions.changes.DatabaseConnection;
 import io.byssus.expressions.ValueShape.Scalar;
+import io.byssus.tables.ChangeSourceSpec;
+import io.byssus.tables.DatabaseConnection;
+import io.byssus.tables.TableName;
+import io.byssus.tables.TablePatterns;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.PreparedStatement;

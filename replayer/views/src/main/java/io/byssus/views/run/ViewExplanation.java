@@ -1,14 +1,14 @@
 package io.byssus.views.run;
 
 import com.google.protobuf.ByteString;
-import io.byssus.changes.RowKey;
-import io.byssus.definitions.views.ViewSpec;
-import io.byssus.replayer.OperationTask;
-import io.byssus.replayer.ReplayerContext;
-import io.byssus.replayer.RunnableGeneration;
+import io.byssus.definitions.family.OperationTask;
+import io.byssus.definitions.family.ReplayerContext;
+import io.byssus.definitions.family.RunnableGeneration;
+import io.byssus.tables.RowKey;
 import io.byssus.views.pipeline.DocumentBuilder;
 import io.byssus.views.pipeline.RowId;
 import io.byssus.views.pipeline.RowStore;
+import io.byssus.views.spec.ViewSpec;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -17,9 +17,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Tells which rows make a document. */
-final class ViewExplanation {
+public final class ViewExplanation {
   /** The kind of operation. */
-  static final String KIND = "explain";
+  public static final String KIND = "explain";
 
   private static final int MOST_LETTERS = 16_000;
 
@@ -45,7 +45,8 @@ final class ViewExplanation {
     }
   }
 
-  static String run(OperationTask task, RunnableGeneration generation, ReplayerContext context) {
+  public static String run(
+      OperationTask task, RunnableGeneration generation, ReplayerContext context) {
     ViewInputs inputs =
         ViewInputs.of(context.clusterName(), (ViewSpec) generation.spec(), generation.inputs());
     RowKey id =

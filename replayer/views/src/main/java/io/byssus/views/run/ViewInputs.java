@@ -1,15 +1,15 @@
 package io.byssus.views.run;
 
-import io.byssus.changes.TableName;
 import io.byssus.client.views.DocumentFunction;
 import io.byssus.definitions.DefinitionName;
-import io.byssus.definitions.views.ViewSpec;
-import io.byssus.definitions.views.ViewTable;
+import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.replayer.PluginClasses;
-import io.byssus.replayer.ReplayerContext;
-import io.byssus.views.ViewSource;
+import io.byssus.tables.TableName;
 import io.byssus.views.pipeline.DocumentTemplate;
 import io.byssus.views.pipeline.ViewPlan;
+import io.byssus.views.spec.ViewSource;
+import io.byssus.views.spec.ViewSpec;
+import io.byssus.views.spec.ViewTable;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,18 +1,18 @@
 package io.byssus.views.run;
 
-import io.byssus.changes.TopicClock;
-import io.byssus.changes.TopicClock.Stage;
 import io.byssus.client.ByssusClientException;
 import io.byssus.clustermap.Backoff;
-import io.byssus.process.ConfigException;
+import io.byssus.definitions.family.ReplayerContext;
+import io.byssus.definitions.family.RunnableGeneration;
 import io.byssus.proto.definitions.v1.GenerationState;
 import io.byssus.proto.definitions.v1.PartStatus;
-import io.byssus.replayer.ReplayerContext;
-import io.byssus.replayer.RunnableGeneration;
 import io.byssus.replayer.streams.StreamsTopics;
+import io.byssus.runtime.config.ConfigException;
 import io.byssus.sinks.ResultTopics;
-import io.byssus.views.ViewNames;
-import io.byssus.views.ViewSource;
+import io.byssus.tables.TopicClock;
+import io.byssus.tables.TopicClock.Stage;
+import io.byssus.tables.ViewNames;
+import io.byssus.views.spec.ViewSource;
 import java.sql.SQLException;
 import java.time.Clock;
 import java.time.Duration;

@@ -1,8 +1,8 @@
 package io.byssus.views.run;
 
-import io.byssus.process.LatencyBuckets;
+import io.byssus.runtime.LatencyBuckets;
 import io.byssus.sinks.ResultSink;
-import io.byssus.views.ViewNames;
+import io.byssus.tables.ViewNames;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;

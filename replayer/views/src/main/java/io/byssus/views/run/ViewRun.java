@@ -1,16 +1,19 @@
 package io.byssus.views.run;
 
-import io.byssus.definitions.views.ViewSpec;
+import io.byssus.definitions.family.GenerationRun;
+import io.byssus.definitions.family.ReplayerContext;
+import io.byssus.definitions.family.RunnableGeneration;
 import io.byssus.proto.internal.v1.GenerationReport;
-import io.byssus.replayer.GenerationRun;
-import io.byssus.replayer.ReplayerContext;
-import io.byssus.replayer.RunnableGeneration;
+import io.byssus.replayer.streams.StreamsRemoval;
 import io.byssus.sinks.ResultSink;
-import io.byssus.views.ViewNames;
+import io.byssus.tables.ViewNames;
+import io.byssus.views.spec.ViewSpec;
+import io.byssus.views.spec.ViewTable;
+import java.util.List;
 import java.util.Map;
 
 /** This process' part of a generation of a view. */
-final class ViewRun implements GenerationRun {
+public final class ViewRun implements GenerationRun {
   private final ViewNames names;
   private final ViewLoop loop;
   private final ResultSink sink;
@@ -24,7 +27,7 @@ final class ViewRun implements GenerationRun {
   }
 
   /** Starts it; returns at once. */
-  static ViewRun start(RunnableGeneration generation, ReplayerContext context) {
+  public static ViewRun start(RunnableGeneration generation, ReplayerContext context) {
     ViewNames names = names(generation, context);
     ResultSink sink =
         ResultSink.start(
@@ -65,5 +68,17 @@ final class ViewRun implements GenerationRun {
     metrics.close();
     loop.close();
     sink.close();
+  }
+
+  /** Removes the generation's topics, groups and namespaces. */
+  public static void remove(RunnableGeneration generation, ReplayerContext context) {
+    ViewNames names = names(generation, context);
+    List<String> groups =
+        names.groups(((ViewSpec) generation.spec()).tables().map(ViewTable::source).distinct());
+    StreamsRemoval.remove(
+        context,
+        names.application(),
+        groups,
+        List.of(names.documentNamespace(), names.rowNamespace()));
   }
 }

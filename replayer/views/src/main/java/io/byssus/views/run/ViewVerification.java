@@ -1,17 +1,17 @@
 package io.byssus.views.run;
 
-import io.byssus.changes.RowKey;
-import io.byssus.changes.TopicClock;
 import io.byssus.client.Namespace;
-import io.byssus.definitions.views.ViewSpec;
+import io.byssus.definitions.family.OperationTask;
+import io.byssus.definitions.family.ReplayerContext;
+import io.byssus.definitions.family.RunnableGeneration;
 import io.byssus.proto.operations.v1.OperationProgress;
-import io.byssus.replayer.OperationTask;
-import io.byssus.replayer.ReplayerContext;
-import io.byssus.replayer.RunnableGeneration;
 import io.byssus.replayer.streams.StreamsTopics;
-import io.byssus.views.ViewNames;
-import io.byssus.views.ViewSource;
+import io.byssus.tables.RowKey;
+import io.byssus.tables.TopicClock;
+import io.byssus.tables.ViewNames;
 import io.byssus.views.pipeline.DocumentBuilder;
+import io.byssus.views.spec.ViewSource;
+import io.byssus.views.spec.ViewSpec;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -24,9 +24,9 @@ import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
 
 /** Computes documents anew, compares them with those that are served, and repairs them. */
-final class ViewVerification {
+public final class ViewVerification {
   /** The kind of operation. */
-  static final String KIND = "verify";
+  public static final String KIND = "verify";
 
   private static final int ALL = 100;
   private static final int MOST_NAMED = 20;
@@ -65,7 +65,8 @@ final class ViewVerification {
   }
 
   /** Returns what came of it, for people. */
-  static String run(OperationTask task, RunnableGeneration generation, ReplayerContext context)
+  public static String run(
+      OperationTask task, RunnableGeneration generation, ReplayerContext context)
       throws InterruptedException {
     try (Admin admin = Admin.create(context.kafka().with(Map.of("client.id", "byssus-verify")))) {
       return new ViewVerification(task, generation, context, admin).run();

@@ -1,16 +1,16 @@
 package io.byssus.views.pipeline;
 
 import com.google.protobuf.ByteString;
-import io.byssus.changes.RowKey;
-import io.byssus.definitions.views.ViewSpec;
-import io.byssus.definitions.views.ViewTable;
 import io.byssus.definitions.yaml.Definitions;
 import io.byssus.expressions.JsonValues;
+import io.byssus.tables.RowKey;
 import io.byssus.testkit.Seed;
 import io.byssus.views.pipeline.RowIndexer.Changes;
 import io.byssus.views.pipeline.RowStore.Referring;
 import io.byssus.views.pipeline.RowStore.RowWrite;
 import io.byssus.views.pipeline.RowStore.StoredRow;
+import io.byssus.views.spec.ViewSpec;
+import io.byssus.views.spec.ViewTable;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.LinkedHashMap;

@@ -2,10 +2,10 @@ package io.byssus.views.pipeline;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.NullValue;
-import io.byssus.definitions.views.ViewJoin;
-import io.byssus.definitions.views.ViewSpec;
-import io.byssus.definitions.views.ViewTable;
 import io.byssus.expressions.JsonValues;
+import io.byssus.views.spec.ViewJoin;
+import io.byssus.views.spec.ViewSpec;
+import io.byssus.views.spec.ViewTable;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

@@ -1,8 +1,8 @@
 package io.byssus.views.pipeline;
 
-import io.byssus.definitions.views.ViewJoin;
-import io.byssus.definitions.views.ViewSpec;
-import io.byssus.definitions.views.ViewTable;
+import io.byssus.views.spec.ViewJoin;
+import io.byssus.views.spec.ViewSpec;
+import io.byssus.views.spec.ViewTable;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

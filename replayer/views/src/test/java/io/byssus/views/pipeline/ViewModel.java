@@ -1,11 +1,11 @@
 package io.byssus.views.pipeline;
 
 import com.google.protobuf.ByteString;
-import io.byssus.changes.RowKey;
-import io.byssus.definitions.views.ViewTable;
 import io.byssus.expressions.JsonValues;
+import io.byssus.tables.RowKey;
 import io.byssus.testkit.Seed;
 import io.byssus.views.pipeline.ModelViews.PlannedView;
+import io.byssus.views.spec.ViewTable;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

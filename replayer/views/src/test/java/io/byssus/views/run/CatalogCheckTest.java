@@ -4,12 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.byssus.definitions.views.ViewSpec;
-import io.byssus.definitions.views.ViewTable;
 import io.byssus.definitions.yaml.Definitions;
 import io.byssus.expressions.ValueShape.Scalar;
-import io.byssus.process.ConfigException;
+import io.byssus.runtime.config.ConfigException;
 import io.byssus.views.run.TableCatalog.Column;
+import io.byssus.views.spec.ViewSpec;
+import io.byssus.views.spec.ViewTable;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,0 +1,2 @@
+/** Creates Kafka clients and topics. */
+package io.byssus.runtime.kafka;

@@ -1,0 +1,52 @@
+package io.byssus.runtime.quotas;
+
+/**
+ * Units that fill up at a rate. What costs is admitted while the balance is above zero, and may
+ * cost more than there is; then the balance is below zero until it is paid back. Not thread-safe.
+ */
+final class UnitBucket {
+  private double perSecond;
+  private double most;
+  private double balance;
+  private long filledNanos;
+
+  UnitBucket(double perSecond, double most, long nowNanos) {
+    this.perSecond = perSecond;
+    this.most = most;
+    this.balance = most;
+    this.filledNanos = nowNanos;
+  }
+
+  /** Fills at another rate from now on. What is saved stays, up to the new bound. */
+  void set(double newPerSecond, double newMost, long nowNanos) {
+    fill(nowNanos);
+    perSecond = newPerSecond;
+    most = newMost;
+    balance = Math.min(balance, most);
+  }
+
+  private void fill(long nowNanos) {
+    balance = Math.min(most, balance + perSecond * (nowNanos - filledNanos) / 1e9);
+    filledNanos = nowNanos;
+  }
+
+  boolean hasSome(long nowNanos) {
+    fill(nowNanos);
+    return balance > 0;
+  }
+
+  boolean isFull(long nowNanos) {
+    fill(nowNanos);
+    return balance >= most;
+  }
+
+  void take(double units) {
+    balance -= units;
+  }
+
+  /** How long until there is some again after others have taken so much, in seconds. */
+  double secondsUntil(double unitsBefore, long nowNanos) {
+    fill(nowNanos);
+    return Math.max(0, unitsBefore - balance) / perSecond;
+  }
+}

@@ -1,0 +1,70 @@
+package io.byssus.dispatcher;
+
+import io.byssus.definitions.DefinitionKind;
+import io.byssus.definitions.DefinitionName;
+import io.byssus.definitions.family.Family;
+import io.byssus.definitions.family.GenerationRun;
+import io.byssus.definitions.family.ReplayerContext;
+import io.byssus.definitions.family.RunnableGeneration;
+import io.byssus.runtime.config.Section;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Two kinds for the tests of definitions: a {@code Source}, and a {@code Copy} that reads one. */
+public final class CopiesFamily implements Family {
+  private record Source(String table, int partitions) {}
+
+  private record Copy(DefinitionName from, Optional<String> table) {}
+
+  private static final class SourceKind implements DefinitionKind<Source> {
+    @Override
+    public String name() {
+      return "Source";
+    }
+
+    @Override
+    public Source read(Section spec) {
+      return new Source(
+          spec.string("table").required(), spec.integer("partitions", 1, 256).orElse(4));
+    }
+  }
+
+  private static final class CopyKind implements DefinitionKind<Copy> {
+    @Override
+    public String name() {
+      return "Copy";
+    }
+
+    @Override
+    public Copy read(Section spec) {
+      return new Copy(
+          new DefinitionName("Source", spec.reference("from", "Source").required()),
+          spec.string("table").optional());
+    }
+
+    @Override
+    public List<String> warnings(Copy copy, Map<DefinitionName, Object> inputs) {
+      Source source = (Source) inputs.get(copy.from());
+      return copy.table().stream()
+          .filter(table -> !table.equals(source.table()))
+          .map(table -> copy.from() + " does not capture " + table)
+          .toList();
+    }
+  }
+
+  @Override
+  public List<DefinitionKind<?>> kinds() {
+    return List.of(new SourceKind(), new CopyKind());
+  }
+
+  @Override
+  public GenerationRun start(RunnableGeneration generation, ReplayerContext context) {
+    throw new AssertionError("a dispatcher must not start a generation");
+  }
+
+  @Override
+  public void remove(RunnableGeneration generation, ReplayerContext context) {
+    throw new AssertionError("a dispatcher must not remove a generation");
+  }
+}

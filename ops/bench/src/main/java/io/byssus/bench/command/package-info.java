@@ -1,0 +1,2 @@
+/** The {@code byssus bench} command. */
+package io.byssus.bench.command;

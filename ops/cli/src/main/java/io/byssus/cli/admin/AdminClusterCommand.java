@@ -1,0 +1,81 @@
+package io.byssus.cli.admin;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.byssus.cli.core.Connection;
+import io.byssus.cli.core.ExitCodes;
+import io.byssus.cli.core.Output;
+import io.byssus.cli.core.Streams;
+import io.byssus.cli.text.Table;
+import io.byssus.client.ByssusClient;
+import io.byssus.client.admin.ClusterDescription;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** {@code byssus admin cluster}: tells what the cluster is. */
+@Command(
+    name = "cluster",
+    description = {
+      "Shows what the cluster is, and whether its log is ready and its shards are placed."
+    })
+final class AdminClusterCommand implements Callable<Integer> {
+  private final Streams streams;
+
+  @Mixin private Connection connection;
+  @Mixin private Output output;
+
+  AdminClusterCommand(Streams streams) {
+    this.streams = streams;
+  }
+
+  @Override
+  public Integer call() {
+    try (ByssusClient client = connection.open()) {
+      ClusterDescription cluster = client.admin().describeCluster();
+      if (output.json()) {
+        Output.print(streams, json(cluster));
+      } else {
+        new Table("CLUSTER", cluster.name())
+            .row("id", cluster.id())
+            .row("shards", cluster.shardCount())
+            .row("replication factor", cluster.replicationFactor())
+            .row("expected servers", cluster.expectedServers())
+            .row("log", cluster.logReady() ? "ready" : "not ready")
+            .row("copies of the log", copies(cluster.logReplicationFactor()))
+            .row("shards placed", cluster.placed() ? "yes" : "waiting for servers")
+            .row("format", format(cluster))
+            .row("revision", cluster.revision())
+            .lines()
+            .forEach(streams.out()::println);
+      }
+    }
+    return ExitCodes.OK;
+  }
+
+  private static String copies(int factor) {
+    return factor == 0 ? "as the brokers are set" : Integer.toString(factor);
+  }
+
+  private static String format(ClusterDescription cluster) {
+    return cluster.format() >= cluster.highestFormat()
+        ? Integer.toString(cluster.format())
+        : cluster.format() + "; " + cluster.highestFormat() + " once the upgrade is finished";
+  }
+
+  private static ObjectNode json(ClusterDescription cluster) {
+    ObjectNode object = JsonNodeFactory.instance.objectNode();
+    object.put("cluster_id", cluster.id());
+    object.put("name", cluster.name());
+    object.put("shard_count", cluster.shardCount());
+    object.put("replication_factor", cluster.replicationFactor());
+    object.put("expected_servers", cluster.expectedServers());
+    object.put("log_ready", cluster.logReady());
+    object.put("log_replication_factor", cluster.logReplicationFactor());
+    object.put("placed", cluster.placed());
+    object.put("format", cluster.format());
+    object.put("highest_format", cluster.highestFormat());
+    object.put("revision", cluster.revision());
+    return object;
+  }
+}

@@ -1,0 +1,90 @@
+package io.byssus.cli.admin;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.byssus.cli.core.Connection;
+import io.byssus.cli.core.ExitCodes;
+import io.byssus.cli.core.Output;
+import io.byssus.cli.core.Streams;
+import io.byssus.cli.text.Table;
+import io.byssus.client.ByssusClient;
+import io.byssus.client.admin.RebalancePlan;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** {@code byssus admin rebalance}: gives servers as much to do as each other. */
+@Command(
+    name = "rebalance",
+    description = {
+      "Moves replicas until the servers have as much to do as each other.",
+      "The control plane does that by itself where two servers are apart by a fifth of the average;"
+          + " this command does it from a tenth on. 'byssus admin plan-rebalance' shows the moves"
+          + " and makes none."
+    },
+    footer = {"", "Example:", "  byssus admin rebalance"})
+final class AdminRebalanceCommand implements Callable<Integer> {
+  private final Streams streams;
+
+  @Mixin private ClusterOperation operation;
+
+  AdminRebalanceCommand(Streams streams) {
+    this.streams = streams;
+  }
+
+  @Override
+  public Integer call() {
+    return operation.run(streams, client -> client.admin().rebalance());
+  }
+
+  /** {@code byssus admin plan-rebalance}: what a rebalance would do. */
+  @Command(
+      name = "plan-rebalance",
+      description = "Shows how many replicas each server would gain or lose by a rebalance.")
+  static final class Plan implements Callable<Integer> {
+    private final Streams streams;
+
+    @Mixin private Connection connection;
+    @Mixin private Output output;
+
+    Plan(Streams streams) {
+      this.streams = streams;
+    }
+
+    @Override
+    public Integer call() {
+      try (ByssusClient client = connection.open()) {
+        RebalancePlan plan = client.admin().planRebalance();
+        if (output.json()) {
+          Output.print(streams, json(plan));
+        } else if (plan.moves().isEmpty()) {
+          streams.out().println("the servers are balanced: nothing would move");
+        } else {
+          Table table = new Table("SERVER", ">REPLICAS", ">AFTER");
+          plan.servers().forEach(s -> table.row(s.nodeId(), s.replicas(), s.replicasAfter()));
+          table.lines().forEach(streams.out()::println);
+          streams.out().println(plan.moves().size() + " replicas would move");
+        }
+      }
+      return ExitCodes.OK;
+    }
+
+    private static ObjectNode json(RebalancePlan plan) {
+      ObjectNode object = JsonNodeFactory.instance.objectNode();
+      ArrayNode moves = object.putArray("moves");
+      for (RebalancePlan.Move move : plan.moves()) {
+        moves.addObject().put("shard", move.shard()).put("from", move.from()).put("to", move.to());
+      }
+      ArrayNode servers = object.putArray("servers");
+      for (RebalancePlan.Server server : plan.servers()) {
+        servers
+            .addObject()
+            .put("node", server.nodeId())
+            .put("replicas", server.replicas())
+            .put("replicas_after", server.replicasAfter());
+      }
+      return object;
+    }
+  }
+}

@@ -1,0 +1,70 @@
+package io.byssus.cli.admin;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.byssus.cli.core.Connection;
+import io.byssus.cli.core.ExitCodes;
+import io.byssus.cli.core.Output;
+import io.byssus.cli.core.Streams;
+import io.byssus.client.ByssusClient;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** {@code byssus admin status}: is the cluster well, and if not, what is to be done? */
+@Command(
+    name = "status",
+    description = {
+      "Says whether the cluster is well; if not, what is wrong and what to do, the gravest first.",
+      "Ends with exit code 1 where somebody is refused or the next loss would do that: a check for"
+          + " scripts."
+    },
+    footer = {"", "Example:", "  byssus admin status"})
+final class AdminStatusCommand implements Callable<Integer> {
+  private final Streams streams;
+
+  @Mixin private Connection connection;
+  @Mixin private Output output;
+
+  AdminStatusCommand(Streams streams) {
+    this.streams = streams;
+  }
+
+  @Override
+  public Integer call() {
+    List<ClusterHealth.Finding> findings;
+    try (ByssusClient client = connection.open()) {
+      findings =
+          ClusterHealth.of(
+              client.admin().describeCluster(),
+              client.admin().listNodes(),
+              client.admin().listShards());
+    }
+    boolean well =
+        findings.stream().allMatch(finding -> finding.weight() == ClusterHealth.Weight.NOTE);
+    if (output.json()) {
+      Output.printAll(streams, findings, AdminStatusCommand::json);
+    } else {
+      streams.out().println(well ? "the cluster is well" : "the cluster is not well");
+      for (ClusterHealth.Finding finding : findings) {
+        streams.out().println(name(finding) + ": " + finding.what());
+        streams.out().println("  " + finding.next());
+      }
+    }
+    return well ? ExitCodes.OK : ExitCodes.FAILED;
+  }
+
+  private static String name(ClusterHealth.Finding finding) {
+    return finding.weight().name().toLowerCase(Locale.ROOT);
+  }
+
+  private static ObjectNode json(ClusterHealth.Finding finding) {
+    ObjectNode object = JsonNodeFactory.instance.objectNode();
+    object.put("weight", name(finding));
+    object.put("what", finding.what());
+    object.put("next", finding.next());
+    return object;
+  }
+}

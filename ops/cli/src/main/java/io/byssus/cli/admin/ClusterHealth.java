@@ -1,0 +1,234 @@
+package io.byssus.cli.admin;
+
+import io.byssus.client.admin.ClusterDescription;
+import io.byssus.client.admin.NodeDescription;
+import io.byssus.client.admin.NodeRole;
+import io.byssus.client.admin.ReplicaDescription;
+import io.byssus.client.admin.ReplicaState;
+import io.byssus.client.admin.ShardDescription;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/** What is wrong with a cluster, the gravest first, and what to do about each. Pure. */
+final class ClusterHealth {
+  private static final int MOST_NAMED = 5;
+
+  private final ClusterDescription cluster;
+  private final List<NodeDescription> nodes;
+  private final List<ShardDescription> shards;
+  private final List<Finding> findings = new ArrayList<>();
+
+  /** How grave a finding is. */
+  enum Weight {
+    /** Somebody is refused, or soon will be. */
+    FAULT,
+    /** The next loss would be one. */
+    RISK,
+    /** Nobody has to hurry. */
+    NOTE
+  }
+
+  /**
+   * Something that is not as it should be.
+   *
+   * @param what in a sentence
+   * @param next what to do about it
+   */
+  record Finding(Weight weight, String what, String next) {}
+
+  private ClusterHealth(
+      ClusterDescription cluster, List<NodeDescription> nodes, List<ShardDescription> shards) {
+    this.cluster = cluster;
+    this.nodes = nodes;
+    this.shards = shards;
+  }
+
+  static List<Finding> of(
+      ClusterDescription cluster, List<NodeDescription> nodes, List<ShardDescription> shards) {
+    ClusterHealth health = new ClusterHealth(cluster, nodes, shards);
+    health.lookAtTheBeginning();
+    health.lookAtMembers();
+    health.lookAtNodes();
+    health.lookAtShards();
+    health.lookAtTheUpgrade();
+    return health.findings.stream().sorted((a, b) -> a.weight().compareTo(b.weight())).toList();
+  }
+
+  private void found(Weight weight, String what, String next) {
+    findings.add(new Finding(weight, what, next));
+  }
+
+  private void lookAtTheBeginning() {
+    if (!cluster.logReady()) {
+      found(
+          Weight.FAULT,
+          "the log is not ready, and no write is taken",
+          "look whether Kafka is up; the log of the control plane's leader says what it waits for");
+    } else if (!cluster.placed()) {
+      found(
+          Weight.FAULT,
+          "the shards are not placed: "
+              + count(up(NodeRole.SERVER), "server")
+              + " of "
+              + cluster.expectedServers()
+              + " expected ones are up",
+          "start the missing servers");
+    }
+  }
+
+  private void lookAtMembers() {
+    long members = nodes.stream().filter(node -> node.role() == NodeRole.CONTROL_PLANE).count();
+    long up = up(NodeRole.CONTROL_PLANE);
+    if (up < members) {
+      boolean last = up - 1 <= members / 2;
+      found(
+          last ? Weight.RISK : Weight.NOTE,
+          names(down(NodeRole.CONTROL_PLANE))
+              + " of the control plane is down"
+              + (last ? "; without one more nothing can be created or placed" : ""),
+          "start it again with its data; never with an empty directory");
+    }
+  }
+
+  private void lookAtNodes() {
+    for (NodeRole role : List.of(NodeRole.SERVER, NodeRole.DISPATCHER, NodeRole.REPLAYER)) {
+      List<NodeDescription> down = down(role);
+      if (!down.isEmpty()) {
+        found(
+            Weight.RISK,
+            role.name().toLowerCase(Locale.ROOT) + " down: " + names(down),
+            role == NodeRole.SERVER
+                ? "start it again; its replicas are built elsewhere if it stays away"
+                : "start it again");
+      }
+    }
+    List<NodeDescription> stuck =
+        nodes.stream().filter(node -> node.draining() && node.replicas() > 0).toList();
+    long taking =
+        nodes.stream()
+            .filter(node -> node.role() == NodeRole.SERVER && node.up() && !node.draining())
+            .count();
+    if (!stuck.isEmpty() && taking < cluster.replicationFactor()) {
+      found(
+          Weight.NOTE,
+          names(stuck)
+              + " cannot be emptied: each shard needs "
+              + count(cluster.replicationFactor(), "server")
+              + ", and "
+              + taking
+              + " may be given replicas",
+          "start another server, or take a drain back: 'byssus admin drain --undo "
+              + stuck.get(0).id()
+              + "'");
+    }
+    List<NodeDescription> empty =
+        nodes.stream().filter(node -> node.draining() && node.replicas() == 0).toList();
+    if (!empty.isEmpty()) {
+      found(
+          Weight.NOTE,
+          names(empty) + " is emptied, and is given no replicas",
+          "stop it, or let it have some again: 'byssus admin drain --undo "
+              + empty.get(0).id()
+              + "'");
+    }
+  }
+
+  private void lookAtShards() {
+    Map<String, List<Integer>> halted = new TreeMap<>();
+    for (ShardDescription shard : shards) {
+      for (ReplicaDescription replica : shard.replicas()) {
+        if (replica.state() == ReplicaState.HALTED) {
+          String reason = replica.haltReason().lines().findFirst().orElse("");
+          halted
+              .computeIfAbsent(replica.nodeId() + ": " + reason, key -> new ArrayList<>())
+              .add(shard.shard());
+        }
+      }
+    }
+    halted.forEach(
+        (where, numbers) ->
+            found(
+                Weight.FAULT,
+                shown(numbers) + " halted on " + where,
+                "the operator's page, 'What to watch', has a row for each name"));
+    shards(
+        Weight.FAULT,
+        shard -> shard.replicas().stream().noneMatch(ClusterHealth::follows),
+        "has no replica that follows the log: reads are old or refused",
+        "start its servers: 'byssus admin shards' names them");
+    shards(
+        Weight.RISK,
+        shard -> {
+          long ready = shard.replicas().stream().filter(ClusterHealth::caughtUp).count();
+          return ready < cluster.replicationFactor()
+              && shard.replicas().stream().anyMatch(ClusterHealth::follows);
+        },
+        "has fewer than " + cluster.replicationFactor() + " replicas at the log's end",
+        "wait while they catch up ('byssus admin shards' shows by how much); start servers that are"
+            + " down");
+    shards(
+        Weight.NOTE,
+        shard -> shard.replicas().stream().anyMatch(ReplicaDescription::leaving),
+        "is on its way to another server",
+        "'byssus operations list --running' tells who asked for it");
+  }
+
+  private void shards(Weight weight, Predicate<ShardDescription> which, String what, String next) {
+    List<Integer> numbers = shards.stream().filter(which).map(ShardDescription::shard).toList();
+    if (!numbers.isEmpty()) {
+      String said =
+          numbers.size() == 1
+              ? what
+              : what.replaceFirst("^has ", "have ").replaceFirst("^is ", "are ");
+      found(weight, shown(numbers) + " " + said, next);
+    }
+  }
+
+  private void lookAtTheUpgrade() {
+    if (cluster.format() < cluster.highestFormat()) {
+      found(
+          Weight.NOTE,
+          "an upgrade is not finished: what the new release brought is not written yet",
+          "'byssus admin finish-upgrade', once there is no need to go back");
+    }
+  }
+
+  private static boolean follows(ReplicaDescription replica) {
+    return replica.state() == ReplicaState.CAUGHT_UP || replica.state() == ReplicaState.CATCHING_UP;
+  }
+
+  private static boolean caughtUp(ReplicaDescription replica) {
+    return replica.state() == ReplicaState.CAUGHT_UP;
+  }
+
+  private long up(NodeRole role) {
+    return nodes.stream().filter(node -> node.role() == role && node.up()).count();
+  }
+
+  private List<NodeDescription> down(NodeRole role) {
+    return nodes.stream().filter(node -> node.role() == role && !node.up()).toList();
+  }
+
+  private static String count(long count, String what) {
+    return count + " " + what + (count == 1 ? "" : "s");
+  }
+
+  private static String names(List<NodeDescription> nodes) {
+    return listed(nodes.stream().map(NodeDescription::id).toList());
+  }
+
+  private static String shown(List<Integer> numbers) {
+    return (numbers.size() == 1 ? "shard " : numbers.size() + " shards: ")
+        + listed(numbers.stream().map(String::valueOf).toList());
+  }
+
+  private static String listed(List<String> all) {
+    return all.stream().limit(MOST_NAMED).collect(Collectors.joining(", "))
+        + (all.size() > MOST_NAMED ? " and " + (all.size() - MOST_NAMED) + " more" : "");
+  }
+}

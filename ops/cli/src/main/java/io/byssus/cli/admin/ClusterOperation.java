@@ -1,0 +1,42 @@
+package io.byssus.cli.admin;
+
+import io.byssus.cli.core.Connection;
+import io.byssus.cli.core.ExitCodes;
+import io.byssus.cli.core.Output;
+import io.byssus.cli.core.Streams;
+import io.byssus.cli.operations.OperationJson;
+import io.byssus.cli.operations.OperationsWatchCommand;
+import io.byssus.client.ByssusClient;
+import io.byssus.client.operations.OperationDescription;
+import java.util.function.Function;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** What commands have in common that start an operation on the cluster and wait for its end. */
+final class ClusterOperation {
+  @Mixin private Connection connection;
+  @Mixin private Output output;
+
+  @Option(
+      names = "--no-wait",
+      description =
+          "Return when it has begun. 'byssus operations watch ID' waits for it, and 'byssus"
+              + " operations cancel ID' takes back what can be taken back.")
+  private boolean noWait;
+
+  /** Starts an operation; returns the exit code. */
+  int run(Streams streams, Function<ByssusClient, OperationDescription> start) {
+    try (ByssusClient client = connection.open()) {
+      OperationDescription started = start.apply(client);
+      if (!noWait) {
+        return OperationsWatchCommand.await(client, started.id(), streams, output);
+      }
+      if (output.json()) {
+        Output.print(streams, OperationJson.of(started));
+      } else {
+        streams.out().println("operation " + started.id() + " has begun");
+      }
+      return ExitCodes.OK;
+    }
+  }
+}

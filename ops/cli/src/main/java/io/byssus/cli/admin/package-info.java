@@ -1,0 +1,2 @@
+/** {@code byssus admin}. */
+package io.byssus.cli.admin;

@@ -1,0 +1,77 @@
+package io.byssus.cli.changes;
+
+import io.byssus.cli.core.Connection;
+import io.byssus.cli.core.ExitCodes;
+import io.byssus.cli.core.Streams;
+import io.byssus.client.ByssusClient;
+import io.byssus.client.Changes;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code byssus changes snapshot}: has rows read anew from the database. */
+@Command(
+    name = "snapshot",
+    description = {
+      "Has a change source read rows anew from its database, while it goes on to follow changes.",
+      "For when the database has purged a part of its binlog before it was read, or has changed "
+          + "rows that its binlog lacks, as MariaDB does by foreign keys. Namespaces and caches "
+          + "are as the tables are once it is done; 'byssus describe ChangeSource NAME' shows how "
+          + "far it is."
+    },
+    footer = {
+      "",
+      "Examples:",
+      "  byssus changes snapshot shop",
+      "  byssus changes snapshot shop --table shop.orders",
+      "  byssus changes snapshot shop --table shop.orders --key 17 --key 18"
+    })
+final class ChangesSnapshotCommand implements Callable<Integer> {
+  private final Streams streams;
+
+  @Spec private CommandSpec spec;
+  @Mixin private Connection connection;
+
+  @Option(
+      names = "--table",
+      paramLabel = "DATABASE.TABLE",
+      description = "Only this table. Default: all.")
+  private String table;
+
+  @Option(
+      names = "--key",
+      paramLabel = "KEY",
+      description = "Only rows with this partition key. May be repeated.")
+  private String[] keys = {};
+
+  @Parameters(index = "0", paramLabel = "NAME", description = "The name of the ChangeSource.")
+  private String source;
+
+  ChangesSnapshotCommand(Streams streams) {
+    this.streams = streams;
+  }
+
+  @Override
+  public Integer call() {
+    if (table == null && keys.length > 0) {
+      throw new ParameterException(spec.commandLine(), "--key goes with --table only");
+    }
+    try (ByssusClient client = connection.open()) {
+      Changes changes = client.changes(source);
+      if (table == null) {
+        changes.takeSnapshot();
+      } else {
+        changes.takeSnapshot(table, keys);
+      }
+    }
+    streams
+        .out()
+        .println("asked for; 'byssus describe ChangeSource " + source + "' shows how far it is");
+    return ExitCodes.OK;
+  }
+}

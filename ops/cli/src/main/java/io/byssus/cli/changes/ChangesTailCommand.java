@@ -1,0 +1,131 @@
+package io.byssus.cli.changes;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.util.RawValue;
+import io.byssus.cli.core.Connection;
+import io.byssus.cli.core.ExitCodes;
+import io.byssus.cli.core.Output;
+import io.byssus.cli.core.PlaceOptions;
+import io.byssus.cli.core.Streams;
+import io.byssus.client.ByssusClient;
+import io.byssus.client.ChangeSubscription;
+import io.byssus.client.changes.ChangeBatch;
+import io.byssus.client.changes.ChangeKind;
+import io.byssus.client.changes.DatabaseChange;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code byssus changes tail}: prints changes as they are committed. */
+@Command(
+    name = "tail",
+    description = {
+      "Prints the changes that a change source captures, as they are committed, until Ctrl-C.",
+      "With --json: one object per line and change, and after some of them a line "
+          + "{\"cursor\": \"…\"}, with which --from goes on."
+    },
+    footer = {
+      "",
+      "Examples:",
+      "  byssus changes tail shop",
+      "  byssus changes tail shop --from beginning --table 'shop.order*' --json",
+      "  byssus changes tail shop --table shop.orders --prefix 17"
+    })
+final class ChangesTailCommand implements Callable<Integer> {
+  private final Streams streams;
+
+  @Mixin private Connection connection;
+  @Mixin private Output output;
+  @Mixin private PlaceOptions place;
+
+  @Option(
+      names = "--table",
+      paramLabel = "DATABASE.TABLE",
+      description = "Only this table, or these where there is a * in it. May be repeated.")
+  private String[] tables = {};
+
+  @Parameters(index = "0", paramLabel = "NAME", description = "The name of the ChangeSource.")
+  private String source;
+
+  ChangesTailCommand(Streams streams) {
+    this.streams = streams;
+  }
+
+  @Override
+  public Integer call() {
+    try (ByssusClient client = connection.open();
+        ChangeSubscription changes =
+            client.changes(source).subscribe(place.options().tables(tables))) {
+      long printed = 0;
+      while (changes.hasNext()) {
+        ChangeBatch batch = changes.next();
+        for (DatabaseChange change : batch.changes()) {
+          print(change);
+          if (place.isLast(++printed)) {
+            return ExitCodes.OK;
+          }
+        }
+        if (output.json()) {
+          ObjectNode cursor = JsonNodeFactory.instance.objectNode();
+          Output.print(streams, cursor.put("cursor", batch.cursor()));
+        }
+      }
+    }
+    return ExitCodes.OK;
+  }
+
+  private void print(DatabaseChange change) {
+    if (output.json()) {
+      Output.print(streams, json(change));
+    } else if (!change.key().isEmpty()
+        || (change.kind() == ChangeKind.TRUNCATED && change.partition() == 0)) {
+      String row = change.after().isEmpty() ? change.before() : change.after();
+      streams
+          .out()
+          .println(
+              String.join(
+                      " ",
+                      change.committed().toString(),
+                      change.table(),
+                      what(change),
+                      change.key())
+                  + (row.isEmpty() ? "" : " " + row));
+    }
+  }
+
+  private static String what(DatabaseChange change) {
+    return switch (change.kind()) {
+      case WRITTEN -> change.snapshot() ? "is" : change.before().isEmpty() ? "inserted" : "updated";
+      case DELETED -> "deleted";
+      case TRUNCATED -> "truncated";
+      case SNAPSHOT_ENDED -> "snapshot ended";
+      case UNKNOWN -> "unknown to this release";
+    };
+  }
+
+  private static ObjectNode json(DatabaseChange change) {
+    ObjectNode object = JsonNodeFactory.instance.objectNode();
+    object.put("kind", change.kind().name()).put("table", change.table());
+    raw(object, "key", change.key());
+    raw(object, "before", change.before());
+    raw(object, "after", change.after());
+    object.put("committed", change.committed().toString());
+    object.put("snapshot", change.snapshot()).put("replayed", change.replayed());
+    object.put("generation", change.generation()).put("partition", change.partition());
+    object.put("offset", change.offset());
+    if (change.kind() == ChangeKind.SNAPSHOT_ENDED) {
+      object.put("snapshot_begin", change.snapshotBegin());
+    }
+    return object;
+  }
+
+  /** As it came, so that no number loses a digit. */
+  private static void raw(ObjectNode object, String field, String json) {
+    if (!json.isEmpty()) {
+      object.putRawValue(field, new RawValue(json));
+    }
+  }
+}

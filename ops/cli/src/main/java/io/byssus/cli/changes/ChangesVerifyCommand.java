@@ -1,0 +1,70 @@
+package io.byssus.cli.changes;
+
+import io.byssus.cli.core.Connection;
+import io.byssus.cli.core.Output;
+import io.byssus.cli.core.Streams;
+import io.byssus.cli.operations.OperationsWatchCommand;
+import io.byssus.client.ByssusClient;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code byssus changes verify}: compares mirrors with their tables. */
+@Command(
+    name = "verify",
+    description = {
+      "Compares every row of a sink's tables with its record, while both change.",
+      "Rows differ where the database has changed what its log lacks, as MariaDB does by foreign"
+          + " keys. The exit code is 8 where rows differ in the end. Ctrl-C ends the watching, and"
+          + " not the verification."
+    },
+    footer = {
+      "",
+      "Examples:",
+      "  byssus changes verify shop",
+      "  byssus changes verify shop --tables 'shop.order*' --repair"
+    })
+final class ChangesVerifyCommand implements Callable<Integer> {
+  private final Streams streams;
+
+  @Mixin private Connection connection;
+  @Mixin private Output output;
+
+  @Option(
+      names = "--tables",
+      paramLabel = "DATABASE.TABLE",
+      split = ",",
+      description = "Only these tables; * stands for any characters. Default: all.")
+  private String[] tables = {};
+
+  @Option(
+      names = "--repair",
+      description = "Have rows that differ read anew from the database, which mends every mirror.")
+  private boolean repair;
+
+  @Parameters(index = "0", paramLabel = "NAME", description = "The name of the Sink.")
+  private String sink;
+
+  ChangesVerifyCommand(Streams streams) {
+    this.streams = streams;
+  }
+
+  @Override
+  public Integer call() {
+    Map<String, String> arguments = new TreeMap<>();
+    if (tables.length > 0) {
+      arguments.put("tables", String.join(",", tables));
+    }
+    if (repair) {
+      arguments.put("repair", "true");
+    }
+    try (ByssusClient client = connection.open()) {
+      long id = client.operations().start("verify", "Sink", sink, arguments).id();
+      return OperationsWatchCommand.await(client, id, streams, output);
+    }
+  }
+}

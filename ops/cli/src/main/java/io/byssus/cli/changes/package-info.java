@@ -1,0 +1,2 @@
+/** {@code byssus changes}. */
+package io.byssus.cli.changes;

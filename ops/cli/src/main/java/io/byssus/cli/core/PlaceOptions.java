@@ -1,0 +1,45 @@
+package io.byssus.cli.core;
+
+import io.byssus.client.changes.ChangeOptions;
+import picocli.CommandLine.Option;
+
+/** Where a subscription begins, and what of it is printed. */
+public final class PlaceOptions {
+  @Option(
+      names = "--from",
+      paramLabel = "PLACE",
+      defaultValue = "now",
+      description =
+          "'beginning': everything as it is, then its changes; 'now'; or the cursor of an earlier"
+              + " run. Default: ${DEFAULT-VALUE}")
+  private String from;
+
+  @Option(
+      names = "--prefix",
+      paramLabel = "KEY",
+      defaultValue = "",
+      description = "Only what has a key that begins so, as in 17 or 17/2.")
+  private String prefix;
+
+  @Option(
+      names = "--limit",
+      paramLabel = "N",
+      defaultValue = "0",
+      description = "End after so many changes; 0: never. Default: ${DEFAULT-VALUE}")
+  private long limit;
+
+  public ChangeOptions options() {
+    ChangeOptions place =
+        switch (from) {
+          case "beginning" -> ChangeOptions.fromBeginning();
+          case "now" -> ChangeOptions.fromNow();
+          default -> ChangeOptions.after(from);
+        };
+    return place.keyPrefix(prefix);
+  }
+
+  /** Whether that is the last one to print. */
+  public boolean isLast(long printed) {
+    return printed == limit;
+  }
+}

@@ -1,0 +1,77 @@
+package io.byssus.cli.definitions;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.byssus.client.definitions.AppliedDefinition;
+import io.byssus.client.definitions.DefinitionDescription;
+import io.byssus.client.definitions.GenerationDescription;
+import io.byssus.client.definitions.GenerationInput;
+import io.byssus.client.definitions.PartDescription;
+import java.util.TreeMap;
+
+/** Definitions as programs read them. */
+final class DefinitionJson {
+  private DefinitionJson() {}
+
+  static ObjectNode of(AppliedDefinition applied) {
+    ObjectNode object = JsonNodeFactory.instance.objectNode();
+    object.put("kind", applied.definition().kind());
+    object.put("name", applied.definition().name());
+    object.put("change", applied.change().name());
+    applied
+        .definition()
+        .current()
+        .ifPresent(generation -> object.put("generation", generation.number()));
+    ArrayNode warnings = object.putArray("warnings");
+    applied.warnings().forEach(warnings::add);
+    return object;
+  }
+
+  static ObjectNode of(DefinitionDescription definition) {
+    ObjectNode object = JsonNodeFactory.instance.objectNode();
+    object.put("kind", definition.kind());
+    object.put("name", definition.name());
+    ArrayNode generations = object.putArray("generations");
+    definition.generations().forEach(each -> generations.add(generation(each)));
+    return object;
+  }
+
+  private static ObjectNode generation(GenerationDescription generation) {
+    ObjectNode object = JsonNodeFactory.instance.objectNode();
+    object.put("generation", generation.number());
+    object.put("state", generation.state().name());
+    object.put("applied", generation.applied().toString());
+    generation.keptUntil().ifPresent(until -> object.put("kept_until", until.toString()));
+    ArrayNode inputs = object.putArray("inputs");
+    generation.inputs().forEach(input -> inputs.add(input(input)));
+    ObjectNode namespaces = object.putObject("namespaces");
+    new TreeMap<>(generation.namespaces()).forEach(namespaces::put);
+    ArrayNode parts = object.putArray("parts");
+    generation.parts().forEach(part -> parts.add(part(part)));
+    object.put("yaml", generation.yaml());
+    return object;
+  }
+
+  private static ObjectNode input(GenerationInput input) {
+    ObjectNode object = JsonNodeFactory.instance.objectNode();
+    object.put("kind", input.kind());
+    object.put("name", input.name());
+    object.put("generation", input.generation());
+    return object;
+  }
+
+  private static ObjectNode part(PartDescription part) {
+    ObjectNode object = JsonNodeFactory.instance.objectNode();
+    object.put("node", part.nodeId());
+    object.put("part", part.part());
+    object.put("running", part.running());
+    object.put("error", part.error());
+    object.put("records", part.records());
+    object.put("lag_records", part.lagRecords());
+    object.put("progress", part.progress());
+    ArrayNode warnings = object.putArray("warnings");
+    part.warnings().forEach(warnings::add);
+    return object;
+  }
+}

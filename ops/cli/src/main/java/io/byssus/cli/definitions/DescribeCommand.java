@@ -1,0 +1,168 @@
+package io.byssus.cli.definitions;
+
+import io.byssus.cli.core.Connection;
+import io.byssus.cli.core.ExitCodes;
+import io.byssus.cli.core.Output;
+import io.byssus.cli.core.Streams;
+import io.byssus.cli.core.TransferProgress;
+import io.byssus.cli.text.Table;
+import io.byssus.cli.text.TextDiff;
+import io.byssus.client.ByssusClient;
+import io.byssus.client.definitions.DefinitionDescription;
+import io.byssus.client.definitions.GenerationDescription;
+import io.byssus.client.definitions.GenerationState;
+import io.byssus.client.definitions.PartDescription;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code byssus describe}: shows how a definition stands. */
+@Command(
+    name = "describe",
+    description = {
+      "Shows how a definition stands: what runs where, how far it is, and what is wrong.",
+      "Exit code 3 where there is none of this name."
+    },
+    footer = {
+      "",
+      "Examples:",
+      "  byssus describe changesource shop",
+      "  byssus describe sink orders --compare   # before the time for a rollback is over"
+    })
+public final class DescribeCommand implements Callable<Integer> {
+  private final Streams streams;
+
+  @Mixin private DefinitionNameArguments definition;
+  @Mixin private Connection connection;
+  @Mixin private Output output;
+
+  @Option(
+      names = "--compare",
+      description =
+          "Also compare all records of the generation that serves with those that it replaced.")
+  private boolean compare;
+
+  public DescribeCommand(Streams streams) {
+    this.streams = streams;
+  }
+
+  @Override
+  public Integer call() {
+    try (ByssusClient client = connection.open()) {
+      DefinitionDescription found = client.definitions().get(definition.kind(), definition.name());
+      if (output.json()) {
+        Output.print(streams, DefinitionJson.of(found));
+      } else {
+        print(found);
+        if (compare) {
+          section("what its records were before:", new GenerationComparison(client).lines(found));
+        }
+      }
+    }
+    return ExitCodes.OK;
+  }
+
+  private void print(DefinitionDescription found) {
+    streams.out().println(found.kind() + " " + found.name());
+    section("", generations(found));
+    section("", parts(found));
+    section("", namespaces(found));
+    section("errors:", errors(found));
+    section("warnings:", warnings(found));
+    section("what the newest generation changes:", changes(found));
+  }
+
+  private void section(String title, List<String> lines) {
+    if (!lines.isEmpty()) {
+      streams.out().println();
+      if (!title.isEmpty()) {
+        streams.out().println(title);
+      }
+      lines.forEach(streams.out()::println);
+    }
+  }
+
+  private static List<String> generations(DefinitionDescription found) {
+    Table table = new Table(">GENERATION", "STATE", "APPLIED", "KEPT UNTIL", "READS FROM");
+    for (GenerationDescription generation : found.generations()) {
+      table.row(
+          generation.number(),
+          generation.state().name(),
+          generation.applied(),
+          generation.keptUntil().map(String::valueOf).orElse(""),
+          generation.inputs().stream()
+              .map(input -> input.kind() + " " + input.name() + ", " + input.generation())
+              .collect(Collectors.joining("; ")));
+    }
+    return table.lines();
+  }
+
+  private static List<String> parts(DefinitionDescription found) {
+    Table table =
+        new Table(">GENERATION", "PART", "REPLAYER", "STATE", ">RECORDS", ">LAG", "DOING");
+    boolean any = false;
+    for (GenerationDescription generation : found.generations()) {
+      for (PartDescription part : generation.parts()) {
+        any = true;
+        table.row(
+            generation.number(),
+            part.part(),
+            part.nodeId(),
+            part.running() ? "running" : "stopped",
+            TransferProgress.number(part.records()),
+            TransferProgress.number(part.lagRecords()),
+            part.progress());
+      }
+    }
+    return any
+        ? table.lines()
+        : List.of(
+            "no replayer reports any work for it; 'byssus admin nodes' lists those that are up");
+  }
+
+  private static List<String> namespaces(DefinitionDescription found) {
+    Map<String, String> namespaces =
+        found.serving().map(GenerationDescription::namespaces).orElse(Map.of());
+    Table table = new Table("NAMESPACE", "HELD IN");
+    new TreeMap<>(namespaces).forEach(table::row);
+    return namespaces.isEmpty() ? List.of() : table.lines();
+  }
+
+  private static List<String> errors(DefinitionDescription found) {
+    return found.generations().stream()
+        .flatMap(generation -> generation.parts().stream())
+        .filter(part -> !part.error().isEmpty())
+        .map(part -> "  " + part.part() + " on " + part.nodeId() + ": " + part.error())
+        .toList();
+  }
+
+  /** Of the generation that holds; several replayers may have found the same. */
+  private static List<String> warnings(DefinitionDescription found) {
+    return found.current().stream()
+        .flatMap(generation -> generation.parts().stream())
+        .flatMap(part -> part.warnings().stream())
+        .distinct()
+        .map(warning -> "  " + warning)
+        .toList();
+  }
+
+  private static List<String> changes(DefinitionDescription found) {
+    Optional<GenerationDescription> newest =
+        found.current().filter(generation -> generation.state() == GenerationState.BUILDING);
+    if (newest.isEmpty() || found.serving().isEmpty()) {
+      return List.of();
+    }
+    GenerationDescription serving = found.serving().get();
+    return TextDiff.of(
+        "generation " + serving.number(),
+        serving.yaml(),
+        "generation " + newest.get().number(),
+        newest.get().yaml());
+  }
+}

@@ -1,0 +1,82 @@
+package io.byssus.cli.definitions;
+
+import io.byssus.cli.core.Connection;
+import io.byssus.cli.core.DefinitionFiles;
+import io.byssus.cli.core.ExitCodes;
+import io.byssus.cli.core.Streams;
+import io.byssus.cli.text.TextDiff;
+import io.byssus.client.ByssusClient;
+import io.byssus.client.InvalidRequestException;
+import io.byssus.client.definitions.AppliedDefinition;
+import io.byssus.client.definitions.DefinitionChange;
+import io.byssus.client.definitions.DefinitionDescription;
+import io.byssus.client.definitions.GenerationDescription;
+import io.byssus.runtime.config.YamlDocument;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** {@code byssus diff}: compares files with what is applied. */
+@Command(
+    name = "diff",
+    description = {
+      "Shows what applying definitions would change, line by line.",
+      "Exit code 0 where nothing would change, 1 where something would, above 1 where that could"
+          + " not be found out."
+    },
+    footer = {"", "Example:", "  byssus diff -f shop.yaml"})
+public final class DiffCommand implements Callable<Integer> {
+  private static final int DIFFERENT = 1;
+
+  private final Streams streams;
+
+  @Spec private CommandSpec spec;
+  @Mixin private DefinitionFiles files;
+  @Mixin private Connection connection;
+
+  public DiffCommand(Streams streams) {
+    this.streams = streams;
+  }
+
+  @Override
+  public Integer call() throws IOException {
+    if (!files.given()) {
+      throw new ParameterException(spec.commandLine(), "name a file: -f FILE");
+    }
+    String yaml = files.read(streams.in());
+    // The cluster answers document by document, in their order.
+    List<YamlDocument> documents = YamlDocument.split(yaml);
+    List<AppliedDefinition> checked;
+    try (ByssusClient client = connection.open()) {
+      checked = client.definitions().validate(yaml);
+    } catch (InvalidRequestException e) {
+      throw files.refusal(e);
+    }
+    boolean different = false;
+    for (int i = 0; i < checked.size(); i++) {
+      if (checked.get(i).change() != DefinitionChange.UNCHANGED) {
+        different = true;
+        print(checked.get(i).definition(), documents.get(i));
+      }
+    }
+    return different ? DIFFERENT : ExitCodes.OK;
+  }
+
+  private void print(DefinitionDescription definition, YamlDocument document) {
+    String name = definition.kind() + " " + definition.name();
+    TextDiff.of(
+            definition
+                .current()
+                .map(generation -> name + ", generation " + generation.number())
+                .orElse("/dev/null"),
+            definition.current().map(GenerationDescription::yaml).orElse(""),
+            name + ", " + files.file(document.line()),
+            document.text())
+        .forEach(streams.out()::println);
+  }
+}

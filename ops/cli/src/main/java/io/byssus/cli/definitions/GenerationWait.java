@@ -1,0 +1,189 @@
+package io.byssus.cli.definitions;
+
+import io.byssus.cli.core.ExitCodes;
+import io.byssus.cli.core.TransferProgress;
+import io.byssus.client.DefinitionsClient;
+import io.byssus.client.definitions.DefinitionDescription;
+import io.byssus.client.definitions.GenerationDescription;
+import io.byssus.client.definitions.GenerationState;
+import io.byssus.client.definitions.PartDescription;
+import java.io.PrintStream;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+
+/** Waits until generations serve, and says on standard error what it waits for. */
+final class GenerationWait {
+  private static final long POLL_MILLIS = 500;
+  private static final long PAUSE_NANOS = Duration.ofSeconds(2).toNanos();
+
+  /** Replayers hear of a generation with their next heartbeat, and report with the one after it. */
+  private static final long SILENCE_NANOS = Duration.ofSeconds(10).toNanos();
+
+  private static final int MOST_PARTS_TOLD = 3;
+
+  private final DefinitionsClient definitions;
+  private final PrintStream err;
+  private final LongSupplier nanos;
+  private final Set<String> warned = new HashSet<>();
+
+  GenerationWait(DefinitionsClient definitions, PrintStream err, LongSupplier nanos) {
+    this.definitions = definitions;
+    this.err = err;
+    this.nanos = nanos;
+  }
+
+  /** A generation that does not serve yet, and what was said of it. */
+  private static final class Awaited {
+    final String kind;
+    final String name;
+    final Optional<Integer> generation;
+    long heardAt;
+    long toldAt;
+    String told = "";
+
+    Awaited(DefinitionDescription applied, long now) {
+      kind = applied.kind();
+      name = applied.name();
+      generation = number(applied);
+      heardAt = now;
+      toldAt = now - PAUSE_NANOS;
+    }
+
+    @Override
+    public String toString() {
+      return kind + " " + name;
+    }
+  }
+
+  /** Waits for the generations that hold now; returns the exit code. */
+  int await(List<DefinitionDescription> applied, Duration patience) throws InterruptedException {
+    long begin = nanos.getAsLong();
+    long end = begin + patience.toNanos();
+    List<Awaited> waiting = new ArrayList<>();
+    applied.forEach(each -> waiting.add(new Awaited(each, nanos.getAsLong())));
+    int exit = ExitCodes.OK;
+    while (true) {
+      for (Awaited each : List.copyOf(waiting)) {
+        DefinitionDescription now = definitions.get(each.kind, each.name);
+        if (!number(now).equals(each.generation)) {
+          err.println(each + " was changed meanwhile; 'byssus describe' shows how it stands");
+          waiting.remove(each);
+          exit = ExitCodes.CONFLICT;
+        } else if (serves(each, now.current().orElseThrow(), waiting)) {
+          waiting.remove(each);
+        } else if (isRefused(now) && nanos.getAsLong() - begin > SILENCE_NANOS) {
+          // No sooner: the report may be from before a table was corrected.
+          printIfNew(each, doing(now.current().orElseThrow().parts()), nanos.getAsLong());
+          err.println(
+              each
+                  + " cannot be built; correct the definition or its tables, and apply it again"
+                  + now.serving()
+                      .map(old -> ". Generation " + old.number() + " still serves")
+                      .orElse(""));
+          return ExitCodes.USAGE;
+        }
+      }
+      if (waiting.isEmpty()) {
+        return exit;
+      }
+      if (nanos.getAsLong() - end >= 0) {
+        waiting.forEach(
+            each ->
+                err.println(
+                    each
+                        + " does not serve yet; the work goes on, and 'byssus describe "
+                        + each
+                        + "' shows how far it is"));
+        return ExitCodes.UNAVAILABLE;
+      }
+      Thread.sleep(POLL_MILLIS);
+    }
+  }
+
+  private static boolean isRefused(DefinitionDescription definition) {
+    return definition.current().orElseThrow().parts().stream().anyMatch(PartDescription::refused);
+  }
+
+  private static Optional<Integer> number(DefinitionDescription definition) {
+    return definition.current().map(GenerationDescription::number);
+  }
+
+  private boolean serves(Awaited awaited, GenerationDescription generation, List<Awaited> waiting) {
+    generation.parts().stream()
+        .flatMap(part -> part.warnings().stream())
+        .map(warning -> "warning: " + awaited + ": " + warning)
+        .filter(warned::add)
+        .forEach(err::println);
+    if (generation.state() == GenerationState.SERVING) {
+      err.println(awaited + " serves, generation " + generation.number());
+      return true;
+    }
+    long now = nanos.getAsLong();
+    Optional<Awaited> source = waiting.stream().filter(other -> reads(generation, other)).findAny();
+    if (!generation.parts().isEmpty()) {
+      awaited.heardAt = now;
+      tell(awaited, doing(generation.parts()), now);
+    } else if (source.isPresent()) {
+      awaited.heardAt = now;
+      tell(awaited, source.get() + " has to serve first", now);
+    } else if (now - awaited.heardAt > SILENCE_NANOS) {
+      tell(
+          awaited,
+          "no replayer reports any work for it; 'byssus admin nodes' lists those that are up",
+          now);
+    }
+    return false;
+  }
+
+  private static boolean reads(GenerationDescription generation, Awaited other) {
+    return generation.inputs().stream()
+        .anyMatch(input -> input.kind().equals(other.kind) && input.name().equals(other.name));
+  }
+
+  /** What parts report: first what is wrong. */
+  private static String doing(List<PartDescription> parts) {
+    List<String> errors =
+        parts.stream()
+            .filter(part -> !part.error().isEmpty())
+            .map(part -> part.part() + " on " + part.nodeId() + ": " + part.error())
+            .toList();
+    List<String> doing =
+        parts.stream().map(GenerationWait::progress).filter(Objects::nonNull).distinct().toList();
+    List<String> told = errors.isEmpty() ? doing : errors;
+    String more =
+        told.size() > MOST_PARTS_TOLD ? ", and " + (told.size() - MOST_PARTS_TOLD) + " more" : "";
+    return told.isEmpty()
+        ? "it is caught up, and takes its names next"
+        : told.stream().limit(MOST_PARTS_TOLD).collect(Collectors.joining("; ")) + more;
+  }
+
+  private static String progress(PartDescription part) {
+    if (!part.progress().isEmpty()) {
+      return part.progress();
+    }
+    return part.lagRecords() == 0
+        ? null
+        : part.part() + ", " + TransferProgress.number(part.lagRecords()) + " records to go";
+  }
+
+  private void tell(Awaited awaited, String what, long now) {
+    if (now - awaited.toldAt >= PAUSE_NANOS) {
+      printIfNew(awaited, what, now);
+    }
+  }
+
+  private void printIfNew(Awaited awaited, String what, long now) {
+    if (!what.equals(awaited.told)) {
+      err.println("waiting for " + awaited + ": " + what);
+      awaited.told = what;
+      awaited.toldAt = now;
+    }
+  }
+}

@@ -1,0 +1,125 @@
+package io.byssus.cli.definitions;
+
+import io.byssus.cli.core.Connection;
+import io.byssus.cli.core.ExitCodes;
+import io.byssus.cli.core.Output;
+import io.byssus.cli.core.Streams;
+import io.byssus.cli.text.Table;
+import io.byssus.client.ByssusClient;
+import io.byssus.client.DefinitionsClient;
+import io.byssus.client.definitions.DefinitionDescription;
+import io.byssus.client.definitions.GenerationDescription;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code byssus get}: lists definitions. */
+@Command(
+    name = "get",
+    description = {
+      "Lists definitions: all, those of a kind, or one.",
+      "With -o yaml it prints their texts, which can be changed and applied again."
+    },
+    footer = {
+      "",
+      "Examples:",
+      "  byssus get",
+      "  byssus get sinks",
+      "  byssus get changesource shop -o yaml > shop.yaml"
+    })
+public final class GetCommand implements Callable<Integer> {
+  private final Streams streams;
+
+  @Mixin private Connection connection;
+  @Mixin private Output output;
+
+  @Option(
+      names = {"-o", "--output"},
+      paramLabel = "FORM",
+      description = "yaml: the texts; json: as --json.")
+  private Form form;
+
+  @Parameters(
+      index = "0",
+      arity = "0..1",
+      paramLabel = "KIND",
+      converter = KindText.class,
+      completionCandidates = KindText.Names.class,
+      description = "Such as ChangeSource, in any letter case; sinks and cs work too.")
+  private String kind;
+
+  @Parameters(
+      index = "1",
+      arity = "0..1",
+      paramLabel = "NAME",
+      description = "The definition's name.")
+  private String name;
+
+  public GetCommand(Streams streams) {
+    this.streams = streams;
+  }
+
+  /** What can be printed beside a table. */
+  enum Form {
+    yaml,
+    json
+  }
+
+  @Override
+  public Integer call() {
+    try (ByssusClient client = connection.open()) {
+      List<DefinitionDescription> found = found(client.definitions());
+      if (form == Form.yaml) {
+        found.forEach(this::printText);
+      } else if (form == Form.json && !output.json()) {
+        Output.printAll(streams, found, DefinitionJson::of);
+      } else {
+        output.print(streams, found, DefinitionJson::of, table(found), "there is no definition");
+      }
+    }
+    return ExitCodes.OK;
+  }
+
+  private List<DefinitionDescription> found(DefinitionsClient definitions) {
+    if (name != null) {
+      return List.of(definitions.get(kind, name));
+    }
+    return kind == null ? definitions.list() : definitions.list(kind);
+  }
+
+  private void printText(DefinitionDescription definition) {
+    definition
+        .current()
+        .ifPresent(
+            generation -> {
+              streams.out().println("---");
+              streams.out().println(generation.yaml().stripTrailing());
+            });
+  }
+
+  private static Table table(List<DefinitionDescription> definitions) {
+    Table table = new Table("KIND", "NAME", ">GENERATION", "STATE", "APPLIED");
+    for (DefinitionDescription definition : definitions) {
+      GenerationDescription latest =
+          definition.current().orElseGet(() -> definition.generations().get(0));
+      table.row(
+          definition.kind(),
+          definition.name(),
+          latest.number(),
+          state(definition, latest),
+          latest.applied());
+    }
+    return table;
+  }
+
+  private static String state(DefinitionDescription definition, GenerationDescription latest) {
+    return definition
+        .serving()
+        .filter(serving -> serving.number() != latest.number())
+        .map(serving -> latest.state().name() + ", " + serving.number() + " serves")
+        .orElse(latest.state().name());
+  }
+}

@@ -1,0 +1,30 @@
+package io.byssus.cli.definitions;
+
+import io.byssus.definitions.yaml.DefinitionKinds;
+import java.util.Iterator;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.TypeConversionException;
+
+/** Kinds of definitions as people type them: {@code ChangeSource}, {@code sinks}, {@code cs}. */
+final class KindText implements ITypeConverter<String> {
+  @Override
+  public String convert(String text) {
+    return DefinitionKinds.meant(text)
+        .orElseThrow(
+            () ->
+                new TypeConversionException(
+                    "'"
+                        + text
+                        + "' is no kind of definition; there are "
+                        + String.join(", ", DefinitionKinds.byName().keySet())
+                        + " (records are read and written by 'byssus kv')"));
+  }
+
+  /** All of them, for the shell to complete. */
+  static final class Names implements Iterable<String> {
+    @Override
+    public Iterator<String> iterator() {
+      return DefinitionKinds.byName().keySet().iterator();
+    }
+  }
+}

@@ -1,0 +1,60 @@
+package io.byssus.cli.definitions;
+
+import io.byssus.cli.core.Connection;
+import io.byssus.cli.core.ExitCodes;
+import io.byssus.cli.core.Output;
+import io.byssus.cli.core.Streams;
+import io.byssus.client.ByssusClient;
+import io.byssus.client.DefinitionsClient;
+import io.byssus.client.definitions.DefinitionDescription;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code byssus rollback}: undoes a change of a definition. */
+@Command(
+    name = "rollback",
+    description = {
+      "Points a definition's names back to the generation that served before.",
+      "That takes effect at once. A generation is kept for a day after it was replaced; exit code 6"
+          + " where there is none any more."
+    },
+    footer = {"", "Example:", "  byssus rollback sink orders"})
+public final class RollbackCommand implements Callable<Integer> {
+  private final Streams streams;
+
+  @Mixin private DefinitionNameArguments definition;
+  @Mixin private Connection connection;
+  @Mixin private Output output;
+
+  @Option(
+      names = "--to",
+      paramLabel = "GENERATION",
+      description = "Which one, as 'byssus describe' lists them. Default: the one before")
+  private Integer generation;
+
+  public RollbackCommand(Streams streams) {
+    this.streams = streams;
+  }
+
+  @Override
+  public Integer call() {
+    try (ByssusClient client = connection.open()) {
+      DefinitionsClient definitions = client.definitions();
+      String kind = definition.kind();
+      String name = definition.name();
+      DefinitionDescription after =
+          generation == null
+              ? definitions.rollback(kind, name)
+              : definitions.rollback(kind, name, generation);
+      if (output.json()) {
+        Output.print(streams, DefinitionJson.of(after));
+      } else {
+        String serving = after.serving().map(s -> "generation " + s.number()).orElse("nothing");
+        streams.out().println(kind + " " + name + " is back at " + serving);
+      }
+    }
+    return ExitCodes.OK;
+  }
+}

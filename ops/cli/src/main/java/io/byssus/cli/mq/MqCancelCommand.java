@@ -1,0 +1,44 @@
+package io.byssus.cli.mq;
+
+import io.byssus.cli.core.Connection;
+import io.byssus.cli.core.ExitCodes;
+import io.byssus.cli.core.Streams;
+import io.byssus.cli.text.MergeQueueText;
+import io.byssus.client.ByssusClient;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** {@code byssus mq cancel}: takes a change out of a queue. */
+@Command(
+    name = "cancel",
+    description = {
+      "Takes a change out of a merge queue, and those that need it.",
+      "One that is being pushed may land all the same: the answer says how it ended, or that it"
+          + " waits."
+    },
+    footer = {"", "Examples:", "  byssus mq cancel shop 17"})
+final class MqCancelCommand implements Callable<Integer> {
+  private final Streams streams;
+
+  @Mixin private Connection connection;
+
+  @Parameters(index = "0", paramLabel = "QUEUE", description = "The name of the MergeQueue.")
+  private String queue;
+
+  @Parameters(index = "1", paramLabel = "CHANGE", description = "Its number, as in 17.")
+  private long change;
+
+  MqCancelCommand(Streams streams) {
+    this.streams = streams;
+  }
+
+  @Override
+  public Integer call() {
+    try (ByssusClient client = connection.open()) {
+      streams.out().println(MergeQueueText.line(client.mergeQueue(queue).cancel(change)));
+    }
+    return ExitCodes.OK;
+  }
+}

@@ -1,0 +1,134 @@
+package io.byssus.cli.mq;
+
+import io.byssus.cli.core.Connection;
+import io.byssus.cli.core.EndpointText;
+import io.byssus.cli.core.ExitCodes;
+import io.byssus.cli.core.Streams;
+import io.byssus.client.ByssusClient;
+import io.byssus.mergequeue.github.PullRequestBridge;
+import io.byssus.runtime.ProcessLifecycle;
+import io.byssus.runtime.Readiness;
+import io.byssus.runtime.config.HostPort;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code byssus mq github}: lands pull requests through a queue. */
+@Command(
+    name = "github",
+    description = {
+      "Lands pull requests of GitHub through a merge queue, until Ctrl-C.",
+      "A label enqueues the commit that the pull request has then. New commits, a removed label and"
+          + " a closed pull request take it out again. It gets a status while it waits, and a"
+          + " comment in the end.",
+      "At GitHub, add a webhook for the event 'Pull requests', content type application/json, with"
+          + " a secret. The token needs the right to write commit statuses, issues and pull"
+          + " requests."
+    },
+    footer = {
+      "",
+      "Example:",
+      "  byssus mq github shop --repository acme/shop --listen 0.0.0.0:7480 \\",
+      "      --token-file token --secret-file secret"
+    })
+final class MqGithubCommand implements Callable<Integer> {
+  private final Streams streams;
+
+  @Spec private CommandSpec spec;
+  @Mixin private Connection connection;
+
+  @Parameters(index = "0", paramLabel = "QUEUE", description = "The name of the MergeQueue.")
+  private String queue;
+
+  @Option(
+      names = "--repository",
+      paramLabel = "OWNER/NAME",
+      required = true,
+      description = "The repository at GitHub.")
+  private String repository;
+
+  @Option(
+      names = "--label",
+      paramLabel = "NAME",
+      defaultValue = "merge",
+      description = "The label that enqueues a pull request. Default: ${DEFAULT-VALUE}")
+  private String label;
+
+  @Option(
+      names = "--listen",
+      paramLabel = "HOST:PORT",
+      converter = EndpointText.class,
+      defaultValue = "127.0.0.1:7480",
+      description = "Where webhooks are taken, over HTTP. Default: ${DEFAULT-VALUE}")
+  private HostPort listen;
+
+  @Option(
+      names = "--token-file",
+      paramLabel = "FILE",
+      required = true,
+      description = "A file with a token for GitHub's API.")
+  private Path token;
+
+  @Option(
+      names = "--secret-file",
+      paramLabel = "FILE",
+      required = true,
+      description = "A file with the webhook's secret.")
+  private Path secret;
+
+  @Option(
+      names = "--api",
+      paramLabel = "URL",
+      defaultValue = "https://api.github.com",
+      description =
+          "Where the API is; of GitHub Enterprise https://HOST/api/v3. Default: ${DEFAULT-VALUE}")
+  private URI api;
+
+  MqGithubCommand(Streams streams) {
+    this.streams = streams;
+  }
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    if (!repository.matches("[A-Za-z0-9._-]+/[A-Za-z0-9._-]+")) {
+      throw new ParameterException(spec.commandLine(), "--repository must be OWNER/NAME");
+    }
+    ProcessLifecycle lifecycle = new ProcessLifecycle(new Readiness());
+    lifecycle.stopOnSignals();
+    ByssusClient client = lifecycle.closeAtStop("client", connection.open());
+    client.mergeQueue(queue).status();
+    PullRequestBridge bridge =
+        new PullRequestBridge(
+            client,
+            new PullRequestBridge.Settings(
+                queue,
+                repository,
+                label,
+                api,
+                read("--token-file", token),
+                read("--secret-file", secret)),
+            streams.err()::println);
+    lifecycle.closeAtStop("bridge", bridge);
+    int port = bridge.start(listen);
+    streams.out().println("takes webhooks of " + repository + " on " + listen.withPort(port));
+    lifecycle.awaitStopped();
+    return ExitCodes.OK;
+  }
+
+  private String read(String option, Path file) throws IOException {
+    String text = Files.readString(file).strip();
+    if (text.isEmpty()) {
+      throw new ParameterException(spec.commandLine(), option + ": " + file + " is empty");
+    }
+    return text;
+  }
+}

@@ -1,0 +1,48 @@
+package io.byssus.cli.mq;
+
+import io.byssus.cli.core.Connection;
+import io.byssus.cli.core.ExitCodes;
+import io.byssus.cli.core.Streams;
+import io.byssus.cli.text.MergeQueueText;
+import io.byssus.client.ByssusClient;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** {@code byssus mq prioritise}: gives a change another priority. */
+@Command(
+    name = "prioritise",
+    description = {
+      "Gives a change another priority.",
+      "A step counts as an arrival 20 places earlier, so that nobody is overtaken for ever."
+    },
+    footer = {"", "Examples:", "  byssus mq prioritise shop 17 3"})
+final class MqPrioritiseCommand implements Callable<Integer> {
+  private final Streams streams;
+
+  @Mixin private Connection connection;
+
+  @Parameters(index = "0", paramLabel = "QUEUE", description = "The name of the MergeQueue.")
+  private String queue;
+
+  @Parameters(index = "1", paramLabel = "CHANGE", description = "Its number, as in 17.")
+  private long change;
+
+  @Parameters(index = "2", paramLabel = "STEPS", description = "The priority, -100 to 100.")
+  private int steps;
+
+  MqPrioritiseCommand(Streams streams) {
+    this.streams = streams;
+  }
+
+  @Override
+  public Integer call() {
+    try (ByssusClient client = connection.open()) {
+      streams
+          .out()
+          .println(MergeQueueText.line(client.mergeQueue(queue).prioritise(change, steps)));
+    }
+    return ExitCodes.OK;
+  }
+}

@@ -1,0 +1,105 @@
+package io.byssus.cli.mq;
+
+import io.byssus.cli.core.Connection;
+import io.byssus.cli.core.ExitCodes;
+import io.byssus.cli.core.Streams;
+import io.byssus.client.ByssusClient;
+import io.byssus.mergequeue.state.ChangeFields;
+import io.byssus.mergequeue.worker.CheckMemory;
+import io.byssus.proto.mergequeue.v1.CheckSettings;
+import io.byssus.proto.mergequeue.v1.GetQueueRequest;
+import io.byssus.proto.mergequeue.v1.MergeQueueServiceGrpc;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code byssus mq report}: reports the result of a check from outside. */
+@Command(
+    name = "report",
+    description = {
+      "Reports the result of a check that runs outside, which is one without a command.",
+      "A candidate is found on the branch byssus/QUEUE/NAME of the repository; its commit names it"
+          + " here."
+    },
+    footer = {
+      "",
+      "Examples:",
+      "  byssus mq report shop 3f786850e387550fdab836ed7e6dc881de23001b ci passed --by jenkins"
+    })
+final class MqReportCommand implements Callable<Integer> {
+  private final Streams streams;
+
+  @Spec private CommandSpec spec;
+  @Mixin private Connection connection;
+
+  @Parameters(index = "0", paramLabel = "QUEUE", description = "The name of the MergeQueue.")
+  private String queue;
+
+  @Parameters(index = "1", paramLabel = "COMMIT", description = "The full id of the candidate.")
+  private String commit;
+
+  @Parameters(index = "2", paramLabel = "CHECK", description = "The name of the check.")
+  private String check;
+
+  @Parameters(
+      index = "3",
+      paramLabel = "RESULT",
+      description = "What came of it: ${COMPLETION-CANDIDATES}.")
+  private Result result;
+
+  @Option(
+      names = "--by",
+      paramLabel = "NAME",
+      defaultValue = "byssus mq report",
+      description = "Who reports it. Default: ${DEFAULT-VALUE}")
+  private String reporter;
+
+  private enum Result {
+    passed,
+    failed
+  }
+
+  MqReportCommand(Streams streams) {
+    this.streams = streams;
+  }
+
+  @Override
+  public Integer call() {
+    if (!ChangeFields.isCommit(commit)) {
+      throw new ParameterException(
+          spec.commandLine(), "COMMIT must be a full id: 40 or 64 of 0-9 and a-f");
+    }
+    try (ByssusClient client = connection.openToWrite()) {
+      requireCheck(client);
+      new CheckMemory(client, queue)
+          .report(commit, check, new CheckMemory.Outside(result == Result.passed, reporter));
+    }
+    return ExitCodes.OK;
+  }
+
+  private void requireCheck(ByssusClient client) {
+    List<String> outside =
+        client
+            .mergeQueue(queue)
+            .call(
+                MergeQueueServiceGrpc.getGetQueueMethod(),
+                GetQueueRequest.newBuilder().setQueue(queue).build())
+            .getSettings()
+            .getChecksList()
+            .stream()
+            .filter(each -> each.getCommand().isEmpty())
+            .map(CheckSettings::getName)
+            .toList();
+    if (!outside.contains(check)) {
+      throw new ParameterException(
+          spec.commandLine(),
+          queue + " waits for no result of '" + check + "' from outside, but for " + outside);
+    }
+  }
+}

@@ -1,0 +1,103 @@
+package io.byssus.cli.mq;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.byssus.cli.core.Connection;
+import io.byssus.cli.core.ExitCodes;
+import io.byssus.cli.core.Output;
+import io.byssus.cli.core.Streams;
+import io.byssus.cli.text.MergeQueueText;
+import io.byssus.client.ByssusClient;
+import io.byssus.client.MergeQueueClient;
+import io.byssus.client.mergequeue.QueueStatus;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code byssus mq status}: shows what a queue is doing. */
+@Command(
+    name = "status",
+    description = {
+      "Shows what a merge queue is doing: what waits and what for, what has ended, and the workers."
+    },
+    footer = {
+      "",
+      "Examples:",
+      "  byssus mq status shop",
+      "  byssus mq status shop --watch",
+      "  byssus mq status shop --json"
+    })
+final class MqStatusCommand implements Callable<Integer> {
+  private final Streams streams;
+
+  @Mixin private Connection connection;
+
+  @Parameters(index = "0", paramLabel = "QUEUE", description = "The name of the MergeQueue.")
+  private String queue;
+
+  @Mixin private Output output;
+
+  @Option(
+      names = "--ended",
+      paramLabel = "N",
+      defaultValue = "10",
+      description =
+          "How many changes are shown that have ended, up to 1,000. Default: ${DEFAULT-VALUE}")
+  private int ended;
+
+  @Option(names = "--watch", description = "Show it anew whenever it changes, until Ctrl-C.")
+  private boolean watch;
+
+  MqStatusCommand(Streams streams) {
+    this.streams = streams;
+  }
+
+  @Override
+  public Integer call() {
+    try (ByssusClient client = connection.open()) {
+      MergeQueueClient target = client.mergeQueue(queue);
+      QueueStatus status = target.status();
+      print(status);
+      while (watch) {
+        QueueStatus next = target.await(status);
+        if (next.revision() != status.revision()) {
+          streams.out().println();
+          print(next);
+        }
+        status = next;
+      }
+    }
+    return ExitCodes.OK;
+  }
+
+  private void print(QueueStatus status) {
+    if (!output.json()) {
+      MergeQueueText.lines(status, ended).forEach(streams.out()::println);
+      return;
+    }
+    ObjectNode json = JsonNodeFactory.instance.objectNode();
+    json.put("branch", status.branch())
+        .put("tip", status.tip())
+        .put("paused", status.paused())
+        .put("pause_reason", status.pauseReason())
+        .put("problem", status.problem());
+    ArrayNode waiting = json.putArray("waiting");
+    status.waiting().forEach(change -> waiting.add(MqChangeJson.of(change)));
+    ArrayNode over = json.putArray("ended");
+    status.ended().stream().limit(ended).forEach(change -> over.add(MqChangeJson.of(change)));
+    ArrayNode workers = json.putArray("workers");
+    status
+        .workers()
+        .forEach(
+            worker ->
+                workers
+                    .addObject()
+                    .put("name", worker.name())
+                    .put("action", worker.action())
+                    .put("problem", worker.problem()));
+    Output.print(streams, json);
+  }
+}

@@ -1,0 +1,2 @@
+/** {@code byssus mq}. */
+package io.byssus.cli.mq;

@@ -1,0 +1,104 @@
+package io.byssus.cli.namespaces;
+
+import io.byssus.cli.core.Output;
+import io.byssus.cli.core.Streams;
+import io.byssus.cli.text.Table;
+import io.byssus.client.ByssusClient;
+import io.byssus.client.NamespaceNotFoundException;
+import io.byssus.client.admin.NamespaceDescription;
+import io.byssus.client.admin.NamespaceState;
+import io.byssus.model.ByssusException;
+import java.util.List;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+
+/** {@code byssus admin namespaces}: the cluster's namespaces. */
+@Command(
+    name = "namespaces",
+    description = {
+      "Creates, changes, deletes, lists and describes namespaces: the tables of the store."
+    },
+    footer = {
+      "",
+      "Examples:",
+      "  byssus admin namespaces create places",
+      "  byssus admin namespaces update places --max-versions 5",
+      "  byssus admin namespaces list --json"
+    })
+public final class NamespacesCommand {
+  private NamespacesCommand() {}
+
+  /** Creates the command with its subcommands. */
+  public static CommandLine create(Streams streams) {
+    return new CommandLine(new NamespacesCommand())
+        .addSubcommand(new NamespacesCreateCommand(streams))
+        .addSubcommand(new NamespacesUpdateCommand(streams))
+        .addSubcommand(new NamespacesDeleteCommand(streams))
+        .addSubcommand(new NamespacesUndeleteCommand(streams))
+        .addSubcommand(new NamespacesQuotaCommand(streams))
+        .addSubcommand(new NamespacesListCommand(streams))
+        .addSubcommand(new NamespacesDescribeCommand(streams));
+  }
+
+  /** Namespaces for people. */
+  static Table table(List<NamespaceDescription> namespaces) {
+    Table table = new Table("NAME", ">ID", "STATE", "CONFLICT RULE", ">RULES VERSION", "CREATED");
+    for (NamespaceDescription namespace : namespaces) {
+      table.row(
+          namespace.name(),
+          namespace.id(),
+          namespace.state().name(),
+          namespace.conflictRule().name(),
+          namespace.rulesVersion(),
+          namespace.created());
+    }
+    return table;
+  }
+
+  /** Tells of a namespace: the sentence for people, the whole of it for programs. */
+  static void print(
+      Streams streams, Output output, NamespaceDescription namespace, String sentence) {
+    if (output.json()) {
+      Output.print(streams, NamespaceJson.of(namespace));
+    } else {
+      streams.out().println(sentence);
+    }
+  }
+
+  /** That there is no namespace of a name, for somebody who wants to write to it. */
+  public static ByssusException missing(String name, NamespaceNotFoundException cause) {
+    return new ByssusException(
+        cause.code(),
+        "there is no namespace "
+            + name
+            + "; create it with: byssus admin namespaces create "
+            + name,
+        cause);
+  }
+
+  /**
+   * Names others that were deleted under a namespace's name: somebody may believe that one of them
+   * has just come back.
+   */
+  static void noteDeleted(Streams streams, ByssusClient client, String name) {
+    for (NamespaceDescription other : client.admin().listNamespaces(true)) {
+      if (other.state() == NamespaceState.DELETED && other.name().equals(name)) {
+        streams
+            .err()
+            .println(
+                "note: another namespace "
+                    + name
+                    + ", id "
+                    + other.id()
+                    + ", is deleted and keeps its records until "
+                    + other.undeleteUntil().orElseThrow()
+                    + "; to have it in place of this one: byssus admin namespaces delete "
+                    + name
+                    + ", then undelete "
+                    + name
+                    + " --id "
+                    + other.id());
+      }
+    }
+  }
+}

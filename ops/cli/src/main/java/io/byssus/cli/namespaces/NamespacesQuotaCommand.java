@@ -1,0 +1,133 @@
+package io.byssus.cli.namespaces;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.byssus.cli.core.Connection;
+import io.byssus.cli.core.ExitCodes;
+import io.byssus.cli.core.Output;
+import io.byssus.cli.core.Streams;
+import io.byssus.cli.text.Table;
+import io.byssus.client.ByssusClient;
+import io.byssus.client.admin.Quota;
+import io.byssus.client.admin.QuotaUsage;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code byssus admin namespaces quota}: limits how much may be done with a namespace. */
+@Command(
+    name = "quota",
+    description = {
+      "Shows how much a namespace is used, or limits it.",
+      "A read costs a unit for each 4 KiB of its answer, a write one for each KiB. Calls over the"
+          + " quota wait for up to two seconds; then they fail, and clients come again when they"
+          + " are told to. Other namespaces notice nothing."
+    },
+    footer = {
+      "",
+      "Examples:",
+      "  byssus admin namespaces quota places --units 5000 --count-only",
+      "  byssus admin namespaces quota places",
+      "  byssus admin namespaces quota places --units 5000",
+      "  byssus admin namespaces quota places --units 0 --bytes 0"
+    })
+final class NamespacesQuotaCommand implements Callable<Integer> {
+  /** The highest limit that a cluster takes. */
+  private static final long MOST_UNITS = 1_000_000_000;
+
+  private final Streams streams;
+
+  @Mixin private Connection connection;
+  @Mixin private Output output;
+  @Spec private CommandSpec spec;
+
+  @Parameters(index = "0", paramLabel = "NAMESPACE", description = "Its name.")
+  private String namespace;
+
+  @Option(
+      names = "--units",
+      paramLabel = "NUMBER",
+      description = "Units a second for all callers together; 0: no limit.")
+  private Long units;
+
+  @Option(
+      names = "--bytes",
+      paramLabel = "SIZE",
+      converter = SizeText.class,
+      description =
+          "On disk, about, in one copy of the data, as in 10GiB; 0: no limit. Over it only deletes"
+              + " go on.")
+  private Long bytes;
+
+  @Option(
+      names = "--count-only",
+      description = "Count, and let nobody wait: to learn which quota would do.")
+  private boolean countOnly;
+
+  NamespacesQuotaCommand(Streams streams) {
+    this.streams = streams;
+  }
+
+  @Override
+  public Integer call() {
+    if (units != null && units < 0) {
+      throw new ParameterException(
+          spec.commandLine(), "--units must be 0 or more; 0 ends the limit");
+    }
+    try (ByssusClient client = connection.open()) {
+      QuotaUsage usage = client.admin().quotaUsage(namespace);
+      if (units != null || bytes != null || countOnly) {
+        client.admin().setQuota(namespace, changed(usage.quota()));
+        usage = client.admin().quotaUsage(namespace);
+      }
+      if (output.json()) {
+        Output.print(streams, json(usage));
+      } else {
+        new Table("NAMESPACE", namespace)
+            .row("units a second", quota(usage.quota()))
+            .row(
+                "bytes",
+                usage.quota().storedBytes() == 0 ? "no limit" : usage.quota().storedBytes())
+            .row("asked for", usage.askedPerSecond())
+            .row("let in", usage.takenPerSecond())
+            .lines()
+            .forEach(streams.out()::println);
+      }
+    }
+    return ExitCodes.OK;
+  }
+
+  private Quota changed(Quota present) {
+    // A limit on bytes alone leaves the units as they are.
+    boolean counted = countOnly || (units == null && present.countOnly());
+    long limit = units == null ? present.unitsPerSecond() : units;
+    return new Quota(
+        // Units are counted only where there is a limit; this one keeps nobody waiting.
+        counted && limit == 0 ? MOST_UNITS : limit,
+        counted,
+        bytes == null ? present.storedBytes() : bytes);
+  }
+
+  private static String quota(Quota quota) {
+    if (quota.unitsPerSecond() == 0) {
+      return "no limit; nothing is counted";
+    }
+    return (quota.unitsPerSecond() == MOST_UNITS ? "no limit" : quota.unitsPerSecond())
+        + (quota.countOnly() ? ", only counted" : "");
+  }
+
+  private static ObjectNode json(QuotaUsage usage) {
+    ObjectNode object = JsonNodeFactory.instance.objectNode();
+    object.put("units_per_second", usage.quota().unitsPerSecond());
+    object.put("count_only", usage.quota().countOnly());
+    object.put("stored_bytes", usage.quota().storedBytes());
+    object.put("asked_per_second", usage.askedPerSecond());
+    object.put("taken_per_second", usage.takenPerSecond());
+    return object;
+  }
+}

@@ -1,0 +1,78 @@
+package io.byssus.cli.namespaces;
+
+import io.byssus.cli.core.Connection;
+import io.byssus.cli.core.ExitCodes;
+import io.byssus.cli.core.Output;
+import io.byssus.cli.core.Streams;
+import io.byssus.client.ByssusClient;
+import io.byssus.client.admin.NamespaceDescription;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code byssus admin namespaces undelete}. */
+@Command(
+    name = "undelete",
+    description = {
+      "Brings a deleted namespace back, with all its records.",
+      "Exit code 3 where none of this name is deleted and can come back, 6 where the name was given"
+          + " to another since."
+    },
+    footer = {
+      "",
+      "Of several that were deleted under one name, the one deleted last comes back. For another:",
+      "  byssus admin namespaces list --deleted",
+      "  byssus admin namespaces undelete orders --id 12"
+    })
+final class NamespacesUndeleteCommand implements Callable<Integer> {
+  private final Streams streams;
+
+  @Mixin private Connection connection;
+  @Mixin private Output output;
+
+  @Parameters(paramLabel = "NAME", description = "The namespace.")
+  private String name;
+
+  @Option(
+      names = "--id",
+      paramLabel = "ID",
+      description = "Which of several that were deleted under this name.")
+  private Integer id;
+
+  @Spec private CommandSpec spec;
+
+  NamespacesUndeleteCommand(Streams streams) {
+    this.streams = streams;
+  }
+
+  @Override
+  public Integer call() {
+    try (ByssusClient client = connection.open()) {
+      NamespaceDescription namespace =
+          id == null
+              ? client.admin().undeleteNamespace(name)
+              : client.admin().undeleteNamespace(ofThisName(client));
+      NamespacesCommand.print(streams, output, namespace, "namespace " + name + " is back");
+      NamespacesCommand.noteDeleted(streams, client, name);
+    }
+    return ExitCodes.OK;
+  }
+
+  private int ofThisName(ByssusClient client) {
+    client.admin().listNamespaces(true).stream()
+        .filter(namespace -> namespace.id() == id && !namespace.name().equals(name))
+        .findFirst()
+        .ifPresent(
+            other -> {
+              throw new ParameterException(
+                  spec.commandLine(),
+                  "the namespace of id " + id + " is '" + other.name() + "', not '" + name + "'");
+            });
+    return id;
+  }
+}

@@ -1,0 +1,2 @@
+/** {@code byssus admin namespaces}. */
+package io.byssus.cli.namespaces;

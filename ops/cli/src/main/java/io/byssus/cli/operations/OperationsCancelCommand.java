@@ -1,0 +1,51 @@
+package io.byssus.cli.operations;
+
+import io.byssus.cli.core.Connection;
+import io.byssus.cli.core.ExitCodes;
+import io.byssus.cli.core.Output;
+import io.byssus.cli.core.Streams;
+import io.byssus.client.ByssusClient;
+import io.byssus.client.operations.OperationDescription;
+import java.util.Locale;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** {@code byssus operations cancel}: gives an operation up. */
+@Command(
+    name = "cancel",
+    description = {
+      "Cancels an operation. What it has done stays done.",
+      "The move of a shard or a drain is taken back. A changed number of replicas is not: ask for"
+          + " the old one by 'byssus admin replicas'."
+    },
+    footer = {"", "Example:", "  byssus operations cancel 17"})
+final class OperationsCancelCommand implements Callable<Integer> {
+  private final Streams streams;
+
+  @Mixin private Connection connection;
+  @Mixin private Output output;
+
+  @Parameters(index = "0", paramLabel = "ID", description = "The operation's number.")
+  private long id;
+
+  OperationsCancelCommand(Streams streams) {
+    this.streams = streams;
+  }
+
+  @Override
+  public Integer call() {
+    try (ByssusClient client = connection.open()) {
+      OperationDescription operation = client.operations().cancel(id);
+      if (output.json()) {
+        Output.print(streams, OperationJson.of(operation));
+      } else {
+        streams
+            .out()
+            .println("operation " + id + ": " + operation.state().name().toLowerCase(Locale.ROOT));
+      }
+    }
+    return ExitCodes.OK;
+  }
+}

@@ -1,0 +1,79 @@
+package io.byssus.cli.operations;
+
+import io.byssus.cli.core.Connection;
+import io.byssus.cli.core.ExitCodes;
+import io.byssus.cli.core.Output;
+import io.byssus.cli.core.Streams;
+import io.byssus.cli.text.Table;
+import io.byssus.client.ByssusClient;
+import io.byssus.client.operations.OperationDescription;
+import io.byssus.client.operations.OperationState;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code byssus operations list}: the operations of the last week. */
+@Command(
+    name = "list",
+    description = "Lists the operations of the last week, the newest first.",
+    footer = {"", "Example:", "  byssus operations list --running"})
+final class OperationsListCommand implements Callable<Integer> {
+  private static final int MOST_CHARACTERS = 60;
+
+  private final Streams streams;
+
+  @Mixin private Connection connection;
+  @Mixin private Output output;
+
+  @Option(names = "--running", description = "Only those that have not ended.")
+  private boolean running;
+
+  OperationsListCommand(Streams streams) {
+    this.streams = streams;
+  }
+
+  @Override
+  public Integer call() {
+    try (ByssusClient client = connection.open()) {
+      List<OperationDescription> operations = client.operations().list(running);
+      Table table = new Table(">ID", "OPERATION", "ABOUT", "STATE", "STARTED", "");
+      for (OperationDescription operation : operations) {
+        table.row(
+            operation.id(),
+            operation.kind(),
+            about(operation),
+            operation.state(),
+            operation.started(),
+            shortened(says(operation)));
+      }
+      output.print(streams, operations, OperationJson::of, table, "there is no operation");
+    }
+    return ExitCodes.OK;
+  }
+
+  /** The definition, or what was asked of the cluster. */
+  private static String about(OperationDescription operation) {
+    return operation.definitionKind().isEmpty()
+        ? new TreeMap<>(operation.arguments())
+            .entrySet().stream()
+                .map(argument -> argument.getKey() + " " + argument.getValue())
+                .collect(Collectors.joining(", "))
+        : operation.definitionKind() + " " + operation.definitionName();
+  }
+
+  private static String says(OperationDescription operation) {
+    if (operation.state() == OperationState.RUNNING) {
+      return OperationProgressLine.line(operation);
+    }
+    return operation.error().isEmpty() ? operation.result() : operation.error();
+  }
+
+  private static String shortened(String text) {
+    String line = text.lines().findFirst().orElse("");
+    return line.length() <= MOST_CHARACTERS ? line : line.substring(0, MOST_CHARACTERS) + "…";
+  }
+}

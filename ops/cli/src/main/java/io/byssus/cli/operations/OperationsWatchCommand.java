@@ -1,0 +1,84 @@
+package io.byssus.cli.operations;
+
+import io.byssus.cli.core.Connection;
+import io.byssus.cli.core.ExitCodes;
+import io.byssus.cli.core.Output;
+import io.byssus.cli.core.Streams;
+import io.byssus.client.ByssusClient;
+import io.byssus.client.operations.OperationDescription;
+import io.byssus.client.operations.OperationState;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** {@code byssus operations watch}: waits for an operation. */
+@Command(
+    name = "watch",
+    description = {
+      "Shows how far an operation is until it has ended, then what came of it.",
+      "Ctrl-C ends the watching, and not the operation. With --json: one object per line and"
+          + " change."
+    },
+    footer = {"", "Example:", "  byssus operations watch 17"})
+public final class OperationsWatchCommand implements Callable<Integer> {
+  private final Streams streams;
+
+  @Mixin private Connection connection;
+  @Mixin private Output output;
+
+  @Parameters(index = "0", paramLabel = "ID", description = "The operation's number.")
+  private long id;
+
+  OperationsWatchCommand(Streams streams) {
+    this.streams = streams;
+  }
+
+  @Override
+  public Integer call() {
+    try (ByssusClient client = connection.open()) {
+      return await(client, id, streams, output);
+    }
+  }
+
+  /**
+   * Waits for an operation as this command does; returns the exit code, which is {@link
+   * ExitCodes#DIFFERENT} where it has found problems that are left.
+   */
+  public static int await(ByssusClient client, long id, Streams streams, Output output) {
+    OperationProgressLine line =
+        new OperationProgressLine(streams.err(), streams.terminal(), System::nanoTime);
+    OperationDescription ended;
+    try {
+      ended =
+          client
+              .operations()
+              .await(
+                  id,
+                  operation -> {
+                    if (output.json()) {
+                      Output.print(streams, OperationJson.of(operation));
+                    } else if (operation.state() == OperationState.RUNNING) {
+                      line.show(operation);
+                    }
+                  });
+    } finally {
+      line.end();
+    }
+    if (ended.state() == OperationState.SUCCEEDED) {
+      if (!output.json()) {
+        streams.out().println(ended.result().isEmpty() ? "done" : ended.result());
+      }
+      return ended.progress().problems() > 0 ? ExitCodes.DIFFERENT : ExitCodes.OK;
+    }
+    if (!output.json()) {
+      streams
+          .err()
+          .println(
+              ended.state() == OperationState.CANCELLED
+                  ? "operation " + id + " was cancelled"
+                  : "operation " + id + " failed: " + ended.error());
+    }
+    return ExitCodes.FAILED;
+  }
+}

@@ -1,0 +1,2 @@
+/** {@code byssus operations}. */
+package io.byssus.cli.operations;

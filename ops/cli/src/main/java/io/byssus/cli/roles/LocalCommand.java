@@ -1,0 +1,152 @@
+package io.byssus.cli.roles;
+
+import io.byssus.cli.core.ExitCodes;
+import io.byssus.cli.core.Logging;
+import io.byssus.cli.core.Streams;
+import io.byssus.cluster.LocalCluster;
+import io.byssus.cluster.LocalClusterConfig;
+import io.byssus.runtime.ExitWithStdin;
+import io.byssus.runtime.ProcessLifecycle;
+import io.byssus.runtime.Readiness;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code byssus local}: a cluster in one process. */
+@Command(
+    name = "local",
+    description = {
+      "Runs a cluster in one process on this machine, until Ctrl-C.",
+      "It has Kafka, a control plane, servers, a dispatcher and a replayer, all on loopback. When"
+          + " it can be used, one line with 'ready' and the dispatcher's address is printed."
+          + " Everything is kept in the data directory, and is there again at the next start,"
+          + " however this one ended. The log of all parts is byssus.log there. Definitions read"
+          + " their secrets from files in secrets, and connectors of others are put into plugins."
+    },
+    footer = {
+      "",
+      "Examples:",
+      "  byssus local",
+      "  byssus local --data /tmp/try --port 7500 --shards 4 --servers 2"
+    })
+public final class LocalCommand implements Callable<Integer> {
+  private static final int MOST_HALTED_TOLD = 5;
+
+  private final Streams streams;
+
+  @Option(
+      names = "--servers",
+      paramLabel = "N",
+      description = "How many servers; may grow with a later start. Default: as before, at first 3")
+  private Integer servers;
+
+  @Option(
+      names = "--shards",
+      paramLabel = "N",
+      description = "How many shards, fixed by the first start. Default: as before, at first 16")
+  private Integer shards;
+
+  @Option(
+      names = "--data",
+      paramLabel = "DIR",
+      defaultValue = "${sys:user.home}/.byssus/local",
+      description = "Where everything is kept. Default: ${DEFAULT-VALUE}")
+  private Path data;
+
+  @Option(
+      names = "--port",
+      paramLabel = "PORT",
+      defaultValue = "7400",
+      description = "The dispatcher's port; 0: any free one. Default: ${DEFAULT-VALUE}")
+  private int port;
+
+  @Option(
+      names = "--exit-with-stdin",
+      hidden = true,
+      description = "End when standard input does, and so with the process that holds it.")
+  private boolean exitWithStdin;
+
+  public LocalCommand(Streams streams) {
+    this.streams = streams;
+  }
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    Files.createDirectories(data);
+    Logging.toFile(data.resolve("byssus.log"));
+    ProcessLifecycle lifecycle = new ProcessLifecycle(new Readiness());
+    lifecycle.stopOnSignals();
+    if (exitWithStdin) {
+      ExitWithStdin.watch(lifecycle);
+    }
+    LocalCluster cluster = start(lifecycle);
+    tellHalted(cluster.halted());
+    streams.out().println("ready " + cluster.endpoint() + " (data in " + data + ")");
+    lifecycle.awaitStopped();
+    return ExitCodes.OK;
+  }
+
+  private LocalCluster start(ProcessLifecycle lifecycle) throws IOException, InterruptedException {
+    LocalClusterConfig config =
+        new LocalClusterConfig(data, optional(servers), optional(shards), port);
+    try {
+      return lifecycle.closeAtStop(
+          "local cluster",
+          LocalCluster.start(
+              config,
+              step -> streams.err().println("byssus: waiting for " + step + " ..."),
+              this::endAtOnce));
+    } catch (IOException | InterruptedException | RuntimeException e) {
+      // Nothing is left to be stopped, so the exit code is this failure's.
+      lifecycle.stop();
+      throw e;
+    }
+  }
+
+  private void tellHalted(List<String> halted) {
+    halted.stream()
+        .limit(MOST_HALTED_TOLD)
+        .forEach(replica -> streams.err().println("byssus: " + replica));
+    if (!halted.isEmpty()) {
+      streams
+          .err()
+          .println(
+              "byssus: "
+                  + halted.size()
+                  + " of the replicas halted. Nothing was deleted, and the rest works. If the log"
+                  + " has lost its end, as by a power failure, save what the servers still have:\n"
+                  + "  1. write nothing more, and for each namespace:\n"
+                  + "     byssus export --namespace NAME --consistency eventual --out NAME.jsonl\n"
+                  + "  2. start another cluster: byssus local --data DIR\n"
+                  + "  3. create the namespaces there, and for each:\n"
+                  + "     byssus import --namespace NAME NAME.jsonl\n"
+                  + "For other reasons see 'a replica halts with' in ops/deploy/README.md.");
+    }
+  }
+
+  /** Kafka's own end of the process, with the reason on the terminal. */
+  private void endAtOnce(Throwable fault) {
+    streams.err().println("byssus: " + fault.getMessage() + "; " + freeSpace());
+    streams.err().println("byssus: ended; " + data.resolve("byssus.log") + " may say more");
+    streams.err().flush();
+    Runtime.getRuntime().halt(ExitCodes.FAILED);
+  }
+
+  private String freeSpace() {
+    try {
+      long free = Files.getFileStore(data).getUsableSpace();
+      return "its disk has " + free / (1 << 20) + " MiB free";
+    } catch (IOException e) {
+      return "its disk cannot be looked at: " + e.getMessage();
+    }
+  }
+
+  private static OptionalInt optional(Integer number) {
+    return number == null ? OptionalInt.empty() : OptionalInt.of(number);
+  }
+}

@@ -1,0 +1,102 @@
+package io.byssus.cli.signals;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.byssus.cli.core.Connection;
+import io.byssus.cli.core.ExitCodes;
+import io.byssus.cli.core.InstantText;
+import io.byssus.cli.core.Output;
+import io.byssus.cli.core.Streams;
+import io.byssus.cli.text.Table;
+import io.byssus.client.ByssusClient;
+import io.byssus.client.signals.Member;
+import io.byssus.client.signals.MemberPage;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code byssus signals members}: who is a member of a segment. */
+@Command(
+    name = "members",
+    description = "Lists the members of a segment, or tells whether a user is one.",
+    footer = {
+      "",
+      "Examples:",
+      "  byssus signals members film-fans",
+      "  byssus signals members film-fans visitor-7 --at 2026-11-22T10:00:00Z"
+    })
+final class SignalsMembersCommand implements Callable<Integer> {
+  private final Streams streams;
+
+  @Mixin private Connection connection;
+  @Mixin private Output output;
+
+  @Option(
+      names = "--limit",
+      paramLabel = "N",
+      defaultValue = "100",
+      description = "At most so many; 0: all. Default: ${DEFAULT-VALUE}")
+  private long limit;
+
+  @Option(
+      names = "--at",
+      paramLabel = "TIME",
+      converter = InstantText.class,
+      description = "Whether USER was a member then. Default: now")
+  private Instant at;
+
+  @Parameters(index = "0", paramLabel = "SEGMENT", description = "The name of the Segment.")
+  private String segment;
+
+  @Parameters(index = "1", arity = "0..1", paramLabel = "USER", description = "A user.")
+  private String user;
+
+  SignalsMembersCommand(Streams streams) {
+    this.streams = streams;
+  }
+
+  @Override
+  public Integer call() {
+    try (ByssusClient client = connection.open()) {
+      if (user == null) {
+        list(client);
+        return ExitCodes.OK;
+      }
+      boolean member =
+          at == null
+              ? client.signals().isMember(segment, user)
+              : client.signals().isMember(segment, user, at);
+      streams.out().println(member ? "member" : "no member");
+      return member ? ExitCodes.OK : ExitCodes.NOT_FOUND;
+    }
+  }
+
+  private void list(ByssusClient client) {
+    List<Member> members = new ArrayList<>();
+    String next = "";
+    do {
+      MemberPage page = client.signals().members(segment, next);
+      members.addAll(page.members());
+      next = page.next();
+    } while (!next.isEmpty() && (limit == 0 || members.size() < limit));
+    List<Member> shown =
+        limit == 0 || members.size() <= limit ? members : members.subList(0, (int) limit);
+    Table table = new Table("USER", "SINCE", "UNTIL");
+    shown.forEach(m -> table.row(m.user(), m.since().toString(), m.until().toString()));
+    output.print(
+        streams,
+        shown,
+        m ->
+            JsonNodeFactory.instance
+                .objectNode()
+                .put("user", m.user())
+                .put("since", m.since().toString())
+                .put("until", m.until().toString()),
+        table,
+        "nobody is a member now");
+  }
+}

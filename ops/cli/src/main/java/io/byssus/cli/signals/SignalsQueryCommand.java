@@ -1,0 +1,142 @@
+package io.byssus.cli.signals;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.util.RawValue;
+import io.byssus.cli.core.Connection;
+import io.byssus.cli.core.ExitCodes;
+import io.byssus.cli.core.InstantText;
+import io.byssus.cli.core.Output;
+import io.byssus.cli.core.Streams;
+import io.byssus.cli.text.DisplayWidth;
+import io.byssus.cli.text.Table;
+import io.byssus.client.ByssusClient;
+import io.byssus.client.signals.Signal;
+import io.byssus.client.signals.SignalQuery;
+import io.byssus.client.signals.UserSignals;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code byssus signals query}: reads results of users. */
+@Command(
+    name = "query",
+    description = {
+      "Reads the results of signals, segments and sessions for some users.",
+      "With --json: one object per line and result."
+    },
+    footer = {
+      "",
+      "Examples:",
+      "  byssus signals query pages visitor-7 --latest 5",
+      "  byssus signals query pages,visits visitor-7 visitor-8 --from 2026-11-22T00:00:00Z",
+      "  byssus signals query pages visitor-7 --filter \"event.value.startsWith('/shop')\""
+    })
+final class SignalsQueryCommand implements Callable<Integer> {
+  private static final int VALUE_COLUMNS = 80;
+
+  private final Streams streams;
+
+  @Mixin private Connection connection;
+  @Mixin private Output output;
+
+  @Option(
+      names = "--latest",
+      paramLabel = "N",
+      defaultValue = "0",
+      description = "Only the latest N of each user, the newest first; 0: all. Default: 0")
+  private int latest;
+
+  @Option(
+      names = "--from",
+      paramLabel = "TIME",
+      converter = InstantText.class,
+      description = "Only results of this time and later.")
+  private Instant from;
+
+  @Option(
+      names = "--to",
+      paramLabel = "TIME",
+      converter = InstantText.class,
+      description = "Only results before this time.")
+  private Instant to;
+
+  @Option(
+      names = "--filter",
+      paramLabel = "CEL",
+      defaultValue = "",
+      description =
+          "Only results for which this holds: an expression over event, which has the fields of the"
+              + " value, and user, time and id.")
+  private String filter;
+
+  @Parameters(
+      index = "0",
+      paramLabel = "NAME",
+      split = ",",
+      description = "The names of definitions, with commas between them.")
+  private List<String> names;
+
+  @Parameters(index = "1..*", arity = "1..*", paramLabel = "USER", description = "The users.")
+  private List<String> users;
+
+  SignalsQueryCommand(Streams streams) {
+    this.streams = streams;
+  }
+
+  @Override
+  public Integer call() {
+    SignalQuery query = SignalQuery.of(names, users).latest(latest).where(filter);
+    query = from == null ? query : query.from(from);
+    query = to == null ? query : query.to(to);
+    try (ByssusClient client = connection.open()) {
+      print(client.signals().query(query));
+    }
+    return ExitCodes.OK;
+  }
+
+  private void print(List<UserSignals> answer) {
+    Table table = new Table("NAME", "USER", "TIME", "ID", "VALUE");
+    int count = 0;
+    for (UserSignals results : answer) {
+      for (Signal signal : results.signals()) {
+        count++;
+        if (output.json()) {
+          Output.print(streams, json(results, signal));
+        } else {
+          table.row(
+              results.name(),
+              results.user(),
+              signal.time().toString(),
+              signal.id(),
+              DisplayWidth.cut(signal.value(), VALUE_COLUMNS));
+        }
+      }
+      if (results.more()) {
+        streams
+            .err()
+            .println(
+                "there are more results of "
+                    + results.user()
+                    + " in "
+                    + results.name()
+                    + "; narrow the time with --from and --to");
+      }
+    }
+    if (!output.json() && count > 0) {
+      table.lines().forEach(streams.out()::println);
+    }
+    streams.err().println(count + (count == 1 ? " result" : " results"));
+  }
+
+  private static ObjectNode json(UserSignals of, Signal signal) {
+    ObjectNode object = JsonNodeFactory.instance.objectNode();
+    object.put("name", of.name()).put("user", of.user());
+    object.put("time", signal.time().toString()).put("id", signal.id());
+    return object.putRawValue("value", new RawValue(signal.value()));
+  }
+}

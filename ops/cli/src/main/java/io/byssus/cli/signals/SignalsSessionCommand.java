@@ -1,0 +1,47 @@
+package io.byssus.cli.signals;
+
+import io.byssus.cli.core.Connection;
+import io.byssus.cli.core.ExitCodes;
+import io.byssus.cli.core.Streams;
+import io.byssus.client.ByssusClient;
+import io.byssus.client.signals.Signal;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** {@code byssus signals session}: the latest session of a user. */
+@Command(
+    name = "session",
+    description = "Prints the latest session of a user, which may still grow, as JSON.",
+    footer = {"", "Example:", "  byssus signals session visits visitor-7"})
+final class SignalsSessionCommand implements Callable<Integer> {
+  private final Streams streams;
+
+  @Mixin private Connection connection;
+
+  @Parameters(index = "0", paramLabel = "NAME", description = "The name of the Session.")
+  private String name;
+
+  @Parameters(index = "1", paramLabel = "USER", description = "The user.")
+  private String user;
+
+  SignalsSessionCommand(Streams streams) {
+    this.streams = streams;
+  }
+
+  @Override
+  public Integer call() {
+    try (ByssusClient client = connection.open()) {
+      Optional<Signal> session = client.signals().session(name, user);
+      session.ifPresentOrElse(
+          found ->
+              streams
+                  .out()
+                  .println("{\"start\":\"" + found.time() + "\"," + found.value().substring(1)),
+          () -> streams.err().println(user + " had no session"));
+      return session.isPresent() ? ExitCodes.OK : ExitCodes.NOT_FOUND;
+    }
+  }
+}

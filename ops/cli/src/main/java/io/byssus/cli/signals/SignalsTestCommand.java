@@ -1,0 +1,194 @@
+package io.byssus.cli.signals;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.util.RawValue;
+import io.byssus.cli.core.DefinitionFiles;
+import io.byssus.cli.core.ExitCodes;
+import io.byssus.cli.core.InstantText;
+import io.byssus.cli.core.Output;
+import io.byssus.cli.core.Streams;
+import io.byssus.cli.text.DisplayWidth;
+import io.byssus.cli.text.Table;
+import io.byssus.cluster.ThrowAwayFolder;
+import io.byssus.definitions.yaml.CheckedDefinition;
+import io.byssus.definitions.yaml.Definitions;
+import io.byssus.runtime.config.ConfigException;
+import io.byssus.signals.events.EventPlugins;
+import io.byssus.signals.events.HistoryFile;
+import io.byssus.signals.spec.EventSource;
+import io.byssus.signals.spec.EventSpec;
+import io.byssus.signals.trial.DefinitionTrial;
+import io.byssus.signals.trial.TrialResult;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** {@code byssus signals test}: runs definitions on sample events, without a cluster. */
+@Command(
+    name = "test",
+    description = {
+      "Runs definitions on sample events, without a cluster.",
+      "Prints what signals, segments and sessions come to.",
+      "Exit code 1 where an event could not be read."
+    },
+    footer = {
+      "",
+      "Examples:",
+      "  byssus signals test -f pages.yaml --events requests.jsonl",
+      "  byssus signals test -f orders.yaml --events orders=orders.jsonl --events"
+          + " payments=payments.jsonl --json"
+    })
+final class SignalsTestCommand implements Callable<Integer> {
+  private static final int VALUE_COLUMNS = 80;
+  private static final long MOST_BYTES = 64L << 20;
+
+  private final Streams streams;
+
+  @Spec private CommandSpec spec;
+  @Mixin private DefinitionFiles files;
+  @Mixin private Output output;
+
+  @Option(
+      names = "--events",
+      paramLabel = "[TOPIC=]FILE",
+      required = true,
+      description =
+          "A file with an event on each line, as JSON, for all topics or for one. Also .gz, and"
+              + " .parquet with an event in each row. May be repeated.")
+  private List<String> events;
+
+  @Option(
+      names = "--now",
+      paramLabel = "TIME",
+      converter = InstantText.class,
+      description =
+          "The time at the end: who is a member then, which sessions are over. By default"
+              + " the present.")
+  private Instant now = Clock.systemUTC().instant();
+
+  @Option(
+      names = "--plugins",
+      paramLabel = "FOLDER",
+      description =
+          "Where the classes and Protobuf types are that definitions name, as on a replayer. Events"
+              + " of Protobuf are read as JSON here, with the same fields.")
+  private Path plugins;
+
+  SignalsTestCommand(Streams streams) {
+    this.streams = streams;
+  }
+
+  @Override
+  public Integer call() throws IOException {
+    List<CheckedDefinition> definitions = definitions();
+    List<TrialResult> results = new ArrayList<>();
+    int[] bad = {0};
+    try (ThrowAwayFolder folder =
+        ThrowAwayFolder.create(Path.of(System.getProperty("java.io.tmpdir")), "byssus-test-")) {
+      var trial =
+          new DefinitionTrial(
+              read(definitions),
+              now.toEpochMilli(),
+              folder.path(),
+              new EventPlugins(Optional.ofNullable(plugins)),
+              (name, why) -> {
+                bad[0]++;
+                streams.err().println(name + ": an event cannot be read: " + why);
+              });
+      definitions.forEach(definition -> results.addAll(trial.run(definition)));
+    }
+    print(results);
+    return bad[0] == 0 ? ExitCodes.OK : ExitCodes.FAILED;
+  }
+
+  private List<CheckedDefinition> definitions() throws IOException {
+    if (!files.given()) {
+      throw new ParameterException(spec.commandLine(), "name a file: -f FILE");
+    }
+    try {
+      return Definitions.read(files.read(streams.in())).stream()
+          .filter(definition -> definition.spec() instanceof EventSpec)
+          .toList();
+    } catch (ConfigException e) {
+      throw files.refusal(e.problems());
+    }
+  }
+
+  private Map<String, List<byte[]>> read(List<CheckedDefinition> definitions) throws IOException {
+    List<String> topics =
+        definitions.stream()
+            .flatMap(definition -> ((EventSpec) definition.spec()).sources().stream())
+            .map(EventSource::topic)
+            .filter(topic -> !topic.isEmpty())
+            .distinct()
+            .toList();
+    Map<String, List<byte[]>> read = new HashMap<>();
+    for (String named : events) {
+      int equals = named.indexOf('=');
+      String topic = equals < 0 ? "" : named.substring(0, equals);
+      boolean one = topics.contains(topic);
+      List<byte[]> lines = lines(Path.of(one ? named.substring(equals + 1) : named));
+      for (String each : one ? List.of(topic) : topics) {
+        read.computeIfAbsent(each, none -> new ArrayList<>()).addAll(lines);
+      }
+    }
+    return read;
+  }
+
+  private List<byte[]> lines(Path file) throws IOException {
+    if (Files.size(file) > MOST_BYTES) {
+      throw new ParameterException(
+          spec.commandLine(), file + " has more than 64 MiB; take a part of it");
+    }
+    List<byte[]> lines = new ArrayList<>();
+    try (HistoryFile read = HistoryFile.open(file)) {
+      for (byte[] event = read.next(); event != null; event = read.next()) {
+        lines.add(event);
+      }
+    }
+    return lines;
+  }
+
+  private void print(List<TrialResult> results) {
+    Table table = new Table("NAME", "USER", "TIME", "ID", "VALUE");
+    for (TrialResult result : results) {
+      String time = result.timeMs() == 0 ? "" : Instant.ofEpochMilli(result.timeMs()).toString();
+      if (output.json()) {
+        Output.print(
+            streams,
+            JsonNodeFactory.instance
+                .objectNode()
+                .put("name", result.name())
+                .put("user", result.user())
+                .put("time", time)
+                .put("id", result.id())
+                .putRawValue("value", new RawValue(result.value())));
+      } else {
+        table.row(
+            result.name(),
+            result.user(),
+            time,
+            result.id(),
+            DisplayWidth.cut(result.value(), VALUE_COLUMNS));
+      }
+    }
+    if (!output.json() && !results.isEmpty()) {
+      table.lines().forEach(streams.out()::println);
+    }
+    streams.err().println(results.size() + (results.size() == 1 ? " result" : " results"));
+  }
+}

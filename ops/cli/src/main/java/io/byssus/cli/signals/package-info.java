@@ -1,0 +1,2 @@
+/** {@code byssus signals}. */
+package io.byssus.cli.signals;

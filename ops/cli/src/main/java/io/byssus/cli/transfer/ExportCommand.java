@@ -1,0 +1,212 @@
+package io.byssus.cli.transfer;
+
+import io.byssus.cli.core.Connection;
+import io.byssus.cli.core.ExitCodes;
+import io.byssus.cli.core.Streams;
+import io.byssus.cli.core.TransferProgress;
+import io.byssus.cli.export.ExportFormat;
+import io.byssus.cli.export.NamespaceExport;
+import io.byssus.cli.export.RecordSink;
+import io.byssus.cli.export.UnfinishedFile;
+import io.byssus.cli.kv.ReadLevel;
+import io.byssus.cli.kv.SessionFile;
+import io.byssus.client.ByssusClient;
+import io.byssus.client.ByssusClientException;
+import io.byssus.client.ReadOptions;
+import io.byssus.client.ScanAll;
+import io.byssus.client.ScanAllProgress;
+import io.byssus.client.Session;
+import java.io.FilterOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Path;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+import picocli.CommandLine.TypeConversionException;
+
+/** {@code byssus export}: writes a whole namespace out. */
+@Command(
+    name = "export",
+    description = {
+      "Writes every record of a namespace to a file or to standard output.",
+      "",
+      "Goes shard by shard, several at a time. Standard error shows how far it has come.",
+      "",
+      "jsonl: one object per line, with partition_key, sort_key and value (as"
+          + " partition_key_base64,",
+      "sort_key_base64, value_base64 where it is not UTF-8), version, and expires where it does.",
+      "csv: the columns partition_key, sort_key, value, version, expires and base64, which names",
+      "those of the first three that stand in base64 in this line, because they are not UTF-8.",
+      "spreadsheet: the same, for Excel and LibreOffice: they take 0012 for 12 and =1+1 for 2, in",
+      "quotation marks or not, so texts stand there as =\"0012\". In LibreOffice's dialog, tick",
+      "'Evaluate formulas'. 'byssus import' reads all three back to the same records.",
+      "",
+      "Records stand in order within a shard, not between shards. It is not a snapshot: what is",
+      "written meanwhile may or may not be in it. With --out the file gets its name when it is",
+      "complete, and a file that is there is replaced only with --force: exit code 6. Without"
+          + " --out,",
+      "the output is incomplete where the exit code is not 0."
+    },
+    footer = {
+      "",
+      "Examples:",
+      "  byssus export --namespace places --out places.jsonl",
+      "  byssus export --namespace places --format csv | gzip > places.csv.gz"
+    })
+public final class ExportCommand implements Callable<Integer> {
+  private final Streams streams;
+
+  @Spec private CommandSpec spec;
+  @Mixin private Connection connection;
+  @Mixin private SessionFile sessionFile;
+  @Mixin private ReadLevel level;
+
+  @Option(
+      names = "--namespace",
+      paramLabel = "NAMESPACE",
+      required = true,
+      description = "The namespace.")
+  private String namespace;
+
+  @Option(
+      names = "--format",
+      paramLabel = "FORMAT",
+      defaultValue = "jsonl",
+      converter = FormatText.class,
+      description = "jsonl, csv or spreadsheet. Default: ${DEFAULT-VALUE}")
+  private ExportFormat format;
+
+  @Option(
+      names = "--delimiter",
+      paramLabel = "CHARACTER",
+      defaultValue = ",",
+      converter = DelimiterText.class,
+      description =
+          "What stands between columns, tab for a tab. Excel expects ; in countries with a decimal"
+              + " comma. Default: ${DEFAULT-VALUE}")
+  private char delimiter;
+
+  @Option(
+      names = "--out",
+      paramLabel = "FILE",
+      description = "The file to write. Default: standard output")
+  private Path out;
+
+  @Option(names = "--force", description = "Replace the file of --out where there is one.")
+  private boolean force;
+
+  @Option(
+      names = "--parallelism",
+      paramLabel = "N",
+      defaultValue = "4",
+      description = "How many shards are read at a time: 1 to 64. Default: ${DEFAULT-VALUE}")
+  private int parallelism;
+
+  public ExportCommand(Streams streams) {
+    this.streams = streams;
+  }
+
+  @Override
+  public Integer call() throws IOException {
+    ScanAll settings = settings();
+    Session session = sessionFile.load();
+    ReadOptions reads = level.applied(sessionFile.reads(session));
+    TransferProgress progress = new TransferProgress(streams.err(), System::nanoTime);
+    try (ByssusClient client = connection.open()) {
+      if (out == null) {
+        toStandardOutput(client, settings, reads, progress);
+      } else {
+        toFile(client, settings, reads, progress);
+      }
+      sessionFile.save(session);
+    } catch (FileAlreadyExistsException e) {
+      streams.err().println("byssus: " + out + " exists already; --force replaces it");
+      return ExitCodes.CONFLICT;
+    } catch (ByssusClientException | IOException e) {
+      streams
+          .err()
+          .println(
+              "the export stopped after about "
+                  + progress.soFar()
+                  + "; "
+                  + (out == null ? "the output is incomplete" : "nothing was written to " + out));
+      throw e;
+    }
+    return ExitCodes.OK;
+  }
+
+  private ScanAll settings() {
+    try {
+      return ScanAll.defaults().withParallelism(parallelism);
+    } catch (IllegalArgumentException e) {
+      throw new ParameterException(spec.commandLine(), "--parallelism: " + e.getMessage());
+    }
+  }
+
+  private void toFile(
+      ByssusClient client, ScanAll settings, ReadOptions reads, TransferProgress progress)
+      throws IOException {
+    try (UnfinishedFile file = new UnfinishedFile(out, force)) {
+      RecordSink sink = format.on(file.stream(), delimiter);
+      long records =
+          NamespaceExport.run(
+              client.namespace(namespace), settings, reads, sink, done -> report(progress, done));
+      file.finish();
+      progress.done(records, "written to " + out);
+    }
+  }
+
+  private void toStandardOutput(
+      ByssusClient client, ScanAll settings, ReadOptions reads, TransferProgress progress)
+      throws IOException {
+    RecordSink sink = format.on(new Checked(streams.out()), delimiter);
+    long records =
+        NamespaceExport.run(
+            client.namespace(namespace), settings, reads, sink, done -> report(progress, done));
+    progress.done(records, "written");
+  }
+
+  private static void report(TransferProgress progress, ScanAllProgress done) {
+    progress.report(done.records(), done.shardsDone() + " of " + done.shardCount() + " shards");
+  }
+
+  /** A print stream keeps its failures to itself; here a pipe that nobody reads ends the export. */
+  private static final class Checked extends FilterOutputStream {
+    private final PrintStream stream;
+
+    Checked(PrintStream stream) {
+      super(stream);
+      this.stream = stream;
+    }
+
+    @Override
+    public void write(byte[] bytes, int from, int length) throws IOException {
+      stream.write(bytes, from, length);
+      if (stream.checkError()) {
+        throw new IOException("standard output cannot be written to");
+      }
+    }
+  }
+
+  /** Formats as people type them. */
+  static final class FormatText implements ITypeConverter<ExportFormat> {
+    @Override
+    public ExportFormat convert(String text) {
+      return switch (text) {
+        case "jsonl" -> ExportFormat.JSONL;
+        case "csv" -> ExportFormat.CSV;
+        case "spreadsheet" -> ExportFormat.SPREADSHEET;
+        default ->
+            throw new TypeConversionException(
+                "'" + text + "' is no format; there are jsonl, csv and spreadsheet");
+      };
+    }
+  }
+}

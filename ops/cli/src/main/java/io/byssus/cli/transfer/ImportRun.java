@@ -1,0 +1,177 @@
+package io.byssus.cli.transfer;
+
+import io.byssus.cli.core.TransferProgress;
+import io.byssus.cli.imports.Acknowledgements;
+import io.byssus.cli.imports.BadRowException;
+import io.byssus.cli.imports.ImportPoint;
+import io.byssus.cli.imports.NamespaceImport;
+import io.byssus.cli.imports.RecordReader;
+import io.byssus.cli.imports.RepeatedKeys;
+import io.byssus.cli.imports.ResumeFile;
+import io.byssus.client.ByssusClient;
+import io.byssus.client.OperationOptions;
+import io.byssus.client.WriterOptions;
+import io.byssus.client.admin.ConflictRule;
+import io.byssus.client.admin.NamespaceDescription;
+import io.byssus.model.ByssusException;
+import io.byssus.model.ErrorCode;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+
+/** One import into a namespace: where it begins, what it reports, and where it could go on. */
+final class ImportRun {
+  private final ByssusClient client;
+  private final NamespaceDescription namespace;
+  private final Optional<ResumeFile> resume;
+  private final TransferProgress progress;
+  private final PrintStream err;
+  private final String cluster;
+
+  /**
+   * @param resume holds how far an earlier run has come, if any
+   */
+  ImportRun(
+      ByssusClient client,
+      NamespaceDescription namespace,
+      Optional<ResumeFile> resume,
+      TransferProgress progress,
+      PrintStream err) {
+    this.client = client;
+    this.namespace = namespace;
+    this.resume = resume;
+    this.progress = progress;
+    this.err = err;
+    this.cluster = resume.isPresent() ? client.admin().describeCluster().id() : "";
+  }
+
+  ConflictRule rule() {
+    return namespace.conflictRule();
+  }
+
+  /**
+   * Writes all records.
+   *
+   * @param part how much of the input was read, for people
+   * @throws RuntimeException what the first failed write failed with
+   */
+  void write(
+      RecordReader records,
+      WriterOptions options,
+      UnaryOperator<OperationOptions> terms,
+      Supplier<String> part)
+      throws IOException, BadRowException {
+    ImportPoint from = from();
+    Acknowledgements outcome = new Acknowledgements(from);
+    boolean complete = false;
+    try {
+      NamespaceImport.run(
+          records,
+          from,
+          client.namespace(namespace.name()),
+          options,
+          terms,
+          outcome,
+          now -> {
+            if (progress.report(now.written(), part.get())) {
+              save(now);
+            }
+          });
+      complete = outcome.failure().isEmpty();
+    } finally {
+      if (!complete) {
+        stopped(outcome);
+        reportRepeated(records);
+      }
+    }
+    if (outcome.failure().isPresent()) {
+      throw outcome.failure().get().cause();
+    }
+    progress.done(outcome.written(), "written to " + namespace.name());
+    if (outcome.present() > 0) {
+      err.println(
+          "records that were there and stay as they are: "
+              + TransferProgress.number(outcome.present()));
+    }
+    reportRepeated(records);
+    if (resume.isPresent()) {
+      resume.get().delete();
+    }
+  }
+
+  private ImportPoint from() throws IOException {
+    Optional<ResumeFile.Content> kept = resume.isPresent() ? resume.get().load() : Optional.empty();
+    if (kept.isEmpty()) {
+      return ImportPoint.START;
+    }
+    if (!kept.get().equals(content(kept.get().point()))) {
+      throw new ByssusException(
+          ErrorCode.INVALID_REQUEST,
+          "the file of --resume is of an import into another namespace, or into one that was"
+              + " deleted since; remove it to import everything");
+    }
+    err.println("going on after " + TransferProgress.records(kept.get().point().records()));
+    return kept.get().point();
+  }
+
+  private ResumeFile.Content content(ImportPoint point) {
+    return new ResumeFile.Content(cluster, namespace.id(), point);
+  }
+
+  private void save(Acknowledgements outcome) throws IOException {
+    if (resume.isPresent()) {
+      resume.get().save(content(outcome.settled()));
+    }
+  }
+
+  private void stopped(Acknowledgements outcome) throws IOException {
+    save(outcome);
+    if (outcome.written() + outcome.present() + outcome.failed() == 0) {
+      err.println("nothing was written");
+      return;
+    }
+    StringBuilder text = new StringBuilder("the import stopped; ");
+    text.append(TransferProgress.records(outcome.written()));
+    text.append(outcome.written() == 1 ? " is written" : " are written");
+    if (outcome.failure().isPresent()) {
+      text.append(", ").append(TransferProgress.number(outcome.failed()));
+      text.append(" failed, as that of line ").append(outcome.failure().get().line());
+    }
+    text.append(
+        resume.isPresent()
+            ? ". The same command goes on after "
+                + TransferProgress.number(outcome.settled().records())
+            : ". The same command writes them again, or with --resume FILE goes on from a stop");
+    err.println(text);
+  }
+
+  /** Under the rule version, rows with one key are versions of one record. */
+  private void reportRepeated(RecordReader records) {
+    reportUnseen(records, err);
+    if (rule() != ConflictRule.VERSION) {
+      reportRepeated(records, err);
+    }
+  }
+
+  /** Prints a warning where no row had a column that is named: most often it is misspelt. */
+  static void reportUnseen(RecordReader records, PrintStream err) {
+    if (!records.unseenColumns().isEmpty()) {
+      err.println("warning: no row has a column " + String.join(", ", records.unseenColumns()));
+    }
+  }
+
+  /** Prints a warning where rows had the key of an earlier one: most often a key is too short. */
+  static void reportRepeated(RecordReader records, PrintStream err) {
+    RepeatedKeys repeated = records.repeated();
+    if (repeated.count() > 0) {
+      err.println(
+          "warning: rows with the key of an earlier one, of which one record stays: "
+              + TransferProgress.number(repeated.count())
+              + ", the first in line "
+              + repeated.firstLine()
+              + "; a --sort-key that tells them apart keeps them all");
+    }
+  }
+}

@@ -1,0 +1,202 @@
+package io.byssus.cli.transfer;
+
+import io.byssus.cli.core.Streams;
+import io.byssus.cli.imports.ColumnOptions;
+import io.byssus.cli.imports.ImportFormat;
+import io.byssus.cli.imports.ImportInput;
+import io.byssus.cli.imports.InputOptions;
+import io.byssus.cli.imports.Template;
+import io.byssus.cli.kv.BytesText;
+import java.io.FilterInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.Charset;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.TypeConversionException;
+
+/** What is imported, and which columns make a record. */
+final class ImportSource {
+  @Parameters(
+      arity = "0..1",
+      paramLabel = "FILE",
+      description = "The file, - for standard input. Default: standard input")
+  private String file;
+
+  @Option(
+      names = "--partition-key",
+      paramLabel = "COLUMN",
+      converter = TemplateText.class,
+      description =
+          "The column of the partition key, or a text with columns in braces, as in"
+              + " {country}/{city}; escapes as in keys. Default: partition_key, id or key")
+  private Template partitionKey;
+
+  @Option(
+      names = "--sort-key",
+      paramLabel = "COLUMN",
+      converter = TemplateText.class,
+      description = "The sort key, likewise. Default: sort_key with partition_key, else none")
+  private Template sortKey;
+
+  @Option(
+      names = "--value",
+      paramLabel = "COLUMN",
+      description =
+          "The value, likewise; several with commas between them make a JSON object. Default:"
+              + " the column value where the others are the record's key, version and expiry, else"
+              + " the whole row as a JSON object")
+  private String value;
+
+  @Option(
+      names = "--version",
+      paramLabel = "COLUMN",
+      converter = TemplateText.class,
+      description = "The version, likewise, under the conflict rule version. Default: version")
+  private Template version;
+
+  @Option(
+      names = "--expires",
+      paramLabel = "COLUMN",
+      converter = TemplateText.class,
+      description =
+          "The moment from which the record is absent, likewise, as in 2026-11-22T10:00:00Z;"
+              + " empty: as the namespace has it. Default: expires, with partition_key")
+  private Template expires;
+
+  @Option(
+      names = "--format",
+      paramLabel = "FORMAT",
+      converter = FormatText.class,
+      description = "jsonl or csv. Default: as the first character shows")
+  private ImportFormat format;
+
+  @Option(
+      names = "--encoding",
+      paramLabel = "NAME",
+      description =
+          "The encoding of a file without a byte-order mark, as in windows-1252. Default: UTF-8 or"
+              + " UTF-16, as the file shows")
+  private Charset encoding;
+
+  @Option(
+      names = "--delimiter",
+      paramLabel = "CHARACTER",
+      converter = DelimiterText.class,
+      description =
+          "What stands between the columns of CSV; tab for a tab. Default: the one of , ; tab |"
+              + " that makes a header")
+  private Character delimiter;
+
+  @Option(
+      names = "--columns",
+      paramLabel = "NAME",
+      split = ",",
+      description = "The names of the columns of CSV without a header, with commas between them.")
+  private List<String> columns = List.of();
+
+  private Counted counted;
+  private long size;
+
+  private Path path() {
+    return file == null || file.equals("-") ? null : Path.of(file);
+  }
+
+  /** The input's name, for people. */
+  String name() {
+    return path() == null ? "standard input" : file;
+  }
+
+  /** Opens the input. */
+  ImportInput open(Streams streams) throws IOException {
+    InputStream in = path() == null ? streams.in() : Files.newInputStream(path());
+    size = path() == null ? 0 : Files.size(path());
+    counted = new Counted(in);
+    try {
+      return ImportInput.open(
+          counted,
+          new InputOptions(
+              Optional.ofNullable(format),
+              Optional.ofNullable(encoding),
+              Optional.ofNullable(delimiter),
+              columns),
+          record());
+    } catch (IOException | RuntimeException e) {
+      in.close();
+      throw e;
+    }
+  }
+
+  /** How much of it was read, for people. */
+  String part() {
+    return size > 0
+        ? counted.count * 100 / size + " % of " + file
+        : (counted.count >> 20) + " MiB read";
+  }
+
+  private ColumnOptions record() {
+    boolean list = value != null && value.indexOf('{') < 0 && value.indexOf(',') >= 0;
+    return new ColumnOptions(
+        Optional.ofNullable(partitionKey),
+        Optional.ofNullable(sortKey),
+        value == null || list ? Optional.empty() : Optional.of(new TemplateText().convert(value)),
+        list ? Stream.of(value.split(",")).map(String::strip).toList() : List.of(),
+        Optional.ofNullable(version),
+        Optional.ofNullable(expires));
+  }
+
+  /** Templates as people type them, with the escapes of {@link BytesText} between columns. */
+  static final class TemplateText implements ITypeConverter<Template> {
+    @Override
+    public Template convert(String text) {
+      try {
+        return Template.parse(text, BytesText::parse);
+      } catch (IllegalArgumentException e) {
+        throw new TypeConversionException(e.getMessage());
+      }
+    }
+  }
+
+  /** Formats as people type them. */
+  static final class FormatText implements ITypeConverter<ImportFormat> {
+    @Override
+    public ImportFormat convert(String text) {
+      return switch (text) {
+        case "jsonl" -> ImportFormat.JSONL;
+        case "csv" -> ImportFormat.CSV;
+        default ->
+            throw new TypeConversionException(
+                "'" + text + "' is no format; there are jsonl and csv");
+      };
+    }
+  }
+
+  /** Counts what was read of a stream. */
+  private static final class Counted extends FilterInputStream {
+    private long count;
+
+    Counted(InputStream in) {
+      super(in);
+    }
+
+    @Override
+    public int read() throws IOException {
+      int read = super.read();
+      count += read < 0 ? 0 : 1;
+      return read;
+    }
+
+    @Override
+    public int read(byte[] bytes, int from, int length) throws IOException {
+      int read = super.read(bytes, from, length);
+      count += Math.max(0, read);
+      return read;
+    }
+  }
+}

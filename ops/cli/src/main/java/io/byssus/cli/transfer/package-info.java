@@ -1,0 +1,2 @@
+/** {@code byssus import} and {@code byssus export}. */
+package io.byssus.cli.transfer;

@@ -1,0 +1,27 @@
+package io.byssus.cli.views;
+
+import io.byssus.cli.core.Streams;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+
+/** {@code byssus views}: documents made of the rows of many tables. */
+@Command(
+    name = "views",
+    description = {
+      "Reads and checks materialised views: documents made of the rows of many tables.",
+      "A document's KEY is the primary key of its root row: 17, or 17/3 where it has two columns."
+    })
+public final class ViewsCommand {
+  private ViewsCommand() {}
+
+  /** Creates the command with its subcommands. */
+  public static CommandLine create(Streams streams) {
+    return new CommandLine(new ViewsCommand())
+        .addSubcommand(new ViewsGetCommand(streams))
+        .addSubcommand(new ViewsScanCommand(streams))
+        .addSubcommand(new ViewsWatchCommand(streams))
+        .addSubcommand(new ViewsFreshnessCommand(streams))
+        .addSubcommand(new ViewsVerifyCommand(streams))
+        .addSubcommand(new ViewsExplainCommand(streams));
+  }
+}

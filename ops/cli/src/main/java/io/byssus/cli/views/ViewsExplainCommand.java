@@ -1,0 +1,50 @@
+package io.byssus.cli.views;
+
+import io.byssus.cli.core.Connection;
+import io.byssus.cli.core.Output;
+import io.byssus.cli.core.Streams;
+import io.byssus.cli.kv.KeyText;
+import io.byssus.cli.operations.OperationsWatchCommand;
+import io.byssus.client.ByssusClient;
+import io.byssus.client.Key;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** {@code byssus views explain}: shows which rows make a document. */
+@Command(
+    name = "explain",
+    description = "Shows which rows make a document, and what comes of them.",
+    footer = {"", "Example:", "  byssus views explain films 17"})
+final class ViewsExplainCommand implements Callable<Integer> {
+  private final Streams streams;
+
+  @Mixin private Connection connection;
+  @Mixin private Output output;
+
+  @Parameters(index = "0", paramLabel = "VIEW", description = "The name of the View.")
+  private String view;
+
+  @Parameters(
+      index = "1",
+      paramLabel = "KEY",
+      converter = KeyText.class,
+      description = "The primary key of the document's root row.")
+  private Key key;
+
+  ViewsExplainCommand(Streams streams) {
+    this.streams = streams;
+  }
+
+  @Override
+  public Integer call() {
+    Map<String, String> arguments =
+        Map.of("partition_key", key.partitionKeyUtf8(), "sort_key", key.sortKeyUtf8());
+    try (ByssusClient client = connection.open()) {
+      long id = client.operations().start("explain", "View", view, arguments).id();
+      return OperationsWatchCommand.await(client, id, streams, output);
+    }
+  }
+}

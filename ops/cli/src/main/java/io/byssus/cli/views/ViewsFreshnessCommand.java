@@ -1,0 +1,65 @@
+package io.byssus.cli.views;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.byssus.cli.core.Connection;
+import io.byssus.cli.core.ExitCodes;
+import io.byssus.cli.core.Output;
+import io.byssus.cli.core.Streams;
+import io.byssus.cli.text.Table;
+import io.byssus.client.ByssusClient;
+import io.byssus.client.views.SourceFreshness;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** {@code byssus views freshness}: shows how far a view is behind its sources. */
+@Command(
+    name = "freshness",
+    description = "Shows how fresh a view is, for each change source that it reads.",
+    footer = {"", "Example:", "  byssus views freshness films"})
+final class ViewsFreshnessCommand implements Callable<Integer> {
+  private final Streams streams;
+
+  @Mixin private Connection connection;
+  @Mixin private Output output;
+
+  @Parameters(index = "0", paramLabel = "VIEW", description = "The name of the View.")
+  private String view;
+
+  ViewsFreshnessCommand(Streams streams) {
+    this.streams = streams;
+  }
+
+  @Override
+  public Integer call() {
+    List<SourceFreshness> sources;
+    try (ByssusClient client = connection.open()) {
+      sources = client.views().freshness(view);
+    }
+    if (output.json()) {
+      sources.forEach(source -> Output.print(streams, json(source)));
+      return ExitCodes.OK;
+    }
+    Table table = new Table("SOURCE", "SHOWS ALL CAPTURED BY", ">RECORDS BEHIND");
+    for (SourceFreshness source : sources) {
+      table.row(
+          source.source(),
+          source.asOf().map(Object::toString).orElse("(further behind)"),
+          Long.toString(source.recordsBehind()));
+    }
+    table.lines().forEach(streams.out()::println);
+    return ExitCodes.OK;
+  }
+
+  private static ObjectNode json(SourceFreshness source) {
+    ObjectNode object = JsonNodeFactory.instance.objectNode();
+    object.put("source", source.source());
+    source
+        .asOf()
+        .ifPresentOrElse(at -> object.put("as_of", "" + at), () -> object.putNull("as_of"));
+    return object.put("records_behind", source.recordsBehind());
+  }
+}

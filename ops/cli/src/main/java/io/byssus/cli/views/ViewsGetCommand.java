@@ -1,0 +1,86 @@
+package io.byssus.cli.views;
+
+import io.byssus.cli.core.Connection;
+import io.byssus.cli.core.ExitCodes;
+import io.byssus.cli.core.Output;
+import io.byssus.cli.core.Streams;
+import io.byssus.cli.kv.KeyText;
+import io.byssus.cli.kv.ReadLevel;
+import io.byssus.cli.kv.RecordJson;
+import io.byssus.client.ByssusClient;
+import io.byssus.client.ByssusClientException;
+import io.byssus.client.Key;
+import io.byssus.client.MultiGetResult.KeyResult;
+import io.byssus.client.ReadOptions;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** {@code byssus views get}: reads documents. */
+@Command(
+    name = "get",
+    description = {
+      "Reads documents and prints each on a line of its own.",
+      "Exit code 3 where one is not there; the others are printed."
+    },
+    footer = {
+      "",
+      "Examples:",
+      "  byssus views get films 17",
+      "  byssus views get films 17 18 | jq ."
+    })
+final class ViewsGetCommand implements Callable<Integer> {
+  private final Streams streams;
+
+  @Mixin private Connection connection;
+  @Mixin private ReadLevel level;
+  @Mixin private Output output;
+
+  @Parameters(index = "0", paramLabel = "VIEW", description = "The name of the View.")
+  private String view;
+
+  @Parameters(
+      index = "1..*",
+      arity = "1..*",
+      paramLabel = "KEY",
+      converter = KeyText.class,
+      description = "The primary keys of the documents' root rows.")
+  private List<Key> keys;
+
+  ViewsGetCommand(Streams streams) {
+    this.streams = streams;
+  }
+
+  @Override
+  public Integer call() {
+    int code = ExitCodes.OK;
+    try (ByssusClient client = connection.open()) {
+      ReadOptions reads = level.applied(ReadOptions.defaults());
+      for (KeyResult result : client.namespace(view).multiGet(keys, reads).results()) {
+        Optional<ByssusClientException> failure = result.failure();
+        if (failure.isPresent()) {
+          throw failure.get();
+        }
+        if (output.json()) {
+          Output.print(
+              streams,
+              result
+                  .record()
+                  .map(RecordJson::record)
+                  .orElseGet(() -> RecordJson.absent(result.key())));
+        } else if (result.record().isPresent()) {
+          streams.out().println(result.record().get().valueUtf8());
+        } else {
+          streams
+              .err()
+              .println("byssus: no document " + KeyText.show(result.key()) + " in " + view);
+        }
+        code = result.record().isEmpty() ? ExitCodes.NOT_FOUND : code;
+      }
+    }
+    return code;
+  }
+}

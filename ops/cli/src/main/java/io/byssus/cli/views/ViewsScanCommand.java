@@ -1,0 +1,86 @@
+package io.byssus.cli.views;
+
+import io.byssus.cli.core.Connection;
+import io.byssus.cli.core.ExitCodes;
+import io.byssus.cli.core.Output;
+import io.byssus.cli.core.Streams;
+import io.byssus.cli.kv.KeyText;
+import io.byssus.cli.kv.RecordJson;
+import io.byssus.client.ByssusClient;
+import io.byssus.client.Key;
+import io.byssus.client.Scan;
+import io.byssus.client.StoredRecord;
+import java.util.Iterator;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code byssus views scan}: lists documents. */
+@Command(
+    name = "scan",
+    description = "Lists documents, each on a line: its key, and the document.",
+    footer = {
+      "",
+      "Examples:",
+      "  byssus views scan films --limit 10",
+      "  byssus views scan lines 17       those with this first column of their primary key",
+      "  byssus views scan lines 17/2     and a second one that begins with 2"
+    })
+final class ViewsScanCommand implements Callable<Integer> {
+  private final Streams streams;
+
+  @Mixin private Connection connection;
+  @Mixin private Output output;
+
+  @Option(
+      names = "--limit",
+      paramLabel = "N",
+      defaultValue = "100",
+      description = "How many at the most; 0: all. Default: ${DEFAULT-VALUE}")
+  private long limit;
+
+  @Parameters(index = "0", paramLabel = "VIEW", description = "The name of the View.")
+  private String view;
+
+  @Parameters(
+      index = "1",
+      arity = "0..1",
+      paramLabel = "KEY",
+      converter = KeyText.class,
+      description = "What the keys begin with. Default: all documents, in no order.")
+  private Key from;
+
+  ViewsScanCommand(Streams streams) {
+    this.streams = streams;
+  }
+
+  @Override
+  public Integer call() {
+    try (ByssusClient client = connection.open()) {
+      if (from == null) {
+        try (var all = client.views().scanAll(view)) {
+          print(all);
+        }
+      } else {
+        Scan scan = Scan.of(from.partitionKey()).prefix(from.sortKey());
+        try (var some = client.views().scan(view, scan)) {
+          print(some);
+        }
+      }
+    }
+    return ExitCodes.OK;
+  }
+
+  private void print(Iterator<StoredRecord> documents) {
+    for (long printed = 0; (limit == 0 || printed < limit) && documents.hasNext(); printed++) {
+      StoredRecord document = documents.next();
+      if (output.json()) {
+        Output.print(streams, RecordJson.record(document));
+      } else {
+        streams.out().println(KeyText.show(document.key()) + " " + document.valueUtf8());
+      }
+    }
+  }
+}

@@ -1,0 +1,66 @@
+package io.byssus.cli.views;
+
+import io.byssus.cli.core.Connection;
+import io.byssus.cli.core.Output;
+import io.byssus.cli.core.Streams;
+import io.byssus.cli.operations.OperationsWatchCommand;
+import io.byssus.client.ByssusClient;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code byssus views verify}: computes documents anew and compares them. */
+@Command(
+    name = "verify",
+    description = {
+      "Computes documents anew and compares them with those that are served.",
+      "Rows that the database's log lacks are found by 'byssus changes verify'. The exit code is 8"
+          + " where documents differ in the end."
+    },
+    footer = {
+      "",
+      "Examples:",
+      "  byssus views verify films",
+      "  byssus views verify films --sample 5",
+      "  byssus views verify films --repair"
+    })
+final class ViewsVerifyCommand implements Callable<Integer> {
+  private final Streams streams;
+
+  @Mixin private Connection connection;
+  @Mixin private Output output;
+
+  @Option(
+      names = "--sample",
+      paramLabel = "PERCENT",
+      defaultValue = "100",
+      description = "Only so many of a hundred documents. Default: ${DEFAULT-VALUE}")
+  private int sample;
+
+  @Option(names = "--repair", description = "Have documents that differ written anew.")
+  private boolean repair;
+
+  @Parameters(index = "0", paramLabel = "VIEW", description = "The name of the View.")
+  private String view;
+
+  ViewsVerifyCommand(Streams streams) {
+    this.streams = streams;
+  }
+
+  @Override
+  public Integer call() {
+    Map<String, String> arguments = new TreeMap<>();
+    arguments.put("sample", Integer.toString(sample));
+    if (repair) {
+      arguments.put("repair", "true");
+    }
+    try (ByssusClient client = connection.open()) {
+      long id = client.operations().start("verify", "View", view, arguments).id();
+      return OperationsWatchCommand.await(client, id, streams, output);
+    }
+  }
+}

@@ -1,0 +1,91 @@
+package io.byssus.cli.views;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.util.RawValue;
+import io.byssus.cli.core.Connection;
+import io.byssus.cli.core.ExitCodes;
+import io.byssus.cli.core.Output;
+import io.byssus.cli.core.PlaceOptions;
+import io.byssus.cli.core.Streams;
+import io.byssus.client.ByssusClient;
+import io.byssus.client.ChangeSubscription;
+import io.byssus.client.changes.ChangeBatch;
+import io.byssus.client.changes.ChangeKind;
+import io.byssus.client.changes.DatabaseChange;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** {@code byssus views watch}: prints documents as they change. */
+@Command(
+    name = "watch",
+    description = {
+      "Prints documents as they change, until Ctrl-C.",
+      "With --json: one object per line and document, and after some of them a line "
+          + "{\"cursor\": \"…\"}, with which --from goes on."
+    },
+    footer = {
+      "",
+      "Examples:",
+      "  byssus views watch films",
+      "  byssus views watch films --from beginning --prefix 17"
+    })
+final class ViewsWatchCommand implements Callable<Integer> {
+  private final Streams streams;
+
+  @Mixin private Connection connection;
+  @Mixin private Output output;
+  @Mixin private PlaceOptions place;
+
+  @Parameters(index = "0", paramLabel = "VIEW", description = "The name of the View.")
+  private String view;
+
+  ViewsWatchCommand(Streams streams) {
+    this.streams = streams;
+  }
+
+  @Override
+  public Integer call() {
+    try (ByssusClient client = connection.open();
+        ChangeSubscription documents = client.views().watch(view, place.options())) {
+      long printed = 0;
+      while (documents.hasNext()) {
+        ChangeBatch batch = documents.next();
+        for (DatabaseChange change : batch.changes()) {
+          if (!change.key().isEmpty()) {
+            print(change);
+            if (place.isLast(++printed)) {
+              return ExitCodes.OK;
+            }
+          }
+        }
+        if (output.json()) {
+          ObjectNode cursor = JsonNodeFactory.instance.objectNode();
+          Output.print(streams, cursor.put("cursor", batch.cursor()));
+        }
+      }
+    }
+    return ExitCodes.OK;
+  }
+
+  private void print(DatabaseChange change) {
+    boolean deleted = change.kind() == ChangeKind.DELETED;
+    if (output.json()) {
+      ObjectNode object = JsonNodeFactory.instance.objectNode();
+      object.putRawValue("key", new RawValue(change.key()));
+      object.putRawValue("document", new RawValue(deleted ? "null" : change.after()));
+      Output.print(streams, object.put("at", change.committed().toString()));
+    } else {
+      streams
+          .out()
+          .println(
+              change.committed()
+                  + " "
+                  + change.key()
+                  + " "
+                  + (deleted ? "deleted" : change.after()));
+    }
+  }
+}

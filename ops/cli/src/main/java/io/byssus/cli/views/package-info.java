@@ -1,0 +1,2 @@
+/** {@code byssus views}. */
+package io.byssus.cli.views;

@@ -1,0 +1,67 @@
+package io.byssus.demo;
+
+import io.byssus.cluster.ClusterProcesses;
+import io.byssus.cluster.ExitCleanUp;
+import io.byssus.cluster.ProcessesConfig;
+import io.byssus.cluster.ThrowAwayFolder;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.function.UnaryOperator;
+
+/**
+ * The cluster of a demo. All its processes have ended and all files are removed when {@link #run}
+ * returns, and also when the JVM is asked to end before.
+ */
+final class DemoCluster {
+  private static final int LOG_LINES = 25;
+
+  private final DemoScreen screen;
+  private final String main;
+  private final Path temporary;
+
+  /**
+   * A cluster for one run.
+   *
+   * @param main the main class that runs the roles
+   * @param temporary where temporary files go
+   */
+  DemoCluster(DemoScreen screen, String main, Path temporary) {
+    this.screen = screen;
+    this.main = main;
+    this.temporary = temporary;
+  }
+
+  /** What a demo shows. */
+  interface Steps<E extends Exception> {
+    /**
+     * Shows it.
+     *
+     * @param folder for files of the demo
+     * @throws CheckFailed where something is not so
+     */
+    void run(ClusterProcesses cluster, Path folder, Summary summary)
+        throws E, IOException, InterruptedException;
+  }
+
+  /** Runs the steps, then prints what they have measured and checked. */
+  <E extends Exception> void run(UnaryOperator<ProcessesConfig> nodes, Steps<E> steps)
+      throws E, IOException, InterruptedException {
+    try (ThrowAwayFolder folder = ThrowAwayFolder.create(temporary, "byssus-demo-");
+        ClusterProcesses cluster =
+            new ClusterProcesses(nodes.apply(ProcessesConfig.usual(folder.path(), main)));
+        ExitCleanUp untilDone = new ExitCleanUp(cluster, folder)) {
+      long begin = System.nanoTime();
+      Summary summary = new Summary();
+      try {
+        steps.run(cluster, folder.path(), summary);
+      } catch (RuntimeException e) {
+        screen.print(cluster.logTails(LOG_LINES));
+        throw e;
+      }
+      screen.print("");
+      summary.lines().forEach(screen::print);
+      screen.print("");
+      screen.print("Everything held, in " + DemoScreen.seconds(System.nanoTime() - begin) + ".");
+    }
+  }
+}

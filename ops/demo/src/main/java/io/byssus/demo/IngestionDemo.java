@@ -1,0 +1,171 @@
+package io.byssus.demo;
+
+import io.byssus.cluster.ExitCleanUp;
+import io.byssus.cluster.ThrowAwayFolder;
+import io.byssus.kafka.EmbeddedKafka;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.IntPredicate;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+
+/**
+ * The demo of event ingestion: a topic with most of its bytes in one partition is read by Spark's
+ * own source and by ours, its events are brought into tables of their hours, and every hour is
+ * compared with a plain count. It either runs to its end or throws what was not so.
+ */
+public final class IngestionDemo {
+  /** How many steps it has. */
+  public static final int STEPS = 4;
+
+  private static final String TOPIC = "web.requests";
+  private static final int PARTITIONS = 4;
+  private static final int BATCHES = 3;
+
+  /** One of so many events comes late, and one of so many twice. */
+  private static final int LATE = 49;
+
+  private static final int COPIED = 10;
+
+  private final DemoScreen screen;
+  private final Path temporary;
+
+  /**
+   * A demo.
+   *
+   * @param temporary where temporary files go
+   */
+  public IngestionDemo(DemoScreen screen, Path temporary) {
+    this.screen = screen;
+    this.temporary = temporary;
+  }
+
+  /**
+   * Runs it. All processes have ended and all files are removed when this returns, and also when
+   * the JVM is asked to end before.
+   *
+   * @throws CheckFailed where something that the demo shows is not so
+   */
+  public void run() throws IOException, InterruptedException {
+    try (ThrowAwayFolder folder = ThrowAwayFolder.create(temporary, "byssus-demo-");
+        EmbeddedKafka kafka = EmbeddedKafka.start(folder.path().resolve("kafka"));
+        SparkProcess spark = SparkProcess.start(kafka.bootstrapServers(), folder.path());
+        ExitCleanUp untilDone = new ExitCleanUp(spark, folder)) {
+      run(kafka.bootstrapServers(), spark);
+    }
+  }
+
+  private void run(String kafka, SparkProcess spark) throws IOException, InterruptedException {
+    long begin = System.nanoTime();
+    WebEvents events =
+        new WebEvents(Clock.systemUTC().instant().minus(Duration.ofHours(2)).toEpochMilli());
+
+    screen.step("Fill a topic: events of a web server's day, most bytes in 1 of 4 partitions");
+    createTopic(kafka);
+    send(kafka, events, number -> number % LATE != 0);
+
+    screen.step("Read it by Spark's own source and by byssus-kafka, with 8 tasks each");
+    for (String line : spark.ask("compare " + TOPIC + " " + (events.count() / BATCHES + 1))) {
+      screen.line(line.replaceFirst("\t", ": "));
+    }
+
+    screen.step("Bring the events into tables of their hours; then late ones, and copies");
+    ingest(spark);
+    send(kafka, events, number -> number % LATE == 0 || number % COPIED == 1);
+    ingest(spark);
+
+    screen.step("Compare every hour with a plain count, as a reader of the Parquet files sees it");
+    compare(events.hours(), spark.ask("hours lake." + TOPIC));
+    screen.print("");
+    screen.print("Everything held, in " + DemoScreen.seconds(System.nanoTime() - begin) + ".");
+  }
+
+  private void ingest(SparkProcess spark) throws IOException {
+    long begin = System.nanoTime();
+    spark.ask("ingest");
+    screen.line("ingested in " + DemoScreen.seconds(System.nanoTime() - begin));
+  }
+
+  private void compare(Map<String, Long> expected, List<String> found) {
+    Differences differences = new Differences();
+    Map<String, Long> missing = new HashMap<>(expected);
+    for (String line : found) {
+      String[] hour = line.split("\t");
+      long events = Long.parseLong(hour[1]);
+      Long wanted = missing.remove(hour[0]);
+      if (wanted == null || events != wanted || Long.parseLong(hour[2]) != events) {
+        differences.add(
+            "%s has %s events, %s of them different, and should have %s"
+                .formatted(hour[0], hour[1], hour[2], wanted));
+      }
+    }
+    missing.forEach((hour, count) -> differences.add(hour + " is missing"));
+    differences.mustBeNone("each event is in its hour once");
+    long all = expected.values().stream().mapToLong(count -> count).sum();
+    screen.line(String.format("%,d events in %d hours, each once", all, expected.size()));
+  }
+
+  private static void createTopic(String kafka) throws InterruptedException {
+    try (Admin admin = Admin.create(Map.of("bootstrap.servers", kafka))) {
+      admin
+          .createTopics(List.of(new NewTopic(TOPIC, Optional.of(PARTITIONS), Optional.empty())))
+          .all()
+          .get();
+      // It answers before the broker hosts it, and the first records would be lost.
+      Map<TopicPartition, OffsetSpec> ends = new HashMap<>();
+      for (int partition = 0; partition < PARTITIONS; partition++) {
+        ends.put(new TopicPartition(TOPIC, partition), OffsetSpec.latest());
+      }
+      admin.listOffsets(ends).all().get();
+    } catch (ExecutionException e) {
+      throw new CheckFailed("the topic was not created: " + e.getCause().getMessage(), e);
+    }
+  }
+
+  /** Large events go to partition 0, as if their key were one customer's. */
+  private void send(String kafka, WebEvents events, IntPredicate which) {
+    AtomicReference<Exception> failure = new AtomicReference<>();
+    ByteArraySerializer bytes = new ByteArraySerializer();
+    long[] sent = new long[PARTITIONS];
+    int count = 0;
+    Map<String, Object> settings =
+        Map.of("bootstrap.servers", kafka, "batch.size", 512 << 10, "linger.ms", 20);
+    try (KafkaProducer<byte[], byte[]> producer = new KafkaProducer<>(settings, bytes, bytes)) {
+      for (int number = 0; number < events.count(); number++) {
+        if (which.test(number)) {
+          WebEvents.Event event = events.event(number);
+          int partition = event.large() ? 0 : 1 + number % (PARTITIONS - 1);
+          sent[partition] += event.json().length;
+          count++;
+          producer.send(
+              new ProducerRecord<>(TOPIC, partition, null, event.json()),
+              (written, failed) -> failure.compareAndSet(null, failed));
+        }
+      }
+    }
+    if (failure.get() != null) {
+      throw new CheckFailed("an event was not written: " + failure.get(), failure.get());
+    }
+    long all = 0;
+    for (long one : sent) {
+      all += one;
+    }
+    screen.line(
+        String.format(
+            "%,d events of %,d MB, %d %% of the bytes in partition 0",
+            count, all / 1_000_000, sent[0] * 100 / all));
+  }
+}

@@ -1,0 +1,175 @@
+package io.byssus.demo;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.byssus.client.ByssusClient;
+import io.byssus.client.ScanAll;
+import io.byssus.client.ScanAllCursor;
+import io.byssus.client.StoredRecord;
+import io.byssus.client.definitions.DefinitionDescription;
+import io.byssus.client.definitions.GenerationDescription;
+import io.byssus.client.definitions.PartDescription;
+import io.byssus.mariadb.EmbeddedMariaDb;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.ResultSetMetaData;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.sql.Types;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+
+/** Has tables mirrored, and compares the mirror with them. */
+final class MirrorStep {
+  private static final Duration POLL = Duration.ofMillis(200);
+
+  /** Nothing changes any more: what has not arrived by then never will. */
+  private static final Duration ARRIVAL = Duration.ofSeconds(30);
+
+  private static final String SINK = "sakila";
+  private static final JsonMapper JSON = new JsonMapper();
+
+  private final DemoScreen screen;
+  private final Summary summary;
+  private final ByssusClient client;
+  private final EmbeddedMariaDb database;
+
+  MirrorStep(DemoScreen screen, Summary summary, ByssusClient client, EmbeddedMariaDb database) {
+    this.screen = screen;
+    this.summary = summary;
+    this.client = client;
+    this.database = database;
+  }
+
+  /** Applies the definitions; returns when so many tables are served. */
+  void apply(String yaml, int tables) throws InterruptedException {
+    yaml.lines().filter(line -> !line.isBlank()).forEach(screen::line);
+    long begin = System.nanoTime();
+    client.definitions().apply(yaml);
+    long end = begin + Patience.STILL.toNanos();
+    DefinitionDescription sink = client.definitions().get("Sink", SINK);
+    while (sink.serving().map(GenerationDescription::namespaces).orElse(Map.of()).size() < tables) {
+      if (System.nanoTime() - end > 0) {
+        throw new CheckFailed("the tables are not served in time: " + errors(sink));
+      }
+      TimeUnit.NANOSECONDS.sleep(POLL.toNanos());
+      sink = client.definitions().get("Sink", SINK);
+    }
+    summary.measured(
+        tables + " tables, from the file to readable records", System.nanoTime() - begin);
+  }
+
+  private String errors(DefinitionDescription sink) {
+    DefinitionDescription source = client.definitions().get("ChangeSource", SINK);
+    List<GenerationDescription> generations = new ArrayList<>(source.generations());
+    generations.addAll(sink.generations());
+    return generations.stream()
+        .flatMap(generation -> generation.parts().stream())
+        .map(PartDescription::error)
+        .filter(error -> !error.isEmpty())
+        .collect(Collectors.joining("; "));
+  }
+
+  /**
+   * Compares every row with its record, and every record with its row. The last changes may be on
+   * their way still, so that what differs is looked at again.
+   */
+  void compare(String what) throws SQLException, InterruptedException {
+    long rows = 0;
+    Map<String, String> namespaces =
+        client.definitions().get("Sink", SINK).serving().orElseThrow().namespaces();
+    try (Connection connection = database.connect();
+        Statement statement = connection.createStatement()) {
+      statement.execute("SET time_zone = '+00:00'");
+      for (String served : namespaces.keySet()) {
+        String table = served.substring(SINK.length() + 1).replace('-', '_');
+        rows += compareUntilEqual(statement, table, served);
+      }
+    }
+    screen.line(
+        String.format("%,d rows of %d tables equal their records", rows, namespaces.size()));
+    summary.checked(what, rows);
+  }
+
+  private long compareUntilEqual(Statement statement, String table, String namespace)
+      throws SQLException, InterruptedException {
+    long end = System.nanoTime() + ARRIVAL.toNanos();
+    while (true) {
+      try {
+        return compare(statement, table, records(namespace));
+      } catch (CheckFailed different) {
+        if (System.nanoTime() - end > 0) {
+          throw different;
+        }
+        TimeUnit.NANOSECONDS.sleep(POLL.toNanos());
+      }
+    }
+  }
+
+  private Map<JsonNode, JsonNode> records(String namespace) {
+    Map<JsonNode, JsonNode> records = new HashMap<>();
+    try (ScanAllCursor all = client.namespace(namespace).scanAll(ScanAll.defaults())) {
+      for (StoredRecord record : all) {
+        JsonNode row = JSON.readTree(record.value());
+        records.put(row, row);
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException("a record of " + namespace + " is no JSON", e);
+    }
+    return records;
+  }
+
+  private static long compare(Statement statement, String table, Map<JsonNode, JsonNode> records)
+      throws SQLException {
+    long rows = 0;
+    try (ResultSet found = statement.executeQuery("SELECT * FROM sakila." + table)) {
+      while (found.next()) {
+        JsonNode row = row(found);
+        if (records.remove(row) == null) {
+          throw new CheckFailed("table " + table + " has a row without an equal record: " + row);
+        }
+        rows++;
+      }
+    }
+    if (!records.isEmpty()) {
+      throw new CheckFailed(
+          "table " + table + " has no row for the record " + records.keySet().iterator().next());
+    }
+    return rows;
+  }
+
+  private static JsonNode row(ResultSet found) throws SQLException {
+    var row = JSON.createObjectNode();
+    ResultSetMetaData columns = found.getMetaData();
+    for (int i = 1; i <= columns.getColumnCount(); i++) {
+      String name = columns.getColumnName(i);
+      String text = found.getString(i);
+      if (text == null) {
+        row.putNull(name);
+        continue;
+      }
+      switch (columns.getColumnType(i)) {
+        case Types.TINYINT, Types.SMALLINT, Types.INTEGER, Types.BOOLEAN, Types.BIT ->
+            row.put(name, found.getInt(i));
+        case Types.DATE -> row.put(name, Integer.parseInt(text.substring(0, 4)));
+        case Types.TIMESTAMP ->
+            row.put(
+                name,
+                text.substring(0, 19).replace(' ', 'T')
+                    + (columns.getColumnTypeName(i).equals("TIMESTAMP") ? "Z" : ""));
+        case Types.BINARY, Types.VARBINARY, Types.LONGVARBINARY, Types.BLOB ->
+            row.put(name, Base64.getEncoder().encodeToString(found.getBytes(i)));
+        default -> row.put(name, text);
+      }
+    }
+    return row;
+  }
+}

@@ -1,0 +1,28 @@
+package io.byssus.demo;
+
+import io.byssus.client.ByssusClient;
+import io.byssus.client.RetryPolicy;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * How long the demo waits. The whole takes as long as the machine needs; only where nothing moves
+ * for {@link #STILL} is something wrong.
+ */
+final class Patience {
+  /** For how long nothing may move: no process starts, no replica comes further, no call ends. */
+  static final Duration STILL = Duration.ofMinutes(2);
+
+  private Patience() {}
+
+  /** A client whose calls may take that long each. */
+  static ByssusClient client(List<String> dispatchers) {
+    return ByssusClient.builder()
+        .endpoints(dispatchers)
+        .readDeadline(STILL)
+        .writeDeadline(STILL)
+        .adminDeadline(STILL)
+        .retryPolicy(RetryPolicy.defaults().withAttemptTimeout(STILL.dividedBy(4)))
+        .build();
+  }
+}

@@ -1,0 +1,98 @@
+package io.byssus.demo;
+
+import io.byssus.client.ByssusClient;
+import io.byssus.client.Key;
+import io.byssus.client.Namespace;
+import io.byssus.cluster.ClusterProcesses;
+import io.byssus.mariadb.EmbeddedMariaDb;
+import java.io.IOException;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.concurrent.TimeUnit;
+
+/** Changes rows by SQL, waits for each change to be readable, and kills a replayer meanwhile. */
+final class RowChangesStep {
+  private static final int CHANGES = 200;
+  private static final String VICTIM = "replayer-1";
+  private static final long POLL_MILLIS = 2;
+
+  private final DemoScreen screen;
+  private final Summary summary;
+  private final Namespace films;
+  private final Namespace payments;
+  private final EmbeddedMariaDb database;
+
+  RowChangesStep(
+      DemoScreen screen, Summary summary, ByssusClient client, EmbeddedMariaDb database) {
+    this.screen = screen;
+    this.summary = summary;
+    this.films = client.namespace("sakila-film");
+    this.payments = client.namespace("sakila-payment");
+    this.database = database;
+  }
+
+  void run(ClusterProcesses cluster) throws SQLException, IOException, InterruptedException {
+    try (Connection connection = database.connect();
+        Statement statement = connection.createStatement()) {
+      long begin = System.nanoTime();
+      Latencies visible = change(statement, "before");
+      summary.measured(
+          "updates by SQL, from commit to readable", System.nanoTime() - begin, visible);
+
+      cluster.process(VICTIM).kill();
+      long killed = System.nanoTime();
+      int deleted = statement.executeUpdate("DELETE FROM sakila.payment WHERE payment_id % 7 = 0");
+      statement.executeUpdate("UPDATE sakila.customer SET active = 1 - active");
+      change(statement, 1, "while a replayer is dead");
+      awaitAbsent(Key.of("16044"));
+      summary.measured(
+          "the same across the death of a replayer, at the longest", System.nanoTime() - killed);
+      screen.line(
+          String.format(
+              "SIGKILL to %s; %,d deleted rows and 599 changed ones arrived %s later",
+              VICTIM, deleted, DemoScreen.seconds(System.nanoTime() - killed)));
+      cluster.start(VICTIM);
+      cluster.awaitServing(java.util.List.of(VICTIM), Patience.STILL);
+    }
+  }
+
+  private Latencies change(Statement statement, String title)
+      throws SQLException, InterruptedException {
+    Latencies latencies = new Latencies();
+    for (int film = 1; film <= CHANGES; film++) {
+      latencies.record(change(statement, film, title + " " + film));
+    }
+    return latencies;
+  }
+
+  /** Returns how long after its commit the change could be read. */
+  private long change(Statement statement, int film, String title)
+      throws SQLException, InterruptedException {
+    statement.executeUpdate(
+        "UPDATE sakila.film SET title = '" + title + "' WHERE film_id = " + film);
+    long committed = System.nanoTime();
+    String expected = "\"title\":\"" + title + "\"";
+    while (!films
+        .get(Key.of(Integer.toString(film)))
+        .filter(record -> record.valueUtf8().contains(expected))
+        .isPresent()) {
+      pause(committed, "the change of film " + film);
+    }
+    return System.nanoTime() - committed;
+  }
+
+  private void awaitAbsent(Key payment) throws InterruptedException {
+    long begin = System.nanoTime();
+    while (payments.get(payment).isPresent()) {
+      pause(begin, "the deletion of payment 16044");
+    }
+  }
+
+  private static void pause(long begin, String what) throws InterruptedException {
+    if (System.nanoTime() - begin > Patience.STILL.toNanos()) {
+      throw new CheckFailed(what + " cannot be read in time");
+    }
+    TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+  }
+}

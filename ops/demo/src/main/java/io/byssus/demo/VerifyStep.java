@@ -1,0 +1,61 @@
+package io.byssus.demo;
+
+import io.byssus.client.ByssusClient;
+import io.byssus.client.operations.OperationDescription;
+import io.byssus.client.operations.OperationState;
+import io.byssus.mariadb.EmbeddedMariaDb;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.Map;
+
+/** Has the mirrors verified after changes that the database's log lacks, and repaired. */
+final class VerifyStep {
+  private final DemoScreen screen;
+  private final Summary summary;
+  private final ByssusClient client;
+  private final EmbeddedMariaDb database;
+
+  VerifyStep(DemoScreen screen, Summary summary, ByssusClient client, EmbeddedMariaDb database) {
+    this.screen = screen;
+    this.summary = summary;
+    this.client = client;
+    this.database = database;
+  }
+
+  void run() throws SQLException {
+    int rentals;
+    try (Connection connection = database.connect();
+        Statement statement = connection.createStatement()) {
+      // A foreign key sets rental_id of their payments to NULL, which MariaDB does not log.
+      rentals = statement.executeUpdate("DELETE FROM sakila.rental WHERE customer_id = 1");
+    }
+    long begin = System.nanoTime();
+    OperationDescription found = verify(Map.of());
+    summary.measured("all rows compared while they may change", System.nanoTime() - begin);
+    if (found.progress().problems() == 0) {
+      throw new CheckFailed(
+          "the payments of " + rentals + " deleted rentals were not found: " + found.result());
+    }
+    OperationDescription repaired = verify(Map.of("repair", "true"));
+    require(repaired);
+    require(verify(Map.of()));
+    summary.checked("rows found and repaired that the log lacked", found.progress().problems());
+  }
+
+  private static void require(OperationDescription clean) {
+    if (clean.progress().problems() > 0) {
+      throw new CheckFailed("rows differ after the repair: " + clean.result());
+    }
+  }
+
+  private OperationDescription verify(Map<String, String> arguments) {
+    long id = client.operations().start("verify", "Sink", "sakila", arguments).id();
+    OperationDescription ended = client.operations().await(id, now -> {});
+    if (ended.state() != OperationState.SUCCEEDED) {
+      throw new CheckFailed("the verification failed: " + ended.error());
+    }
+    ended.result().lines().forEach(screen::line);
+    return ended;
+  }
+}

@@ -1,0 +1,52 @@
+<assembly xmlns="http://maven.apache.org/ASSEMBLY/2.2.0"
+          xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+          xsi:schemaLocation="http://maven.apache.org/ASSEMBLY/2.2.0 http://maven.apache.org/xsd/assembly-2.2.0.xsd">
+  <!-- What is distributed: the launcher, its jars side by side, what operators and clients in other languages need. -->
+  <id>folder</id>
+  <formats>
+    <format>dir</format>
+  </formats>
+  <includeBaseDirectory>false</includeBaseDirectory>
+  <files>
+    <file>
+      <source>../../byssus</source>
+      <fileMode>0755</fileMode>
+    </file>
+    <file>
+      <source>../../LICENSE</source>
+    </file>
+    <file>
+      <source>src/assembly/README.md</source>
+    </file>
+    <!-- Others import it. -->
+    <file>
+      <source>../../proto/src/main/protobuf/byssus/internal/v1/formats.proto</source>
+      <outputDirectory>proto/byssus/internal/v1</outputDirectory>
+    </file>
+  </files>
+  <fileSets>
+    <fileSet>
+      <directory>../deploy</directory>
+      <outputDirectory>deploy</outputDirectory>
+    </fileSet>
+    <fileSet>
+      <directory>../dashboards</directory>
+      <outputDirectory>dashboards</outputDirectory>
+    </fileSet>
+    <fileSet>
+      <directory>../../proto/src/main/protobuf</directory>
+      <outputDirectory>proto</outputDirectory>
+      <excludes>
+        <!-- What processes say to each other is no API. -->
+        <exclude>byssus/internal/**</exclude>
+      </excludes>
+    </fileSet>
+  </fileSets>
+  <dependencySets>
+    <dependencySet>
+      <outputDirectory>lib</outputDirectory>
+      <scope>runtime</scope>
+      <useProjectArtifact>false</useProjectArtifact>
+    </dependencySet>
+  </dependencySets>
+</assembly>

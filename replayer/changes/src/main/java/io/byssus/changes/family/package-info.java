@@ -1,2 +1,0 @@
-/** Change data capture: databases in, namespaces and caches out. Replayers find it here. */
-package io.byssus.changes.family;

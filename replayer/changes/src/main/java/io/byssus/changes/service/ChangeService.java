@@ -1,0 +1,149 @@
+package io.byssus.changes.service;
+
+import io.byssus.definitions.family.DispatcherContext;
+import io.byssus.definitions.family.ServedGenerations;
+import io.byssus.model.ByssusException;
+import io.byssus.model.ErrorCode;
+import io.byssus.proto.changes.v1.ChangeServiceGrpc.ChangeServiceImplBase;
+import io.byssus.proto.changes.v1.ListDeadLettersRequest;
+import io.byssus.proto.changes.v1.ListDeadLettersResponse;
+import io.byssus.proto.changes.v1.ReplayDeadLettersRequest;
+import io.byssus.proto.changes.v1.ReplayDeadLettersResponse;
+import io.byssus.proto.changes.v1.SubscribeRequest;
+import io.byssus.proto.changes.v1.SubscribeResponse;
+import io.byssus.proto.changes.v1.TakeSnapshotRequest;
+import io.byssus.proto.changes.v1.TakeSnapshotResponse;
+import io.byssus.runtime.kafka.KafkaClients;
+import io.byssus.sinks.SinkLetters;
+import io.byssus.sinks.SinkSpec;
+import io.byssus.tables.ChangeSourceSpec;
+import io.byssus.tables.ChangeTopics;
+import io.byssus.tables.SnapshotRequest;
+import io.byssus.tables.SnapshotRequests;
+import io.byssus.tables.TableName;
+import io.byssus.tables.subscriptions.SubscriptionHost;
+import io.grpc.stub.StreamObserver;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+
+/** Serves subscriptions, snapshot requests and the dead letters of sinks. */
+public final class ChangeService extends ChangeServiceImplBase {
+  private static final int USUAL_PAGE = 100;
+  private static final int MOST_LISTED = 1_000;
+  private static final Pattern OFFSET = Pattern.compile("[0-9]{0,18}");
+
+  private final KafkaClients kafka;
+  private final Supplier<String> cluster;
+  private final ServedGenerations generations;
+  private final ServedGenerations sinks;
+  private final SubscriptionHost subscriptions;
+
+  /** Creates the service of a dispatcher. */
+  public ChangeService(DispatcherContext context) {
+    this(
+        context.kafka(),
+        context::clusterName,
+        context.generations(ChangeSourceSpec.KIND.name()),
+        context.generations(SinkSpec.KIND.name()),
+        SubscriptionHost.of(context));
+  }
+
+  ChangeService(
+      KafkaClients kafka,
+      Supplier<String> cluster,
+      ServedGenerations generations,
+      ServedGenerations sinks,
+      SubscriptionHost subscriptions) {
+    this.kafka = kafka;
+    this.cluster = cluster;
+    this.generations = generations;
+    this.sinks = sinks;
+    this.subscriptions = subscriptions;
+  }
+
+  @Override
+  public void subscribe(SubscribeRequest request, StreamObserver<SubscribeResponse> caller) {
+    requireSource(request.getSource());
+    subscriptions.subscribe(
+        request,
+        caller,
+        generations,
+        generation -> ChangeTopics.of(cluster.get(), request.getSource(), generation));
+  }
+
+  @Override
+  public void takeSnapshot(
+      TakeSnapshotRequest request, StreamObserver<TakeSnapshotResponse> caller) {
+    SnapshotRequest wanted = wanted(request);
+    int generation = generations.of(request.getSource());
+    try {
+      new SnapshotRequests(kafka)
+          .add(ChangeTopics.of(cluster.get(), request.getSource(), generation), List.of(wanted));
+    } catch (InterruptedException e) {
+      throw interrupted(e);
+    }
+    caller.onNext(TakeSnapshotResponse.getDefaultInstance());
+    caller.onCompleted();
+  }
+
+  @Override
+  public void listDeadLetters(
+      ListDeadLettersRequest request, StreamObserver<ListDeadLettersResponse> caller) {
+    int most = request.getPageSize() == 0 ? USUAL_PAGE : request.getPageSize();
+    if (most < 1 || most > MOST_LISTED) {
+      throw ByssusException.invalid("page_size", "must be 1 to " + MOST_LISTED);
+    }
+    String token = request.getPageToken();
+    if (!OFFSET.matcher(token).matches()) {
+      throw ByssusException.invalid("page_token", "must be as an answer had it");
+    }
+    long from = token.isEmpty() ? 0 : Long.parseLong(token);
+    caller.onNext(new SinkLetters(kafka).list(letters(request.getSink()), from, most));
+    caller.onCompleted();
+  }
+
+  @Override
+  public void replayDeadLetters(
+      ReplayDeadLettersRequest request, StreamObserver<ReplayDeadLettersResponse> caller) {
+    try {
+      long letters = new SinkLetters(kafka).replay(letters(request.getSink()));
+      caller.onNext(ReplayDeadLettersResponse.newBuilder().setLetters(letters).build());
+    } catch (InterruptedException e) {
+      throw interrupted(e);
+    }
+    caller.onCompleted();
+  }
+
+  private String letters(String sink) {
+    if (sink.isEmpty()) {
+      throw ByssusException.invalid("sink", "is missing: the name of a sink");
+    }
+    return SinkLetters.topic(cluster.get(), sink, sinks.of(sink));
+  }
+
+  private static ByssusException interrupted(InterruptedException e) {
+    Thread.currentThread().interrupt();
+    return new ByssusException(ErrorCode.SHUTTING_DOWN, "this dispatcher is stopping", e);
+  }
+
+  private static SnapshotRequest wanted(TakeSnapshotRequest request) {
+    requireSource(request.getSource());
+    try {
+      return new SnapshotRequest(
+          request.getTable().isEmpty()
+              ? Optional.empty()
+              : Optional.of(TableName.parse(request.getTable())),
+          request.getPartitionKeysList());
+    } catch (IllegalArgumentException e) {
+      throw ByssusException.invalid("table", "or partition_keys: " + e.getMessage());
+    }
+  }
+
+  private static void requireSource(String source) {
+    if (source.isEmpty()) {
+      throw ByssusException.invalid("source", "is missing: the name of a change source");
+    }
+  }
+}

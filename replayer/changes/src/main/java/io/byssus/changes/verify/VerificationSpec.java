@@ -1,0 +1,58 @@
+package io.byssus.changes.verify;
+
+import io.byssus.definitions.DefinitionKind;
+import io.byssus.runtime.config.Section;
+import io.byssus.sinks.SinkSpec;
+import io.byssus.tables.TablePattern;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * Has a sink's mirrors compared with their tables again and again.
+ *
+ * <p>A definition of its own: a changed sink is built anew, and this may change at any time.
+ *
+ * @param sink whose mirrors
+ * @param tables which tables: {@code DATABASE.TABLE}, in which * stands for any characters; empty:
+ *     all
+ * @param every from one beginning to the next
+ * @param repair whether rows that differ are read anew from the database
+ */
+public record VerificationSpec(String sink, List<String> tables, Duration every, boolean repair) {
+  /** Its kind. */
+  public static final DefinitionKind<VerificationSpec> KIND = new Kind();
+
+  private static final Duration SHORTEST = Duration.ofMinutes(1);
+
+  /** Operations are remembered for as long. */
+  private static final Duration LONGEST = Duration.ofDays(7);
+
+  private static final Duration USUAL = Duration.ofDays(1);
+
+  public VerificationSpec {
+    tables = List.copyOf(tables);
+  }
+
+  private static final class Kind implements DefinitionKind<VerificationSpec> {
+    @Override
+    public String name() {
+      return "Verification";
+    }
+
+    @Override
+    public VerificationSpec read(Section spec) {
+      spec.about("has a sink's mirrors compared with their tables again and again");
+      return new VerificationSpec(
+          spec.reference("sink", SinkSpec.KIND.name()).required(),
+          TablePattern.tables(spec, "tables")
+              .about("which of its tables, by default all; * stands for any characters")
+              .orElse(List.of()),
+          spec.duration("every", SHORTEST, LONGEST)
+              .about("from one beginning to the next")
+              .orElse(USUAL),
+          spec.flag("repair")
+              .about("whether rows that differ are read anew from the database")
+              .orElse(false));
+    }
+  }
+}

@@ -1,2 +1,0 @@
-/** The definitions of change data capture. */
-package io.byssus.definitions.changes;

@@ -1,2 +1,0 @@
-/** Definitions of connectors that do not come with Byssus. */
-package io.byssus.definitions.connectors;

@@ -1,0 +1,67 @@
+package io.byssus.definitions.family;
+
+import io.byssus.definitions.DefinitionKind;
+import io.grpc.BindableService;
+import java.util.List;
+
+/**
+ * The registration point of a feature family: its kinds of definitions, its gRPC services and the
+ * engine that runs its definitions in replayers.
+ *
+ * <p>An implementation is listed in {@code META-INF/services} and loaded by {@link Families}.
+ * Dispatchers and the command line load it too, so its constructor, {@link #kinds} and {@link
+ * #dispatcherServices} must not use the engine's classes.
+ */
+public interface Family {
+  /** The kinds of definitions that belong to this family. */
+  List<DefinitionKind<?>> kinds();
+
+  /** Creates the family's public gRPC services. Called once by each dispatcher. */
+  default List<BindableService> dispatcherServices(DispatcherContext context) {
+    return List.of();
+  }
+
+  /** Creates the gRPC services that the family serves in each replayer. */
+  default List<BindableService> replayerServices() {
+    return List.of();
+  }
+
+  /**
+   * Whether a changed definition of a kind keeps its connectors, which go on from where they were.
+   * Its newest generation that is not KEPT then has them. Else each generation has its own, which
+   * begin anew.
+   */
+  default boolean keepsConnectors(String kind) {
+    return false;
+  }
+
+  /**
+   * Starts this process' part of a generation. Every replayer does the same; the engines divide the
+   * work. Returns at once: what takes time, or waits for a system that is away, goes on by itself
+   * and is reported by {@link GenerationRun#report}.
+   */
+  GenerationRun start(RunnableGeneration generation, ReplayerContext context);
+
+  /**
+   * Removes what a generation has left: topics, consumer groups, namespaces. May be called again,
+   * and by several replayers at once.
+   *
+   * @throws RuntimeException where something could not be removed; it is tried again
+   */
+  void remove(RunnableGeneration generation, ReplayerContext context);
+
+  /**
+   * Does long work for a definition, such as a verification. One replayer of the cluster does it,
+   * on a thread that is interrupted when the work is to be given up; where that replayer dies,
+   * another begins anew.
+   *
+   * @param generation the one that serves, or the one that is built where none does yet
+   * @return what came of it, for people
+   * @throws Exception where it failed; the message says why, with the next step
+   */
+  default String operate(OperationTask task, RunnableGeneration generation, ReplayerContext context)
+      throws Exception {
+    throw new UnsupportedOperationException(
+        "there is no operation '" + task.kind() + "' for " + generation.definition());
+  }
+}

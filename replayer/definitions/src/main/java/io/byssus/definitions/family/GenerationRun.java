@@ -1,0 +1,28 @@
+package io.byssus.definitions.family;
+
+import io.byssus.proto.definitions.v1.GenerationState;
+import io.byssus.proto.internal.v1.GenerationReport;
+import java.util.Map;
+
+/** What this process does for one generation. */
+public interface GenerationRun extends AutoCloseable {
+  /**
+   * The connectors that some replayer of the cluster is to run for the generation: by name, with
+   * their configuration in Kafka Connect's words. Secrets stand in it as {@code ${file:…}}.
+   */
+  default Map<String, Map<String, String>> connectors() {
+    return Map.of();
+  }
+
+  /** Takes note of where the generation stands now. Called often, never blocks. */
+  default void follow(GenerationState state) {}
+
+  /**
+   * How it goes; the generation's number is filled in. Asked with every heartbeat, never blocks.
+   */
+  GenerationReport report();
+
+  /** Ends this process' part. Everything that was committed stays, for others to go on with. */
+  @Override
+  void close();
+}

@@ -1,0 +1,43 @@
+package io.byssus.definitions.family;
+
+import io.byssus.client.ByssusClient;
+import io.byssus.runtime.kafka.KafkaClients;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+
+/**
+ * What a replayer gives to the families.
+ *
+ * @param clusterName the first part of every topic's name
+ * @param kafka how to reach Kafka
+ * @param client a client of the cluster
+ * @param connectorStatus what is known of a connector of {@link GenerationRun#connectors}, by name
+ * @param secrets reads a file of the folder for secrets; throws where it cannot be read
+ * @param metrics where measurements are registered
+ * @param caches a folder for what can be made anew at any time
+ * @param plugins a folder with jars of others; empty: there is none
+ * @param history a folder with events that topics have no more; empty: there is none
+ */
+public record ReplayerContext(
+    String clusterName,
+    KafkaClients kafka,
+    ByssusClient client,
+    Function<String, ConnectorStatus> connectorStatus,
+    UnaryOperator<String> secrets,
+    MeterRegistry metrics,
+    Path caches,
+    Optional<Path> plugins,
+    Optional<Path> history) {
+
+  /**
+   * What is known of a connector.
+   *
+   * @param running whether its tasks run
+   * @param nodeId where; empty: nowhere
+   * @param error why it does not run; empty: nothing is wrong
+   */
+  public record ConnectorStatus(boolean running, String nodeId, String error) {}
+}

@@ -1,0 +1,23 @@
+package io.byssus.definitions.family;
+
+import io.byssus.proto.kv.v1.MultiScanRequest;
+import io.byssus.proto.kv.v1.MultiScanResponse;
+import io.byssus.proto.kv.v1.ScanShardRequest;
+import io.byssus.proto.kv.v1.ScanShardResponse;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** Store reads for the services of families. A read is cancelled with the current gRPC call. */
+public interface StoreReads {
+  /** Reads a page of each of several partition keys. */
+  CompletableFuture<MultiScanResponse> multiScan(MultiScanRequest request);
+
+  /**
+   * Reads records of a shard. Returns all pieces of the answer, up to the first with which they
+   * have 4 MiB or more.
+   */
+  CompletableFuture<List<ScanShardResponse>> scanShard(ScanShardRequest request);
+
+  /** How many shards there are. */
+  int shards();
+}

@@ -1,0 +1,97 @@
+package io.byssus.definitions.family;
+
+import io.byssus.clustermap.ControlPlaneClient;
+import io.byssus.model.ByssusException;
+import io.byssus.model.ErrorCode;
+import io.byssus.proto.definitions.v1.Generation;
+import io.byssus.proto.definitions.v1.GenerationState;
+import io.byssus.proto.internal.v1.DefinitionStoreServiceGrpc;
+import io.byssus.proto.internal.v1.ListStoredDefinitionsRequest;
+import io.byssus.proto.internal.v1.ListStoredDefinitionsResponse;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/**
+ * Asks the control plane which generation serves, for all callers together. What it said last
+ * stands while it is away.
+ */
+public final class StoredGenerations implements ServedGenerations {
+  private static final Duration CALL_LIMIT = Duration.ofSeconds(5);
+  private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+  private final ControlPlaneClient controlPlane;
+  private final String kind;
+  private final LongSupplier nanoTime;
+  private final Map<String, Known> known = new ConcurrentHashMap<>();
+
+  private record Known(Generation generation, long atNanos) {}
+
+  /**
+   * Knows nothing yet.
+   *
+   * @param kind of the definitions that are asked for
+   */
+  public StoredGenerations(ControlPlaneClient controlPlane, String kind, LongSupplier nanoTime) {
+    this.controlPlane = controlPlane;
+    this.kind = kind;
+    this.nanoTime = nanoTime;
+  }
+
+  @Override
+  public int of(String name) {
+    return find(name).getNumber();
+  }
+
+  /** As {@link #of}, with the definition's text and all else that is stored. */
+  public Generation find(String name) {
+    Known last = known.get(name);
+    long now = nanoTime.getAsLong();
+    if (last != null && now - last.atNanos() < FRESH_NANOS) {
+      return last.generation();
+    }
+    try {
+      Known asked = new Known(ask(name), now);
+      known.put(name, asked);
+      return asked.generation();
+    } catch (ByssusException e) {
+      if (e.code() == ErrorCode.DEFINITION_NOT_FOUND) {
+        known.remove(name);
+      }
+      if (last != null && e.code() == ErrorCode.CONTROL_PLANE_UNAVAILABLE) {
+        return last.generation();
+      }
+      throw e;
+    }
+  }
+
+  private Generation ask(String name) {
+    ListStoredDefinitionsRequest request =
+        ListStoredDefinitionsRequest.newBuilder().setKind(kind).setName(name).build();
+    ListStoredDefinitionsResponse found =
+        controlPlane.call(
+            CALL_LIMIT,
+            channel ->
+                DefinitionStoreServiceGrpc.newBlockingStub(channel).listStoredDefinitions(request));
+    if (found.getDefinitionsCount() == 0) {
+      throw new ByssusException(
+          ErrorCode.DEFINITION_NOT_FOUND, "there is no " + kind + " '" + name + "'");
+    }
+    List<Generation> generations = found.getDefinitions(0).getGenerationsList();
+    return generations.stream()
+        .filter(each -> each.getState() == GenerationState.SERVING)
+        .findFirst()
+        .or(
+            () ->
+                generations.stream()
+                    .filter(each -> each.getState() == GenerationState.BUILDING)
+                    .findFirst())
+        .orElseThrow(
+            () ->
+                new ByssusException(
+                    ErrorCode.DEFINITION_NOT_FOUND, kind + " " + name + " is being deleted"));
+  }
+}

@@ -1,2 +1,0 @@
-/** The definitions of merge queues. */
-package io.byssus.definitions.mergequeue;

@@ -1,2 +1,0 @@
-/** Definitions of what is computed from the events of users. */
-package io.byssus.definitions.signals;

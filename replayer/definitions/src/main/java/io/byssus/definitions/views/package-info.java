@@ -1,2 +1,0 @@
-/** The kind of definitions that declares materialised views. */
-package io.byssus.definitions.views;

@@ -1,0 +1,2 @@
+/** Merge queues. */
+package io.byssus.mergequeue;

@@ -1,0 +1,173 @@
+package io.byssus.mergequeue.service;
+
+import com.google.protobuf.Message;
+import io.byssus.clustermap.ControlPlaneClient;
+import io.byssus.clustermap.PeerChannel;
+import io.byssus.definitions.family.ServedGenerations;
+import io.byssus.definitions.family.StoredGenerations;
+import io.byssus.mergequeue.spec.MergeQueueSpec;
+import io.byssus.model.ByssusException;
+import io.byssus.model.ErrorCode;
+import io.byssus.model.GrpcErrors;
+import io.byssus.proto.admin.v1.NodeRole;
+import io.byssus.proto.internal.v1.Node;
+import io.byssus.proto.mergequeue.v1.MergeQueueServiceGrpc;
+import io.grpc.BindableService;
+import io.grpc.CallOptions;
+import io.grpc.Context;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.stub.ClientCalls;
+import io.grpc.stub.ServerCalls;
+import io.grpc.stub.StreamObserver;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/**
+ * Serves {@code MergeQueueService} in a dispatcher: passes each call on to the replayer that runs
+ * the queue, which it finds by asking, and remembers. Blocks no thread.
+ */
+public final class MergeQueueRouter implements BindableService, AutoCloseable {
+  private static final long LIMIT_SECONDS = 30;
+
+  private final Supplier<Collection<Node>> nodes;
+  private final ServedGenerations queues;
+  private final Map<String, PeerChannel> channels = new ConcurrentHashMap<>();
+  private final Map<String, String> owners = new ConcurrentHashMap<>();
+
+  /**
+   * A router without connections.
+   *
+   * @param nodes the cluster's processes, as they are known now
+   * @param controlPlane knows which queues there are
+   */
+  public MergeQueueRouter(Supplier<Collection<Node>> nodes, ControlPlaneClient controlPlane) {
+    this.nodes = nodes;
+    this.queues = new StoredGenerations(controlPlane, MergeQueueSpec.NAME, System::nanoTime);
+  }
+
+  @Override
+  public ServerServiceDefinition bindService() {
+    var service = ServerServiceDefinition.builder(MergeQueueServiceGrpc.getServiceDescriptor());
+    MergeQueueServiceGrpc.getServiceDescriptor()
+        .getMethods()
+        .forEach(method -> add(service, method));
+    return service.build();
+  }
+
+  @SuppressWarnings("unchecked")
+  private void add(ServerServiceDefinition.Builder service, MethodDescriptor<?, ?> method) {
+    // All messages of a generated service are such.
+    var typed = (MethodDescriptor<Message, Message>) method;
+    service.addMethod(
+        typed, ServerCalls.asyncUnaryCall((request, caller) -> route(typed, request, caller)));
+  }
+
+  private void route(
+      MethodDescriptor<Message, Message> method, Message request, StreamObserver<Message> caller) {
+    String queue =
+        (String) request.getField(request.getDescriptorForType().findFieldByName("queue"));
+    if (queue.isEmpty()) {
+      throw ByssusException.invalid("queue", "is missing: the name of a merge queue");
+    }
+    queues.of(queue);
+    List<String> replayers = new ArrayList<>();
+    for (Node node : nodes.get()) {
+      if (node.getRole() == NodeRole.REPLAYER && node.getUp()) {
+        replayers.add(node.getAddress());
+      }
+    }
+    Collections.shuffle(replayers);
+    String owner = owners.get(queue);
+    if (replayers.remove(owner)) {
+      replayers.add(0, owner);
+    }
+    new Attempt(method, request, queue, replayers.iterator(), caller, Context.current()).next();
+  }
+
+  /** One call, tried with one replayer after another. */
+  private final class Attempt implements StreamObserver<Message> {
+    private final MethodDescriptor<Message, Message> method;
+    private final Message request;
+    private final String queue;
+    private final Iterator<String> left;
+    private final StreamObserver<Message> caller;
+    private final Context context;
+    private String asked = "";
+
+    Attempt(
+        MethodDescriptor<Message, Message> method,
+        Message request,
+        String queue,
+        Iterator<String> left,
+        StreamObserver<Message> caller,
+        Context context) {
+      this.method = method;
+      this.request = request;
+      this.queue = queue;
+      this.left = left;
+      this.caller = caller;
+      this.context = context;
+    }
+
+    void next() {
+      if (!left.hasNext()) {
+        caller.onError(
+            GrpcErrors.toGrpc(
+                new ByssusException(
+                    ErrorCode.NOT_LEADER,
+                    "no replayer runs the merge queue "
+                        + queue
+                        + " at the moment; 'byssus describe MergeQueue "
+                        + queue
+                        + "' may say why")));
+        return;
+      }
+      asked = left.next();
+      PeerChannel channel =
+          channels.computeIfAbsent(asked, address -> PeerChannel.open(address, settings -> {}));
+      context.run(
+          () ->
+              ClientCalls.asyncUnaryCall(
+                  channel.newCall(
+                      method,
+                      CallOptions.DEFAULT.withDeadlineAfter(LIMIT_SECONDS, TimeUnit.SECONDS)),
+                  request,
+                  this));
+    }
+
+    @Override
+    public void onNext(Message answer) {
+      owners.put(queue, asked);
+      caller.onNext(answer);
+    }
+
+    @Override
+    public void onError(Throwable failure) {
+      ByssusException reason = GrpcErrors.fromGrpc(failure, ErrorCode.NOT_LEADER);
+      if (reason.code() == ErrorCode.NOT_LEADER || reason.code() == ErrorCode.SHUTTING_DOWN) {
+        // Whatever it may have done: every call can be repeated.
+        next();
+      } else {
+        caller.onError(GrpcErrors.toGrpc(reason));
+      }
+    }
+
+    @Override
+    public void onCompleted() {
+      caller.onCompleted();
+    }
+  }
+
+  @Override
+  public void close() {
+    channels.values().forEach(PeerChannel::shutdownNow);
+  }
+}

@@ -1,0 +1,115 @@
+package io.byssus.mergequeue.spec;
+
+import io.byssus.definitions.DefinitionKind;
+import io.byssus.definitions.DefinitionName;
+import io.byssus.runtime.config.Section;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/**
+ * A merge queue: changes land on a branch one after another, each checked on exactly what it lands
+ * on.
+ *
+ * @param repository where the repository is, as git takes it
+ * @param branch on which changes land
+ * @param method how a change becomes a commit
+ * @param depth how many changes are checked at the same time
+ * @param retries how often a failed check is run again
+ * @param checks what has to pass
+ */
+public record MergeQueueSpec(
+    String repository,
+    String branch,
+    Method method,
+    int depth,
+    int retries,
+    List<QueueCheck> checks) {
+  /** The name of its kind. */
+  public static final String NAME = "MergeQueue";
+
+  /** Its kind. */
+  public static final DefinitionKind<MergeQueueSpec> KIND = new Kind();
+
+  private static final int USUAL_DEPTH = 16;
+  private static final int MOST_DEPTH = 200;
+  private static final int MOST_RETRIES = 10;
+  private static final int MOST_CHECKS = 50;
+
+  /** What git takes for an option, or runs as a command, is no repository. */
+  private static final Pattern REPOSITORY =
+      Pattern.compile("(?!-)(?!ext::)[^\\s\\x00-\\x1f]{1,1000}");
+
+  /** Names that git allows for a branch, but for the rarest. */
+  private static final Pattern BRANCH =
+      Pattern.compile(
+          "(?![-/.])(?!.*(?:\\.\\.|//|@\\{|/\\.|\\.lock(?:/|$)))[^\\s\\x00-\\x1f\\x7f~^:?*\\[\\\\]{1,200}"
+              + "(?<![/.])");
+
+  public MergeQueueSpec {
+    checks = List.copyOf(checks);
+  }
+
+  /** How a change becomes one commit on the branch. */
+  public enum Method {
+    /** A merge commit. */
+    MERGE,
+    /** One new commit with all that the change does. */
+    SQUASH,
+    /** The change's only commit, on another parent. */
+    REBASE
+  }
+
+  private static final class Kind implements DefinitionKind<MergeQueueSpec> {
+    @Override
+    public String name() {
+      return NAME;
+    }
+
+    @Override
+    public MergeQueueSpec read(Section spec) {
+      spec.about("changes land on a branch one after another, each checked on what it lands on");
+      var queue =
+          new MergeQueueSpec(
+              spec.matching("repository", REPOSITORY, "a repository as git clone takes it")
+                  .about("the repository, as git clone takes it; workers have to reach it")
+                  .required(),
+              spec.matching("branch", BRANCH, "the name of a branch")
+                  .about("the branch on which changes land")
+                  .orElse("main"),
+              spec.oneOf("method", Method.class)
+                  .about(
+                      "how a change becomes one commit: by a merge commit, squashed, or, if it is"
+                          + " one commit, rebased")
+                  .orElse(Method.MERGE),
+              spec.integer("depth", 1, MOST_DEPTH)
+                  .about("how many changes are checked at the same time; twice the workers is best")
+                  .orElse(USUAL_DEPTH),
+              spec.integer("retries", 0, MOST_RETRIES)
+                  .about("how often a failed check is run again before its change is evicted")
+                  .orElse(1),
+              spec.sections("checks", QueueCheck::read)
+                  .about("what has to pass")
+                  .check(checks -> !checks.isEmpty(), "at least one check")
+                  .required());
+      if (queue.checks().size() > MOST_CHECKS) {
+        spec.problem("checks", "are " + queue.checks().size() + "; the limit is " + MOST_CHECKS);
+      }
+      Set<String> names = new HashSet<>();
+      queue.checks().stream()
+          .map(QueueCheck::name)
+          .filter(name -> !names.add(name))
+          .forEach(name -> spec.problem("checks", "'" + name + "' is there already"));
+      return queue;
+    }
+
+    @Override
+    public List<String> warnings(MergeQueueSpec spec, Map<DefinitionName, Object> inputs) {
+      return spec.repository().startsWith("/") || spec.repository().startsWith("file:")
+          ? List.of("the repository is a folder: every worker has to have it under that path")
+          : List.of();
+    }
+  }
+}

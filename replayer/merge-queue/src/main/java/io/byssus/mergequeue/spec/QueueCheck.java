@@ -1,0 +1,51 @@
+package io.byssus.mergequeue.spec;
+
+import io.byssus.runtime.config.Section;
+import java.time.Duration;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/**
+ * One check of a queue.
+ *
+ * @param name unique within the queue
+ * @param command what a worker runs by the shell, in a clean worktree; empty: the result is
+ *     reported from outside
+ * @param timeout how long it may take once it has begun
+ * @param paths what it reads of the repository; empty: everything
+ */
+public record QueueCheck(String name, String command, Duration timeout, List<String> paths) {
+  private static final Pattern NAME =
+      Pattern.compile("[A-Za-z0-9](?:[A-Za-z0-9 ._/-]{0,98}[A-Za-z0-9])?");
+
+  /** Neither beyond the repository, nor a pattern: git looks them up in trees. */
+  private static final Pattern PATH =
+      Pattern.compile("(?![/:])(?!.*(?:^|/)\\.{1,2}(?:/|$))(?!.*//)[^\\x00-\\x1f*?\\[\\\\]{1,500}");
+
+  private static final Duration USUAL_TIMEOUT = Duration.ofHours(1);
+  private static final Duration LONGEST_TIMEOUT = Duration.ofDays(1);
+
+  public QueueCheck {
+    paths = List.copyOf(paths);
+  }
+
+  static QueueCheck read(Section r) {
+    return new QueueCheck(
+        r.matching("name", NAME, "a name of up to 100 letters, digits, spaces and ._/-")
+            .about("its name, unique within the queue")
+            .required(),
+        r.string("command")
+            .about(
+                "what a worker runs by sh, in a clean worktree; without one, the result is reported"
+                    + " by byssus mq report")
+            .orElse(""),
+        r.duration("timeout", Duration.ofSeconds(1), LONGEST_TIMEOUT)
+            .about("how long it may take once it has begun")
+            .orElse(USUAL_TIMEOUT),
+        r.allMatching("paths", PATH, "a file or folder of the repository, without * and ..")
+            .about(
+                "all files and folders that it reads, by default everything: where they are as they"
+                    + " were when it passed, it is not run again")
+            .orElse(List.of()));
+  }
+}

@@ -1,0 +1,2 @@
+/** The definitions of merge queues. */
+package io.byssus.mergequeue.spec;

@@ -1,0 +1,54 @@
+package io.byssus.replayer.connectors;
+
+import io.byssus.definitions.DefinitionKind;
+import io.byssus.runtime.config.Section;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * A connector of Kafka Connect's ecosystem.
+ *
+ * @param connectorClass its class, or the short name that Kafka Connect knows it by
+ * @param config its configuration, in its own words
+ */
+public record ConnectorSpec(String connectorClass, Map<String, String> config) {
+  /** Its kind. */
+  public static final DefinitionKind<ConnectorSpec> KIND = new Kind();
+
+  /** What is set by the definition itself. */
+  private static final List<String> SET_ELSEWHERE = List.of("name", "connector.class");
+
+  public ConnectorSpec {
+    config = Map.copyOf(config);
+  }
+
+  private static final class Kind implements DefinitionKind<ConnectorSpec> {
+    @Override
+    public String name() {
+      return "Connector";
+    }
+
+    @Override
+    public ConnectorSpec read(Section spec) {
+      spec.about("a connector of Kafka Connect, whose jars are in the replayers' plugins folder");
+      return new ConnectorSpec(
+          spec.string("class")
+              .about("the connector's class, such as org.example.ExampleSinkConnector")
+              .required(),
+          spec.properties("config")
+              .about("its configuration; ${file:NAME} stands for a file in the folder for secrets")
+              .orElse(Map.of()));
+    }
+
+    @Override
+    public void check(String name, ConnectorSpec value, Section spec) {
+      for (String key : SET_ELSEWHERE) {
+        if (value.config().containsKey(key)) {
+          spec.problem(
+              "config",
+              key + " is set by the definition: leave it out, and use metadata.name and class");
+        }
+      }
+    }
+  }
+}

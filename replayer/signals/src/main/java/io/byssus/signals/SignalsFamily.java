@@ -1,0 +1,40 @@
+package io.byssus.signals;
+
+import io.byssus.definitions.DefinitionKind;
+import io.byssus.definitions.family.DispatcherContext;
+import io.byssus.definitions.family.Family;
+import io.byssus.definitions.family.GenerationRun;
+import io.byssus.definitions.family.ReplayerContext;
+import io.byssus.definitions.family.RunnableGeneration;
+import io.byssus.signals.run.SignalRun;
+import io.byssus.signals.service.SignalService;
+import io.byssus.signals.spec.SegmentSpec;
+import io.byssus.signals.spec.SessionSpec;
+import io.byssus.signals.spec.SignalSpec;
+import io.grpc.BindableService;
+import java.util.List;
+
+/** Registers signals, segments and sessions. */
+public final class SignalsFamily implements Family {
+  @Override
+  public List<DefinitionKind<?>> kinds() {
+    return List.of(SignalSpec.KIND, SegmentSpec.KIND, SessionSpec.KIND);
+  }
+
+  @Override
+  public List<BindableService> dispatcherServices(DispatcherContext context) {
+    return List.of(
+        context.closeAtStop(
+            "events", new SignalService(context.reads(), context.kafka(), context.controlPlane())));
+  }
+
+  @Override
+  public GenerationRun start(RunnableGeneration generation, ReplayerContext context) {
+    return SignalRun.start(generation, context);
+  }
+
+  @Override
+  public void remove(RunnableGeneration generation, ReplayerContext context) {
+    SignalRun.remove(generation, context);
+  }
+}

@@ -1,0 +1,2 @@
+/** Signals, segments and sessions of users. */
+package io.byssus.signals;

@@ -1,0 +1,74 @@
+package io.byssus.signals.service;
+
+import io.byssus.clustermap.ControlPlaneClient;
+import io.byssus.definitions.DefinitionKind;
+import io.byssus.definitions.yaml.Definitions;
+import io.byssus.proto.definitions.v1.Generation;
+import io.byssus.proto.definitions.v1.GenerationState;
+import io.byssus.proto.internal.v1.DefinitionStoreServiceGrpc;
+import io.byssus.proto.internal.v1.ListStoredDefinitionsRequest;
+import io.byssus.proto.internal.v1.ListStoredDefinitionsResponse;
+import io.byssus.proto.internal.v1.StoredDefinition;
+import io.byssus.signals.spec.EventSource;
+import io.byssus.signals.spec.EventSpec;
+import io.byssus.signals.spec.SegmentSpec;
+import io.byssus.signals.spec.SessionSpec;
+import io.byssus.signals.spec.SignalSpec;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/** Knows the topics from which definitions read events. */
+final class EventTopics {
+  private static final Duration CALL_LIMIT = Duration.ofSeconds(5);
+  private static final List<DefinitionKind<? extends EventSpec>> KINDS =
+      List.of(SignalSpec.KIND, SegmentSpec.KIND, SessionSpec.KIND);
+
+  private final ControlPlaneClient controlPlane;
+
+  /** Asks the control plane. */
+  EventTopics(ControlPlaneClient controlPlane) {
+    this.controlPlane = controlPlane;
+  }
+
+  /**
+   * The topics.
+   *
+   * @throws io.byssus.model.ByssusException CONTROL_PLANE_UNAVAILABLE
+   */
+  Set<String> find() {
+    Set<String> topics = new HashSet<>();
+    for (DefinitionKind<? extends EventSpec> kind : KINDS) {
+      String token = "";
+      do {
+        ListStoredDefinitionsRequest request =
+            ListStoredDefinitionsRequest.newBuilder()
+                .setKind(kind.name())
+                .setPageToken(token)
+                .build();
+        ListStoredDefinitionsResponse page =
+            controlPlane.call(
+                CALL_LIMIT,
+                channel ->
+                    DefinitionStoreServiceGrpc.newBlockingStub(channel)
+                        .listStoredDefinitions(request));
+        page.getDefinitionsList().forEach(definition -> add(topics, kind, definition));
+        token = page.getNextPageToken();
+      } while (!token.isEmpty());
+    }
+    return topics;
+  }
+
+  private static void add(
+      Set<String> topics, DefinitionKind<? extends EventSpec> kind, StoredDefinition definition) {
+    for (Generation generation : definition.getGenerationsList()) {
+      if (generation.getState() != GenerationState.REMOVING) {
+        Definitions.readStored(generation.getYaml(), kind).sources().stream()
+            .map(EventSource::topic)
+            .filter(topic -> !topic.isEmpty())
+            .forEach(topics::add);
+      }
+    }
+  }
+}

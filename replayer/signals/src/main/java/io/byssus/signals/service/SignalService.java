@@ -1,0 +1,172 @@
+package io.byssus.signals.service;
+
+import io.byssus.clustermap.ControlPlaneClient;
+import io.byssus.definitions.family.StoreReads;
+import io.byssus.expressions.CelExpression;
+import io.byssus.expressions.JsonValues;
+import io.byssus.model.ByssusException;
+import io.byssus.model.ErrorCode;
+import io.byssus.model.FieldChecks;
+import io.byssus.model.GrpcErrors;
+import io.byssus.model.NamespaceNames;
+import io.byssus.proto.signals.v1.ListMembersRequest;
+import io.byssus.proto.signals.v1.ListMembersResponse;
+import io.byssus.proto.signals.v1.QueryRequest;
+import io.byssus.proto.signals.v1.QueryResponse;
+import io.byssus.proto.signals.v1.SendEventsRequest;
+import io.byssus.proto.signals.v1.SendEventsResponse;
+import io.byssus.proto.signals.v1.SignalServiceGrpc.SignalServiceImplBase;
+import io.byssus.runtime.kafka.KafkaClients;
+import io.byssus.signals.spec.SignalKey;
+import io.grpc.stub.StreamObserver;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+
+/** Reads what was computed from the events of users. */
+public final class SignalService extends SignalServiceImplBase implements AutoCloseable {
+  static final int MOST_RESULTS = 1_000;
+  static final int MOST_EVENT_BYTES = 1 << 20;
+
+  private static final int MOST_NAMES = 20;
+  private static final int MOST_USERS = 1_000;
+  private static final int MOST_PAIRS = 1_000;
+
+  private final StoreReads reads;
+  private final EventSender sender;
+
+  /** A service on top of the store, and of Kafka for events. */
+  public SignalService(StoreReads reads, KafkaClients kafka, ControlPlaneClient controlPlane) {
+    this.reads = reads;
+    this.sender = new EventSender(kafka, new EventTopics(controlPlane));
+  }
+
+  @Override
+  public void query(QueryRequest request, StreamObserver<QueryResponse> caller) {
+    Optional<CelExpression> filter = check(request);
+    answer(new ResultQuery(reads, request, filter).run(), caller);
+  }
+
+  @Override
+  public void listMembers(ListMembersRequest request, StreamObserver<ListMembersResponse> caller) {
+    FieldChecks fields = new FieldChecks();
+    NamespaceNames.problem(request.getSegment()).ifPresent(p -> fields.problem("segment", p));
+    fields.atMost(
+        "page_size", Integer.toUnsignedLong(request.getPageSize()), MOST_RESULTS, "members");
+    fields.finish();
+    answer(new MemberList(reads, request).run(), caller);
+  }
+
+  @Override
+  public void sendEvents(SendEventsRequest request, StreamObserver<SendEventsResponse> caller) {
+    FieldChecks fields = new FieldChecks();
+    if (request.getTopic().isEmpty()) {
+      fields.problem("topic", "is missing");
+    }
+    count(fields, "events", request.getEventsCount(), MOST_RESULTS);
+    List<byte[]> events = new ArrayList<>();
+    for (int i = 0; i < request.getEventsCount(); i++) {
+      byte[] event = request.getEventsBytes(i).toByteArray();
+      fields.atMost("events[" + i + "]", event.length, MOST_EVENT_BYTES, "bytes");
+      try {
+        JsonValues.readObject(event);
+      } catch (IllegalArgumentException e) {
+        fields.problem("events[" + i + "]", "cannot be read: " + e.getMessage());
+      }
+      events.add(event);
+    }
+    fields.finish();
+    try {
+      sender.send(request.getTopic(), events);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new ByssusException(ErrorCode.SHUTTING_DOWN, "this dispatcher is stopping", e);
+    }
+    caller.onNext(SendEventsResponse.getDefaultInstance());
+    caller.onCompleted();
+  }
+
+  @Override
+  public void close() {
+    sender.close();
+  }
+
+  private static <T> void answer(CompletableFuture<T> result, StreamObserver<T> caller) {
+    var unused =
+        result.whenComplete(
+            (answer, failure) -> {
+              if (failure != null) {
+                caller.onError(readable(failure));
+              } else {
+                caller.onNext(answer);
+                caller.onCompleted();
+              }
+            });
+  }
+
+  private static Optional<CelExpression> check(QueryRequest request) {
+    FieldChecks fields = new FieldChecks();
+    count(fields, "names", request.getNamesCount(), MOST_NAMES);
+    count(fields, "users", request.getUsersCount(), MOST_USERS);
+    fields.atMost(
+        "names times users",
+        (long) request.getNamesCount() * request.getUsersCount(),
+        MOST_PAIRS,
+        "in one call");
+    for (int i = 0; i < request.getNamesCount(); i++) {
+      String field = "names[" + i + "]";
+      NamespaceNames.problem(request.getNames(i)).ifPresent(p -> fields.problem(field, p));
+    }
+    for (int i = 0; i < request.getUsersCount(); i++) {
+      if (request.getUsers(i).isEmpty()) {
+        fields.problem("users[" + i + "]", "is empty");
+      }
+    }
+    fields.atMost(
+        "latest", Integer.toUnsignedLong(request.getLatest()), MOST_RESULTS, "results of each");
+    time(fields, "from_ms", request.getFromMs());
+    time(fields, "to_ms", request.getToMs());
+    Optional<CelExpression> filter = Optional.empty();
+    if (!request.getFilter().isEmpty()) {
+      try {
+        filter = Optional.of(new CelExpression(request.getFilter()));
+      } catch (IllegalArgumentException e) {
+        fields.problem("filter", "is no expression in CEL over event: " + e.getMessage());
+      }
+    }
+    fields.finish();
+    return filter;
+  }
+
+  private static void count(FieldChecks fields, String field, int count, int most) {
+    if (count == 0) {
+      fields.problem(field, "is empty; 1 to " + most + " are allowed");
+    }
+    fields.atMost(field, count, most, "in one call");
+  }
+
+  private static void time(FieldChecks fields, String field, long millis) {
+    try {
+      SignalKey.time(millis);
+    } catch (IllegalArgumentException e) {
+      fields.problem(field, "is outside of the years 0 to 9999");
+    }
+  }
+
+  private static Throwable readable(Throwable failure) {
+    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+    ByssusException known =
+        cause instanceof ByssusException e
+            ? e
+            : GrpcErrors.fromGrpc(cause, ErrorCode.INTERNAL_FAULT);
+    return GrpcErrors.toGrpc(
+        known.code() == ErrorCode.NAMESPACE_NOT_FOUND
+            ? new ByssusException(
+                known.code(),
+                known.getMessage() + "; 'byssus get' lists definitions and whether they serve",
+                known)
+            : known);
+  }
+}

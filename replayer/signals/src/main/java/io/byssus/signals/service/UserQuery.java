@@ -1,0 +1,115 @@
+package io.byssus.signals.service;
+
+import com.google.protobuf.ByteString;
+import io.byssus.expressions.CelExpression;
+import io.byssus.expressions.JsonValues;
+import io.byssus.proto.kv.v1.ScanRecord;
+import io.byssus.proto.kv.v1.ScanRequest;
+import io.byssus.proto.kv.v1.ScanResponse;
+import io.byssus.proto.kv.v1.SortKeyRange;
+import io.byssus.proto.signals.v1.QueryRequest;
+import io.byssus.proto.signals.v1.Result;
+import io.byssus.proto.signals.v1.UserResults;
+import io.byssus.signals.spec.SignalKey;
+import io.byssus.tables.RowKey;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** The results of one user and definition, which are read page by page until there are enough. */
+final class UserQuery {
+  private final String user;
+  private final Optional<CelExpression> filter;
+  private final ScanRequest scan;
+  private final int wanted;
+  private final UserResults.Builder answer;
+  private ByteString next = ByteString.EMPTY;
+  private boolean complete;
+
+  UserQuery(QueryRequest request, String name, String user, Optional<CelExpression> filter) {
+    this.user = user;
+    this.filter = filter;
+    this.wanted = request.getLatest() > 0 ? request.getLatest() : SignalService.MOST_RESULTS;
+    this.answer = UserResults.newBuilder().setName(name).setUser(user);
+    SortKeyRange.Builder range = SortKeyRange.newBuilder();
+    if (request.hasFromMs()) {
+      range.setStart(ByteString.copyFromUtf8(SignalKey.time(request.getFromMs())));
+    }
+    if (request.hasToMs()) {
+      range.setEnd(ByteString.copyFromUtf8(SignalKey.time(request.getToMs())));
+    }
+    this.scan =
+        ScanRequest.newBuilder()
+            .setPartitionKey(ByteString.copyFromUtf8(RowKey.of(List.of(user, "")).partitionKey()))
+            .setRange(range)
+            .setReverse(request.getLatest() > 0)
+            // One more shows whether there are more; with a filter nobody knows how many it takes.
+            .setLimit(filter.isPresent() ? SignalService.MOST_RESULTS : wanted + 1L)
+            .build();
+  }
+
+  /** Whether all is read that it asks for. */
+  boolean isComplete() {
+    return complete;
+  }
+
+  /** The page that it needs next. */
+  ScanRequest nextPage() {
+    return scan.toBuilder().setPageToken(next).build();
+  }
+
+  /**
+   * Adds the page that it asked for.
+   *
+   * @param room for so many bytes of results
+   * @return how much of the room it has taken; all, where a result had none
+   */
+  int add(ScanResponse page, int room) {
+    int bytes = 0;
+    for (ScanRecord record : page.getRecordsList()) {
+      Result.Builder result = result(record);
+      if (filter.isPresent() && !matches(filter.get(), result, record)) {
+        continue;
+      }
+      if (answer.getResultsCount() == wanted) {
+        answer.setMore(true);
+        complete = true;
+        return bytes;
+      }
+      if (bytes + record.getSerializedSize() > room) {
+        return room;
+      }
+      answer.addResults(result);
+      bytes += record.getSerializedSize();
+    }
+    next = page.getNextPageToken();
+    complete = next.isEmpty();
+    return bytes;
+  }
+
+  /** What was found; where it is not complete, there are more. */
+  UserResults results() {
+    return complete ? answer.build() : answer.setMore(true).build();
+  }
+
+  private static Result.Builder result(ScanRecord record) {
+    String at = record.getSortKey().toStringUtf8();
+    return Result.newBuilder()
+        .setTimeMs(SignalKey.timeMs(at))
+        .setId(SignalKey.id(at))
+        .setValue(record.getValue().toStringUtf8());
+  }
+
+  /** Results that lack a field which the filter names do not match. */
+  private boolean matches(CelExpression wanted, Result.Builder result, ScanRecord record) {
+    Map<String, Object> event = JsonValues.readObject(record.getValue().toByteArray());
+    event.put("user", user);
+    event.put("time", result.getTimeMs());
+    event.put("id", result.getId());
+    try {
+      return wanted.holds(Map.of(CelExpression.EVENT, event));
+    } catch (IllegalArgumentException e) {
+      return false;
+    }
+  }
+}

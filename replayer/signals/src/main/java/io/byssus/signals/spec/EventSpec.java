@@ -1,0 +1,24 @@
+package io.byssus.signals.spec;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/** What the definitions have in common that compute something from events. */
+public sealed interface EventSpec permits SignalSpec, SegmentSpec, SessionSpec {
+  /** Where the events come from. */
+  EventSource source();
+
+  /** Among how many partitions the users are divided. */
+  int partitions();
+
+  /** How long after its event a result is kept; empty: for ever. */
+  default Optional<Duration> age() {
+    return Optional.empty();
+  }
+
+  /** All sources: {@link #source}, and what is joined to it. */
+  default List<EventSource> sources() {
+    return List.of(source());
+  }
+}

@@ -1,0 +1,39 @@
+package io.byssus.signals.spec;
+
+import io.byssus.expressions.CelExpression;
+import io.byssus.runtime.config.Section;
+import java.util.List;
+import java.util.Optional;
+
+/** Settings that are expressions in CEL. */
+final class Expressions {
+  static final List<String> EVENT = List.of(CelExpression.EVENT);
+
+  private Expressions() {}
+
+  /** An expression, or what stands for it where it is absent. */
+  static String read(Section spec, String key, String about, String fallback) {
+    String text = spec.string(key).about(about + ", in CEL over event").orElse(fallback);
+    return checked(spec, key, text, EVENT);
+  }
+
+  static String required(Section spec, String key, String about) {
+    return checked(
+        spec, key, spec.string(key).about(about + ", in CEL over event").required(), EVENT);
+  }
+
+  static Optional<String> optional(Section spec, String key, String about) {
+    return spec.string(key)
+        .about(about + ", in CEL over event")
+        .optional()
+        .map(text -> checked(spec, key, text, EVENT));
+  }
+
+  /** The same text; what is wrong with it is reported. */
+  static String checked(Section spec, String key, String text, List<String> variables) {
+    if (!text.isEmpty()) {
+      CelExpression.problem(text, variables).ifPresent(problem -> spec.problem(key, problem));
+    }
+    return text;
+  }
+}

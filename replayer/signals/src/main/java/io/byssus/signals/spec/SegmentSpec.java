@@ -1,0 +1,47 @@
+package io.byssus.signals.spec;
+
+import io.byssus.definitions.DefinitionKind;
+import io.byssus.runtime.config.Section;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * Users who have done something lately.
+ *
+ * @param source the events
+ * @param enter which events make their user a member, in CEL over {@code event}
+ * @param exit which events end that; empty: none
+ * @param lasts how long a user is a member after the last event that makes him one
+ * @param partitions of the topics of results; fixed for a generation
+ */
+public record SegmentSpec(
+    EventSource source, String enter, Optional<String> exit, Duration lasts, int partitions)
+    implements EventSpec {
+  /** The name of its kind. */
+  public static final String NAME = "Segment";
+
+  /** Its kind. */
+  public static final DefinitionKind<SegmentSpec> KIND = new Kind();
+
+  private static final Duration LONGEST = Duration.ofDays(36_500);
+
+  private static final class Kind implements DefinitionKind<SegmentSpec> {
+    @Override
+    public String name() {
+      return NAME;
+    }
+
+    @Override
+    public SegmentSpec read(Section spec) {
+      spec.about("a segment of users: those who have done something lately");
+      return new SegmentSpec(
+          EventSource.read(spec),
+          Expressions.required(spec, "enter", "which events make their user a member"),
+          Expressions.optional(spec, "exit", "which events end that"),
+          spec.duration("lasts", Duration.ofMillis(1), LONGEST)
+              .about("how long a user is a member after the last event that makes him one")
+              .required(),
+          SignalSpec.partitions(spec));
+    }
+  }
+}

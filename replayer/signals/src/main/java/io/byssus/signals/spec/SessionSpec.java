@@ -1,0 +1,103 @@
+package io.byssus.signals.spec;
+
+import io.byssus.definitions.DefinitionKind;
+import io.byssus.runtime.config.Section;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Events of a user that belong together, and what they come to.
+ *
+ * @param source the events
+ * @param gap a session ends when nothing has happened for so long; empty where there are windows
+ * @param windows windows of a fixed size instead
+ * @param values what is computed, beside the number of events
+ * @param partitions of the topic of results; fixed for a generation
+ */
+public record SessionSpec(
+    EventSource source,
+    Optional<Duration> gap,
+    Optional<Windows> windows,
+    List<SessionValue> values,
+    int partitions)
+    implements EventSpec {
+  /** The name of its kind. */
+  public static final String NAME = "Session";
+
+  /** Its kind. */
+  public static final DefinitionKind<SessionSpec> KIND = new Kind();
+
+  private static final Duration SHORTEST = Duration.ofMillis(1);
+  private static final Duration LONGEST = Duration.ofDays(366);
+  private static final int MOST_WINDOWS = 100;
+  private static final int MOST_VALUES = 20;
+
+  public SessionSpec {
+    values = List.copyOf(values);
+  }
+
+  /**
+   * Windows of a fixed size, each beginning a step after the last.
+   *
+   * @param size how long each is
+   * @param step how long after one the next begins
+   */
+  public record Windows(Duration size, Duration step) {
+    private static Windows read(Section r) {
+      r.about("windows of a fixed size, instead of gap");
+      Duration size =
+          r.duration("size", SHORTEST, LONGEST).about("how long each window is").required();
+      var windows =
+          new Windows(
+              size,
+              r.duration("step", SHORTEST, LONGEST)
+                  .about("how long after one the next begins; by default its size")
+                  .orElse(size));
+      long overlapping = windows.size().toMillis() / Math.max(1, windows.step().toMillis());
+      if (windows.step().compareTo(size) > 0) {
+        r.problem("step", "must not be longer than size, as events would fall between");
+      } else if (overlapping > MOST_WINDOWS) {
+        r.problem("step", "puts an event into " + overlapping + " windows; the limit is 100");
+      }
+      return windows;
+    }
+  }
+
+  private static final class Kind implements DefinitionKind<SessionSpec> {
+    @Override
+    public String name() {
+      return NAME;
+    }
+
+    @Override
+    public SessionSpec read(Section spec) {
+      spec.about("sessions of users: events that belong together, and what they come to");
+      var session =
+          new SessionSpec(
+              EventSource.read(spec),
+              spec.duration("gap", SHORTEST, LONGEST)
+                  .about("a session ends when nothing has happened for so long")
+                  .optional(),
+              spec.optionalSection("windows", Windows::read),
+              spec.sections("values", SessionValue::read)
+                  .about("what is computed, beside the number of events")
+                  .orElse(List.of()),
+              SignalSpec.partitions(spec));
+      if (session.gap().isPresent() == session.windows().isPresent()) {
+        spec.problem("gap", "one of gap and windows has to be there, and only one");
+      }
+      if (session.values().size() > MOST_VALUES) {
+        spec.problem("values", "are " + session.values().size() + "; the limit is 20");
+      }
+      Set<String> names = new HashSet<>(Set.of("end", "open", "count"));
+      session.values().stream()
+          .map(SessionValue::name)
+          .filter(name -> !names.add(name))
+          .forEach(name -> spec.problem("values", "'" + name + "' is there already"));
+      return session;
+    }
+  }
+}

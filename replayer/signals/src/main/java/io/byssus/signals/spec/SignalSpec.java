@@ -1,0 +1,88 @@
+package io.byssus.signals.spec;
+
+import io.byssus.definitions.DefinitionKind;
+import io.byssus.expressions.CelExpression;
+import io.byssus.runtime.config.Section;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Signals of users: each event that counts becomes one.
+ *
+ * @param source the events
+ * @param join other events that are joined to them
+ * @param value what is kept of each, in CEL over {@code event} and, with a join, {@code joined}
+ * @param age how long after its event a signal is kept; empty: for ever
+ * @param count how many signals of a user are kept, the newest; 0: all
+ * @param partitions of the topic of results; fixed for a generation
+ */
+public record SignalSpec(
+    EventSource source,
+    Optional<SignalJoin> join,
+    String value,
+    Optional<Duration> age,
+    int count,
+    int partitions)
+    implements EventSpec {
+  /** The name of its kind. */
+  public static final String NAME = "Signal";
+
+  /** Its kind. */
+  public static final DefinitionKind<SignalSpec> KIND = new Kind();
+
+  /** What {@code value} knows beside the event, where there is a join. */
+  public static final String JOINED = CelExpression.JOINED;
+
+  private static final int USUAL_PARTITIONS = 4;
+  private static final int MOST_PARTITIONS = 256;
+  private static final int MOST_KEPT = 1_000;
+  private static final Duration LONGEST = Duration.ofDays(36_500);
+
+  @Override
+  public List<EventSource> sources() {
+    return join.isPresent() ? List.of(source, join.get().source()) : List.of(source);
+  }
+
+  static int partitions(Section spec) {
+    return spec.integer("partitions", 1, MOST_PARTITIONS)
+        .about("among how many partitions users are divided; a change builds everything anew")
+        .orElse(USUAL_PARTITIONS);
+  }
+
+  private static final class Kind implements DefinitionKind<SignalSpec> {
+    @Override
+    public String name() {
+      return NAME;
+    }
+
+    @Override
+    public SignalSpec read(Section spec) {
+      spec.about("signals of users, one for each event that counts");
+      EventSource source = EventSource.read(spec);
+      Optional<SignalJoin> join = spec.optionalSection("join", SignalJoin::read);
+      String value =
+          spec.string("value")
+              .about("what is kept of each, in CEL over event and, with join, joined")
+              .orElse("event");
+      Expressions.checked(
+          spec, "value", value, join.isPresent() ? List.of("event", JOINED) : Expressions.EVENT);
+      var signal =
+          new SignalSpec(
+              source,
+              join,
+              value,
+              spec.duration("keepFor", Duration.ofMillis(1), LONGEST)
+                  .about("how long after its event a signal is kept, by default for ever")
+                  .optional(),
+              spec.integer("keepLast", 1, MOST_KEPT)
+                  .about("how many signals of a user are kept, the newest; by default all")
+                  .orElse(0),
+              partitions(spec));
+      if (join.isPresent() && signal.count() > 0) {
+        spec.problem("keepLast", "goes with no join; have another Signal read from this one");
+      }
+      return signal;
+    }
+  }
+}

@@ -1,0 +1,219 @@
+package io.byssus.signals.service;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
+import io.byssus.clustermap.ControlPlaneClient;
+import io.byssus.definitions.family.StoreReads;
+import io.byssus.model.ByssusException;
+import io.byssus.proto.kv.v1.Key;
+import io.byssus.proto.kv.v1.MultiScanRequest;
+import io.byssus.proto.kv.v1.MultiScanResponse;
+import io.byssus.proto.kv.v1.NamespaceRecord;
+import io.byssus.proto.kv.v1.Record;
+import io.byssus.proto.kv.v1.ScanRecord;
+import io.byssus.proto.kv.v1.ScanRequest;
+import io.byssus.proto.kv.v1.ScanResponse;
+import io.byssus.proto.kv.v1.ScanResult;
+import io.byssus.proto.kv.v1.ScanShardRequest;
+import io.byssus.proto.kv.v1.ScanShardResponse;
+import io.byssus.proto.signals.v1.ListMembersRequest;
+import io.byssus.proto.signals.v1.ListMembersResponse;
+import io.byssus.proto.signals.v1.QueryRequest;
+import io.byssus.proto.signals.v1.QueryResponse;
+import io.byssus.proto.signals.v1.Result;
+import io.byssus.proto.signals.v1.UserResults;
+import io.byssus.runtime.kafka.KafkaClients;
+import io.byssus.signals.spec.SignalKey;
+import io.grpc.stub.StreamObserver;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+final class SignalServiceTest {
+  private static final int SHARDS = 3;
+
+  /** Answers in pages of three records: less than the store does. */
+  private static final class FakeReads implements StoreReads {
+    private final TreeMap<String, String> records = new TreeMap<>();
+
+    @Override
+    public CompletableFuture<MultiScanResponse> multiScan(MultiScanRequest request) {
+      MultiScanResponse.Builder answer = MultiScanResponse.newBuilder();
+      request
+          .getScansList()
+          .forEach(scan -> answer.addResults(ScanResult.newBuilder().setPage(page(scan))));
+      return CompletableFuture.completedFuture(answer.build());
+    }
+
+    private ScanResponse page(ScanRequest scan) {
+      String prefix = scan.getPartitionKey().toStringUtf8() + " ";
+      String start = prefix + scan.getRange().getStart().toStringUtf8();
+      String end = prefix + scan.getRange().getEnd().toStringUtf8();
+      var selected = new TreeMap<>(records.subMap(start, end.equals(prefix) ? prefix + "~" : end));
+      List<String> keys =
+          new ArrayList<>(
+              scan.getReverse() ? selected.descendingKeySet() : selected.navigableKeySet());
+      int from = scan.getPageToken().isEmpty() ? 0 : scan.getPageToken().byteAt(0);
+      int to = (int) Math.min(Math.min(keys.size(), from + 3), from + scan.getLimit());
+      ScanResponse.Builder page = ScanResponse.newBuilder();
+      for (String key : keys.subList(from, to)) {
+        page.addRecords(
+            ScanRecord.newBuilder()
+                .setSortKey(ByteString.copyFromUtf8(key.substring(prefix.length())))
+                .setValue(ByteString.copyFromUtf8(records.get(key))));
+      }
+      if (to < keys.size()) {
+        page.setNextPageToken(ByteString.copyFrom(new byte[] {(byte) to}));
+      }
+      return page.build();
+    }
+
+    /** Each shard has the members whose number it is, and one has none. */
+    @Override
+    public CompletableFuture<List<ScanShardResponse>> scanShard(ScanShardRequest request) {
+      ScanShardResponse.Builder piece = ScanShardResponse.newBuilder();
+      int from = request.getPageToken().isEmpty() ? 0 : request.getPageToken().byteAt(0);
+      int all = request.getShard() == 1 ? 0 : 5;
+      int to = (int) Math.min(all, from + request.getLimit());
+      for (int i = from; i < to; i++) {
+        String user = request.getShard() + "-" + i;
+        piece.addRecords(
+            NamespaceRecord.newBuilder()
+                .setKey(Key.newBuilder().setPartitionKey(ByteString.copyFromUtf8(user)))
+                .setRecord(Record.newBuilder().setValue(ByteString.copyFromUtf8("{}"))));
+      }
+      if (to < all) {
+        piece.setNextPageToken(ByteString.copyFrom(new byte[] {(byte) to}));
+      }
+      return CompletableFuture.completedFuture(List.of(piece.build()));
+    }
+
+    @Override
+    public int shards() {
+      return SHARDS;
+    }
+  }
+
+  private static final class Answer<T> implements StreamObserver<T> {
+    private final CompletableFuture<T> result = new CompletableFuture<>();
+
+    @Override
+    public void onNext(T value) {
+      result.complete(value);
+    }
+
+    @Override
+    public void onError(Throwable failure) {
+      result.completeExceptionally(failure);
+    }
+
+    @Override
+    public void onCompleted() {}
+  }
+
+  private final FakeReads reads = new FakeReads();
+  private final ControlPlaneClient nobody = new ControlPlaneClient(List.of("127.0.0.1:1"));
+  private final SignalService service =
+      new SignalService(reads, new KafkaClients("127.0.0.1:1"), nobody);
+
+  @AfterEach
+  void close() {
+    service.close();
+    nobody.close();
+  }
+
+  private List<String> query(QueryRequest.Builder request) {
+    Answer<QueryResponse> answer = new Answer<>();
+    service.query(request.addNames("pages").addUsers("ada").build(), answer);
+    return answer.result.join().getResults(0).getResultsList().stream().map(Result::getId).toList();
+  }
+
+  private void add(String user, int... numbers) {
+    for (int number : numbers) {
+      reads.records.put(
+          user + " " + SignalKey.at(number * 1_000L, "" + number), "{\"value\":" + number + "}");
+    }
+  }
+
+  @Test
+  void resultsAreReadByTimeNumberAndExpression() {
+    add("ada", 1, 2, 3, 4, 5, 6, 7, 8);
+    add("bob", 9);
+    assertEquals(List.of("1", "2", "3", "4", "5", "6", "7", "8"), query(QueryRequest.newBuilder()));
+    assertEquals(List.of("8", "7"), query(QueryRequest.newBuilder().setLatest(2)));
+    assertEquals(
+        List.of("3", "4"), query(QueryRequest.newBuilder().setFromMs(3_000).setToMs(5_000)));
+    assertEquals(
+        List.of("6", "4", "2"),
+        query(
+            QueryRequest.newBuilder()
+                .setLatest(3)
+                .setFilter("event.value % 2 == 0 && event.time < 8000")));
+    assertEquals(List.of(), query(QueryRequest.newBuilder().setFilter("event.missing == 1")));
+  }
+
+  @Test
+  void anAnswerThatIsFullNamesWhoHasMore() {
+    String large = "{\"value\":\"" + "x".repeat(900_000) + "\"}";
+    for (int second = 1; second <= 3; second++) {
+      reads.records.put("ada " + SignalKey.at(second * 1_000L, "a"), large);
+      reads.records.put("bob " + SignalKey.at(second * 1_000L, "b"), large);
+    }
+    Answer<QueryResponse> answer = new Answer<>();
+    service.query(
+        QueryRequest.newBuilder().addNames("pages").addUsers("ada").addUsers("bob").build(),
+        answer);
+    List<UserResults> results = answer.result.join().getResultsList();
+    assertEquals(List.of(3, 0), results.stream().map(UserResults::getResultsCount).toList());
+    assertEquals(List.of(false, true), results.stream().map(UserResults::getMore).toList());
+  }
+
+  @Test
+  void whatIsWrongWithAQueryIsNamedAtOnce() {
+    ByssusException refused =
+        assertThrows(
+            ByssusException.class,
+            () ->
+                service.query(
+                    QueryRequest.newBuilder()
+                        .addNames("Pages")
+                        .setFilter("event.")
+                        .setLatest(2_000)
+                        .build(),
+                    new Answer<>()));
+    for (String field : List.of("names[0]", "users", "latest", "filter")) {
+      assertTrue(refused.getMessage().contains(field), refused::getMessage);
+    }
+  }
+
+  @Test
+  void membersAreListedPageByPage() {
+    Set<String> users = new TreeSet<>();
+    ByteString token = ByteString.EMPTY;
+    int pages = 0;
+    do {
+      Answer<ListMembersResponse> answer = new Answer<>();
+      service.listMembers(
+          ListMembersRequest.newBuilder()
+              .setSegment("fans")
+              .setPageSize(3)
+              .setPageToken(token)
+              .build(),
+          answer);
+      ListMembersResponse page = answer.result.join();
+      page.getMembersList().forEach(member -> assertTrue(users.add(member.getUser())));
+      token = page.getNextPageToken();
+      pages++;
+    } while (!token.isEmpty());
+    assertEquals(10, users.size());
+    assertEquals(4, pages);
+  }
+}

@@ -1,0 +1,258 @@
+package io.byssus.sinks;
+
+import io.byssus.model.ByssusException;
+import io.byssus.model.ErrorCode;
+import io.byssus.proto.changes.v1.DeadLetter;
+import io.byssus.proto.changes.v1.ListDeadLettersResponse;
+import io.byssus.runtime.kafka.KafkaClients;
+import io.byssus.tables.ChangeTopics;
+import io.byssus.tables.DocumentNotifications;
+import io.byssus.tables.SnapshotRequest;
+import io.byssus.tables.SnapshotRequests;
+import io.byssus.tables.TableName;
+import io.byssus.tables.TableRecord;
+import io.byssus.tables.TableRecordReader;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.function.Consumer;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+
+/**
+ * The dead letters of sinks: copies of records that they could not carry, in a topic of one
+ * partition for each sink. Connects for each call: they are rare.
+ *
+ * <p>They are replayed by a snapshot of their rows. Written as they stand here, they could bring a
+ * row back that was changed or deleted since, and what is too large is not in them at all. Where
+ * they are documents of a view, those are computed anew instead.
+ */
+public final class SinkLetters {
+  /** How many are replayed with one call. */
+  static final int MOST_REPLAYED = 100_000;
+
+  private static final Duration LIMIT = Duration.ofSeconds(8);
+
+  private final KafkaClients kafka;
+
+  public SinkLetters(KafkaClients kafka) {
+    this.kafka = kafka;
+  }
+
+  /** The topic of a sink's dead letters; it is made with the first of them. */
+  public static String topic(String cluster, String sink, int generation) {
+    return cluster + ".sink." + sink + "." + generation + ".dead-letters";
+  }
+
+  /**
+   * Lists letters.
+   *
+   * @param from the offset of the first
+   * @param most how many
+   * @throws ByssusException LOG_UNAVAILABLE
+   */
+  public ListDeadLettersResponse list(String topic, long from, int most) {
+    var page = ListDeadLettersResponse.newBuilder();
+    Reached reached = read(topic, from, most, letter -> page.addLetters(letter(letter)));
+    return reached.end() ? page.build() : page.setNextPageToken("" + reached.next()).build();
+  }
+
+  /**
+   * Asks for a snapshot of the letters' rows, then deletes the letters. Where it ends in between,
+   * the same is asked for once more.
+   *
+   * @return how many letters
+   * @throws ByssusException LOG_UNAVAILABLE
+   */
+  public long replay(String topic) throws InterruptedException {
+    Map<String, Set<String>> rows = new TreeMap<>();
+    List<ProducerRecord<byte[], byte[]>> documents = new ArrayList<>();
+    long[] letters = new long[1];
+    Reached reached =
+        read(
+            topic,
+            0,
+            MOST_REPLAYED,
+            letter -> {
+              letters[0]++;
+              String from = header(letter, "topic");
+              Optional<String> notifications = DocumentNotifications.beside(from);
+              if (notifications.isPresent()) {
+                documents.add(notification(notifications.get(), letter));
+              } else {
+                addRow(letter, rows.computeIfAbsent(from, t -> new TreeSet<>()));
+              }
+            });
+    if (letters[0] == 0) {
+      return 0;
+    }
+    Map<ChangeTopics, List<SnapshotRequest>> requests = new HashMap<>();
+    rows.forEach(
+        (table, keys) -> {
+          ChangeTopics topics = ChangeTopics.ofTable(table);
+          boolean all = keys.contains("") || keys.size() > SnapshotRequest.MOST_KEYS;
+          requests
+              .computeIfAbsent(topics, t -> new ArrayList<>())
+              .add(new SnapshotRequest(topics.table(table), all ? List.of() : List.copyOf(keys)));
+        });
+    for (Map.Entry<ChangeTopics, List<SnapshotRequest>> each : requests.entrySet()) {
+      new SnapshotRequests(kafka).add(each.getKey(), each.getValue());
+    }
+    send(documents);
+    delete(topic, reached.next());
+    return letters[0];
+  }
+
+  /** A document and its notification stand in partitions of one number. */
+  private static ProducerRecord<byte[], byte[]> notification(
+      String topic, ConsumerRecord<byte[], byte[]> letter) {
+    int partition = Integer.parseInt(header(letter, "partition"));
+    return new ProducerRecord<>(topic, partition, letter.key(), DocumentNotifications.forced());
+  }
+
+  private void send(List<ProducerRecord<byte[], byte[]>> notifications)
+      throws InterruptedException {
+    if (notifications.isEmpty()) {
+      return;
+    }
+    Map<String, Object> settings =
+        Map.of(
+            "client.id",
+            "byssus-dead-letters",
+            "acks",
+            "all",
+            "max.block.ms",
+            LIMIT.toMillis(),
+            "request.timeout.ms",
+            (int) LIMIT.toMillis() / 2,
+            "delivery.timeout.ms",
+            (int) LIMIT.toMillis());
+    var bytes = new ByteArraySerializer();
+    try (var producer = new KafkaProducer<>(kafka.with(settings), bytes, bytes)) {
+      List<Future<RecordMetadata>> sent = notifications.stream().map(producer::send).toList();
+      for (Future<RecordMetadata> one : sent) {
+        one.get();
+      }
+    } catch (ExecutionException e) {
+      throw unavailable(e.getCause());
+    } catch (KafkaException e) {
+      throw unavailable(e);
+    }
+  }
+
+  /** Adds the partition key of a letter's row; an empty one where the key cannot be read. */
+  private static void addRow(ConsumerRecord<byte[], byte[]> letter, Set<String> keys) {
+    if (keys.size() > SnapshotRequest.MOST_KEYS) {
+      return;
+    }
+    try {
+      keys.add(
+          TableRecordReader.read(letter.key(), null) instanceof TableRecord.Deleted row
+              ? row.key().partitionKey()
+              : "");
+    } catch (IllegalArgumentException e) {
+      keys.add("");
+    }
+  }
+
+  /** Where a reader has come to, and whether that is the end. */
+  private record Reached(long next, boolean end) {}
+
+  private Reached read(
+      String topic, long from, int most, Consumer<ConsumerRecord<byte[], byte[]>> each) {
+    Map<String, Object> settings =
+        kafka.with(
+            Map.of(
+                "client.id",
+                "byssus-dead-letters",
+                "auto.offset.reset",
+                "earliest",
+                "allow.auto.create.topics",
+                false,
+                "max.poll.records",
+                most));
+    var bytes = new ByteArrayDeserializer();
+    try (var consumer = new KafkaConsumer<>(settings, bytes, bytes)) {
+      if (consumer.partitionsFor(topic, LIMIT).isEmpty()) {
+        return new Reached(from, true);
+      }
+      TopicPartition only = new TopicPartition(topic, 0);
+      consumer.assign(List.of(only));
+      long end = consumer.endOffsets(List.of(only), LIMIT).get(only);
+      long next = Math.max(from, consumer.beginningOffsets(List.of(only), LIMIT).get(only));
+      consumer.seek(only, next);
+      for (int read = 0; next < end; ) {
+        List<ConsumerRecord<byte[], byte[]>> records = consumer.poll(LIMIT).records(only);
+        if (records.isEmpty()) {
+          throw new KafkaException("Kafka does not send them");
+        }
+        for (ConsumerRecord<byte[], byte[]> record : records) {
+          if (read == most) {
+            return new Reached(next, false);
+          }
+          each.accept(record);
+          read++;
+          next = record.offset() + 1;
+        }
+      }
+      return new Reached(next, true);
+    } catch (KafkaException e) {
+      throw unavailable(e);
+    }
+  }
+
+  private void delete(String topic, long before) throws InterruptedException {
+    try (Admin admin = Admin.create(kafka.with(Map.of("client.id", "byssus-dead-letters")))) {
+      admin
+          .deleteRecords(Map.of(new TopicPartition(topic, 0), RecordsToDelete.beforeOffset(before)))
+          .all()
+          .get();
+    } catch (ExecutionException e) {
+      throw unavailable(e.getCause());
+    }
+  }
+
+  private static ByssusException unavailable(Throwable cause) {
+    return new ByssusException(
+        ErrorCode.LOG_UNAVAILABLE, "the dead letters: " + cause.getMessage(), cause);
+  }
+
+  private static DeadLetter letter(ConsumerRecord<byte[], byte[]> record) {
+    String table = header(record, "topic");
+    return DeadLetter.newBuilder()
+        .setTable(ChangeTopics.ofTable(table).table(table).map(TableName::toString).orElse(table))
+        .setKey(record.key() == null ? "" : new String(record.key(), StandardCharsets.UTF_8))
+        .setReason(header(record, "why"))
+        .setFoundMs(record.timestamp())
+        .setPartition(Integer.parseInt(header(record, "partition")))
+        .setOffset(Long.parseLong(header(record, "offset")))
+        .build();
+  }
+
+  /** The last one of a name is ours: the record may have had others. */
+  private static String header(ConsumerRecord<byte[], byte[]> letter, String name) {
+    return Optional.ofNullable(letter.headers().lastHeader(name))
+        .map(Header::value)
+        .map(value -> new String(value, StandardCharsets.UTF_8))
+        .orElseThrow(() -> new KafkaException("offset " + letter.offset() + " has no " + name));
+  }
+}

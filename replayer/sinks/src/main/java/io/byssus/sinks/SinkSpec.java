@@ -1,0 +1,335 @@
+package io.byssus.sinks;
+
+import io.byssus.definitions.DefinitionKind;
+import io.byssus.definitions.DefinitionName;
+import io.byssus.model.NamespaceNames;
+import io.byssus.runtime.config.HostPort;
+import io.byssus.runtime.config.Section;
+import io.byssus.runtime.config.Setting;
+import io.byssus.tables.ChangeSourceSpec;
+import io.byssus.tables.DatabaseConnection;
+import io.byssus.tables.KeyExpression;
+import io.byssus.tables.TableName;
+import io.byssus.tables.TablePattern;
+import io.byssus.tables.TablePatterns;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+
+/**
+ * Where captured changes, or the documents of a view, are carried to.
+ *
+ * @param from the change source, or the view
+ * @param tables which of the source's tables: {@code DATABASE.TABLE}, in which * stands for any
+ *     characters; empty: all
+ * @param target where to
+ */
+public record SinkSpec(DefinitionName from, List<String> tables, Target target) {
+  /** The kind of definitions whose documents can be carried. */
+  public static final String VIEW = "View";
+
+  /** Its kind. */
+  public static final DefinitionKind<SinkSpec> KIND = new Kind();
+
+  private static final Duration LONGEST_FILL = Duration.ofMinutes(10);
+  private static final Duration USUAL_FILL = Duration.ofSeconds(10);
+  private static final Pattern NAME = Pattern.compile("(?:[a-z0-9-]|[{](?:table|database)[}])+");
+  private static final String SOURCE = ChangeSourceSpec.KIND.name();
+  private static final String OPEN_SEARCH = "openSearch";
+  private static final String NAME_SHAPE = "a name of a-z, 0-9 and -, {table} and {database}";
+
+  public SinkSpec {
+    tables = List.copyOf(tables);
+  }
+
+  /** Whether a table of the change source is carried. */
+  public boolean carries(TableName table) {
+    return new TablePatterns(tables).match(table);
+  }
+
+  /** Whether it carries the documents of a view. */
+  public boolean ofView() {
+    return from.kind().equals(VIEW);
+  }
+
+  /** Where changes are carried to. */
+  public sealed interface Target {}
+
+  /** A target that has something for each table, under a name that people read. */
+  public sealed interface Named extends Target {
+    /**
+     * The name, in which {@code {table}} and {@code {database}} stand for the table's; empty: the
+     * sink's name, with a hyphen and the table's where it carries tables.
+     */
+    String name();
+  }
+
+  /** The name under which a table, or the view, is served by a {@link Named} target. */
+  public String served(String sink, TableName table) {
+    String name = ((Named) target).name();
+    String usual = ofView() ? sink : sink + "-{table}";
+    return (name.isEmpty() ? usual : name)
+        .replace("{database}", namePart(table.database()))
+        .replace("{table}", namePart(table.table()));
+  }
+
+  private static String namePart(String text) {
+    return text.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9-]", "-");
+  }
+
+  /**
+   * A namespace for each table, which holds its rows.
+   *
+   * @param name the name under which it is served
+   */
+  public record Namespaces(String name) implements Named {
+    private static Namespaces read(Section r) {
+      r.about("a namespace for each table, which holds its rows as JSON");
+      return new Namespaces(
+          r.matching("name", NAME, NAME_SHAPE)
+              .about("under which name each is served; by default the sink's name, - and {table}")
+              .orElse(""));
+    }
+  }
+
+  /**
+   * OpenSearch, with an index for each table or for the view.
+   *
+   * @param url where it listens
+   * @param user who logs in; empty: nobody does
+   * @param passwordFile a file with the password, in the replayers' folder for secrets
+   * @param certificateFile a file with the certificate of who signed the server's, in the same
+   *     folder; empty: one that Java trusts did
+   * @param name the alias under which an index is served
+   * @param rememberDeletes how long OpenSearch knows the versions of deleted documents
+   */
+  public record OpenSearch(
+      String url,
+      Optional<String> user,
+      Optional<String> passwordFile,
+      Optional<String> certificateFile,
+      String name,
+      Duration rememberDeletes)
+      implements Named {
+    private static final Pattern URL = Pattern.compile("https?://[^/?#@\\s]+");
+    private static final Duration USUAL_MEMORY = Duration.ofDays(7);
+
+    private static OpenSearch read(Section r) {
+      r.about("OpenSearch, with an index for each table or for the view");
+      Optional<String> user = r.string("user").about("who logs in").optional();
+      Optional<String> password =
+          secretFile(r, "passwordFile")
+              .about("a file with the password, in the replayers' folder for secrets")
+              .optional();
+      if (user.isPresent() != password.isPresent()) {
+        r.problem(user.isPresent() ? "user" : "passwordFile", "only together: user, passwordFile");
+      }
+      return new OpenSearch(
+          r.matching("url", URL, "a URL such as https://search.example.org:9200")
+              .about("where it listens")
+              .required(),
+          user,
+          password,
+          secretFile(r, "certificateFile")
+              .about(
+                  "who signed the server's certificate, if Java does not know it, in that folder")
+              .optional(),
+          r.matching("index", NAME, NAME_SHAPE)
+              .about("the alias of each index; by default the sink's name, with - and {table}")
+              .orElse(""),
+          r.duration("rememberDeletes", Duration.ofHours(1), Duration.ofDays(365))
+              .about("for how long OpenSearch keeps the versions of deleted documents in memory")
+              .orElse(USUAL_MEMORY));
+    }
+  }
+
+  /**
+   * Redis, which either holds the rows or loses the entries of changed ones.
+   *
+   * @param address where it listens
+   * @param user who logs in; empty: Redis' default user
+   * @param passwordFile a file with the password, in the replayers' folder for secrets; empty: none
+   * @param key the name of each row there, in CEL; see {@link KeyExpression}
+   * @param mode what is written
+   * @param fillTime with {@link RedisMode#INVALIDATE}: how long a reader may take from reading the
+   *     database to writing the cache
+   */
+  public record Redis(
+      HostPort address,
+      Optional<String> user,
+      Optional<String> passwordFile,
+      String key,
+      RedisMode mode,
+      Duration fillTime)
+      implements Target {
+    private static Redis read(Section r) {
+      r.about("Redis, which holds the rows or is told which have changed");
+      return new Redis(
+          r.address("address").about("where it listens").required(),
+          r.string("user").about("who logs in, by default Redis' default user").optional(),
+          secretFile(r, "passwordFile")
+              .about("a file with the password, in the replayers' folder for secrets")
+              .optional(),
+          readKey(r),
+          r.oneOf("mode", RedisMode.class)
+              .about("write: Redis holds the rows; invalidate: changed rows are deleted there")
+              .orElse(RedisMode.WRITE),
+          readFillTime(r));
+    }
+  }
+
+  private static Setting<String> secretFile(Section r, String key) {
+    return r.matching(key, DatabaseConnection.FILE_NAME, "a file name without folders");
+  }
+
+  private static String readKey(Section r) {
+    return r.string("key")
+        .about("the name of a row in CEL, such as 'order:' + key.order_id")
+        .check(SinkSpec::isExpression, "an expression in CEL, such as 'order:' + key.order_id")
+        .required();
+  }
+
+  private static boolean isExpression(String text) {
+    try {
+      new KeyExpression(text);
+      return true;
+    } catch (IllegalArgumentException e) {
+      return false;
+    }
+  }
+
+  private static Duration readFillTime(Section r) {
+    return r.duration("fillTime", Duration.ofMillis(1), LONGEST_FILL)
+        .about("how long a reader may take from reading the database to writing the cache")
+        .orElse(USUAL_FILL);
+  }
+
+  /**
+   * Memcached, which loses the entries of changed rows.
+   *
+   * @param addresses where its servers listen
+   * @param key the name of each row there, in CEL; see {@link KeyExpression}
+   * @param fillTime how long a reader may take from reading the database to writing the cache
+   */
+  public record Memcached(List<HostPort> addresses, String key, Duration fillTime)
+      implements Target {
+    public Memcached {
+      addresses = List.copyOf(addresses);
+    }
+
+    private static Memcached read(Section r) {
+      r.about("Memcached, in which changed rows are deleted");
+      return new Memcached(
+          r.addresses("addresses")
+              .about("where its servers listen")
+              .check(servers -> !servers.isEmpty(), "at least one address")
+              .required(),
+          readKey(r),
+          readFillTime(r));
+    }
+  }
+
+  /** What is written to Redis. */
+  public enum RedisMode {
+    /** Each row. */
+    WRITE,
+    /** Nothing: what others keep there of changed rows is deleted. */
+    INVALIDATE
+  }
+
+  private static final class Kind implements DefinitionKind<SinkSpec> {
+    @Override
+    public String name() {
+      return "Sink";
+    }
+
+    @Override
+    public SinkSpec read(Section spec) {
+      spec.about("carries captured changes, or the documents of a view, to where they are read");
+      Optional<String> source = spec.reference("from", SOURCE).optional();
+      Optional<String> view = spec.reference("view", VIEW).optional();
+      if (source.isPresent() == view.isPresent()) {
+        spec.problem(
+            source.isPresent() ? "view" : "from",
+            source.isPresent()
+                ? "only one of from and view can be there"
+                : "missing: the name of a change source; or view, the name of a view");
+      }
+      List<String> tables =
+          TablePattern.tables(spec, "tables")
+              .about("which of its tables, by default all; * stands for any characters")
+              .orElse(List.of());
+      Map<String, Function<Section, Target>> targets =
+          Map.of(
+              "namespaces",
+              Namespaces::read,
+              "redis",
+              Redis::read,
+              "memcached",
+              Memcached::read,
+              OPEN_SEARCH,
+              OpenSearch::read);
+      Target target = spec.oneSection(targets).orElse(new Namespaces(""));
+      if (view.isPresent() && !tables.isEmpty()) {
+        spec.problem("tables", "goes with from alone: a view is carried as a whole");
+      }
+      if (view.isPresent() && target instanceof Namespaces) {
+        spec.problem("view", "is read as a namespace already; name another target");
+      }
+      return new SinkSpec(
+          view.map(name -> new DefinitionName(VIEW, name))
+              .orElseGet(() -> new DefinitionName(SOURCE, source.orElse(""))),
+          tables,
+          target);
+    }
+
+    @Override
+    public void check(String name, SinkSpec value, Section spec) {
+      if (!(value.target() instanceof Named named) || value.ofView()) {
+        return;
+      }
+      String target = named instanceof OpenSearch ? OPEN_SEARCH : "namespaces";
+      List<String> tables =
+          value.tables().stream().filter(table -> !TablePattern.isPattern(table)).toList();
+      boolean several = tables.size() != 1 || value.tables().size() != 1;
+      if (several && !named.name().isEmpty() && !named.name().contains("{table}")) {
+        spec.problem(
+            target,
+            (named instanceof OpenSearch ? "index" : "name")
+                + " must hold {table}, so that each table gets one of its own");
+        return;
+      }
+      Map<String, String> served = new HashMap<>();
+      for (String table : tables) {
+        String own = value.served(name, TableName.parse(table));
+        String other = served.putIfAbsent(own, table);
+        if (other != null && !other.equals(table)) {
+          spec.problem(
+              target,
+              other + " and " + table + " would both be served as " + own + "; add {database}");
+        }
+        NamespaceNames.problem(own)
+            .ifPresent(
+                problem ->
+                    spec.problem(
+                        target, "the name for " + table + " " + problem + "; set a shorter name"));
+      }
+    }
+
+    @Override
+    public List<String> warnings(SinkSpec spec, Map<DefinitionName, Object> inputs) {
+      return inputs.get(spec.from()) instanceof ChangeSourceSpec captured
+          ? spec.tables().stream()
+              .filter(table -> !TablePattern.isPattern(table))
+              .filter(table -> !new TablePatterns(captured.tables()).match(TableName.parse(table)))
+              .map(table -> spec.from() + " does not capture " + table)
+              .toList()
+          : List.of();
+    }
+  }
+}

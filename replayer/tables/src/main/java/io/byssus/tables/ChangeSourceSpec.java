@@ -1,0 +1,60 @@
+package io.byssus.tables;
+
+import io.byssus.definitions.DefinitionKind;
+import io.byssus.runtime.config.Section;
+import java.util.List;
+
+/**
+ * A database whose changes are captured into topics, one for each table.
+ *
+ * @param database where it is
+ * @param tables which tables: {@code DATABASE.TABLE}, in which * stands for any characters
+ * @param leftOut columns that are left out: {@code DATABASE.TABLE.COLUMN}
+ * @param masked columns whose texts are replaced by ***, in the same form
+ * @param partitions of each topic; fixed for a generation
+ */
+public record ChangeSourceSpec(
+    DatabaseConnection database,
+    List<String> tables,
+    List<String> leftOut,
+    List<String> masked,
+    int partitions) {
+  /** Its kind. */
+  public static final DefinitionKind<ChangeSourceSpec> KIND = new Kind();
+
+  private static final int USUAL_PARTITIONS = 4;
+  private static final int MOST_PARTITIONS = 256;
+
+  public ChangeSourceSpec {
+    tables = List.copyOf(tables);
+    leftOut = List.copyOf(leftOut);
+    masked = List.copyOf(masked);
+  }
+
+  private static final class Kind implements DefinitionKind<ChangeSourceSpec> {
+    @Override
+    public String name() {
+      return ChangeTopics.SOURCE_KIND;
+    }
+
+    @Override
+    public ChangeSourceSpec read(Section spec) {
+      spec.about("a database whose changes are captured into topics, one for each table");
+      return new ChangeSourceSpec(
+          DatabaseConnection.read(spec),
+          TablePattern.tables(spec, "tables")
+              .about("which tables; * stands for any characters")
+              .check(tables -> !tables.isEmpty(), "at least one table, such as shop.orders")
+              .required(),
+          TablePattern.columns(spec, "leaveOutColumns")
+              .about("columns that are left out")
+              .orElse(List.of()),
+          TablePattern.columns(spec, "maskColumns")
+              .about("columns whose texts are replaced by ***")
+              .orElse(List.of()),
+          spec.integer("partitions", 1, MOST_PARTITIONS)
+              .about("how many partitions each topic has; a change builds everything anew")
+              .orElse(USUAL_PARTITIONS));
+    }
+  }
+}

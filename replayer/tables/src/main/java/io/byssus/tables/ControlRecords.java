@@ -1,0 +1,101 @@
+package io.byssus.tables;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import java.io.IOException;
+import java.io.StringWriter;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * What a change source writes into every partition of a table's topic beside the rows. Each kind
+ * has a key of its own, so that compaction keeps the last of each.
+ */
+public final class ControlRecords {
+  /**
+   * The first field of their keys and values. A table with a primary key of this name is refused.
+   */
+  public static final String FIELD = "byssus";
+
+  static final String END_OF_SNAPSHOT = "end-of-snapshot";
+  static final String TRUNCATED = "truncated";
+  static final String WATERMARK = "watermark";
+  static final String BEGIN = "begin";
+  static final String PARTITION_KEYS = "partition_keys";
+  static final String TEXT = "text";
+
+  private static final JsonFactory JSON = new JsonFactory();
+
+  private static final byte[] KEYS_BEGIN = ("{\"" + FIELD + "\":").getBytes(StandardCharsets.UTF_8);
+
+  private ControlRecords() {}
+
+  /** Whether a record with this key is one of these, of a newer version perhaps. */
+  public static boolean isKey(byte[] key) {
+    return key != null
+        && key.length > KEYS_BEGIN.length
+        && Arrays.equals(key, 0, KEYS_BEGIN.length, KEYS_BEGIN, 0, KEYS_BEGIN.length);
+  }
+
+  /** Whether a record is a change of a row, and neither one of these nor a tombstone. */
+  public static boolean isChange(byte[] key, byte[] value) {
+    return key != null && value != null && !isKey(key);
+  }
+
+  /** The key of {@link TableRecord.EndOfSnapshot}, with the same partition keys as its value. */
+  public static byte[] endOfSnapshotKey(List<String> partitionKeys) {
+    return json(END_OF_SNAPSHOT, -1, partitionKeys);
+  }
+
+  /** The value of {@link TableRecord.EndOfSnapshot}. */
+  public static byte[] endOfSnapshot(long begin, List<String> partitionKeys) {
+    return json(END_OF_SNAPSHOT, begin, partitionKeys);
+  }
+
+  /** Key and value alike of {@link TableRecord.Truncated}. */
+  public static byte[] truncated() {
+    return json(TRUNCATED, -1, List.of());
+  }
+
+  /** The key of {@link TableRecord.Watermark}: of each partition the last one is kept. */
+  public static byte[] watermarkKey() {
+    return json(WATERMARK, -1, List.of());
+  }
+
+  /** The value of {@link TableRecord.Watermark}. */
+  public static byte[] watermark(String text) {
+    return json(WATERMARK, -1, List.of(), text);
+  }
+
+  private static byte[] json(String what, long begin, List<String> partitionKeys) {
+    return json(what, begin, partitionKeys, "");
+  }
+
+  private static byte[] json(
+      String what, long begin, List<String> partitionKeys, String watermark) {
+    var text = new StringWriter();
+    try (JsonGenerator json = JSON.createGenerator(text)) {
+      json.writeStartObject();
+      json.writeStringField(FIELD, what);
+      if (begin >= 0) {
+        json.writeNumberField(BEGIN, begin);
+      }
+      if (!partitionKeys.isEmpty()) {
+        json.writeArrayFieldStart(PARTITION_KEYS);
+        for (String key : partitionKeys) {
+          json.writeString(key);
+        }
+        json.writeEndArray();
+      }
+      if (!watermark.isEmpty()) {
+        json.writeStringField(TEXT, watermark);
+      }
+      json.writeEndObject();
+    } catch (IOException e) {
+      throw new UncheckedIOException("text in memory was not written", e);
+    }
+    return text.toString().getBytes(StandardCharsets.UTF_8);
+  }
+}

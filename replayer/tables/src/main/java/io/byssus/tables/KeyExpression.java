@@ -1,0 +1,93 @@
+package io.byssus.tables;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.google.protobuf.ByteString;
+import dev.cel.bundle.Cel;
+import dev.cel.bundle.CelFactory;
+import dev.cel.common.CelValidationException;
+import dev.cel.common.types.MapType;
+import dev.cel.common.types.SimpleType;
+import dev.cel.runtime.CelEvaluationException;
+import dev.cel.runtime.Program;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * Makes the name of a row in another system, by an expression in CEL such as {@code 'order:' +
+ * key.order_id}. It knows the texts of the primary key's columns as {@code key}, {@code table} and
+ * {@code database}, and nothing else of the row: a deleted row must have the name that it had.
+ */
+public final class KeyExpression {
+  private static final Cel CEL =
+      CelFactory.legacyCelBuilder()
+          .addVar("key", MapType.create(SimpleType.STRING, SimpleType.STRING))
+          .addVar("table", SimpleType.STRING)
+          .addVar("database", SimpleType.STRING)
+          .setResultType(SimpleType.STRING)
+          .build();
+
+  private static final JsonFactory JSON = new JsonFactory();
+
+  private final Program program;
+
+  /**
+   * Compiles an expression.
+   *
+   * @throws IllegalArgumentException where it is none, or makes no text; says why and where
+   */
+  public KeyExpression(String text) {
+    try {
+      program = CEL.createProgram(CEL.compile(text).getAst());
+    } catch (CelValidationException | CelEvaluationException e) {
+      throw new IllegalArgumentException(e.getMessage(), e);
+    }
+  }
+
+  /**
+   * The name of a row.
+   *
+   * @param columns the primary key's columns, as the key of the row's records has them
+   * @throws IllegalArgumentException where the expression has no result, such as where it names a
+   *     column that the primary key does not have
+   */
+  public String name(TableName table, ByteString columns) {
+    try {
+      return name(table, texts(columns));
+    } catch (IOException e) {
+      throw noName(table, columns.toStringUtf8(), e);
+    }
+  }
+
+  /**
+   * As {@link #name(TableName, ByteString)}, with the texts of the key's columns by their names.
+   */
+  public String name(TableName table, Map<String, String> key) {
+    try {
+      return (String)
+          program.eval(Map.of("key", key, "table", table.table(), "database", table.database()));
+    } catch (CelEvaluationException e) {
+      throw noName(table, key.toString(), e);
+    }
+  }
+
+  private static IllegalArgumentException noName(TableName table, String key, Exception e) {
+    return new IllegalArgumentException(
+        "no name for the row " + key + " of " + table + ": " + e.getMessage(), e);
+  }
+
+  private static Map<String, String> texts(ByteString columns) throws IOException {
+    Map<String, String> texts = new HashMap<>();
+    try (JsonParser parser = JSON.createParser(columns.newInput())) {
+      parser.nextToken();
+      while (parser.nextToken() == JsonToken.FIELD_NAME) {
+        String column = parser.currentName();
+        parser.nextToken();
+        texts.put(column, parser.getText());
+      }
+    }
+    return texts;
+  }
+}

@@ -1,0 +1,123 @@
+package io.byssus.tables;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import java.io.IOException;
+import java.io.StringWriter;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Asks a change source for a new snapshot, by a record in {@link ChangeTopics#requests}. The
+ * record's value is this as JSON: {@code
+ * {"database":"shop","table":"orders","partition_keys":["17"]}}.
+ *
+ * @param table of which; empty: of all, from the first row on, also where the binlog was purged
+ * @param partitionKeys only rows with these {@link RowKey#partitionKey partition keys}; empty: all
+ * @param watermark where it is not empty no row is read, and the table's topic gets a {@link
+ *     TableRecord.Watermark} with this text
+ */
+public record SnapshotRequest(
+    Optional<TableName> table, List<String> partitionKeys, String watermark) {
+  /** How many partition keys may be named. */
+  public static final int MOST_KEYS = 1_000;
+
+  private static final JsonFactory JSON = new JsonFactory();
+
+  public SnapshotRequest {
+    partitionKeys = List.copyOf(partitionKeys);
+    if (partitionKeys.size() > MOST_KEYS) {
+      throw new IllegalArgumentException(
+          "partition_keys: " + partitionKeys.size() + " keys, at most " + MOST_KEYS);
+    }
+    if (partitionKeys.contains("")) {
+      throw new IllegalArgumentException("partition_keys: one of them is empty");
+    }
+    if (table.isEmpty() && !partitionKeys.isEmpty()) {
+      throw new IllegalArgumentException("partition_keys: a table must be named too");
+    }
+    if (!watermark.isEmpty() && (table.isEmpty() || !partitionKeys.isEmpty())) {
+      throw new IllegalArgumentException("watermark: goes with a table alone");
+    }
+  }
+
+  /** A request for rows. */
+  public SnapshotRequest(Optional<TableName> table, List<String> partitionKeys) {
+    this(table, partitionKeys, "");
+  }
+
+  /** A request for a watermark in a table's topic. */
+  public static SnapshotRequest ofWatermark(TableName table, String text) {
+    return new SnapshotRequest(Optional.of(table), List.of(), text);
+  }
+
+  /** The record's value. */
+  public byte[] toJson() {
+    var text = new StringWriter();
+    try (JsonGenerator json = JSON.createGenerator(text)) {
+      json.writeStartObject();
+      if (table.isPresent()) {
+        json.writeStringField("database", table.get().database());
+        json.writeStringField("table", table.get().table());
+      }
+      json.writeArrayFieldStart("partition_keys");
+      for (String key : partitionKeys) {
+        json.writeString(key);
+      }
+      json.writeEndArray();
+      if (!watermark.isEmpty()) {
+        json.writeStringField("watermark", watermark);
+      }
+      json.writeEndObject();
+    } catch (IOException e) {
+      throw new UncheckedIOException("text in memory was not written", e);
+    }
+    return text.toString().getBytes(StandardCharsets.UTF_8);
+  }
+
+  /**
+   * Reads a record's value.
+   *
+   * @throws IllegalArgumentException if it is no such request
+   */
+  public static SnapshotRequest fromJson(byte[] value) {
+    String database = "";
+    String table = "";
+    String watermark = "";
+    if (value == null) {
+      throw new IllegalArgumentException("a request for a snapshot has a value");
+    }
+    List<String> keys = new ArrayList<>();
+    try (JsonParser json = JSON.createParser(value)) {
+      if (json.nextToken() != JsonToken.START_OBJECT) {
+        throw new IllegalArgumentException("a request for a snapshot is a JSON object");
+      }
+      while (json.nextToken() == JsonToken.FIELD_NAME) {
+        String field = json.currentName();
+        json.nextToken();
+        switch (field) {
+          case "database" -> database = json.getText();
+          case "table" -> table = json.getText();
+          case "watermark" -> watermark = json.getText();
+          case "partition_keys" -> {
+            while (json.nextToken() == JsonToken.VALUE_STRING) {
+              keys.add(json.getText());
+            }
+          }
+          default -> throw new IllegalArgumentException("field '" + field + "' is unknown");
+        }
+      }
+    } catch (IOException e) {
+      throw new IllegalArgumentException("no request for a snapshot: " + e.getMessage(), e);
+    }
+    return new SnapshotRequest(
+        table.isEmpty() ? Optional.empty() : Optional.of(new TableName(database, table)),
+        keys,
+        watermark);
+  }
+}

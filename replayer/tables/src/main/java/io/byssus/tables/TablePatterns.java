@@ -1,0 +1,52 @@
+package io.byssus.tables;
+
+import java.util.List;
+import java.util.Locale;
+
+/** Which tables are meant: {@code DATABASE.TABLE} each, in which * stands for any characters. */
+public final class TablePatterns {
+  private final List<String> patterns;
+
+  /** The tables that any of the patterns names; without a pattern, all. */
+  public TablePatterns(List<String> patterns) {
+    this.patterns = List.copyOf(patterns);
+  }
+
+  /** Whether a table is meant. */
+  public boolean match(TableName table) {
+    return patterns.isEmpty()
+        || patterns.stream().anyMatch(pattern -> matches(pattern, table.toString()));
+  }
+
+  /**
+   * Whether one of the patterns, read as {@code DATABASE.TABLE.COLUMN}, names a column, in any
+   * letter case.
+   */
+  public boolean matchColumn(TableName table, String column) {
+    String name = (table + "." + column).toLowerCase(Locale.ROOT);
+    return patterns.stream().anyMatch(pattern -> matches(pattern.toLowerCase(Locale.ROOT), name));
+  }
+
+  /** A regular expression would take for ever where somebody writes many stars. */
+  private static boolean matches(String pattern, String text) {
+    int star = -1;
+    int retried = 0;
+    int p = 0;
+    int t = 0;
+    while (t < text.length()) {
+      if (p < pattern.length() && pattern.charAt(p) == '*') {
+        star = p++;
+        retried = t;
+      } else if (p < pattern.length() && pattern.charAt(p) == text.charAt(t)) {
+        p++;
+        t++;
+      } else if (star >= 0) {
+        p = star + 1;
+        t = ++retried;
+      } else {
+        return false;
+      }
+    }
+    return pattern.substring(p).chars().allMatch(c -> c == '*');
+  }
+}

@@ -1,0 +1,90 @@
+package io.byssus.tables;
+
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * What everything is called that belongs to one generation of a view.
+ *
+ * @param cluster the cluster's name
+ * @param view the definition's name
+ * @param generation its number, which no other generation has
+ */
+public record ViewNames(String cluster, String view, int generation) {
+  /** What its topics and groups begin with, before a dot. */
+  public String application() {
+    return cluster
+        + "."
+        + DocumentNotifications.VIEWS
+        + "."
+        + view
+        + "."
+        + Integer.toUnsignedString(generation);
+  }
+
+  /** What its topics and groups begin with, a dot included. */
+  public String prefix() {
+    return application() + ".";
+  }
+
+  /** Its topics that have the form of a table's. */
+  public ChangeTopics topics() {
+    return new ChangeTopics(prefix());
+  }
+
+  /** The documents, as a table's topic has rows. */
+  public TableName documents() {
+    return new TableName("results", view);
+  }
+
+  /** References that are still to be followed, in the same form. */
+  public TableName pages() {
+    return new TableName("pages", view);
+  }
+
+  /** The keys of documents that may have changed. */
+  public String notifications() {
+    return DocumentNotifications.topic(topics());
+  }
+
+  /** Changes that cannot be read, and documents that the store could not take. */
+  public String deadLetters() {
+    return prefix() + "dead-letters";
+  }
+
+  /** Who indexes the changes of a source. */
+  public String indexers(String source) {
+    return prefix() + "indexers." + source;
+  }
+
+  /** Who follows pages. */
+  public String pagers() {
+    return prefix() + "pagers";
+  }
+
+  /** Who computes documents. */
+  public String workers() {
+    return prefix() + "workers";
+  }
+
+  /** Who carries documents to where they are served. */
+  public String sink() {
+    return prefix() + "sink";
+  }
+
+  /** All groups of a view that reads these sources. */
+  public List<String> groups(Stream<String> sources) {
+    return Stream.concat(sources.map(this::indexers), Stream.of(pagers(), workers(), sink()))
+        .toList();
+  }
+
+  /** The namespace of the mirrored rows. */
+  public String rowNamespace() {
+    return "_rows-" + view + "-" + Integer.toUnsignedString(generation);
+  }
+
+  /** The namespace of the documents. */
+  public String documentNamespace() {
+    return "_view-" + view + "-" + Integer.toUnsignedString(generation);
+  }
+}

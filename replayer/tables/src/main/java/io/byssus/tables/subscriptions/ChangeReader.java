@@ -1,0 +1,131 @@
+package io.byssus.tables.subscriptions;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import io.byssus.proto.changes.v1.Change;
+import io.byssus.proto.changes.v1.ChangeKind;
+import io.byssus.tables.RowKey;
+import io.byssus.tables.TableRecord;
+import io.byssus.tables.TableRecordReader;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+
+/** Reads the records of a table's topic as subscribers get them: rows before and after. */
+final class ChangeReader {
+  private static final JsonFactory JSON = new JsonFactory();
+
+  private ChangeReader() {}
+
+  /**
+   * A change as it was read. It has no kind where nothing has happened to the table, as of a
+   * watermark.
+   *
+   * @param change all but its table, generation and place in the topic
+   * @param row the row's key in the store; empty where the change is the table's
+   * @param committed where the database committed it
+   */
+  record ReadChange(Change.Builder change, Optional<RowKey> row, CommitPosition committed) {}
+
+  /**
+   * Reads a record.
+   *
+   * @param value null: a tombstone, which is read as a deletion
+   * @throws IllegalArgumentException if no change source writes such a record
+   */
+  static ReadChange read(byte[] key, byte[] value) {
+    TableRecord record = TableRecordReader.read(key, value);
+    var change = Change.newBuilder();
+    if (record instanceof TableRecord.EndOfSnapshot end) {
+      // Of some rows alone it says nothing of the others, which a copy would forget.
+      if (end.partitionKeys().isEmpty()) {
+        change.setKind(ChangeKind.SNAPSHOT_ENDED).setSnapshotBegin(end.begin());
+      }
+      return new ReadChange(change, Optional.empty(), CommitPosition.UNKNOWN);
+    }
+    if (record instanceof TableRecord.Truncated) {
+      change.setKind(ChangeKind.TRUNCATED);
+      return new ReadChange(change, Optional.empty(), CommitPosition.UNKNOWN);
+    }
+    if (record instanceof TableRecord.Watermark) {
+      return new ReadChange(change, Optional.empty(), CommitPosition.UNKNOWN);
+    }
+    change.setKey(text(key, 0, key.length));
+    boolean deleted = record instanceof TableRecord.Deleted;
+    change.setKind(deleted ? ChangeKind.DELETED : ChangeKind.WRITTEN);
+    CommitPosition committed = CommitPosition.UNKNOWN;
+    if (value != null) {
+      try (JsonParser parser = JSON.createParser(value)) {
+        committed = readEnvelope(parser, value, change);
+      } catch (IOException e) {
+        throw new IllegalArgumentException("a change that no change source writes: " + e, e);
+      }
+    }
+    return new ReadChange(change, Optional.of(row(record)), committed);
+  }
+
+  private static RowKey row(TableRecord record) {
+    if (record instanceof TableRecord.Written written) {
+      return written.key();
+    }
+    if (record instanceof TableRecord.TooLarge tooLarge) {
+      return tooLarge.key();
+    }
+    return ((TableRecord.Deleted) record).key();
+  }
+
+  private static CommitPosition readEnvelope(JsonParser parser, byte[] value, Change.Builder change)
+      throws IOException {
+    CommitPosition committed = CommitPosition.UNKNOWN;
+    parser.nextToken();
+    while (parser.nextToken() == JsonToken.FIELD_NAME) {
+      String field = parser.currentName();
+      JsonToken token = parser.nextToken();
+      if (token == JsonToken.START_OBJECT && field.equals("source")) {
+        committed = readSource(parser, change);
+      } else if (token == JsonToken.START_OBJECT) {
+        int from = (int) parser.currentTokenLocation().getByteOffset();
+        parser.skipChildren();
+        int to = (int) parser.currentLocation().getByteOffset();
+        switch (field) {
+          case "before" -> change.setBefore(text(value, from, to));
+          case "after" -> change.setAfter(text(value, from, to));
+          default -> {}
+        }
+      } else if (field.equals("op")) {
+        change.setSnapshot(parser.getText().equals("r"));
+      } else {
+        parser.skipChildren();
+      }
+    }
+    return committed;
+  }
+
+  private static CommitPosition readSource(JsonParser parser, Change.Builder change)
+      throws IOException {
+    long file = 0;
+    long position = 0;
+    int row = 0;
+    while (parser.nextToken() == JsonToken.FIELD_NAME) {
+      String field = parser.currentName();
+      JsonToken token = parser.nextToken();
+      if (!token.isScalarValue() || token == JsonToken.VALUE_NULL) {
+        parser.skipChildren();
+        continue;
+      }
+      switch (field) {
+        case "ts_ms" -> change.setCommitMs(parser.getValueAsLong());
+        case "file" -> file = CommitPosition.fileNumber(parser.getText());
+        case "pos" -> position = parser.getValueAsLong();
+        case "row" -> row = parser.getValueAsInt();
+        default -> {}
+      }
+    }
+    return new CommitPosition(file, position, row);
+  }
+
+  private static String text(byte[] json, int from, int to) {
+    return new String(json, from, to - from, StandardCharsets.UTF_8);
+  }
+}

@@ -1,0 +1,124 @@
+package io.byssus.tables.subscriptions;
+
+import io.byssus.proto.internal.v1.PartitionPosition;
+import io.byssus.tables.ChangeTopics;
+import io.byssus.tables.TableName;
+import io.byssus.tables.TablePatterns;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.kafka.clients.consumer.CloseOptions;
+import org.apache.kafka.clients.consumer.Consumer;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.ConsumerRecords;
+import org.apache.kafka.common.PartitionInfo;
+import org.apache.kafka.common.TopicPartition;
+
+/** The tables that one subscriber reads, of one generation of a change source. One thread's. */
+final class SubscribedTables implements AutoCloseable {
+  private static final Duration KAFKA_LIMIT = Duration.ofSeconds(10);
+  private static final Duration CLOSE_LIMIT = Duration.ofSeconds(1);
+
+  private final Consumer<byte[], byte[]> consumer;
+  private final ChangeTopics topics;
+  private final TablePatterns wanted;
+  private final SubscriptionPlace place;
+  private final Map<TopicPartition, TableName> assigned = new HashMap<>();
+
+  /**
+   * Reads nothing yet.
+   *
+   * @param consumer of no group; closed with this
+   * @param place where to begin; moved on by the subscription
+   */
+  SubscribedTables(
+      Consumer<byte[], byte[]> consumer,
+      ChangeTopics topics,
+      TablePatterns wanted,
+      SubscriptionPlace place) {
+    this.consumer = consumer;
+    this.topics = topics;
+    this.wanted = wanted;
+    this.place = place;
+  }
+
+  /**
+   * Finds tables that were added.
+   *
+   * @param atEnd whether those that the place does not know are read from their ends on
+   */
+  void look(boolean atEnd) {
+    List<TopicPartition> added = new ArrayList<>();
+    for (Map.Entry<String, List<PartitionInfo>> topic :
+        consumer.listTopics(KAFKA_LIMIT).entrySet()) {
+      Optional<TableName> table = topics.table(topic.getKey()).filter(wanted::match);
+      for (PartitionInfo partition :
+          table.isPresent() ? topic.getValue() : List.<PartitionInfo>of()) {
+        var number = new TopicPartition(topic.getKey(), partition.partition());
+        if (assigned.putIfAbsent(number, table.get()) == null) {
+          added.add(number);
+        }
+      }
+    }
+    if (!added.isEmpty()) {
+      consumer.assign(assigned.keySet());
+      begin(added, atEnd);
+    }
+  }
+
+  private void begin(List<TopicPartition> added, boolean atEnd) {
+    Set<TopicPartition> unknown = new HashSet<>();
+    for (TopicPartition partition : added) {
+      TableName table = assigned.get(partition);
+      Optional<PartitionPosition> known = place.of(table, partition.partition());
+      if (known.isPresent()) {
+        consumer.seek(partition, known.get().getNextOffset());
+      } else {
+        unknown.add(partition);
+      }
+    }
+    Map<TopicPartition, Long> begins =
+        atEnd
+            ? consumer.endOffsets(unknown, KAFKA_LIMIT)
+            : consumer.beginningOffsets(unknown, KAFKA_LIMIT);
+    begins.forEach(
+        (partition, offset) -> {
+          consumer.seek(partition, offset);
+          place.set(
+              assigned.get(partition),
+              partition.partition(),
+              PartitionPosition.newBuilder().setNextOffset(offset).build());
+        });
+  }
+
+  /** Whether none is known yet; then there is nothing to poll. */
+  boolean isEmpty() {
+    return assigned.isEmpty();
+  }
+
+  /** The next records, if any come in time. */
+  ConsumerRecords<byte[], byte[]> poll(Duration limit) {
+    return consumer.poll(limit);
+  }
+
+  /** The table of a record. */
+  TableName table(ConsumerRecord<byte[], byte[]> record) {
+    return assigned.get(new TopicPartition(record.topic(), record.partition()));
+  }
+
+  /** Whether everything was read that lies in the topics now. */
+  boolean atEnd() {
+    return consumer.endOffsets(assigned.keySet(), KAFKA_LIMIT).entrySet().stream()
+        .allMatch(end -> consumer.position(end.getKey(), KAFKA_LIMIT) >= end.getValue());
+  }
+
+  @Override
+  public void close() {
+    consumer.close(CloseOptions.timeout(CLOSE_LIMIT));
+  }
+}

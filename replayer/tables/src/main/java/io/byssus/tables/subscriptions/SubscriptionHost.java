@@ -1,0 +1,209 @@
+package io.byssus.tables.subscriptions;
+
+import io.byssus.definitions.family.DispatcherContext;
+import io.byssus.definitions.family.ServedGenerations;
+import io.byssus.model.ByssusException;
+import io.byssus.model.ErrorCode;
+import io.byssus.model.GrpcErrors;
+import io.byssus.proto.changes.v1.SubscribeRequest;
+import io.byssus.proto.changes.v1.SubscribeResponse;
+import io.byssus.runtime.kafka.KafkaClients;
+import io.byssus.tables.ChangeTopics;
+import io.byssus.tables.TablePatterns;
+import io.byssus.tables.subscriptions.Subscription.Subscriber;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntFunction;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs the subscriptions of one dispatcher, each with its own consumer and thread. */
+public final class SubscriptionHost implements AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(SubscriptionHost.class);
+
+  /** The most that a subscriber holds: fetched records, and a response made of them. */
+  private static final long SUBSCRIBER_BYTES = 8L << 20;
+
+  private static final int FETCHED_BYTES = 2 << 20;
+  private static final int MIN_SUBSCRIBERS = 4;
+
+  private final KafkaClients kafka;
+  private final int maxSubscribers;
+  private final ThreadPoolExecutor threads;
+  private final Set<OpenSubscription> open = ConcurrentHashMap.newKeySet();
+  private volatile boolean closed;
+
+  /** Creates a host whose subscribers together hold at most {@code memoryBytes}. */
+  public SubscriptionHost(KafkaClients kafka, long memoryBytes) {
+    this.kafka = kafka;
+    this.maxSubscribers = (int) Math.max(MIN_SUBSCRIBERS, memoryBytes / SUBSCRIBER_BYTES);
+    AtomicInteger number = new AtomicInteger();
+    this.threads =
+        new ThreadPoolExecutor(
+            0,
+            maxSubscribers,
+            1,
+            TimeUnit.SECONDS,
+            new SynchronousQueue<>(),
+            task -> {
+              Thread thread = new Thread(task, "subscriber-" + number.incrementAndGet());
+              thread.setDaemon(true);
+              return thread;
+            });
+  }
+
+  /** Returns the dispatcher's host. All families share it, and so share its memory limit. */
+  public static SubscriptionHost of(DispatcherContext context) {
+    return context.streamHost(
+        SubscriptionHost.class,
+        () -> {
+          var host = new SubscriptionHost(context.kafka(), Runtime.getRuntime().maxMemory() / 8);
+          context
+              .metrics()
+              .gauge("byssus.dispatcher.subscribers", host, SubscriptionHost::subscribers);
+          return host;
+        });
+  }
+
+  /** The number of open subscriptions. */
+  public int subscribers() {
+    return open.size();
+  }
+
+  /**
+   * Streams a definition's topics, which must have the format of change topics.
+   *
+   * @param request its source is the definition's name
+   * @param served which generation of the definition serves
+   * @param topics of a generation
+   */
+  public void subscribe(
+      SubscribeRequest request,
+      StreamObserver<SubscribeResponse> caller,
+      ServedGenerations served,
+      IntFunction<ChangeTopics> topics) {
+    var subscriber = new OpenSubscription((ServerCallStreamObserver<SubscribeResponse>) caller);
+    var subscription =
+        new Subscription(
+            request,
+            subscriber,
+            served,
+            (place, wanted) -> open(topics.apply(place.generation()), place, wanted));
+    try {
+      threads.execute(() -> run(subscription, subscriber));
+    } catch (RejectedExecutionException e) {
+      throw closed
+          ? stopping()
+          : new ByssusException(
+              ErrorCode.OVERLOADED,
+              "this dispatcher has "
+                  + maxSubscribers
+                  + " subscribers, as many as its memory allows; ask another, or give it more");
+    }
+  }
+
+  private void run(Subscription subscription, OpenSubscription subscriber) {
+    open.add(subscriber);
+    try {
+      subscription.run();
+      if (closed) {
+        subscriber.fail(stopping());
+      }
+    } catch (ByssusException e) {
+      subscriber.fail(e);
+    } catch (InterruptedException e) {
+      subscriber.fail(stopping());
+    } catch (RuntimeException e) {
+      log.error("A subscription ended by a fault", e);
+      subscriber.fail(new ByssusException(ErrorCode.INTERNAL_FAULT, "the subscription failed", e));
+    } finally {
+      open.remove(subscriber);
+    }
+  }
+
+  private static ByssusException stopping() {
+    return new ByssusException(
+        ErrorCode.SHUTTING_DOWN, "this dispatcher is stopping; go on with the last cursor");
+  }
+
+  private SubscribedTables open(
+      ChangeTopics topics, SubscriptionPlace place, TablePatterns wanted) {
+    Map<String, Object> settings = new HashMap<>();
+    settings.put("client.id", "byssus-subscriber");
+    settings.put("isolation.level", "read_committed");
+    settings.put("auto.offset.reset", "earliest");
+    settings.put("allow.auto.create.topics", false);
+    settings.put("fetch.max.bytes", FETCHED_BYTES);
+    settings.put("max.partition.fetch.bytes", FETCHED_BYTES / 4);
+    return new SubscribedTables(
+        new KafkaConsumer<>(
+            kafka.with(settings), new ByteArrayDeserializer(), new ByteArrayDeserializer()),
+        topics,
+        wanted,
+        place);
+  }
+
+  /** Ends all subscriptions; their callers go on elsewhere. */
+  @Override
+  public void close() {
+    closed = true;
+    open.forEach(OpenSubscription::wake);
+    threads.shutdown();
+  }
+
+  /** A caller, as the subscription's thread sees it. */
+  private final class OpenSubscription implements Subscriber {
+    private final ServerCallStreamObserver<SubscribeResponse> caller;
+
+    OpenSubscription(ServerCallStreamObserver<SubscribeResponse> caller) {
+      this.caller = caller;
+      caller.setOnReadyHandler(this::wake);
+      caller.setOnCancelHandler(this::wake);
+    }
+
+    synchronized void wake() {
+      notifyAll();
+    }
+
+    @Override
+    public synchronized boolean awaitReady() throws InterruptedException {
+      while (!caller.isReady() && !caller.isCancelled() && !closed) {
+        wait();
+      }
+      return !caller.isCancelled() && !closed;
+    }
+
+    @Override
+    public synchronized void rest(Duration limit) throws InterruptedException {
+      long end = System.nanoTime() + limit.toNanos();
+      for (long left = limit.toNanos();
+          left > 0 && !caller.isCancelled() && !closed;
+          left = end - System.nanoTime()) {
+        TimeUnit.NANOSECONDS.timedWait(this, left);
+      }
+    }
+
+    @Override
+    public void send(SubscribeResponse response) {
+      caller.onNext(response);
+    }
+
+    void fail(ByssusException reason) {
+      if (!caller.isCancelled()) {
+        caller.onError(GrpcErrors.toGrpc(reason));
+      }
+    }
+  }
+}

@@ -1,0 +1,108 @@
+package io.byssus.tables.subscriptions;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.byssus.model.ByssusException;
+import io.byssus.proto.internal.v1.PartitionPosition;
+import io.byssus.proto.internal.v1.SubscriptionCursor;
+import io.byssus.proto.internal.v1.TablePosition;
+import io.byssus.tables.RowKey;
+import io.byssus.tables.TableName;
+import java.util.Base64;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** How far a subscriber is: what its cursor says. Not thread-safe. */
+final class SubscriptionPlace {
+  private final int generation;
+  private final Optional<SubscriptionPlace> previous;
+  private final Map<String, Map<Integer, PartitionPosition>> tables = new TreeMap<>();
+
+  /** The place before all changes of a generation. */
+  SubscriptionPlace(int generation) {
+    this(generation, Optional.empty());
+  }
+
+  private SubscriptionPlace(int generation, Optional<SubscriptionPlace> previous) {
+    this.generation = generation;
+    this.previous = previous;
+  }
+
+  /**
+   * The place of a cursor.
+   *
+   * @throws ByssusException INVALID_REQUEST where it is none of ours
+   */
+  static SubscriptionPlace read(String cursor) {
+    try {
+      return of(SubscriptionCursor.parseFrom(Base64.getUrlDecoder().decode(cursor)));
+    } catch (IllegalArgumentException | InvalidProtocolBufferException e) {
+      throw ByssusException.invalid(
+          "cursor", "must be as a response had it; leave it out to begin anew");
+    }
+  }
+
+  private static SubscriptionPlace of(SubscriptionCursor stored) {
+    var place =
+        new SubscriptionPlace(
+            stored.getGeneration(),
+            stored.hasPrevious() ? Optional.of(of(stored.getPrevious())) : Optional.empty());
+    for (TablePosition table : stored.getTablesList()) {
+      place.tables.put(table.getTable(), new TreeMap<>(table.getPartitionsMap()));
+    }
+    return place;
+  }
+
+  /** The place before all changes of a later generation, which knows what this one has seen. */
+  SubscriptionPlace next(int later) {
+    var seen = new SubscriptionPlace(generation);
+    seen.tables.putAll(tables);
+    return new SubscriptionPlace(later, Optional.of(seen));
+  }
+
+  /** Whether a change of a row was sent before, in the generation before this one. */
+  boolean had(TableName table, RowKey row, CommitPosition committed) {
+    int partitions = previous.map(place -> place.partitions(table)).orElse(0);
+    if (partitions == 0 || committed.equals(CommitPosition.UNKNOWN)) {
+      return false;
+    }
+    PartitionPosition last = previous.get().of(table, row.partition(partitions)).orElseThrow();
+    var seen =
+        new CommitPosition(last.getCommitFile(), last.getCommitPosition(), last.getCommitRow());
+    return committed.compareTo(seen) <= 0;
+  }
+
+  /** The generation that it is in. */
+  int generation() {
+    return generation;
+  }
+
+  /** How far it is in a partition; empty: at its beginning. */
+  Optional<PartitionPosition> of(TableName table, int partition) {
+    return Optional.ofNullable(tables.getOrDefault(table.toString(), Map.of()).get(partition));
+  }
+
+  /** Moves on in a partition. */
+  void set(TableName table, int partition, PartitionPosition position) {
+    tables.computeIfAbsent(table.toString(), name -> new TreeMap<>()).put(partition, position);
+  }
+
+  private int partitions(TableName table) {
+    return tables.getOrDefault(table.toString(), Map.of()).size();
+  }
+
+  /** The cursor that says so. */
+  String cursor() {
+    return Base64.getUrlEncoder().withoutPadding().encodeToString(stored().toByteArray());
+  }
+
+  private SubscriptionCursor stored() {
+    var cursor = SubscriptionCursor.newBuilder().setGeneration(generation);
+    previous.ifPresent(place -> cursor.setPrevious(place.stored()));
+    tables.forEach(
+        (table, partitions) ->
+            cursor.addTables(
+                TablePosition.newBuilder().setTable(table).putAllPartitions(partitions)));
+    return cursor.build();
+  }
+}

@@ -1,0 +1,147 @@
+package io.byssus.tables;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.byssus.kafka.EmbeddedKafka;
+import io.byssus.runtime.kafka.KafkaClients;
+import io.byssus.tables.TopicClock.Stage;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class TopicClockTest {
+  private static final long LOOKS = 100;
+
+  @TempDir static Path directory;
+  private static EmbeddedKafka kafka;
+  private static KafkaClients config;
+  private static Admin admin;
+
+  @BeforeAll
+  static void start() throws Exception {
+    kafka = EmbeddedKafka.start(directory.resolve("kafka"));
+    config = new KafkaClients(kafka.bootstrapServers());
+    admin = Admin.create(config.with(Map.of()));
+  }
+
+  @AfterAll
+  static void stop() {
+    admin.close();
+    kafka.close();
+  }
+
+  @Test
+  void whatNoReaderGetsIsNotWaitedFor() throws Exception {
+    TopicPartition partition = topic("aborted");
+    try (var producer = producer("aborted")) {
+      producer.beginTransaction();
+      send(producer, partition);
+      producer.commitTransaction();
+      producer.beginTransaction();
+      send(producer, partition);
+      producer.flush();
+      producer.abortTransaction();
+    }
+    // The only record that readers get; a mark, an aborted record and its mark come after it.
+    commit(partition, 1);
+
+    assertTrue(begins(partition));
+  }
+
+  @Test
+  void aRecordThatWasNotProcessedIsWaitedFor() throws Exception {
+    TopicPartition partition = topic("open");
+    try (var producer = producer("open")) {
+      producer.beginTransaction();
+      send(producer, partition);
+      send(producer, partition);
+      producer.commitTransaction();
+    }
+    commit(partition, 1);
+    TopicClock time = clock(partition);
+    for (int i = 0; i < LOOKS / 4; i++) {
+      time.step();
+      assertFalse(time.begun());
+      TimeUnit.MILLISECONDS.sleep(100);
+    }
+    assertEquals(2, time.lag());
+
+    commit(partition, 2);
+    assertTrue(begins(partition));
+  }
+
+  @Test
+  void recordsThatKafkaHasDeletedAreNotWaitedFor() throws Exception {
+    TopicPartition partition = topic("deleted");
+    try (var producer = producer("deleted")) {
+      producer.beginTransaction();
+      send(producer, partition);
+      send(producer, partition);
+      producer.commitTransaction();
+    }
+    commit(partition, 1);
+    admin.deleteRecords(Map.of(partition, RecordsToDelete.beforeOffset(3))).all().get();
+
+    assertTrue(begins(partition));
+  }
+
+  private static boolean begins(TopicPartition partition) throws Exception {
+    TopicClock time = clock(partition);
+    for (int i = 0; i < LOOKS && !time.begun(); i++) {
+      TimeUnit.MILLISECONDS.sleep(100);
+      time.step();
+    }
+    return time.begun();
+  }
+
+  private static TopicClock clock(TopicPartition partition) {
+    return new TopicClock(
+        admin,
+        config,
+        Clock.systemUTC(),
+        List.of(new Stage("readers-of-" + partition.topic(), List.of(partition))));
+  }
+
+  private static TopicPartition topic(String name) throws Exception {
+    admin.createTopics(List.of(new NewTopic(name, 1, (short) 1))).all().get();
+    return new TopicPartition(name, 0);
+  }
+
+  private static KafkaProducer<byte[], byte[]> producer(String id) {
+    var bytes = new ByteArraySerializer();
+    var producer = new KafkaProducer<>(config.with(Map.of("transactional.id", id)), bytes, bytes);
+    producer.initTransactions();
+    return producer;
+  }
+
+  private static void send(KafkaProducer<byte[], byte[]> producer, TopicPartition partition) {
+    // What fails is thrown with the end of the transaction.
+    var unused =
+        producer.send(
+            new ProducerRecord<>(partition.topic(), partition.partition(), null, new byte[1]));
+  }
+
+  private static void commit(TopicPartition partition, long offset) throws Exception {
+    admin
+        .alterConsumerGroupOffsets(
+            "readers-of-" + partition.topic(), Map.of(partition, new OffsetAndMetadata(offset)))
+        .all()
+        .get();
+  }
+}

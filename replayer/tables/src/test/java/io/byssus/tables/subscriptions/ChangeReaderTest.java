@@ -1,0 +1,27 @@
+package io.byssus.tables.subscriptions;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.byssus.proto.changes.v1.ChangeKind;
+import io.byssus.tables.ControlRecords;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class ChangeReaderTest {
+  private static ChangeKind endOfSnapshot(List<String> partitionKeys) {
+    return ChangeReader.read(
+            ControlRecords.endOfSnapshotKey(partitionKeys),
+            ControlRecords.endOfSnapshot(7, partitionKeys))
+        .change()
+        .getKind();
+  }
+
+  @Test
+  void onlyTheEndOfAWholeSnapshotTellsWhichRowsAreNoMore() {
+    assertEquals(ChangeKind.SNAPSHOT_ENDED, endOfSnapshot(List.of()));
+    assertEquals(
+        ChangeKind.CHANGE_KIND_UNSPECIFIED,
+        endOfSnapshot(List.of("3")),
+        "a copy would lose all rows that were not read anew");
+  }
+}

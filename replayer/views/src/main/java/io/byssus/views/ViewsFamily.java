@@ -1,0 +1,49 @@
+package io.byssus.views;
+
+import io.byssus.definitions.DefinitionKind;
+import io.byssus.definitions.family.DispatcherContext;
+import io.byssus.definitions.family.Family;
+import io.byssus.definitions.family.GenerationRun;
+import io.byssus.definitions.family.OperationTask;
+import io.byssus.definitions.family.ReplayerContext;
+import io.byssus.definitions.family.RunnableGeneration;
+import io.byssus.views.run.ViewExplanation;
+import io.byssus.views.run.ViewRun;
+import io.byssus.views.run.ViewVerification;
+import io.byssus.views.service.ViewService;
+import io.byssus.views.spec.ViewSpec;
+import io.grpc.BindableService;
+import java.util.List;
+
+/** Registers materialised views. */
+public final class ViewsFamily implements Family {
+  @Override
+  public List<DefinitionKind<?>> kinds() {
+    return List.of(ViewSpec.KIND);
+  }
+
+  @Override
+  public List<BindableService> dispatcherServices(DispatcherContext context) {
+    return List.of(context.closeAtStop("views", new ViewService(context)));
+  }
+
+  @Override
+  public GenerationRun start(RunnableGeneration generation, ReplayerContext context) {
+    return ViewRun.start(generation, context);
+  }
+
+  @Override
+  public String operate(OperationTask task, RunnableGeneration generation, ReplayerContext context)
+      throws Exception {
+    return switch (task.kind()) {
+      case ViewVerification.KIND -> ViewVerification.run(task, generation, context);
+      case ViewExplanation.KIND -> ViewExplanation.run(task, generation, context);
+      default -> Family.super.operate(task, generation, context);
+    };
+  }
+
+  @Override
+  public void remove(RunnableGeneration generation, ReplayerContext context) {
+    ViewRun.remove(generation, context);
+  }
+}

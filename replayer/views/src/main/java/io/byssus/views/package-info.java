@@ -1,0 +1,2 @@
+/** Materialised views. */
+package io.byssus.views;

@@ -1,0 +1,156 @@
+package io.byssus.views.service;
+
+import io.byssus.definitions.DefinitionName;
+import io.byssus.definitions.family.StoredGenerations;
+import io.byssus.definitions.yaml.Definitions;
+import io.byssus.model.ByssusException;
+import io.byssus.proto.definitions.v1.Generation;
+import io.byssus.proto.views.v1.SourceChange;
+import io.byssus.proto.views.v1.SourceFreshness;
+import io.byssus.runtime.kafka.KafkaClients;
+import io.byssus.tables.TableName;
+import io.byssus.tables.TopicClock;
+import io.byssus.tables.ViewNames;
+import io.byssus.views.spec.ViewSource;
+import io.byssus.views.spec.ViewSpec;
+import java.time.Clock;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.TopicPartition;
+
+/** How far a view is with what its sources have captured, by the offsets that its tasks commit. */
+final class ViewProgress {
+  private static final long POLL_MILLIS = 50;
+
+  private final Admin admin;
+  private final KafkaClients kafka;
+  private final Clock clock;
+  private final ViewNames names;
+  private final List<ViewSource> sources;
+
+  /**
+   * Finds the generation of a view that serves.
+   *
+   * @throws ByssusException DEFINITION_NOT_FOUND
+   */
+  ViewProgress(
+      Admin admin,
+      KafkaClients kafka,
+      Clock clock,
+      String cluster,
+      StoredGenerations views,
+      String view) {
+    Generation generation = views.find(view);
+    ViewSpec spec = Definitions.readStored(generation.getYaml(), ViewSpec.KIND);
+    Map<DefinitionName, Integer> inputs = new HashMap<>();
+    generation
+        .getInputsList()
+        .forEach(
+            input ->
+                inputs.put(
+                    new DefinitionName(input.getKind(), input.getName()), input.getGeneration()));
+    this.admin = admin;
+    this.kafka = kafka;
+    this.clock = clock;
+    this.names = new ViewNames(cluster, view, generation.getNumber());
+    this.sources = ViewSource.of(cluster, spec, inputs::get);
+  }
+
+  /**
+   * Waits until documents show some changes.
+   *
+   * @param waits whether to wait on
+   * @return whether they do
+   */
+  boolean await(List<SourceChange> changes, BooleanSupplier waits)
+      throws ExecutionException, InterruptedException {
+    for (SourceChange change : changes) {
+      if (sources.stream().noneMatch(source -> source.name().equals(change.getSource()))) {
+        throw ByssusException.invalid(
+            "changes",
+            "the view does not read the change source '"
+                + change.getSource()
+                + "'; it reads "
+                + sources.stream().map(ViewSource::name).toList());
+      }
+    }
+    for (ViewSource source : sources) {
+      Map<TopicPartition, Long> offsets = new HashMap<>();
+      for (SourceChange change : changes) {
+        if (change.getSource().equals(source.name())) {
+          offsets.merge(place(source, change), change.getOffset() + 1, Math::max);
+        }
+      }
+      if (!offsets.isEmpty() && !await(clock(source, offsets), waits)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private static TopicPartition place(ViewSource source, SourceChange change) {
+    TableName table = TableName.parse(change.getTable());
+    int generation = source.generation();
+    if (!source.tables().contains(table)) {
+      throw ByssusException.invalid("changes", "the view does not read " + table);
+    }
+    if (generation != change.getGeneration()) {
+      throw ByssusException.invalid(
+          "changes",
+          "the view reads generation "
+              + generation
+              + " of "
+              + source.name()
+              + ", and not "
+              + change.getGeneration());
+    }
+    return new TopicPartition(source.topics().topic(table), change.getPartition());
+  }
+
+  /** How fresh the documents are, as far as that is found out while it may wait. */
+  SourceFreshness freshness(ViewSource source, BooleanSupplier waits)
+      throws ExecutionException, InterruptedException {
+    TopicClock time = clock(source, Map.of());
+    SourceFreshness.Builder freshness = SourceFreshness.newBuilder().setSource(source.name());
+    if (await(time, waits)) {
+      freshness.setAsOfMs(time.earliest());
+    }
+    return freshness.setRecordsBehind(time.lag()).build();
+  }
+
+  List<ViewSource> sources() {
+    return sources;
+  }
+
+  private boolean await(TopicClock time, BooleanSupplier waits)
+      throws ExecutionException, InterruptedException {
+    time.step();
+    while (!time.begun()) {
+      if (!waits.getAsBoolean()) {
+        return false;
+      }
+      TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+      time.step();
+    }
+    return true;
+  }
+
+  private TopicClock clock(ViewSource source, Map<TopicPartition, Long> first)
+      throws ExecutionException, InterruptedException {
+    return new TopicClock(admin, kafka, clock, source.stages(names, this::partitions), first);
+  }
+
+  private List<TopicPartition> partitions(String topic)
+      throws ExecutionException, InterruptedException {
+    TopicDescription found = admin.describeTopics(List.of(topic)).allTopicNames().get().get(topic);
+    return found.partitions().stream()
+        .map(partition -> new TopicPartition(topic, partition.partition()))
+        .toList();
+  }
+}

@@ -1,0 +1,209 @@
+package io.byssus.views.service;
+
+import io.byssus.definitions.family.DispatcherContext;
+import io.byssus.definitions.family.StoredGenerations;
+import io.byssus.model.ByssusException;
+import io.byssus.model.ErrorCode;
+import io.byssus.model.FieldChecks;
+import io.byssus.model.GrpcErrors;
+import io.byssus.proto.changes.v1.SubscribeRequest;
+import io.byssus.proto.changes.v1.SubscribeResponse;
+import io.byssus.proto.views.v1.AwaitChangesRequest;
+import io.byssus.proto.views.v1.AwaitChangesResponse;
+import io.byssus.proto.views.v1.GetFreshnessRequest;
+import io.byssus.proto.views.v1.GetFreshnessResponse;
+import io.byssus.proto.views.v1.ViewServiceGrpc.ViewServiceImplBase;
+import io.byssus.proto.views.v1.WatchDocumentsRequest;
+import io.byssus.runtime.kafka.KafkaClients;
+import io.byssus.tables.TableName;
+import io.byssus.tables.ViewNames;
+import io.byssus.tables.subscriptions.SubscriptionHost;
+import io.byssus.views.spec.ViewSource;
+import io.byssus.views.spec.ViewSpec;
+import io.grpc.Context;
+import io.grpc.Deadline;
+import io.grpc.stub.StreamObserver;
+import java.time.Clock;
+import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.apache.kafka.clients.admin.Admin;
+
+/** Tells how far views are, and streams their documents. */
+public final class ViewService extends ViewServiceImplBase implements AutoCloseable {
+  private static final int MOST_CHANGES = 1_000;
+
+  /** Each waits on a thread of its own. */
+  private static final int MOST_CALLS = 32;
+
+  private static final long USUAL_WAIT_SECONDS = 10;
+  private static final long FRESHNESS_WAIT_SECONDS = 3;
+
+  private final KafkaClients kafka;
+  private final StoredGenerations views;
+  private final Supplier<String> cluster;
+  private final SubscriptionHost subscriptions;
+  private final ThreadPoolExecutor threads;
+  private volatile boolean closed;
+
+  // Guarded by this; most dispatchers are never asked.
+  private Admin admin;
+
+  /** Creates the service of a dispatcher. */
+  public ViewService(DispatcherContext context) {
+    this.kafka = context.kafka();
+    this.views = context.generations(ViewSpec.NAME);
+    this.cluster = context::clusterName;
+    this.subscriptions = SubscriptionHost.of(context);
+    this.threads =
+        new ThreadPoolExecutor(
+            0,
+            MOST_CALLS,
+            1,
+            TimeUnit.SECONDS,
+            new SynchronousQueue<>(),
+            task -> {
+              Thread thread = new Thread(task, "view-progress");
+              thread.setDaemon(true);
+              return thread;
+            });
+  }
+
+  /** What is done for a call, on a thread of its own. */
+  @FunctionalInterface
+  private interface Answer<T> {
+    T of(ViewProgress view, BooleanSupplier waits) throws ExecutionException, InterruptedException;
+  }
+
+  @Override
+  public void awaitChanges(
+      AwaitChangesRequest request, StreamObserver<AwaitChangesResponse> caller) {
+    FieldChecks fields = new FieldChecks();
+    if (request.getChangesCount() == 0) {
+      fields.problem("changes", "is empty; 1 to " + MOST_CHANGES + " are allowed");
+    }
+    fields.atMost("changes", request.getChangesCount(), MOST_CHANGES, "in one call");
+    for (int i = 0; i < request.getChangesCount(); i++) {
+      try {
+        TableName.parse(request.getChanges(i).getTable());
+      } catch (IllegalArgumentException e) {
+        fields.problem("changes[" + i + "].table", "is " + e.getMessage());
+      }
+    }
+    fields.finish();
+    answer(
+        request.getView(),
+        caller,
+        USUAL_WAIT_SECONDS,
+        (view, waits) -> {
+          if (!view.await(request.getChangesList(), waits)) {
+            throw new ByssusException(
+                ErrorCode.DEADLINE_PASSED,
+                "the view " + request.getView() + " does not show the changes yet; ask again");
+          }
+          return AwaitChangesResponse.getDefaultInstance();
+        });
+  }
+
+  @Override
+  public void getFreshness(
+      GetFreshnessRequest request, StreamObserver<GetFreshnessResponse> caller) {
+    answer(
+        request.getView(),
+        caller,
+        FRESHNESS_WAIT_SECONDS,
+        (view, waits) -> {
+          GetFreshnessResponse.Builder answer = GetFreshnessResponse.newBuilder();
+          for (ViewSource source : view.sources()) {
+            answer.addSources(view.freshness(source, waits));
+          }
+          return answer.build();
+        });
+  }
+
+  @Override
+  public void watchDocuments(
+      WatchDocumentsRequest request, StreamObserver<SubscribeResponse> caller) {
+    if (request.getView().isEmpty()) {
+      throw ByssusException.invalid("view", "is missing: the name of a view");
+    }
+    SubscribeRequest documents =
+        SubscribeRequest.newBuilder()
+            .setSource(request.getView())
+            .addTables("results.*")
+            .setKeyPrefix(request.getKeyPrefix())
+            .setCursor(request.getCursor())
+            .setStart(request.getStart())
+            .build();
+    subscriptions.subscribe(
+        documents,
+        caller,
+        views,
+        generation -> new ViewNames(cluster.get(), request.getView(), generation).topics());
+  }
+
+  private <T> void answer(String view, StreamObserver<T> caller, long seconds, Answer<T> answer) {
+    if (view.isEmpty()) {
+      throw ByssusException.invalid("view", "is missing: the name of a view");
+    }
+    Deadline given = Context.current().getDeadline();
+    Deadline limit = Deadline.after(seconds, TimeUnit.SECONDS);
+    // Some time is left for the answer.
+    Deadline until = given == null ? limit : given.offset(-200, TimeUnit.MILLISECONDS);
+    Context context = Context.current();
+    BooleanSupplier waits = () -> !closed && !context.isCancelled() && !until.isExpired();
+    try {
+      threads.execute(() -> run(view, caller, waits, answer));
+    } catch (RejectedExecutionException e) {
+      throw new ByssusException(
+          closed ? ErrorCode.SHUTTING_DOWN : ErrorCode.OVERLOADED,
+          closed
+              ? "this dispatcher is stopping"
+              : MOST_CALLS + " callers wait for views here already; ask another dispatcher");
+    }
+  }
+
+  private <T> void run(
+      String view, StreamObserver<T> caller, BooleanSupplier waits, Answer<T> answer) {
+    try {
+      var progress =
+          new ViewProgress(admin(), kafka, Clock.systemUTC(), cluster.get(), views, view);
+      caller.onNext(answer.of(progress, waits));
+      caller.onCompleted();
+    } catch (ExecutionException e) {
+      caller.onError(
+          GrpcErrors.toGrpc(
+              new ByssusException(
+                  ErrorCode.LOG_UNAVAILABLE,
+                  "the view's topics cannot be asked: " + e.getCause().getMessage(),
+                  e)));
+    } catch (InterruptedException e) {
+      caller.onError(
+          GrpcErrors.toGrpc(
+              new ByssusException(ErrorCode.SHUTTING_DOWN, "this dispatcher is stopping", e)));
+    } catch (RuntimeException e) {
+      caller.onError(GrpcErrors.toGrpc(GrpcErrors.fromGrpc(e, ErrorCode.INTERNAL_FAULT)));
+    }
+  }
+
+  private synchronized Admin admin() {
+    if (admin == null) {
+      admin = Admin.create(kafka.with(Map.of("client.id", "byssus-view-progress")));
+    }
+    return admin;
+  }
+
+  @Override
+  public synchronized void close() {
+    closed = true;
+    threads.shutdownNow();
+    if (admin != null) {
+      admin.close();
+    }
+  }
+}

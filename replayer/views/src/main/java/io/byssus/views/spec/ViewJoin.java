@@ -1,0 +1,162 @@
+package io.byssus.views.spec;
+
+import io.byssus.runtime.config.Section;
+import io.byssus.runtime.config.Setting;
+import io.byssus.tables.ChangeSourceSpec;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Rows that are joined to those of the table above.
+ *
+ * @param name the field that holds them
+ * @param table where they are
+ * @param many whether there may be several: they hold the primary key of the row above. Else the
+ *     row above holds theirs
+ * @param by the columns that hold the other's primary key, in its order
+ * @param where which of them count, in CEL over {@code row}
+ * @param orderBy the column that orders them; empty: their primary key does
+ * @param descending whether the greatest is the first
+ * @param limit how many there are at the most
+ * @param joins what is joined to them
+ */
+public record ViewJoin(
+    String name,
+    ViewTable table,
+    boolean many,
+    List<String> by,
+    String where,
+    Optional<String> orderBy,
+    boolean descending,
+    int limit,
+    List<ViewJoin> joins) {
+  /** How many rows a list may have. */
+  public static final int MOST_ROWS = 10_000;
+
+  private static final int DEEPEST = 8;
+  private static final int MOST_JOINS = 50;
+  private static final Pattern FIELD = Pattern.compile("[a-zA-Z_][a-zA-Z0-9_]*");
+  private static final Pattern NOTHING = Pattern.compile("(?!)");
+  private static final Pattern COLUMNS = Pattern.compile("[^, ]+( *, *[^, ]+)*");
+
+  public ViewJoin {
+    by = List.copyOf(by);
+    joins = List.copyOf(joins);
+  }
+
+  /** Its table, and those that are joined to it. */
+  Stream<ViewTable> tables() {
+    return Stream.concat(Stream.of(table), joins.stream().flatMap(ViewJoin::tables));
+  }
+
+  /**
+   * Reads what is joined to a table, on all levels.
+   *
+   * @param check is given each join
+   */
+  static List<ViewJoin> readAll(Section spec, ViewTable above, TableCheck check) {
+    List<ViewJoin> joins = readAll(spec, above, check, 1);
+    long count = joins.stream().flatMap(ViewJoin::tables).count();
+    if (count > MOST_JOINS) {
+      spec.problem("joins", "there are " + count + " together; the limit is " + MOST_JOINS);
+    }
+    return joins;
+  }
+
+  private static List<ViewJoin> readAll(
+      Section spec, ViewTable above, TableCheck check, int depth) {
+    if (depth > DEEPEST) {
+      // Also where an alias leads back to what it stands in.
+      spec.matching(
+          "joins", NOTHING, "possible here: they are at most " + DEEPEST + " levels deep");
+      return List.of();
+    }
+    List<ViewJoin> joins =
+        spec.sections("joins", join -> read(join, above, check, depth))
+            .about("what is joined, at most " + DEEPEST + " levels deep")
+            .orElse(List.of());
+    Set<String> names = new HashSet<>();
+    for (ViewJoin join : joins) {
+      if (join != null && !names.add(join.name)) {
+        spec.problem("joins", "two of them are named " + join.name + "; give one another name");
+      }
+    }
+    for (ViewJoin join : joins) {
+      if (join != null && !join.many && join.by.stream().anyMatch(names::contains)) {
+        spec.problem(
+            "joins", "one is named like the column " + join.by + ", which is read after it");
+      }
+    }
+    return joins;
+  }
+
+  private static ViewJoin read(Section join, ViewTable above, TableCheck check, int depth) {
+    String from =
+        join.reference("from", ChangeSourceSpec.KIND.name())
+            .about("the change source of its table; by default that of the table above")
+            .orElse(above.source());
+    Optional<String> one =
+        ViewTable.read(join, "one").about("a table of which one row is joined").optional();
+    Optional<String> many =
+        ViewTable.read(join, "many").about("a table of which several rows are joined").optional();
+    if (one.isPresent() == many.isPresent()) {
+      join.problem(
+          one.isPresent() ? "many" : "one",
+          one.isPresent()
+              ? "only one of one and many can be there"
+              : "missing: the table whose primary key the row above holds; or many, the table whose"
+                  + " rows hold the primary key of the row above");
+    }
+    ViewTable table = new ViewTable(from, one.or(() -> many).orElse("a.a"));
+    ViewJoin joined =
+        new ViewJoin(
+            name(join, table.table()),
+            table,
+            many.isPresent(),
+            List.of(
+                join.matching("by", COLUMNS, "a column, or several with commas between them")
+                    .about(
+                        "the column that holds the primary key of the other: of the row above with"
+                            + " one, of the joined row with many")
+                    .required()
+                    .trim()
+                    .split(" *, *")),
+            RowExpression.read(join, "where", "which rows count", "true"),
+            list(join, "orderBy", many.isPresent(), join.string("orderBy"))
+                .about("the column that orders them; by default their primary key")
+                .optional(),
+            list(join, "descending", many.isPresent(), join.flag("descending"))
+                .about("whether the greatest is the first")
+                .orElse(false),
+            list(join, "limit", many.isPresent(), join.integer("limit", 1, MOST_ROWS))
+                .about("how many there are at the most")
+                .orElse(MOST_ROWS),
+            readAll(join, table, check, depth + 1));
+    check.checkJoin(join, joined, above);
+    return joined;
+  }
+
+  private static String name(Section join, String table) {
+    String own = table.substring(table.indexOf('.') + 1);
+    String name =
+        join.matching("name", FIELD, "a name: letters, digits and _, no digit at the beginning")
+            .about("the field that holds it; by default the table's name")
+            .orElse(own);
+    if (!FIELD.matcher(name).matches()) {
+      join.problem("name", "missing: " + own + " cannot be the name of a field");
+    }
+    return name;
+  }
+
+  /** A setting that only lists have. */
+  private static <T> Setting<T> list(Section join, String key, boolean many, Setting<T> setting) {
+    if (!many && setting.optional().isPresent()) {
+      join.problem(key, "goes with many alone");
+    }
+    return setting;
+  }
+}

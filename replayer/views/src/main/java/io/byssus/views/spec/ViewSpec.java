@@ -1,0 +1,109 @@
+package io.byssus.views.spec;
+
+import io.byssus.definitions.ClassName;
+import io.byssus.definitions.DefinitionKind;
+import io.byssus.definitions.DefinitionName;
+import io.byssus.runtime.config.Section;
+import io.byssus.runtime.config.SettingTree;
+import io.byssus.sinks.SinkSpec;
+import io.byssus.tables.ChangeSourceSpec;
+import io.byssus.tables.TablePatterns;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * A view: a document for each row of a table, with what is joined to it.
+ *
+ * @param root the table
+ * @param where which of its rows have a document, in CEL over {@code row}
+ * @param joins what is joined to it
+ * @param document the document's fields: expressions in CEL over {@code row}, lists and groups of
+ *     such; empty: the row with all that is joined
+ * @param function a class that makes the document, in place of {@code document}
+ * @param partitions among how many partitions the documents are divided
+ */
+public record ViewSpec(
+    ViewTable root,
+    String where,
+    List<ViewJoin> joins,
+    Map<String, Object> document,
+    Optional<String> function,
+    int partitions) {
+  /** The name of the kind. */
+  public static final String NAME = SinkSpec.VIEW;
+
+  /** Its kind. */
+  public static final DefinitionKind<ViewSpec> KIND = checked(TableCheck.NONE);
+
+  private static final int USUAL_PARTITIONS = 4;
+  private static final int MOST_PARTITIONS = 256;
+
+  public ViewSpec {
+    joins = List.copyOf(joins);
+  }
+
+  /** The kind whose definitions are also checked by what their tables are like. */
+  public static DefinitionKind<ViewSpec> checked(TableCheck check) {
+    return new Kind(check);
+  }
+
+  /** All tables that it reads, some perhaps more than once. */
+  public Stream<ViewTable> tables() {
+    return Stream.concat(Stream.of(root), joins.stream().flatMap(ViewJoin::tables));
+  }
+
+  private record Kind(TableCheck check) implements DefinitionKind<ViewSpec> {
+    @Override
+    public String name() {
+      return NAME;
+    }
+
+    @Override
+    public ViewSpec read(Section spec) {
+      spec.about("keeps a document for each row of a table, with the rows that belong to it");
+      String from = spec.reference("from", ChangeSourceSpec.KIND.name()).required();
+      var root =
+          new ViewTable(
+              from, ViewTable.read(spec, "table").about("a document for each row").required());
+      String where = RowExpression.read(spec, "where", "which of its rows have one", "true");
+      check.checkRoot(spec, root, where);
+      List<ViewJoin> joins = ViewJoin.readAll(spec, root, check);
+      Map<String, Object> document =
+          SettingTree.read(
+                  spec,
+                  "document",
+                  text -> RowExpression.problem(text).or(() -> check.problem(text, root, joins)))
+              .about("the fields, in CEL over row, which has the row's columns and what is joined")
+              .orElse(Map.of());
+      Optional<String> function = ClassName.read(spec, "makes the document").optional();
+      if (function.isPresent() && !document.isEmpty()) {
+        spec.problem("class", "only one of document and class can be there");
+      }
+      return new ViewSpec(
+          root,
+          where,
+          joins,
+          document,
+          function,
+          spec.integer("partitions", 1, MOST_PARTITIONS)
+              .about("among how many the documents are divided; a change builds everything anew")
+              .orElse(USUAL_PARTITIONS));
+    }
+
+    @Override
+    public List<String> warnings(ViewSpec spec, Map<DefinitionName, Object> inputs) {
+      return spec.tables()
+          .distinct()
+          .filter(table -> !isCaptured(table, inputs.get(table.input())))
+          .map(table -> table.input() + " does not capture " + table.name())
+          .toList();
+    }
+
+    private static boolean isCaptured(ViewTable table, Object source) {
+      return !(source instanceof ChangeSourceSpec captured)
+          || new TablePatterns(captured.tables()).match(table.name());
+    }
+  }
+}

@@ -1,0 +1,2 @@
+/** The kind of definitions that declares materialised views. */
+package io.byssus.views.spec;
