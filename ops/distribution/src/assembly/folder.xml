@@ -26,12 +26,14 @@
   </files>
   <fileSets>
     <fileSet>
-      <directory>../deploy</directory>
-      <outputDirectory>deploy</outputDirectory>
-    </fileSet>
-    <fileSet>
-      <directory>../dashboards</directory>
-      <outputDirectory>dashboards</outputDirectory>
+      <directory>..</directory>
+      <outputDirectory>.</outputDirectory>
+      <includes>
+        <include>dashboards/**</include>
+        <include>decisions/**</include>
+        <include>deploy/**</include>
+        <include>docs/**</include>
+      </includes>
     </fileSet>
     <fileSet>
       <directory>../../proto/src/main/protobuf</directory>

@@ -23,7 +23,7 @@ import org.apache.kafka.connect.source.SourceRecord;
 import org.apache.kafka.connect.source.SourceTask;
 
 /**
- * Runs Debezium's task and writes what it captures as README.md describes it.
+ * Runs Debezium's task and writes what it captures as ops/docs/capture.md describes it.
  *
  * <p>Debezium says in its own stream of records how far its first snapshot is. Before the first row
  * of a table, the ends of its topic are noted; once the snapshot is complete, every partition gets

@@ -16,7 +16,7 @@ import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.Struct;
 
 /**
- * How a column's values are written in JSON. README.md has a sample of each type.
+ * How a column's values are written in JSON. ops/docs/capture.md has a sample of each type.
  *
  * @param number whether as a JSON number; else as a string
  * @param text a value's text, from how Debezium represents it

@@ -18,7 +18,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** Every column type, as a snapshot and as the binlog have it, against the table in README.md. */
+/** Every column type, as a snapshot and as the binlog have it, against the table in ops/docs/capture.md. */
 class ColumnTypesTest {
   /** A column's type, a value in SQL, and that value in the topic. */
   private record Sample(String type, String sql, String json) {}
@@ -142,8 +142,8 @@ class ColumnTypesTest {
             .map(s -> "| `" + s.type + "` | `" + s.json + "` |\n")
             .collect(Collectors.joining());
     assertTrue(
-        Files.readString(Path.of("README.md")).contains(table),
-        "README.md must have this table:\n" + table);
+        Files.readString(Path.of("../../ops/docs/capture.md")).contains(table),
+        "ops/docs/capture.md must have this table:\n" + table);
   }
 
   private static void check(Sample sample, String way, JsonNode value, List<String> problems) {
