@@ -17,9 +17,11 @@ import io.byssus.proto.admin.v1.UpdateNamespaceRequest;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Namespaces administered through a dispatcher. */
+@Tag("integration")
 class AdminTest {
   private TestCluster cluster;
 

@@ -17,9 +17,11 @@ import io.byssus.proto.log.v1.LogRecord;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Writes that are answered when a replica shows them. */
+@Tag("integration")
 class AppliedWriteTest {
   private TestCluster cluster;
 

@@ -31,9 +31,11 @@ import io.byssus.proto.log.v1.Write;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Writes whose outcome is decided when they are applied. Each test has a partition of its own. */
+@Tag("integration")
 class ConditionalWriteTest {
   private static final Condition ABSENT =
       Condition.newBuilder().setAbsent(MustBeAbsent.getDefaultInstance()).build();

@@ -20,9 +20,11 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Definitions declared through a dispatcher. Each test has names of its own. */
+@Tag("integration")
 class DefinitionTest {
   private static TestCluster cluster;
 

@@ -47,10 +47,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A dispatcher's life: what it waits for, what it tells, what it outlives. */
+@Tag("integration")
 class DispatcherNodeTest {
   private static final HostPort ANY = new HostPort("127.0.0.1", 0);
 

@@ -26,11 +26,13 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The levels of reads, through a real dispatcher to two servers. */
+@Tag("integration")
 class LevelsTest {
   private static final ReadOptions BOUNDED =
       ReadOptions.newBuilder().setConsistency(Consistency.BOUNDED).setMaxStalenessMs(700).build();

@@ -24,9 +24,11 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Multi-gets over all shards through a real dispatcher. */
+@Tag("integration")
 class MultiGetTest {
   private static final int KEYS = 40;
 

@@ -23,9 +23,11 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Multi-scans over all shards through a real dispatcher; single scans are the reference. */
+@Tag("integration")
 class MultiScanTest {
   private static final int PARTITIONS = 12;
 

@@ -32,9 +32,11 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Namespaces that this dispatcher has not heard of, or not yet. */
+@Tag("integration")
 class NamespaceTest {
   private TestCluster cluster;
 

@@ -32,11 +32,13 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Operations by way of a dispatcher, with a control plane that the test plays. */
 @Timeout(60)
+@Tag("integration")
 class OperationsTest {
   private volatile Operation operation =
       Operation.newBuilder().setId(7).setState(OperationState.RUNNING).build();

@@ -29,10 +29,12 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 
 /** Reverse scans, scans of shards and lists of versions, page by page. */
+@Tag("integration")
 class PagesTest {
   private TestCluster cluster;
 

@@ -30,11 +30,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Point reads through a real dispatcher from two servers made by hand. */
+@Tag("integration")
 class ReadTest {
   /** Time enough for a read, of which a third goes to the first server asked. */
   private static final Duration SOON = Duration.ofSeconds(5);

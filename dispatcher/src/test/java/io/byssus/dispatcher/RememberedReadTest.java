@@ -8,9 +8,11 @@ import io.byssus.dispatcher.calls.TestHooks;
 import io.byssus.proto.admin.v1.ReadDefaults;
 import io.byssus.proto.kv.v1.Consistency;
 import io.byssus.proto.kv.v1.ReadOptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Reads that a real dispatcher answers from memory, and those that it must not. */
+@Tag("integration")
 class RememberedReadTest {
   @Test
   void aDispatcherAnswersHotRecordsFromMemoryButNeverForLinearizableReads() throws Exception {

@@ -28,9 +28,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Which reads share a question under way; the one server holds its answers back. */
+@Tag("integration")
 class SharedReadsTest {
   private static final Duration LONG = Duration.ofSeconds(20);
 

@@ -8,9 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.byssus.proto.kv.v1.GetResponse;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What becomes of the questions to a slow server once another has answered them. */
+@Tag("integration")
 class SlowServerTest {
   @Test
   void aSlowServerIsOutrunAndToldToStop() throws Exception {

@@ -30,9 +30,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Streams of writes through a real dispatcher into a log in memory. */
+@Tag("integration")
 class WriteStreamTest {
   private static final ByteString WRITER = ByteString.copyFromUtf8("0123456789abcdef");
   private TestCluster cluster;

@@ -34,9 +34,11 @@ import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Writes through a real dispatcher into a log in memory. */
+@Tag("integration")
 class WriteTest {
   private TestCluster cluster;
 

@@ -43,6 +43,7 @@ import org.junit.jupiter.api.Test;
  * <p>The seed fixes what is written and what goes wrong how often; threads and sockets keep their
  * own time.
  */
+@Tag("integration")
 final class AtMostOnceTest {
   private static final int WRITERS = 3;
   private static final int WRITES_EACH = 250;

@@ -14,11 +14,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Many scans in one call, of dispatchers that answer two records of each at a time. */
 @Timeout(30)
+@Tag("integration")
 final class MultiScanTest {
   private static final int PARTITIONS = 20;
 

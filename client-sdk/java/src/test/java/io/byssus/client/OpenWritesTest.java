@@ -13,11 +13,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Writes that are open side by side: their order, their window, their bounds and their end. */
 @Timeout(30)
+@Tag("integration")
 final class OpenWritesTest extends WriteScenario {
   @Test
   void writesOfOneRecordGoOutOneAfterTheOtherAndOthersBesideThem() {

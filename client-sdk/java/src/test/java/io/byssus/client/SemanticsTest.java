@@ -12,12 +12,14 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.OptionalLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.function.Executable;
 
 /** Conditions, increments, versions, lifetimes and levels, as they reach a dispatcher. */
 @Timeout(30)
+@Tag("integration")
 final class SemanticsTest extends WriteScenario {
   private static final WriteOptions OPTIONS = WriteOptions.defaults();
 

@@ -19,12 +19,14 @@ import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * A host vanishes without a word and another takes its address: no reset ends the connections, only
  * silence tells. All in one test, as each has to wait for the same silence.
  */
+@Tag("integration")
 final class VanishedHostTest {
   /** 12 s until a silent connection is given up, and what a busy machine needs. */
   private static final Duration NOTICED = Duration.ofSeconds(22);

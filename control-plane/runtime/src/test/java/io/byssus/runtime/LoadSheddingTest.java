@@ -28,11 +28,13 @@ import java.util.concurrent.ExecutionException;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Which calls a process refuses first. */
 @Timeout(60)
+@Tag("integration")
 class LoadSheddingTest {
   private static final int MOST_CALLS = 20;
 

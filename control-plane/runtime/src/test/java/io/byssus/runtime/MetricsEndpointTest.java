@@ -25,8 +25,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("integration")
 class MetricsEndpointTest {
   private static final HostPort ANY = new HostPort("127.0.0.1", 0);
 

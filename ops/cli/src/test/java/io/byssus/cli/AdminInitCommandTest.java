@@ -7,9 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** {@code byssus admin init}, from the words to what the cluster is asked. */
+@Tag("integration")
 class AdminInitCommandTest {
   private final CommandRun command = new CommandRun();
   private ScriptedDispatcher dispatcher;

@@ -31,10 +31,12 @@ import org.apache.commons.csv.CSVFormat;
 import org.apache.commons.csv.CSVRecord;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code byssus export}, against a stand-in with two shards. */
+@Tag("integration")
 class ExportCommandTest {
   private static final ByteString BINARY = ByteString.copyFrom(new byte[] {(byte) 0xFF, 0});
 

@@ -16,10 +16,12 @@ import net.jqwik.api.EdgeCasesMode;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 import net.jqwik.api.lifecycle.AfterContainer;
 import net.jqwik.api.lifecycle.BeforeContainer;
 
 /** Whatever is in a store, an import of its export puts it there again. */
+@Tag("integration")
 class ExportRoundTripTest {
   private static final CommandRun COMMAND = new CommandRun();
   private static FakeStore store;

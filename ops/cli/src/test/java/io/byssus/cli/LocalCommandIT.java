@@ -19,10 +19,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code byssus local} as a process of its own, with commands that use it. */
+@Tag("integration")
 class LocalCommandIT {
   private static final Duration LIMIT = Duration.ofSeconds(120);
 

@@ -22,6 +22,7 @@ import java.util.OptionalInt;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Power fails, and the log's last records, which a server has applied and kept, never came to the
  * disk. What the page for operators says then loses nothing that the server has.
  */
+@Tag("integration")
 class LostLogEndIT {
   private static final int RECORDS = 500;
   private static final int VALUE_BYTES = 400;

@@ -12,9 +12,11 @@ import io.byssus.proto.log.v1.ConflictRule;
 import java.io.IOException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** {@code byssus admin namespaces}, from the words to what the cluster is asked. */
+@Tag("integration")
 class NamespaceCommandTest {
   private final CommandRun command = new CommandRun();
   private ScriptedDispatcher dispatcher;

@@ -26,9 +26,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Conditions, versions, lifetimes and levels, from the words of a command to the request. */
+@Tag("integration")
 class RecordCommandTest {
   private final CommandRun command = new CommandRun();
   private ScriptedDispatcher dispatcher;

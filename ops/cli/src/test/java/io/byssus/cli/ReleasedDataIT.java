@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * data directory of a {@code byssus local} of that commit, partly ended by SIGKILL, and what the
  * same commit exported of it.
  */
+@Tag("integration")
 class ReleasedDataIT {
   private static final JsonMapper JSON = new JsonMapper();
 

@@ -15,10 +15,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** With a stand-in for the roles; the real ones are driven by the demo and the system tests. */
+@Tag("integration")
 class ClusterProcessesTest {
   private static final Duration LIMIT = Duration.ofSeconds(20);
 

@@ -13,8 +13,10 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("integration")
 class FreePortsTest {
   @Test
   void noPortIsGivenTwiceAndAllLieBelowWhatSystemsPickFrom() {

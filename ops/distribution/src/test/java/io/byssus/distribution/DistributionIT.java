@@ -12,9 +12,11 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The folder that is packed as the distribution. */
+@Tag("integration")
 class DistributionIT {
   private static final Pattern LINK = Pattern.compile("]\\(([^):#]+)[^):]*\\)");
   private static final Pattern IMPORT = Pattern.compile("import \"(byssus/[^\"]+)\"");

@@ -32,10 +32,12 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What users can get wrong is refused by name and limit, and what is just allowed passes. */
+@Tag("integration")
 final class BadInputTest {
   private static final String NAMESPACE = "bad-input";
 

@@ -19,10 +19,12 @@ import java.util.Set;
 import java.util.random.RandomGenerator;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Records in the log that no release of Byssus, or only a later one, has written. */
+@Tag("integration")
 final class BadRecordsTest {
   private static final int SHARDS = 4;
   private static final int UNDECODABLE_SHARD = 1;

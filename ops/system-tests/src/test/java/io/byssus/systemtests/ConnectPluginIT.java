@@ -31,10 +31,12 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The packed plug-in, in a worker of Kafka Connect that knows nothing else of Byssus. */
+@Tag("integration")
 final class ConnectPluginIT {
   private static final Path BUILT = Path.of("..", "..", "replayer", "connect-sink", "target");
   private static final ReadOptions LINEARIZABLE =

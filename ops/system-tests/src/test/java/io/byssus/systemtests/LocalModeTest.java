@@ -17,10 +17,12 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster in one process, and a client that is not Java. */
+@Tag("integration")
 final class LocalModeTest {
   private static final Path SOURCES = Path.of("src", "test", "node").toAbsolutePath();
 

@@ -24,10 +24,12 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The packed data sources on Spark's own jars, where no library has the version that ours need. */
+@Tag("integration")
 final class SparkJobIT {
   private static final Path MODULES = Path.of("..", "..", "client-sdk");
   private static final Duration LIMIT = Duration.ofMinutes(5);

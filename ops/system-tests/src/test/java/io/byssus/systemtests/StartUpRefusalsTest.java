@@ -8,10 +8,12 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Processes that must not start say why, all of it, and end with an exit code that tells. */
+@Tag("integration")
 final class StartUpRefusalsTest {
   private static final int WRONG_CONFIGURATION = 2;
   private static final int FAILED = 1;

@@ -40,12 +40,14 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the parts promise together: each test needs every kind of process. */
+@Tag("integration")
 final class StoreSemanticsTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final int ROUNDS = 4;

@@ -39,10 +39,12 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What stands still costs the others no memory, and whoever needs it is told so in time. */
+@Tag("integration")
 final class StuckPartsTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final Duration DEADLINE = Duration.ofSeconds(2);

@@ -23,10 +23,12 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A connector that does not come with Byssus, from its definition to its records. */
+@Tag("integration")
 class ConnectorDefinitionTest {
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final HostPort ANY = new HostPort("127.0.0.1", 0);

@@ -16,8 +16,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("integration")
 class ReplayerNodeTest {
   private static final Duration LIMIT = Duration.ofSeconds(30);
   private static final HostPort ANY = new HostPort("127.0.0.1", 0);

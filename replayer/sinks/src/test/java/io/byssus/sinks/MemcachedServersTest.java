@@ -12,11 +12,13 @@ import java.net.Socket;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Runs against a stand-in, and against the real {@code memcached} where the machine has it. */
+@Tag("integration")
 class MemcachedServersTest {
   /** Starts a server that holds entries. */
   private interface Kind {

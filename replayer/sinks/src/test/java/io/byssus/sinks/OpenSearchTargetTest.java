@@ -24,9 +24,11 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("integration")
 class OpenSearchTargetTest implements SinkTargetContract {
   private static final Duration WEEK = Duration.ofDays(7);
   private static final TablePartition FIRST = new TablePartition(TABLE, 0, 1, false, false);

@@ -24,10 +24,12 @@ import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("integration")
 class SinkLoopTest {
   private static final TableName ORDERS = new TableName("shop", "orders");
   private static final TableName ITEMS = new TableName("shop", "items");

@@ -17,10 +17,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Another Kafka cluster takes the place of ours while everything runs, and goes again. */
+@Tag("integration")
 class KafkaSwapTest {
   private static final String TOPIC = "wal";
   private static final int OURS = 100;

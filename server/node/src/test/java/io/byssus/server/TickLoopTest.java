@@ -22,9 +22,11 @@ import java.util.List;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("integration")
 class TickLoopTest {
   private static final Lifetime FOREVER =
       Lifetime.newBuilder().setUnending(Unending.getDefaultInstance()).build();

@@ -25,9 +25,11 @@ import org.apache.spark.sql.streaming.StreamingQueryProgress;
 import org.apache.spark.sql.streaming.Trigger;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The source as users call it, on a real Kafka; Spark's own source is the reference. */
+@Tag("integration")
 class KafkaSourceTest {
   private static final int RECORDS = 20_000;
 

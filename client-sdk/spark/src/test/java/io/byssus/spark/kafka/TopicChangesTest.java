@@ -20,9 +20,11 @@ import org.apache.spark.sql.streaming.StreamingQuery;
 import org.apache.spark.sql.streaming.StreamingQueryException;
 import org.apache.spark.sql.streaming.Trigger;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What people do to topics while queries read them: nothing is lost or doubled without a word. */
+@Tag("integration")
 class TopicChangesTest {
   private static final Map<String, String> LOSS_ACCEPTED = Map.of("failOnDataLoss", "false");
 

@@ -42,12 +42,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Definitions over real Raft, with a replayer that the test plays. */
 @Timeout(90)
+@Tag("integration")
 final class DefinitionLifeTest {
   private static final Node REPLAYER =
       GroupSteps.server("r1", "i-r1").toBuilder().setRole(NodeRole.REPLAYER).build();

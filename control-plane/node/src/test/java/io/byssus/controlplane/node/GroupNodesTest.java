@@ -29,12 +29,14 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes and members as one group of three sees them; every test begins without nodes. */
 @Timeout(90)
+@Tag("integration")
 final class GroupNodesTest {
   @TempDir static Path directory;
   private static TestGroup group;

@@ -16,11 +16,13 @@ import io.byssus.proto.internal.v1.InitClusterCommand;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(90)
+@Tag("integration")
 final class LogOutageTest {
   @TempDir Path directory;
 

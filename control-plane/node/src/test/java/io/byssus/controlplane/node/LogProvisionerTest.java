@@ -42,12 +42,14 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The log on a real broker; each test has a cluster, and so topics, of its own. */
 @Timeout(60)
+@Tag("integration")
 final class LogProvisionerTest {
   private static final int SHARDS = 8;
   private static final List<Integer> ONE_EACH = Collections.nCopies(SHARDS, 1);

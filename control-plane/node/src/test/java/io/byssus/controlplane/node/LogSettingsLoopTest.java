@@ -27,6 +27,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,6 +35,7 @@ import org.slf4j.LoggerFactory;
 
 /** The looks at a log on a real broker, taken by the test. */
 @Timeout(60)
+@Tag("integration")
 final class LogSettingsLoopTest {
   private static final String LOG = "kept.wal";
   private static final String DEAD_LETTERS = "kept.wal.dead-letter";

@@ -31,12 +31,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Namespaces over real Raft: three members, whose leader stops between the steps of a life. */
 @Timeout(90)
+@Tag("integration")
 final class NamespaceLifeTest {
   private static final Node SERVER = GroupSteps.server("s1", "i-s1");
   private static final Node DISPATCHER =

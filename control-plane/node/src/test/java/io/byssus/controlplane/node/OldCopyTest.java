@@ -21,12 +21,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A control plane that was restored from a backup would give the ids of later namespaces again. */
 @Timeout(60)
+@Tag("integration")
 final class OldCopyTest {
   @TempDir Path directory;
 

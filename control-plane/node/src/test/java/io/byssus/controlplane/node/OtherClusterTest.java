@@ -22,12 +22,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Administration is refused to processes of another cluster, and not to those of none yet. */
 @Timeout(60)
+@Tag("integration")
 final class OtherClusterTest {
   private static final Duration LIMIT = Duration.ofSeconds(5);
 

@@ -20,12 +20,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** How a cluster that an older release made comes to the format of this one. */
 @Timeout(90)
+@Tag("integration")
 final class UpgradeTest {
   private static final Node NODE = GroupSteps.server("s1", "i-1");
 

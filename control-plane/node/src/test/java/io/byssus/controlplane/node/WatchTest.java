@@ -28,12 +28,14 @@ import java.util.function.Predicate;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The watch stream of one member, as it is on the wire. */
 @Timeout(60)
+@Tag("integration")
 final class WatchTest {
   private static final int WINDOW_BYTES = 65_535;
   private static final String LONG_NAME = "n".repeat(55);

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * together with the threads of ten processes is never the same twice.
  */
 @ExtendWith(FaultSuite.class)
+@Tag("integration")
 final class AcknowledgedWritesSurviveTest {
   private static final int SHARDS = 16;
   private static final Load.Size SIZE = new Load.Size(4, 24, 4, 16);

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * together with the threads of nine processes is never the same twice.
  */
 @ExtendWith(FaultSuite.class)
+@Tag("integration")
 final class HistoryTest {
   private static final int SHARDS = 8;
   private static final HistoryLoad.Size SIZE = new HistoryLoad.Size(6, 5, 40);

@@ -38,6 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Merge queues of one cluster, with workers and real repositories in this process. */
+@Tag("integration")
 final class MergeQueueTest {
   private static final Duration LIMIT = Duration.ofMinutes(3);
 

@@ -43,10 +43,12 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Subscribers of a real service get what lies in the topics of a real Kafka. */
+@Tag("integration")
 class ChangeServiceTest {
   private static final TableName ORDERS = new TableName("shop", "orders");
   private static final int PARTITIONS = 2;

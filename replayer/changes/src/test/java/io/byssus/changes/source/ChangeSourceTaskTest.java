@@ -9,8 +9,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("integration")
 class ChangeSourceTaskTest {
   private final EmbeddedMariaDb database = Servers.mariadb();
 

@@ -16,9 +16,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Every column type, as a snapshot and as the binlog have it, against the table in ops/docs/capture.md. */
+@Tag("integration")
 class ColumnTypesTest {
   /** A column's type, a value in SQL, and that value in the topic. */
   private record Sample(String type, String sql, String json) {}

@@ -13,11 +13,13 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** What could bring a capture to a standstill, or leave rows behind for ever. */
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
+@Tag("integration")
 class LastingCaptureTest {
   private static final SnapshotRequest ALL = new SnapshotRequest(Optional.empty(), List.of());
 

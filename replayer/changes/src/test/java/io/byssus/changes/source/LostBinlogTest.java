@@ -10,8 +10,10 @@ import java.sql.Statement;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("integration")
 class LostBinlogTest {
   private final EmbeddedMariaDb database = Servers.mariadb();
 

@@ -21,8 +21,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("integration")
 class TableCopiesTest {
   private static final int ROWS = 3_000;
   private static final Pattern VALUE = Pattern.compile("\"after\":\\{\"id\":\\d+,\"v\":(\\d+)}");

@@ -13,9 +13,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.connect.errors.ConnectException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tables and statements with which other captures have lost rows or stood still. */
+@Tag("integration")
 class UnusualTablesTest {
   private final EmbeddedMariaDb database = Servers.mariadb();
 

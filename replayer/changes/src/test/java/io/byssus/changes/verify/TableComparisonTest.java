@@ -22,9 +22,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compares a table of a real MariaDB with a copy that follows its topic. */
+@Tag("integration")
 class TableComparisonTest {
   private static final int ROWS = 3_000;
   private static final TableName TABLE = new TableName("compared", "t");

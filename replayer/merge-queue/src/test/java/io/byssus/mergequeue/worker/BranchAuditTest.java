@@ -21,9 +21,11 @@ import io.byssus.proto.mergequeue.v1.Verdict;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("integration")
 final class BranchAuditTest {
   @TempDir private Path folder;
   private final BranchAudit audit = new BranchAudit();
