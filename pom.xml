@@ -65,7 +65,7 @@
     <!-- One set, proved together. Raise one at a time. -->
     <grpc.version>1.83.1</grpc.version>
     <protobuf.version>4.36.1</protobuf.version>
-    <kafka.version>4.3.1</kafka.version>
+    <kafka.version>4.3.2</kafka.version>
     <jraft.version>1.3.15.bugfix</jraft.version>
     <rocksdb.version>10.1.3</rocksdb.version>
     <netty.version>4.2.18.Final</netty.version>

@@ -19,7 +19,10 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Every column type, as a snapshot and as the binlog have it, against the table in ops/docs/capture.md. */
+/**
+ * Every column type, as a snapshot and as the binlog have it, against the table in
+ * ops/docs/capture.md.
+ */
 @Tag("integration")
 class ColumnTypesTest {
   /** A column's type, a value in SQL, and that value in the topic. */
