@@ -6,11 +6,5 @@ public enum Acknowledgement {
   LOGGED,
 
   /** When the write is also visible on at least one replica; the answer carries its version. */
-  APPLIED;
-
-  io.byssus.proto.kv.v1.Acknowledgement toProto() {
-    return this == APPLIED
-        ? io.byssus.proto.kv.v1.Acknowledgement.APPLIED
-        : io.byssus.proto.kv.v1.Acknowledgement.LOGGED;
-  }
+  APPLIED
 }

@@ -11,6 +11,9 @@ import io.byssus.client.admin.RebalancePlan;
 import io.byssus.client.admin.ShardDescription;
 import io.byssus.client.calls.Calls;
 import io.byssus.client.calls.Durations;
+import io.byssus.client.internal.admin.AdminCodec;
+import io.byssus.client.internal.admin.NamespaceAdmin;
+import io.byssus.client.internal.admin.OperationCodec;
 import io.byssus.client.operations.OperationDescription;
 import io.byssus.model.ErrorCode;
 import io.byssus.proto.admin.v1.AdminServiceGrpc;
@@ -72,8 +75,8 @@ public final class AdminClient {
    *     not empty
    */
   public String initCluster(ClusterSettings settings) {
-    return AdminCall.run(
-            client, deadline, AdminServiceGrpc.getInitClusterMethod(), AdminCodec.toProto(settings))
+    return client
+        .call(deadline, AdminServiceGrpc.getInitClusterMethod(), AdminCodec.toProto(settings))
         .getClusterId();
   }
 
@@ -88,8 +91,8 @@ public final class AdminClient {
    *     not empty; {@code FORMAT_NOT_RAISED} where the cluster's upgrade is not finished
    */
   public String replaceCluster(ClusterSettings settings) {
-    return AdminCall.run(
-            client,
+    return client
+        .call(
             deadline,
             AdminServiceGrpc.getInitClusterMethod(),
             AdminCodec.toProto(settings).toBuilder().setReplace(true).build())
@@ -99,8 +102,7 @@ public final class AdminClient {
   /** What the cluster is. */
   public ClusterDescription describeCluster() {
     return AdminCodec.cluster(
-        AdminCall.run(
-            client,
+        client.call(
             deadline,
             AdminServiceGrpc.getDescribeClusterMethod(),
             DescribeClusterRequest.getDefaultInstance()));
@@ -212,8 +214,8 @@ public final class AdminClient {
    */
   public int finishUpgrade() {
     try {
-      return AdminCall.run(
-              client,
+      return client
+          .call(
               deadline,
               AdminServiceGrpc.getFinishUpgradeMethod(),
               FinishUpgradeRequest.getDefaultInstance())
@@ -233,8 +235,7 @@ public final class AdminClient {
   public List<NodeDescription> listNodes() {
     return pages(
         token ->
-            AdminCall.run(
-                client,
+            client.call(
                 deadline,
                 AdminServiceGrpc.getListNodesMethod(),
                 ListNodesRequest.newBuilder().setPageSize(PAGE_SIZE).setPageToken(token).build()),
@@ -246,8 +247,7 @@ public final class AdminClient {
   public List<ShardDescription> listShards() {
     return pages(
         token ->
-            AdminCall.run(
-                client,
+            client.call(
                 deadline,
                 AdminServiceGrpc.getListShardsMethod(),
                 ListShardsRequest.newBuilder().setPageSize(PAGE_SIZE).setPageToken(token).build()),
@@ -264,8 +264,8 @@ public final class AdminClient {
    */
   public OperationDescription moveShard(int shard, String from, String to) {
     return OperationCodec.operation(
-        AdminCall.run(
-                client,
+        client
+            .call(
                 deadline,
                 AdminServiceGrpc.getMoveShardMethod(),
                 MoveShardRequest.newBuilder()
@@ -291,8 +291,8 @@ public final class AdminClient {
 
   private OperationDescription drain(String nodeId, boolean undo) {
     return OperationCodec.operation(
-        AdminCall.run(
-                client,
+        client
+            .call(
                 deadline,
                 AdminServiceGrpc.getDrainNodeMethod(),
                 DrainNodeRequest.newBuilder().setNodeId(nodeId).setUndo(undo).build())
@@ -302,8 +302,7 @@ public final class AdminClient {
   /** What {@link #rebalance} would move now. */
   public RebalancePlan planRebalance() {
     return AdminCodec.plan(
-        AdminCall.run(
-            client,
+        client.call(
             deadline,
             AdminServiceGrpc.getPlanRebalanceMethod(),
             PlanRebalanceRequest.getDefaultInstance()));
@@ -314,8 +313,8 @@ public final class AdminClient {
    */
   public OperationDescription rebalance() {
     return OperationCodec.operation(
-        AdminCall.run(
-                client,
+        client
+            .call(
                 deadline,
                 AdminServiceGrpc.getRebalanceMethod(),
                 RebalanceRequest.getDefaultInstance())
@@ -325,8 +324,8 @@ public final class AdminClient {
   /** Changes how many servers hold each shard. Returns when it has begun. */
   public OperationDescription setReplicas(int replicas) {
     return OperationCodec.operation(
-        AdminCall.run(
-                client,
+        client
+            .call(
                 deadline,
                 AdminServiceGrpc.getSetReplicasMethod(),
                 SetReplicasRequest.newBuilder().setReplicas(replicas).build())
@@ -340,8 +339,7 @@ public final class AdminClient {
    * @throws NamespaceNotFoundException where there is none of this name
    */
   public void setQuota(String namespace, Quota quota) {
-    AdminCall.run(
-        client, deadline, AdminServiceGrpc.getSetQuotaMethod(), AdminCodec.quota(namespace, quota));
+    client.call(deadline, AdminServiceGrpc.getSetQuotaMethod(), AdminCodec.quota(namespace, quota));
   }
 
   /**
@@ -351,8 +349,7 @@ public final class AdminClient {
    */
   public QuotaUsage quotaUsage(String namespace) {
     return AdminCodec.usage(
-        AdminCall.run(
-            client,
+        client.call(
             deadline,
             AdminServiceGrpc.getGetQuotaUsageMethod(),
             GetQuotaUsageRequest.newBuilder().setNamespace(namespace).build()));

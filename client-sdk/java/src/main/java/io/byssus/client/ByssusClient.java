@@ -9,9 +9,15 @@ import io.byssus.client.calls.Durations;
 import io.byssus.client.calls.LiveCalls;
 import io.byssus.client.calls.NamespaceDirectory;
 import io.byssus.client.direct.DirectReads;
+import io.byssus.client.internal.CallDefaults;
+import io.byssus.client.internal.RequestChecks;
+import io.byssus.client.internal.admin.AdminCall;
+import io.byssus.client.internal.reads.ReadPath;
+import io.byssus.client.internal.writes.WritePath;
 import io.byssus.client.stamps.OpenWrites;
 import io.byssus.client.stamps.WriterSession;
 import io.byssus.clustermap.replicas.EventLoops;
+import io.grpc.MethodDescriptor;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Optional;
@@ -80,9 +86,6 @@ public final class ByssusClient implements AutoCloseable {
     DispatcherClock clock = new DispatcherClock(nanoTime);
     NamespaceDirectory directory = new NamespaceDirectory(calls, clock);
     this.open = new OpenWrites(settings.maxOpenWrites, settings.maxOpenWriteBytes);
-    this.writes =
-        new WritePath(calls, directory, new WriterSession(new SecureRandom(), clock), open);
-    this.reads = new ReadPath(calls, directory);
     this.defaults =
         new CallDefaults(
             settings.readDeadline,
@@ -92,6 +95,9 @@ public final class ByssusClient implements AutoCloseable {
             settings.criticality,
             new Session(),
             settings.requestIds);
+    WriterSession writer = new WriterSession(new SecureRandom(), clock);
+    this.writes = new WritePath(calls, directory, defaults, writer, open);
+    this.reads = new ReadPath(calls, directory, defaults);
     this.adminDeadline = settings.adminDeadline;
     this.admin = new AdminClient(this, adminDeadline);
     this.definitions = new DefinitionsClient(this, adminDeadline);
@@ -166,8 +172,7 @@ public final class ByssusClient implements AutoCloseable {
    */
   public Namespace namespace(String name) {
     RequestChecks.namespaceName(name);
-    return namespaces.computeIfAbsent(
-        name, ofName -> new Namespace(new NamespaceCalls(this, ofName)));
+    return namespaces.computeIfAbsent(name, ofName -> new Namespace(this, calls, ofName));
   }
 
   /** What the change source of this name captures; nothing is asked of the cluster yet. */
@@ -253,8 +258,15 @@ public final class ByssusClient implements AutoCloseable {
     return defaults;
   }
 
-  void callBack(Runnable tell) {
-    calls.callBack(tell);
+  /**
+   * Makes an administrative call with retries and waits for the response.
+   *
+   * @throws ByssusClientException if the call fails
+   */
+  <Q, R> R call(Duration deadline, MethodDescriptor<Q, R> method, Q request) {
+    requireOpen();
+    return AdminCall.of(calls, method, request)
+        .run(defaults.requestId(), calls.now() + Durations.nanos(deadline));
   }
 
   private void requireOpen() {

@@ -2,6 +2,7 @@ package io.byssus.client;
 
 import io.byssus.client.calls.Calls;
 import io.byssus.client.calls.Durations;
+import io.byssus.client.internal.RequestIds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -2,6 +2,7 @@ package io.byssus.client;
 
 import io.byssus.client.calls.Durations;
 import io.byssus.client.changes.ChangeOptions;
+import io.byssus.client.internal.CallDefaults;
 import io.byssus.proto.changes.v1.ChangeServiceGrpc;
 import io.byssus.proto.changes.v1.SubscribeRequest;
 import io.byssus.proto.changes.v1.SubscriptionStart;
@@ -67,10 +68,7 @@ public final class Changes {
             .addAllPartitionKeys(List.of(partitionKeys))
             .build();
     // A repeat has the same rows read once more, which is harmless.
-    AdminCall.run(
-        client,
-        client.defaults().writeDeadline(),
-        ChangeServiceGrpc.getTakeSnapshotMethod(),
-        request);
+    client.call(
+        client.defaults().writeDeadline(), ChangeServiceGrpc.getTakeSnapshotMethod(), request);
   }
 }

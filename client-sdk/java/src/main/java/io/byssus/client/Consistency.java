@@ -71,11 +71,6 @@ public final class Consistency {
     return proto;
   }
 
-  /** Whether a read of this level may have to see what its session has seen. */
-  boolean takesToken() {
-    return equals(SESSION) || equals(OF_NAMESPACE);
-  }
-
   @Override
   public boolean equals(Object other) {
     return other instanceof Consistency level

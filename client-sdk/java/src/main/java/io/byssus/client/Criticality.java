@@ -9,14 +9,5 @@ public enum Criticality {
   DEFAULT,
 
   /** Refused last. */
-  CRITICAL;
-
-  io.byssus.proto.kv.v1.Criticality toProto() {
-    return switch (this) {
-      case SHEDDABLE -> io.byssus.proto.kv.v1.Criticality.SHEDDABLE;
-      // Not set means the same, and costs no byte.
-      case DEFAULT -> io.byssus.proto.kv.v1.Criticality.CRITICALITY_UNSPECIFIED;
-      case CRITICAL -> io.byssus.proto.kv.v1.Criticality.CRITICAL;
-    };
-  }
+  CRITICAL
 }

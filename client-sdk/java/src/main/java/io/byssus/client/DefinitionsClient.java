@@ -6,6 +6,8 @@ import io.byssus.client.definitions.AppliedDefinition;
 import io.byssus.client.definitions.DefinitionDescription;
 import io.byssus.client.definitions.GenerationDescription;
 import io.byssus.client.definitions.GenerationState;
+import io.byssus.client.internal.admin.AdminChange;
+import io.byssus.client.internal.admin.DefinitionCodec;
 import io.byssus.model.ErrorCode;
 import io.byssus.proto.definitions.v1.ApplyDefinitionsRequest;
 import io.byssus.proto.definitions.v1.DefinitionServiceGrpc;
@@ -73,8 +75,8 @@ public final class DefinitionsClient {
   }
 
   private List<AppliedDefinition> apply(String yaml, boolean validateOnly) {
-    return AdminCall.run(
-            client,
+    return client
+        .call(
             deadline,
             DefinitionServiceGrpc.getApplyDefinitionsMethod(),
             ApplyDefinitionsRequest.newBuilder()
@@ -90,8 +92,8 @@ public final class DefinitionsClient {
   /** A definition, with its generations and what replayers report of them. */
   public DefinitionDescription get(String kind, String name) {
     return DefinitionCodec.definition(
-        AdminCall.run(
-                client,
+        client
+            .call(
                 deadline,
                 DefinitionServiceGrpc.getGetDefinitionMethod(),
                 GetDefinitionRequest.newBuilder().setKind(kind).setName(name).build())
@@ -109,8 +111,7 @@ public final class DefinitionsClient {
     ListDefinitionsRequest request = ListDefinitionsRequest.newBuilder().setKind(kind).build();
     do {
       ListDefinitionsResponse page =
-          AdminCall.run(
-              client, deadline, DefinitionServiceGrpc.getListDefinitionsMethod(), request);
+          client.call(deadline, DefinitionServiceGrpc.getListDefinitionsMethod(), request);
       page.getDefinitionsList().forEach(each -> all.add(DefinitionCodec.definition(each)));
       request = request.toBuilder().setPageToken(page.getNextPageToken()).build();
     } while (!request.getPageToken().isEmpty());
@@ -161,8 +162,8 @@ public final class DefinitionsClient {
    */
   public DefinitionDescription rollback(String kind, String name, int generation) {
     return DefinitionCodec.definition(
-        AdminCall.run(
-                client,
+        client
+            .call(
                 deadline,
                 DefinitionServiceGrpc.getRollbackDefinitionMethod(),
                 RollbackDefinitionRequest.newBuilder()

@@ -1,6 +1,7 @@
 package io.byssus.client;
 
 import com.google.protobuf.ByteString;
+import io.byssus.client.internal.Access;
 import java.nio.charset.StandardCharsets;
 
 /**
@@ -12,6 +13,11 @@ import java.nio.charset.StandardCharsets;
  * InvalidRequestException}. Strings stand for their UTF-8 bytes. Immutable.
  */
 public final class Key implements Comparable<Key> {
+  static {
+    // Must remain the only static initialisation of this class; see Access.
+    Access.register(new PackageAccess());
+  }
+
   private final ByteString partition;
   private final ByteString sort;
 

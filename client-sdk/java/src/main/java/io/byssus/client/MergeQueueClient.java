@@ -155,7 +155,7 @@ public final class MergeQueueClient {
    * for workers, and for what this class does not offer.
    */
   public <Q, R> R call(MethodDescriptor<Q, R> method, Q request) {
-    return AdminCall.run(client, deadline, method, request);
+    return client.call(deadline, method, request);
   }
 
   /** The queue's name. */

@@ -1,6 +1,11 @@
 package io.byssus.client;
 
 import com.google.protobuf.ByteString;
+import io.byssus.client.calls.Calls;
+import io.byssus.client.calls.Cancellations;
+import io.byssus.client.internal.Blocking;
+import io.byssus.client.internal.writes.WriteRequest;
+import io.byssus.client.stamps.RecordOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.Optional;
@@ -29,15 +34,22 @@ import java.util.function.Supplier;
  * <p>Every method throws {@link IllegalStateException} once the client is closed.
  */
 public final class Namespace {
-  private final NamespaceCalls calls;
+  private final ByssusClient client;
+  private final Calls calls;
+  private final String name;
 
-  Namespace(NamespaceCalls calls) {
+  /** Keeps the writes of each record in order, including those of streamed writers. */
+  private final RecordOrder order = new RecordOrder();
+
+  Namespace(ByssusClient client, Calls calls, String name) {
+    this.client = client;
     this.calls = calls;
+    this.name = name;
   }
 
   /** Its name. */
   public String name() {
-    return calls.name();
+    return name;
   }
 
   // Writes
@@ -63,8 +75,10 @@ public final class Namespace {
    * @param value at most 1 MiB; copied
    */
   public WriteResult put(Key key, byte[] value, WriteOptions options) {
-    return calls.write(
-        WriteRequest.put(name(), key, ByteString.copyFrom(value), options.operation()), options);
+    return send(
+        WriteRequest.put(
+            name, key, options.operation().put(key.sort(), ByteString.copyFrom(value))),
+        options);
   }
 
   /** Sets a record's value, as UTF-8. */
@@ -85,7 +99,7 @@ public final class Namespace {
   public CompletableFuture<WriteResult> putAsync(Key key, byte[] value, WriteOptions options) {
     ByteString bytes = ByteString.copyFrom(value);
     return writeAsFuture(
-        () -> WriteRequest.put(name(), key, bytes, options.operation()),
+        () -> WriteRequest.put(name, key, options.operation().put(key.sort(), bytes)),
         options,
         Function.identity());
   }
@@ -97,7 +111,7 @@ public final class Namespace {
 
   /** Removes a record; one that is absent is no error. */
   public WriteResult delete(Key key, WriteOptions options) {
-    return calls.write(WriteRequest.delete(name(), key, options.operation()), options);
+    return send(WriteRequest.delete(name, key, options.operation().delete(key.sort())), options);
   }
 
   /** Removes a record; one that is absent is no error. */
@@ -108,7 +122,9 @@ public final class Namespace {
   /** Removes a record; one that is absent is no error. */
   public CompletableFuture<WriteResult> deleteAsync(Key key, WriteOptions options) {
     return writeAsFuture(
-        () -> WriteRequest.delete(name(), key, options.operation()), options, Function.identity());
+        () -> WriteRequest.delete(name, key, options.operation().delete(key.sort())),
+        options,
+        Function.identity());
   }
 
   /** Changes several records of one partition key, all or none. */
@@ -118,7 +134,7 @@ public final class Namespace {
 
   /** Changes several records of one partition key, all or none. */
   public WriteResult write(WriteBatch batch, WriteOptions options) {
-    return calls.write(WriteRequest.batch(name(), batch, options.operation()), options);
+    return send(request(batch, options), options);
   }
 
   /** Changes several records of one partition key, all or none. */
@@ -128,8 +144,7 @@ public final class Namespace {
 
   /** Changes several records of one partition key, all or none. */
   public CompletableFuture<WriteResult> writeAsync(WriteBatch batch, WriteOptions options) {
-    return writeAsFuture(
-        () -> WriteRequest.batch(name(), batch, options.operation()), options, Function.identity());
+    return writeAsFuture(() -> request(batch, options), options, Function.identity());
   }
 
   /**
@@ -149,7 +164,9 @@ public final class Namespace {
    */
   public IncrementResult increment(Key key, long delta, WriteOptions options) {
     return IncrementResult.of(
-        calls.write(WriteRequest.increment(name(), key, delta, options.operation()), options));
+        send(
+            WriteRequest.increment(name, key, options.operation().increment(key.sort(), delta)),
+            options));
   }
 
   /** As {@link #increment(Key, long)}. */
@@ -161,7 +178,7 @@ public final class Namespace {
   public CompletableFuture<IncrementResult> incrementAsync(
       Key key, long delta, WriteOptions options) {
     return writeAsFuture(
-        () -> WriteRequest.increment(name(), key, delta, options.operation()),
+        () -> WriteRequest.increment(name, key, options.operation().increment(key.sort(), delta)),
         options,
         IncrementResult::of);
   }
@@ -173,7 +190,7 @@ public final class Namespace {
 
   /** A writer for many writes. It has a thread of its own: close it. */
   public StreamedWriter writer(WriterOptions options) {
-    return calls.writer(options);
+    return new StreamedWriter(client.writes(), name, order, options);
   }
 
   // Reads
@@ -185,7 +202,7 @@ public final class Namespace {
 
   /** Reads a record; empty where there is none of this key. */
   public Optional<StoredRecord> get(Key key, ReadOptions options) {
-    return Blocking.read(calls.get(key, options));
+    return Blocking.read(client.reads().get(name, key, options));
   }
 
   /** Reads a record; empty where there is none of this key. */
@@ -195,7 +212,7 @@ public final class Namespace {
 
   /** Reads a record; empty where there is none of this key. */
   public CompletableFuture<Optional<StoredRecord>> getAsync(Key key, ReadOptions options) {
-    return asFuture(() -> calls.get(key, options));
+    return asFuture(() -> client.reads().get(name, key, options));
   }
 
   /** Reads several records, of any partition keys; a key may stand more than once. */
@@ -209,7 +226,7 @@ public final class Namespace {
    * for; else each key has its own result or failure.
    */
   public MultiGetResult multiGet(Collection<Key> keys, ReadOptions options) {
-    return Blocking.read(calls.multiGet(keys, options));
+    return Blocking.read(client.reads().multiGet(name, keys, options));
   }
 
   /** As {@link #multiGet(Collection)}. */
@@ -220,7 +237,7 @@ public final class Namespace {
   /** As {@link #multiGet(Collection, ReadOptions)}. */
   public CompletableFuture<MultiGetResult> multiGetAsync(
       Collection<Key> keys, ReadOptions options) {
-    return asFuture(() -> calls.multiGet(keys, options));
+    return asFuture(() -> client.reads().multiGet(name, keys, options));
   }
 
   /** Reads a page of each of several scans, of any partition keys. */
@@ -235,7 +252,7 @@ public final class Namespace {
    * has its own page or failure.
    */
   public MultiScanResult multiScan(Collection<Scan> scans, ReadOptions options) {
-    return Blocking.read(calls.multiScan(scans, options));
+    return Blocking.read(client.reads().multiScan(name, scans, options));
   }
 
   /** As {@link #multiScan(Collection)}. */
@@ -246,7 +263,7 @@ public final class Namespace {
   /** As {@link #multiScan(Collection, ReadOptions)}. */
   public CompletableFuture<MultiScanResult> multiScanAsync(
       Collection<Scan> scans, ReadOptions options) {
-    return asFuture(() -> calls.multiScan(scans, options));
+    return asFuture(() -> client.reads().multiScan(name, scans, options));
   }
 
   /** Lists the versions of a record that can still be read, deletions included. */
@@ -259,13 +276,13 @@ public final class Namespace {
    * limit, and at most about 4 MiB. Where versions are left, the page says where to go on.
    */
   public VersionPage versions(Key key, VersionQuery query, ReadOptions options) {
-    return Blocking.read(calls.versions(key, query, options));
+    return Blocking.read(client.reads().versions(name, key, query, options));
   }
 
   /** As {@link #versions(Key, VersionQuery, ReadOptions)}. */
   public CompletableFuture<VersionPage> versionsAsync(
       Key key, VersionQuery query, ReadOptions options) {
-    return asFuture(() -> calls.versions(key, query, options));
+    return asFuture(() -> client.reads().versions(name, key, query, options));
   }
 
   /** Reads the records of a partition key, one after the other. Close the cursor. */
@@ -280,7 +297,7 @@ public final class Namespace {
    * @throws InvalidRequestException where the partition key is past a limit
    */
   public ScanCursor scan(Scan scan, ReadOptions options) {
-    return calls.scan(scan, options);
+    return new ScanCursor(client.reads(), name, scan, options);
   }
 
   /** Reads all records of the namespace, several shards at a time. Close the cursor. */
@@ -293,7 +310,7 @@ public final class Namespace {
    * before the cursor is read. Close the cursor.
    */
   public ScanAllCursor scanAll(ScanAll scan, ReadOptions options) {
-    return calls.scanAll(scan, options);
+    return new ScanAllCursor(client.reads(), name, scan, options);
   }
 
   /** Reads a page of records. */
@@ -306,7 +323,7 @@ public final class Namespace {
    * before the selection does, it says where to go on.
    */
   public ScanPage scanPage(Scan scan, ReadOptions options) {
-    return Blocking.read(calls.page(scan, options));
+    return Blocking.read(client.reads().page(name, scan, options));
   }
 
   /** As {@link #scanPage(Scan)}. */
@@ -316,22 +333,33 @@ public final class Namespace {
 
   /** As {@link #scanPage(Scan, ReadOptions)}. */
   public CompletableFuture<ScanPage> scanPageAsync(Scan scan, ReadOptions options) {
-    return asFuture(() -> calls.page(scan, options));
+    return asFuture(() -> client.reads().page(name, scan, options));
   }
 
   /** Begins a call; arguments that it refuses fail the future. */
   private <T> CompletableFuture<T> asFuture(Supplier<CompletableFuture<T>> beginning) {
     try {
-      return calls.handOut(beginning.get(), Function.identity(), true);
+      CompletableFuture<T> read = beginning.get();
+      CompletableFuture<T> result = calls.onCallbackExecutor(read, Function.identity());
+      Cancellations.passOn(result, failure -> read.cancel(false));
+      return result;
     } catch (InvalidRequestException e) {
       return CompletableFuture.failedFuture(e);
     }
   }
 
+  private WriteRequest<?> request(WriteBatch batch, WriteOptions options) {
+    return WriteRequest.batch(name, batch.partitionKey(), batch.operations(), options.operation());
+  }
+
+  private WriteResult send(WriteRequest<?> request, WriteOptions options) {
+    return client.writes().write(order, request, options);
+  }
+
   private <T> CompletableFuture<T> writeAsFuture(
       Supplier<WriteRequest<?>> request, WriteOptions options, Function<WriteResult, T> answer) {
     try {
-      return calls.writeAsync(request.get(), options, answer);
+      return client.writes().writeAsync(order, request.get(), options, answer);
     } catch (InvalidRequestException e) {
       return CompletableFuture.failedFuture(e);
     }

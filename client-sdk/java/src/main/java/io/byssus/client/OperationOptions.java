@@ -1,5 +1,9 @@
 package io.byssus.client;
 
+import com.google.protobuf.ByteString;
+import io.byssus.proto.kv.v1.Remove;
+import io.byssus.proto.kv.v1.WriteOperation;
+import io.byssus.proto.log.v1.Increment;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;
@@ -63,5 +67,34 @@ public record OperationOptions(
   /** The same with a lifetime. */
   public OperationOptions withLifetime(Lifetime newLifetime) {
     return new OperationOptions(condition, version, Optional.of(newLifetime));
+  }
+
+  WriteOperation put(ByteString sortKey, ByteString value) {
+    return build(WriteOperation.newBuilder().setSortKey(sortKey).setPut(value));
+  }
+
+  WriteOperation delete(ByteString sortKey) {
+    return build(
+        WriteOperation.newBuilder().setSortKey(sortKey).setRemove(Remove.getDefaultInstance()));
+  }
+
+  WriteOperation increment(ByteString sortKey, long delta) {
+    return build(
+        WriteOperation.newBuilder()
+            .setSortKey(sortKey)
+            .setIncrement(Increment.newBuilder().setDelta(delta)));
+  }
+
+  private WriteOperation build(WriteOperation.Builder operation) {
+    if (condition.isPresent()) {
+      operation.setCondition(condition.get().toProto());
+    }
+    if (version.isPresent()) {
+      operation.setVersion(version.getAsLong());
+    }
+    if (lifetime.isPresent()) {
+      operation.setLifetime(lifetime.get().toProto());
+    }
+    return operation.build();
   }
 }

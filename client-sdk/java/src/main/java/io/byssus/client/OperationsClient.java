@@ -1,6 +1,10 @@
 package io.byssus.client;
 
 import io.byssus.client.calls.Durations;
+import io.byssus.client.internal.Blocking;
+import io.byssus.client.internal.CallDefaults;
+import io.byssus.client.internal.admin.OperationCodec;
+import io.byssus.client.internal.admin.ResumedStream;
 import io.byssus.client.operations.OperationDescription;
 import io.byssus.client.operations.OperationState;
 import io.byssus.model.ErrorCode;
@@ -51,8 +55,8 @@ public final class OperationsClient {
   public OperationDescription start(
       String kind, String definitionKind, String definitionName, Map<String, String> arguments) {
     return OperationCodec.operation(
-        AdminCall.run(
-                client,
+        client
+            .call(
                 deadline,
                 OperationServiceGrpc.getStartOperationMethod(),
                 StartOperationRequest.newBuilder()
@@ -83,7 +87,7 @@ public final class OperationsClient {
             .build();
     do {
       ListOperationsResponse page =
-          AdminCall.run(client, deadline, OperationServiceGrpc.getListOperationsMethod(), request);
+          client.call(deadline, OperationServiceGrpc.getListOperationsMethod(), request);
       page.getOperationsList().forEach(each -> all.add(OperationCodec.operation(each)));
       request = request.toBuilder().setPageToken(page.getNextPageToken()).build();
     } while (!request.getPageToken().isEmpty());
@@ -129,8 +133,8 @@ public final class OperationsClient {
    */
   public OperationDescription cancel(long id) {
     return OperationCodec.operation(
-        AdminCall.run(
-                client,
+        client
+            .call(
                 deadline,
                 OperationServiceGrpc.getCancelOperationMethod(),
                 CancelOperationRequest.newBuilder().setId(id).build())

@@ -1,7 +1,8 @@
 package io.byssus.client;
 
 import com.google.protobuf.ByteString;
-import java.util.Objects;
+import io.byssus.proto.kv.v1.ScanRequest;
+import io.byssus.proto.kv.v1.SortKeyRange;
 
 /**
  * Which records a scan reads: those of one partition key, in the byte order of their sort keys or
@@ -13,29 +14,11 @@ import java.util.Objects;
  * }</pre>
  */
 public final class Scan {
-  private final ByteString partitionKey;
-  private final ByteString prefix;
-  private final ByteString start;
-  private final ByteString end;
-  private final boolean reverse;
-  private final long limit;
-  private final PageToken after;
+  /** Without a namespace and read options. */
+  private final ScanRequest request;
 
-  private Scan(
-      ByteString partitionKey,
-      ByteString prefix,
-      ByteString start,
-      ByteString end,
-      boolean reverse,
-      long limit,
-      PageToken after) {
-    this.partitionKey = partitionKey;
-    this.prefix = prefix;
-    this.start = start;
-    this.end = end;
-    this.reverse = reverse;
-    this.limit = limit;
-    this.after = after;
+  private Scan(ScanRequest.Builder request) {
+    this.request = request.build();
   }
 
   /** All records of a partition key. */
@@ -49,8 +32,7 @@ public final class Scan {
   }
 
   private static Scan of(ByteString partitionKey) {
-    return new Scan(
-        partitionKey, ByteString.EMPTY, ByteString.EMPTY, ByteString.EMPTY, false, 0, null);
+    return new Scan(ScanRequest.newBuilder().setPartitionKey(partitionKey));
   }
 
   /** Only sort keys that start with these bytes. Replaces an earlier prefix or range. */
@@ -82,7 +64,7 @@ public final class Scan {
 
   /** From the end of the selection to its beginning. Part of the selection. */
   public Scan reverse() {
-    return new Scan(partitionKey, prefix, start, end, true, limit, after);
+    return new Scan(request.toBuilder().setReverse(true));
   }
 
   /**
@@ -94,45 +76,25 @@ public final class Scan {
     if (records < 0) {
       throw new IllegalArgumentException("limit must not be negative, is " + records);
     }
-    return new Scan(partitionKey, prefix, start, end, reverse, records, after);
+    return new Scan(request.toBuilder().setLimit(records));
   }
 
   /** Goes on where an earlier scan of the same partition key and selection stopped. */
   public Scan after(PageToken token) {
-    return new Scan(
-        partitionKey, prefix, start, end, reverse, limit, Objects.requireNonNull(token));
+    return new Scan(request.toBuilder().setPageToken(token.bytes()));
   }
 
-  private Scan selecting(ByteString newPrefix, ByteString newStart, ByteString newEnd) {
-    return new Scan(partitionKey, newPrefix, newStart, newEnd, reverse, limit, after);
+  private Scan selecting(ByteString prefix, ByteString start, ByteString end) {
+    ScanRequest.Builder changed = request.toBuilder().clearSelection();
+    if (!prefix.isEmpty()) {
+      changed.setPrefix(prefix);
+    } else if (!start.isEmpty() || !end.isEmpty()) {
+      changed.setRange(SortKeyRange.newBuilder().setStart(start).setEnd(end));
+    }
+    return new Scan(changed);
   }
 
-  ByteString partitionKey() {
-    return partitionKey;
-  }
-
-  ByteString prefix() {
-    return prefix;
-  }
-
-  ByteString start() {
-    return start;
-  }
-
-  ByteString end() {
-    return end;
-  }
-
-  boolean isReverse() {
-    return reverse;
-  }
-
-  long limit() {
-    return limit;
-  }
-
-  /** Where to go on; null: from the beginning. */
-  PageToken after() {
-    return after;
+  ScanRequest toProto() {
+    return request;
   }
 }

@@ -4,6 +4,12 @@ import io.byssus.client.calls.CallFailure;
 import io.byssus.client.calls.LiveCalls;
 import io.byssus.client.calls.ResolvedNamespace;
 import io.byssus.client.calls.ScanStream;
+import io.byssus.client.internal.Failures;
+import io.byssus.client.internal.ReadTerms;
+import io.byssus.client.internal.RequestChecks;
+import io.byssus.client.internal.reads.ReadPath;
+import io.byssus.client.internal.reads.RecordFetch;
+import io.byssus.client.internal.reads.ShardScan;
 import io.byssus.model.ErrorCode;
 import io.byssus.proto.kv.v1.ScanShardRequest;
 import io.byssus.proto.kv.v1.ScanShardResponse;
@@ -60,16 +66,13 @@ public final class ScanAllCursor
   private List<Integer> shards;
   private int begun;
 
-  /**
-   * @param waitNanos how long each wait for more records may take
-   */
-  ScanAllCursor(
-      ReadPath path, String namespace, ScanAll settings, ReadTerms terms, long waitNanos) {
+  ScanAllCursor(ReadPath path, String namespace, ScanAll settings, ReadOptions options) {
+    RequestChecks.newest(options.atVersion());
     this.path = path;
     this.namespace = namespace;
     this.settings = settings;
-    this.terms = terms;
-    this.waitNanos = waitNanos;
+    this.terms = path.terms(options);
+    this.waitNanos = path.defaults().readNanos(options);
     path.calls().live().begin(live);
   }
 

@@ -5,6 +5,13 @@ import io.byssus.client.calls.CallFailure;
 import io.byssus.client.calls.Dispatcher;
 import io.byssus.client.calls.LiveCalls;
 import io.byssus.client.calls.ScanStream;
+import io.byssus.client.internal.ReadTerms;
+import io.byssus.client.internal.RequestChecks;
+import io.byssus.client.internal.reads.ReadPath;
+import io.byssus.client.internal.reads.RecordFetch;
+import io.byssus.client.internal.reads.ScanFailures;
+import io.byssus.client.internal.reads.ScanProgress;
+import io.byssus.client.internal.reads.SessionView;
 import io.byssus.model.ErrorCode;
 import io.byssus.proto.kv.v1.KvServiceGrpc;
 import io.byssus.proto.kv.v1.ScanRequest;
@@ -57,13 +64,12 @@ public final class ScanCursor
   private LinkedBlockingQueue<ScanStream.Event<ScanRequest, ScanResponse>> events;
   private volatile ScanStream<ScanRequest, ScanResponse> stream;
 
-  /**
-   * @param waitNanos how long each wait for more records may take
-   */
-  ScanCursor(ReadPath path, String namespace, Scan scan, ReadTerms terms, long waitNanos) {
+  ScanCursor(ReadPath path, String namespace, Scan scan, ReadOptions options) {
+    RequestChecks.newest(options.atVersion());
+    RequestChecks.scan(scan);
     this.path = path;
-    this.terms = terms;
-    this.waitNanos = waitNanos;
+    this.terms = path.terms(options);
+    this.waitNanos = path.defaults().readNanos(options);
     this.progress = new ScanProgress(namespace, scan, terms);
     this.failures = new ScanFailures(path, progress, terms);
     this.records = new RecordFetch(progress::isDone, this::fetch, this::close);

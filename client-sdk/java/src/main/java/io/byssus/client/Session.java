@@ -1,14 +1,12 @@
 package io.byssus.client;
 
+import io.byssus.client.internal.SessionPositions;
 import io.byssus.model.Position;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.zip.CRC32C;
 
 /**
@@ -34,7 +32,7 @@ public final class Session {
   private static final int FRAME_BYTES = 1 + Integer.BYTES;
 
   /** {@link Position#NONE} where the cluster refused what was there. */
-  private final ConcurrentHashMap<Integer, AtomicLong> positions = new ConcurrentHashMap<>();
+  private final SessionPositions positions = new SessionPositions();
 
   /** A session that has seen nothing. */
   public Session() {}
@@ -57,14 +55,14 @@ public final class Session {
     Session session = new Session();
     bytes.get();
     for (int i = 0; i < entries; i++) {
-      session.saw(bytes.getInt(), bytes.getLong());
+      session.positions.saw(bytes.getInt(), bytes.getLong());
     }
     return session;
   }
 
   /** The session as text that is safe in URLs and headers; 16 characters for each shard, about. */
   public String export() {
-    Map<Integer, Long> copy = known();
+    Map<Integer, Long> copy = positions.known();
     ByteBuffer bytes = ByteBuffer.allocate(FRAME_BYTES + copy.size() * ENTRY_BYTES);
     bytes.put(LAYOUT);
     copy.forEach((shard, position) -> bytes.putInt(shard).putLong(position));
@@ -75,65 +73,17 @@ public final class Session {
 
   /** Takes over what another session has written and seen. */
   public void merge(Session other) {
-    other.known().forEach(this::saw);
+    other.positions.known().forEach(positions::saw);
   }
 
   /** The highest position of a shard that was written or seen; empty for none. */
   public Optional<Position> position(int shard) {
-    long position = packed(shard);
+    long position = positions.packed(shard);
     return position == Position.NONE ? Optional.empty() : Optional.of(Position.of(position));
   }
 
-  /** The packed form of {@link #position(int)}; {@link Position#NONE} for none. */
-  long packed(int shard) {
-    AtomicLong position = positions.get(shard);
-    return position == null ? Position.NONE : position.get();
-  }
-
-  boolean isEmpty() {
-    for (AtomicLong position : positions.values()) {
-      if (position.get() != Position.NONE) {
-        return false;
-      }
-    }
-    return true;
-  }
-
-  /** Notes a position that was written or seen. */
-  void saw(int shard, long position) {
-    if (position == Position.NONE) {
-      return;
-    }
-    AtomicLong highest = positions.get(shard);
-    if (highest == null) {
-      highest = positions.computeIfAbsent(shard, unseen -> new AtomicLong(Position.NONE));
-    }
-    long known = highest.get();
-    while (Long.compareUnsigned(known, position) < 0 && !highest.compareAndSet(known, position)) {
-      known = highest.get();
-    }
-  }
-
-  /**
-   * Drops a position that the cluster refused.
-   *
-   * @return whether it was still there: false where another call has dropped it before
-   */
-  boolean lost(int shard, long refused) {
-    AtomicLong highest = positions.get(shard);
-    return highest != null && highest.compareAndSet(refused, Position.NONE);
-  }
-
-  private Map<Integer, Long> known() {
-    Map<Integer, Long> known = new TreeMap<>();
-    positions.forEach(
-        (shard, position) -> {
-          long highest = position.get();
-          if (highest != Position.NONE) {
-            known.put(shard, highest);
-          }
-        });
-    return known;
+  SessionPositions positions() {
+    return positions;
   }
 
   private static int checksum(byte[] bytes, int length) {
@@ -144,6 +94,6 @@ public final class Session {
 
   @Override
   public String toString() {
-    return "Session" + known().keySet();
+    return "Session" + positions.known().keySet();
   }
 }

@@ -48,11 +48,8 @@ public final class SignalsClient {
             .setFilter(query.filter());
     query.from().map(Instant::toEpochMilli).ifPresent(request::setFromMs);
     query.to().map(Instant::toEpochMilli).ifPresent(request::setToMs);
-    return AdminCall.run(
-            client,
-            client.defaults().readDeadline(),
-            SignalServiceGrpc.getQueryMethod(),
-            request.build())
+    return client
+        .call(client.defaults().readDeadline(), SignalServiceGrpc.getQueryMethod(), request.build())
         .getResultsList()
         .stream()
         .map(SignalsClient::results)
@@ -98,11 +95,8 @@ public final class SignalsClient {
             .setPageToken(next.isEmpty() ? ByteString.EMPTY : PageToken.parse(next).bytes())
             .build();
     ListMembersResponse page =
-        AdminCall.run(
-            client,
-            client.defaults().readDeadline(),
-            SignalServiceGrpc.getListMembersMethod(),
-            request);
+        client.call(
+            client.defaults().readDeadline(), SignalServiceGrpc.getListMembersMethod(), request);
     return new MemberPage(
         page.getMembersList().stream()
             .map(
@@ -124,8 +118,7 @@ public final class SignalsClient {
    * @throws InvalidRequestException where no definition reads the topic
    */
   public void send(String topic, List<String> events) {
-    AdminCall.run(
-        client,
+    client.call(
         client.defaults().readDeadline(),
         SignalServiceGrpc.getSendEventsMethod(),
         SendEventsRequest.newBuilder().setTopic(topic).addAllEvents(events).build());

@@ -1,6 +1,7 @@
 package io.byssus.client;
 
 import io.byssus.client.changes.DeadLetter;
+import io.byssus.client.internal.admin.ChangesCodec;
 import io.byssus.proto.changes.v1.ChangeServiceGrpc;
 import io.byssus.proto.changes.v1.ListDeadLettersRequest;
 import io.byssus.proto.changes.v1.ListDeadLettersResponse;
@@ -35,8 +36,7 @@ public final class SinkClient {
     String next = "";
     while (letters.size() < limit) {
       ListDeadLettersResponse page =
-          AdminCall.run(
-              client,
+          client.call(
               client.defaults().writeDeadline(),
               ChangeServiceGrpc.getListDeadLettersMethod(),
               ListDeadLettersRequest.newBuilder()
@@ -61,8 +61,8 @@ public final class SinkClient {
    * @return how many letters were taken off the list: at most 100,000 with one call
    */
   public long replayDeadLetters() {
-    return AdminCall.run(
-            client,
+    return client
+        .call(
             client.defaults().writeDeadline(),
             ChangeServiceGrpc.getReplayDeadLettersMethod(),
             ReplayDeadLettersRequest.newBuilder().setSink(sink).build())

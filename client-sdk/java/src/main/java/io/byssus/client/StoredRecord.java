@@ -2,6 +2,7 @@ package io.byssus.client;
 
 import com.google.protobuf.ByteString;
 import io.byssus.model.Position;
+import io.byssus.proto.kv.v1.ReadContext;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -63,12 +64,12 @@ public final class StoredRecord {
 
   /** The shard that holds the record. */
   public int shard() {
-    return context.shard();
+    return context.getShard();
   }
 
   /** The position in the shard's log that the answering replica had applied. */
   public Position position() {
-    return Position.of(context.position());
+    return Position.of(context.getPosition());
   }
 
   /**
@@ -76,16 +77,7 @@ public final class StoredRecord {
    * it was there. With {@link Consistency#bounded}: how stale the answer is at the most.
    */
   public Duration age() {
-    return Duration.ofMillis(context.ageMillis());
-  }
-
-  static StoredRecord of(Key key, io.byssus.proto.kv.v1.Record record, ReadContext context) {
-    return new StoredRecord(
-        key, record.getValue(), record.getVersion(), record.getExpiresMs(), context);
-  }
-
-  ByteString bytes() {
-    return value;
+    return Duration.ofMillis(context.getAgeMs());
   }
 
   @Override

@@ -3,7 +3,15 @@ package io.byssus.client;
 import com.google.protobuf.ByteString;
 import io.byssus.client.calls.CallFailure;
 import io.byssus.client.calls.Calls;
+import io.byssus.client.internal.Blocking;
+import io.byssus.client.internal.Operations;
+import io.byssus.client.internal.RequestChecks;
+import io.byssus.client.internal.WriteTerms;
+import io.byssus.client.internal.writes.StreamedWrite;
+import io.byssus.client.internal.writes.WritePath;
+import io.byssus.client.internal.writes.WriterLoop;
 import io.byssus.client.stamps.OpenWrites;
+import io.byssus.client.stamps.RecordOrder;
 import io.byssus.model.ErrorCode;
 import io.byssus.proto.kv.v1.WriteOperation;
 import java.nio.charset.StandardCharsets;
@@ -37,20 +45,20 @@ import java.util.concurrent.CompletableFuture;
 public final class StreamedWriter implements AutoCloseable {
   private final WriterLoop loop;
   private final Calls calls;
+  private final RecordOrder order;
   private final OpenWrites open;
   private final long deadlineNanos;
   private volatile boolean closed;
 
-  /**
-   * @param loop started
-   * @param open bounds the writer's writes
-   * @param deadlineNanos of each write
-   */
-  StreamedWriter(WriterLoop loop, Calls calls, OpenWrites open, long deadlineNanos) {
-    this.loop = loop;
-    this.calls = calls;
-    this.open = open;
-    this.deadlineNanos = deadlineNanos;
+  StreamedWriter(WritePath path, String namespace, RecordOrder order, WriterOptions options) {
+    this.calls = path.calls();
+    this.order = order;
+    long now = calls.now();
+    WriteTerms terms = path.defaults().write(options.ofEachWrite(), now);
+    this.deadlineNanos = terms.deadline() - now;
+    this.open = new OpenWrites(options.maxOpenWrites(), options.maxOpenBytes());
+    this.loop = new WriterLoop(path, namespace, terms, open);
+    loop.start();
   }
 
   /** Sets a record's value, as UTF-8. */
@@ -76,7 +84,7 @@ public final class StreamedWriter implements AutoCloseable {
    *     listener is not told then
    */
   public void put(Key key, byte[] value, OperationOptions options, WriteListener listener) {
-    write(key, Operations.put(key.sort(), ByteString.copyFrom(value), options), listener);
+    write(key, options.put(key.sort(), ByteString.copyFrom(value)), listener);
   }
 
   /** Removes a record; one that is absent is no error. */
@@ -97,7 +105,7 @@ public final class StreamedWriter implements AutoCloseable {
    *     listener is not told then
    */
   public void delete(Key key, OperationOptions options, WriteListener listener) {
-    write(key, Operations.delete(key.sort(), options), listener);
+    write(key, options.delete(key.sort()), listener);
   }
 
   /** Adds to the number that a record's value is; the sum is the only one of the result's. */
@@ -107,7 +115,7 @@ public final class StreamedWriter implements AutoCloseable {
 
   /** Adds to the number that a record's value is, under a condition or with a lifetime. */
   public CompletableFuture<WriteResult> increment(Key key, long delta, OperationOptions options) {
-    return told(listener -> write(key, Operations.increment(key.sort(), delta, options), listener));
+    return told(listener -> write(key, options.increment(key.sort(), delta), listener));
   }
 
   /** Changes several records of one partition key, all or none. */
@@ -123,8 +131,11 @@ public final class StreamedWriter implements AutoCloseable {
    *     listener is not told then
    */
   public void write(WriteBatch batch, WriteListener listener) {
-    RequestChecks.batch(batch, OperationOptions.defaults());
-    begin(batch.partitionKey(), batch.records(), batch.operations(), batch.bytes(), listener);
+    ByteString partitionKey = batch.partitionKey();
+    List<WriteOperation> operations = batch.operations();
+    RequestChecks.batch(partitionKey, operations, OperationOptions.defaults());
+    int bytes = Operations.bytes(partitionKey, operations);
+    begin(partitionKey, Operations.keys(partitionKey, operations), operations, bytes, listener);
   }
 
   /**
@@ -174,7 +185,7 @@ public final class StreamedWriter implements AutoCloseable {
     StreamedWrite write =
         new StreamedWrite(
             loop,
-            loop.order(),
+            order,
             partitionKey,
             records,
             operations,
@@ -185,9 +196,7 @@ public final class StreamedWriter implements AutoCloseable {
     try {
       entered = open.enter(bytes, deadlineNanos);
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new NotWrittenException(
-          ErrorCode.OVERLOADED, "not written: interrupted while waiting to be sent", e);
+      throw Blocking.interruptedBeforeSending(e);
     }
     if (entered) {
       loop.begin(write);

@@ -3,6 +3,7 @@ package io.byssus.client;
 import io.byssus.client.calls.Durations;
 import io.byssus.client.changes.ChangeOptions;
 import io.byssus.client.changes.DatabaseChange;
+import io.byssus.client.internal.CallDefaults;
 import io.byssus.client.views.SourceFreshness;
 import io.byssus.proto.changes.v1.SubscriptionStart;
 import io.byssus.proto.views.v1.AwaitChangesRequest;
@@ -130,6 +131,6 @@ public final class ViewsClient {
   }
 
   private <Q, R> R call(MethodDescriptor<Q, R> method, Q request) {
-    return AdminCall.run(client, client.defaults().readDeadline(), method, request);
+    return client.call(client.defaults().readDeadline(), method, request);
   }
 }

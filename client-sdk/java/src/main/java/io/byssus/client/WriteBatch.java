@@ -49,17 +49,6 @@ public final class WriteBatch {
     return operations;
   }
 
-  List<Key> records() {
-    return operations.stream().map(o -> Key.of(partitionKey, o.getSortKey())).toList();
-  }
-
-  /** Bytes of keys and values. */
-  int bytes() {
-    return operations.stream()
-        .mapToInt(Operations::bytes)
-        .reduce(partitionKey.size(), Integer::sum);
-  }
-
   /** Collects the operations of a {@link WriteBatch}. Not for use by several threads at once. */
   public static final class Builder {
     private final ByteString partitionKey;
@@ -107,7 +96,7 @@ public final class WriteBatch {
 
     /** Removes a record, under a condition or with a version; one that is absent is no error. */
     public Builder delete(String sortKey, OperationOptions options) {
-      return add(Operations.delete(ByteString.copyFromUtf8(sortKey), options));
+      return add(options.delete(ByteString.copyFromUtf8(sortKey)));
     }
 
     /** Removes a record; one that is absent is no error. */
@@ -117,7 +106,7 @@ public final class WriteBatch {
 
     /** Removes a record, under a condition or with a version; one that is absent is no error. */
     public Builder delete(byte[] sortKey, OperationOptions options) {
-      return add(Operations.delete(ByteString.copyFrom(sortKey), options));
+      return add(options.delete(ByteString.copyFrom(sortKey)));
     }
 
     /** Adds to the number that a record's value is; see {@link Namespace#increment(Key, long)}. */
@@ -127,16 +116,16 @@ public final class WriteBatch {
 
     /** Adds to the number that a record's value is, under a condition or with a lifetime. */
     public Builder increment(String sortKey, long delta, OperationOptions options) {
-      return add(Operations.increment(ByteString.copyFromUtf8(sortKey), delta, options));
+      return add(options.increment(ByteString.copyFromUtf8(sortKey), delta));
     }
 
     /** Adds to the number that a record's value is, under a condition or with a lifetime. */
     public Builder increment(byte[] sortKey, long delta, OperationOptions options) {
-      return add(Operations.increment(ByteString.copyFrom(sortKey), delta, options));
+      return add(options.increment(ByteString.copyFrom(sortKey), delta));
     }
 
     private Builder put(ByteString sortKey, ByteString value, OperationOptions options) {
-      return add(Operations.put(sortKey, value, options));
+      return add(options.put(sortKey, value));
     }
 
     private Builder add(WriteOperation operation) {

@@ -11,23 +11,4 @@ import java.util.OptionalLong;
  * @param version the version that the record had, an unsigned number; empty where it was absent
  */
 public record WriteFailure(
-    int operation, WriteFailureReason reason, boolean present, OptionalLong version) {
-  static WriteFailure of(io.byssus.proto.kv.v1.WriteFailure failure) {
-    return new WriteFailure(
-        failure.getOperation(),
-        reason(failure.getReason()),
-        failure.getPresent(),
-        failure.getVersion() == 0 ? OptionalLong.empty() : OptionalLong.of(failure.getVersion()));
-  }
-
-  private static WriteFailureReason reason(io.byssus.proto.kv.v1.WriteFailureReason reason) {
-    return switch (reason) {
-      case CONDITION_NOT_MET -> WriteFailureReason.CONDITION_NOT_MET;
-      case VERSION_NOT_ABOVE -> WriteFailureReason.VERSION_NOT_ABOVE;
-      case NOT_A_NUMBER -> WriteFailureReason.NOT_A_NUMBER;
-      case OUT_OF_RANGE -> WriteFailureReason.OUT_OF_RANGE;
-      case NOT_ALLOWED -> WriteFailureReason.NOT_ALLOWED;
-      case WRITE_FAILURE_REASON_UNSPECIFIED, UNRECOGNIZED -> WriteFailureReason.UNKNOWN;
-    };
-  }
-}
+    int operation, WriteFailureReason reason, boolean present, OptionalLong version) {}

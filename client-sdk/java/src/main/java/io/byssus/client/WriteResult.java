@@ -1,7 +1,6 @@
 package io.byssus.client;
 
 import io.byssus.model.Position;
-import io.byssus.proto.kv.v1.WriteResponse;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -42,23 +41,5 @@ public record WriteResult(
    */
   public boolean tookEffect() {
     return failure.isEmpty();
-  }
-
-  /** One of which there is no more to tell than where the log holds it. */
-  static WriteResult logged(int shard, long position) {
-    return new WriteResult(
-        shard, Position.of(position), OptionalLong.empty(), Optional.empty(), List.of(), 0);
-  }
-
-  static WriteResult of(WriteResponse response) {
-    return new WriteResult(
-        response.getShard(),
-        Position.of(response.getPosition()),
-        response.getVersion() == 0 ? OptionalLong.empty() : OptionalLong.of(response.getVersion()),
-        response.hasFailure()
-            ? Optional.of(WriteFailure.of(response.getFailure()))
-            : Optional.empty(),
-        response.getSumsList(),
-        response.getSuperseded());
   }
 }

@@ -99,4 +99,9 @@ public record WriterOptions(
   public WriterOptions withMaxOpen(int writes, long bytes) {
     return new WriterOptions(deadline, acknowledgement, session, criticality, writes, bytes);
   }
+
+  WriteOptions ofEachWrite() {
+    return new WriteOptions(
+        deadline, acknowledgement, session, criticality, OperationOptions.defaults());
+  }
 }

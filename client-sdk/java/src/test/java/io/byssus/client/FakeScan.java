@@ -1,5 +1,7 @@
 package io.byssus.client;
 
+import static io.byssus.client.internal.Access.access;
+
 import com.google.protobuf.ByteString;
 import io.byssus.clustermap.scans.PageTokens;
 import io.byssus.clustermap.scans.ScanSelection;
@@ -106,7 +108,7 @@ final class FakeScan {
         pieces.add(
             piece
                 .setNextPageToken(
-                    PageTokens.afterKey(hash, WriteRequest.toProto(last), shard.applied()))
+                    PageTokens.afterKey(hash, access().toProto(last), shard.applied()))
                 .setContext(FakeDispatcher.context(shard))
                 .build());
         piece = ScanShardResponse.newBuilder();
@@ -114,7 +116,7 @@ final class FakeScan {
       last = entry.getKey();
       piece.addRecords(
           NamespaceRecord.newBuilder()
-              .setKey(WriteRequest.toProto(entry.getKey()))
+              .setKey(access().toProto(entry.getKey()))
               .setRecord(
                   Record.newBuilder()
                       .setValue(entry.getValue().value())

@@ -1,5 +1,7 @@
 package io.byssus.client;
 
+import static io.byssus.client.internal.Access.access;
+
 import com.google.protobuf.ByteString;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
@@ -310,7 +312,7 @@ final class FakeServer extends ShardServiceGrpc.ShardServiceImplBase implements 
           ShardScanNamespaceResponse.newBuilder()
               .addRecords(
                   NamespaceRecord.newBuilder()
-                      .setKey(WriteRequest.toProto(key))
+                      .setKey(access().toProto(key))
                       .setRecord(record(entry.getValue())))
               .setContext(context(shard))
               .build());

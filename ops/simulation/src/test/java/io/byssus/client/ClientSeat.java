@@ -2,17 +2,18 @@ package io.byssus.client;
 
 import com.google.protobuf.ByteString;
 import io.byssus.client.calls.CallFailure;
+import io.byssus.client.internal.SessionPositions;
 
 /** What a client of production keeps of what it was told, put together for the simulation. */
 public final class ClientSeat {
-  private final Session session = new Session();
+  private final SessionPositions session = new SessionPositions();
 
   /** The name of a record. */
   public static Key key(ByteString partitionKey, ByteString sortKey) {
     return Key.of(partitionKey, sortKey);
   }
 
-  /** See {@link Session#saw}. */
+  /** See {@link SessionPositions#saw}. */
   public void saw(int shard, long position) {
     session.saw(shard, position);
   }

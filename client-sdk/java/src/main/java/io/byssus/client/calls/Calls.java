@@ -10,6 +10,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
@@ -89,6 +90,25 @@ public record Calls(
     } catch (RejectedExecutionException e) {
       commonPool().execute(tell);
     }
+  }
+
+  /**
+   * Returns a future that completes on the callback executor, so user code blocks no connection.
+   */
+  public <A, T> CompletableFuture<T> onCallbackExecutor(
+      CompletableFuture<A> call, Function<A, T> mapper) {
+    CompletableFuture<T> result = new CompletableFuture<>();
+    call.whenComplete(
+        (value, failure) ->
+            callBack(
+                () -> {
+                  if (failure == null) {
+                    result.complete(mapper.apply(value));
+                  } else {
+                    result.completeExceptionally(failure);
+                  }
+                }));
+    return result;
   }
 
   /** Runs a step later; not at all where the client is closed, which ends every call by itself. */

@@ -1,0 +1,30 @@
+package io.byssus.client.internal;
+
+import io.byssus.client.Consistency;
+import io.byssus.client.calls.CallTag;
+import io.byssus.client.calls.Calls;
+
+/**
+ * How one read is made, with every default filled in.
+ *
+ * @param consistency how strong it is
+ * @param session what it must have seen, and where it notes what it saw
+ * @param tag what every attempt carries
+ * @param deadline on the clock of {@link Calls}
+ */
+public record ReadTerms(
+    Consistency consistency, SessionPositions session, CallTag tag, long deadline) {
+  /** Whether there is anything that the read must have seen. */
+  public boolean needsToken() {
+    return (consistency.equals(Consistency.SESSION) || consistency.equals(Consistency.OF_NAMESPACE))
+        && !session.isEmpty();
+  }
+
+  public String requestId() {
+    return tag.requestId();
+  }
+
+  public ReadTerms withDeadline(long newDeadline) {
+    return new ReadTerms(consistency, session, tag, newDeadline);
+  }
+}

@@ -1,0 +1,91 @@
+package io.byssus.client.internal.admin;
+
+import io.byssus.client.definitions.AppliedDefinition;
+import io.byssus.client.definitions.DefinitionChange;
+import io.byssus.client.definitions.DefinitionDescription;
+import io.byssus.client.definitions.GenerationDescription;
+import io.byssus.client.definitions.GenerationInput;
+import io.byssus.client.definitions.GenerationState;
+import io.byssus.client.definitions.PartDescription;
+import io.byssus.proto.definitions.v1.Definition;
+import io.byssus.proto.definitions.v1.Generation;
+import io.byssus.proto.definitions.v1.GenerationStatus;
+import io.byssus.proto.definitions.v1.PartStatus;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** From the messages of the definitions API to the values that users see. */
+public final class DefinitionCodec {
+  private DefinitionCodec() {}
+
+  public static AppliedDefinition applied(
+      io.byssus.proto.definitions.v1.AppliedDefinition applied) {
+    return new AppliedDefinition(
+        definition(applied.getDefinition()),
+        change(applied.getChange()),
+        applied.getWarningsList());
+  }
+
+  private static DefinitionChange change(io.byssus.proto.definitions.v1.DefinitionChange change) {
+    return switch (change) {
+      case CREATED -> DefinitionChange.CREATED;
+      case CHANGED -> DefinitionChange.CHANGED;
+      case UNCHANGED -> DefinitionChange.UNCHANGED;
+      case DEFINITION_CHANGE_UNSPECIFIED, UNRECOGNIZED -> DefinitionChange.UNKNOWN;
+    };
+  }
+
+  public static DefinitionDescription definition(Definition definition) {
+    return new DefinitionDescription(
+        definition.getKind(),
+        definition.getName(),
+        definition.getGenerationsList().stream().map(DefinitionCodec::generation).toList());
+  }
+
+  private static GenerationDescription generation(Generation generation) {
+    List<GenerationInput> inputs =
+        generation.getInputsList().stream()
+            .map(each -> new GenerationInput(each.getKind(), each.getName(), each.getGeneration()))
+            .toList();
+    return new GenerationDescription(
+        generation.getNumber(),
+        state(generation.getState()),
+        generation.getYaml(),
+        Instant.ofEpochMilli(generation.getAppliedMs()),
+        Optional.of(generation.getKeptUntilMs())
+            .filter(millis -> millis > 0)
+            .map(Instant::ofEpochMilli),
+        inputs,
+        generation.getNamespacesMap(),
+        generation.getStatusList().stream().flatMap(DefinitionCodec::parts).toList());
+  }
+
+  private static GenerationState state(io.byssus.proto.definitions.v1.GenerationState state) {
+    return switch (state) {
+      case BUILDING -> GenerationState.BUILDING;
+      case SERVING -> GenerationState.SERVING;
+      case KEPT -> GenerationState.KEPT;
+      case REMOVING -> GenerationState.REMOVING;
+      case GENERATION_STATE_UNSPECIFIED, UNRECOGNIZED -> GenerationState.UNKNOWN;
+    };
+  }
+
+  private static Stream<PartDescription> parts(GenerationStatus status) {
+    return status.getPartsList().stream().map(part -> part(status.getNodeId(), part));
+  }
+
+  private static PartDescription part(String nodeId, PartStatus part) {
+    return new PartDescription(
+        nodeId,
+        part.getPart(),
+        part.getRunning(),
+        part.getError(),
+        part.getRecords(),
+        part.getLagRecords(),
+        part.getProgress(),
+        part.getWarningsList(),
+        part.getRefused());
+  }
+}
