@@ -5,28 +5,25 @@ import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.proto.internal.v1.Cluster;
 import io.byssus.proto.internal.v1.LogIdentity;
-import io.byssus.runtime.kafka.KafkaClientSettings;
+import io.byssus.runtime.kafka.KafkaClients;
+import io.byssus.runtime.kafka.Topics;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.function.LongSupplier;
 import org.apache.kafka.clients.CommonClientConfigs;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
  * Creates the cluster's log, or finds it as an attempt before has left it. Every step may be
@@ -35,14 +32,9 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 final class LogProvisioner {
   private static final Duration CALL_LIMIT = Duration.ofSeconds(15);
   private static final Duration REQUEST_LIMIT = Duration.ofSeconds(5);
+  private static final String CLIENT_ID = "byssus-control-plane";
 
-  /**
-   * How long calls in hand are waited for, also by a member that is stopping. Not zero, which to
-   * Kafka's client is without end where its thread misses that it is to end.
-   */
-  private static final Duration CLOSE_LIMIT = Duration.ofMillis(100);
-
-  private final String bootstrap;
+  private final KafkaClients clients;
   private final Map<String, String> properties;
   private final Clock clock;
   private final LongSupplier nanos;
@@ -50,7 +42,7 @@ final class LogProvisioner {
   /** Works on a Kafka cluster, with further settings for its clients. */
   LogProvisioner(
       String bootstrap, Map<String, String> properties, Clock clock, LongSupplier nanos) {
-    this.bootstrap = bootstrap;
+    this.clients = new KafkaClients(bootstrap);
     this.properties = properties;
     this.clock = clock;
     this.nanos = nanos;
@@ -58,7 +50,7 @@ final class LogProvisioner {
 
   /** Where Kafka is said to be. */
   String bootstrap() {
-    return bootstrap;
+    return clients.bootstrapServers();
   }
 
   /**
@@ -68,9 +60,8 @@ final class LogProvisioner {
    *     cluster's; {@link ErrorCode#LOG_UNAVAILABLE} where trying again may help
    */
   LogIdentity provision(Cluster cluster) throws InterruptedException {
-    Admin admin = admin();
-    try {
-      LogTopics topics = new LogTopics(admin, cluster);
+    try (Topics kafka = topics(cluster, CALL_LIMIT)) {
+      LogTopics topics = new LogTopics(kafka, cluster);
       LogStart start = new LogStart(cluster, clock, nanos);
       // Before anything is changed; and again after, as anyone may have written meanwhile.
       Optional<TopicDescription> leftOver = checkPresent(topics, start);
@@ -80,19 +71,18 @@ final class LogProvisioner {
       TopicDescription log = topics.ensureLog();
       Map<TopicPartition, OffsetRange> ranges = check(topics.awaitOffsets(log), start);
       topics.ensureDeadLetter();
-      try (Producer<byte[], byte[]> producer = new KafkaProducer<>(producerSettings())) {
+      try (Producer<byte[], byte[]> producer = producer()) {
         start.beginEmpty(ranges, producer);
       }
       return LogIdentity.newBuilder()
           .setTopic(LogTopics.wal(cluster))
           .setDeadLetterTopic(LogTopics.deadLetter(cluster))
-          .setKafkaClusterId(admin.describeCluster().clusterId().get())
+          .setKafkaClusterId(
+              Topics.get(kafka.admin().describeCluster().clusterId(), "read the cluster id"))
           .setTopicId(log.topicId().toString())
           .build();
     } catch (ExecutionException | KafkaException e) {
       throw failed(e);
-    } finally {
-      admin.close(CLOSE_LIMIT);
     }
   }
 
@@ -109,9 +99,8 @@ final class LogProvisioner {
    *     create it
    */
   int examine(Cluster wanted, boolean limitReplicas) throws InterruptedException {
-    Admin admin = admin();
-    try {
-      int brokers = LogTopics.brokers(admin);
+    try (Topics kafka = topics(wanted, CALL_LIMIT)) {
+      int brokers = kafka.brokers().size();
       int copies = wanted.getLogReplicationFactor();
       if (copies > brokers) {
         if (!limitReplicas) {
@@ -122,17 +111,15 @@ final class LogProvisioner {
         copies = brokers;
       }
       Cluster cluster = wanted.toBuilder().setLogReplicationFactor(copies).build();
-      LogTopics topics = new LogTopics(admin, cluster);
+      LogTopics topics = new LogTopics(kafka, cluster);
       if (topics.find().isPresent()) {
         checkPresent(topics, new LogStart(cluster, clock, nanos));
       } else {
         topics.checkCreatable();
       }
       return copies;
-    } catch (ExecutionException | KafkaException e) {
+    } catch (KafkaException e) {
       throw failed(e);
-    } finally {
-      admin.close(CLOSE_LIMIT);
     }
   }
 
@@ -144,22 +131,18 @@ final class LogProvisioner {
    * @throws ByssusException {@link ErrorCode#LOG_UNAVAILABLE} where Kafka does not say how it is
    */
   List<LogSettings.Changed> restoreSettings(Cluster cluster) throws InterruptedException {
-    Admin admin = admin();
-    try {
-      return new LogTopics(admin, cluster).restoreSettings();
-    } catch (ExecutionException | KafkaException e) {
+    try (Topics kafka = topics(cluster, CALL_LIMIT)) {
+      return new LogTopics(kafka, cluster).restoreSettings();
+    } catch (KafkaException e) {
       throw failed(e);
-    } finally {
-      admin.close(CLOSE_LIMIT);
     }
   }
 
-  private Admin admin() {
-    try {
-      return Admin.create(adminSettings());
-    } catch (KafkaException e) {
-      throw unavailable(e);
-    }
+  /** The cluster's topics, on a new admin client whose calls fail after {@code timeout}. */
+  Topics topics(Cluster cluster, Duration timeout) {
+    Map<String, Object> settings = settings(timeout);
+    settings.put(AdminClientConfig.RETRIES_CONFIG, Integer.MAX_VALUE);
+    return new Topics(clients.admin(CLIENT_ID, settings), cluster.getName());
   }
 
   /**
@@ -170,8 +153,7 @@ final class LogProvisioner {
    * @throws ByssusException {@link ErrorCode#LOG_REFUSED} where it is not this cluster's, or does
    *     not fit and holds something
    */
-  private Optional<TopicDescription> checkPresent(LogTopics topics, LogStart start)
-      throws ExecutionException, InterruptedException {
+  private Optional<TopicDescription> checkPresent(LogTopics topics, LogStart start) {
     Optional<TopicDescription> present = topics.find();
     if (present.isEmpty()) {
       return Optional.empty();
@@ -181,7 +163,7 @@ final class LogProvisioner {
       check(ranges, start);
       return Optional.empty();
     }
-    try (Consumer<byte[], byte[]> consumer = new KafkaConsumer<>(consumerSettings())) {
+    try (Consumer<byte[], byte[]> consumer = consumer()) {
       if (!start.isAllThereIs(ranges, consumer)) {
         throw topics.misfit(present.get());
       }
@@ -191,7 +173,7 @@ final class LogProvisioner {
 
   private Map<TopicPartition, OffsetRange> check(
       Map<TopicPartition, OffsetRange> ranges, LogStart start) {
-    try (Consumer<byte[], byte[]> consumer = new KafkaConsumer<>(consumerSettings())) {
+    try (Consumer<byte[], byte[]> consumer = consumer()) {
       start.checkWritten(ranges, consumer);
     }
     return ranges;
@@ -202,14 +184,14 @@ final class LogProvisioner {
       Thread.interrupted();
       throw (InterruptedException) new InterruptedException("stopped").initCause(failure);
     }
-    return unavailable(failure instanceof ExecutionException ? failure.getCause() : failure);
-  }
-
-  private ByssusException unavailable(Throwable cause) {
+    boolean wrapped =
+        (failure instanceof ExecutionException || failure.getClass() == KafkaException.class)
+            && failure.getCause() != null;
+    Throwable cause = wrapped ? failure.getCause() : failure;
     return new ByssusException(
         ErrorCode.LOG_UNAVAILABLE,
         "Kafka at "
-            + bootstrap
+            + bootstrap()
             + " cannot be reached, or does not create the log: "
             + cause.getClass().getSimpleName()
             + ": "
@@ -217,44 +199,33 @@ final class LogProvisioner {
         cause);
   }
 
-  private Map<String, Object> settings() {
-    return KafkaClientSettings.of(
-        bootstrap,
-        properties,
-        Map.of(
-            CommonClientConfigs.CLIENT_ID_CONFIG,
-            "byssus-control-plane",
-            CommonClientConfigs.REQUEST_TIMEOUT_MS_CONFIG,
-            (int) REQUEST_LIMIT.toMillis(),
-            CommonClientConfigs.DEFAULT_API_TIMEOUT_MS_CONFIG,
-            (int) CALL_LIMIT.toMillis()));
-  }
-
-  private Map<String, Object> adminSettings() {
-    Map<String, Object> settings = settings();
-    settings.put(AdminClientConfig.RETRIES_CONFIG, Integer.MAX_VALUE);
+  /** The control plane passes on every property of its operator, not only connection settings. */
+  private Map<String, Object> settings(Duration timeout) {
+    Map<String, Object> settings = new HashMap<>(properties);
+    settings.remove(CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG);
+    settings.put(CommonClientConfigs.DEFAULT_API_TIMEOUT_MS_CONFIG, (int) timeout.toMillis());
+    settings.put(
+        CommonClientConfigs.REQUEST_TIMEOUT_MS_CONFIG,
+        (int) Math.min(timeout.toMillis(), REQUEST_LIMIT.toMillis()));
     return settings;
   }
 
-  private Map<String, Object> consumerSettings() {
-    Map<String, Object> settings = settings();
-    settings.put(ConsumerConfig.KEY_DESERIALIZER_CLASS_CONFIG, ByteArrayDeserializer.class);
-    settings.put(ConsumerConfig.VALUE_DESERIALIZER_CLASS_CONFIG, ByteArrayDeserializer.class);
+  private Consumer<byte[], byte[]> consumer() {
+    Map<String, Object> settings = settings(CALL_LIMIT);
     settings.put(ConsumerConfig.AUTO_OFFSET_RESET_CONFIG, "none");
+    settings.put(ConsumerConfig.ISOLATION_LEVEL_CONFIG, "read_uncommitted");
     settings.put(ConsumerConfig.ENABLE_AUTO_COMMIT_CONFIG, false);
     settings.put(ConsumerConfig.MAX_POLL_RECORDS_CONFIG, 1_000);
-    return settings;
+    return clients.consumer(CLIENT_ID, settings);
   }
 
-  private Map<String, Object> producerSettings() {
-    Map<String, Object> settings = settings();
+  private Producer<byte[], byte[]> producer() {
+    Map<String, Object> settings = settings(CALL_LIMIT);
     settings.remove(CommonClientConfigs.DEFAULT_API_TIMEOUT_MS_CONFIG);
-    settings.put(ProducerConfig.KEY_SERIALIZER_CLASS_CONFIG, ByteArraySerializer.class);
-    settings.put(ProducerConfig.VALUE_SERIALIZER_CLASS_CONFIG, ByteArraySerializer.class);
     settings.put(ProducerConfig.ENABLE_IDEMPOTENCE_CONFIG, true);
     settings.put(ProducerConfig.ACKS_CONFIG, "all");
     settings.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, CALL_LIMIT.toMillis());
     settings.put(ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG, (int) CALL_LIMIT.toMillis());
-    return settings;
+    return clients.producer(CLIENT_ID, settings);
   }
 }

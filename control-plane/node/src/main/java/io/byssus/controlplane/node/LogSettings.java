@@ -1,6 +1,7 @@
 package io.byssus.controlplane.node;
 
 import io.byssus.proto.internal.v1.Cluster;
+import io.byssus.runtime.kafka.Replication;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -27,12 +28,7 @@ final class LogSettings {
     wanted.put(TopicConfig.INDEX_INTERVAL_BYTES_CONFIG, "512");
     wanted.put(TopicConfig.MAX_MESSAGE_BYTES_CONFIG, Integer.toString(maxBytes));
     wanted.put(TopicConfig.UNCLEAN_LEADER_ELECTION_ENABLE_CONFIG, "false");
-    int factor = cluster.getLogReplicationFactor();
-    if (factor != 0) {
-      // With three copies two must have a record before it is acknowledged; with fewer, one copy
-      // that is away would stop all writes.
-      wanted.put(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG, factor >= 3 ? "2" : "1");
-    }
+    wanted.putAll(Replication.of(cluster.getLogReplicationFactor()).topicSettings());
   }
 
   String topic() {

@@ -1,17 +1,36 @@
 package io.byssus.runtime.kafka;
 
+import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
- * How to reach Kafka.
+ * Creates every Kafka client. The caller closes it. No method waits for Kafka.
+ *
+ * <p><b>Metadata.</b> A broker that is cut off from its controllers keeps reporting itself as the
+ * leader of its partitions, and a client finds the new leader only with metadata from another
+ * broker. Kafka refreshes metadata every five minutes by default; these clients do so every five
+ * seconds, for about 50 bytes per partition. Producers and consumers never return to metadata with
+ * an older leader epoch. The admin client does not check epochs: see {@code LogIdentityCheck}.
+ *
+ * <p><b>Lost brokers.</b> If no known broker returns metadata, clients start again from the
+ * bootstrap addresses (KIP-899, KIP-1102). Connection attempts are short, because a client tries no
+ * other host while it waits for one that has vanished.
  *
  * @param bootstrapServers {@code host:port,…}
- * @param properties what to hand to every Kafka client beside: how to connect ({@code security.…},
- *     {@code ssl.…}, {@code sasl.…}, {@code socket.…}, {@code client.…}), and nothing that the
- *     log's safety could rest on
+ * @param properties the operator's connection settings ({@code security.…}, {@code ssl.…}, {@code
+ *     sasl.…}, {@code socket.…}, {@code client.…}); nothing that the log's safety depends on
  */
 public record KafkaClients(String bootstrapServers, Map<String, String> properties) {
+  /** The maximum age of a client's metadata while brokers respond. */
+  public static final int METADATA_AGE_MILLIS = 5_000;
+
   private static final List<String> ALLOWED =
       List.of("security.", "ssl.", "sasl.", "socket.", "client.rack", "client.dns.lookup");
 
@@ -26,13 +45,100 @@ public record KafkaClients(String bootstrapServers, Map<String, String> properti
     }
   }
 
-  /** Kafka at an address, and nothing special. */
+  /** Kafka at an address, without connection settings. */
   public KafkaClients(String bootstrapServers) {
     this(bootstrapServers, Map.of());
   }
 
-  /** The settings of a client of Kafka: the user's, with these over them. */
-  public Map<String, Object> with(Map<String, Object> ours) {
-    return KafkaClientSettings.of(bootstrapServers, properties, ours);
+  /**
+   * The settings for a client that a library creates (Streams, Connect, Debezium): the common ones,
+   * overridden by the operator's, overridden by {@code ours}. The map is mutable.
+   */
+  public Map<String, Object> with(Map<String, ?> ours) {
+    Map<String, Object> all = new HashMap<>();
+    all.put("metadata.max.age.ms", METADATA_AGE_MILLIS);
+    all.put("metadata.recovery.strategy", "rebootstrap");
+    all.put("metadata.recovery.rebootstrap.trigger.ms", 15_000);
+    all.put("socket.connection.setup.timeout.ms", 3_000);
+    all.put("socket.connection.setup.timeout.max.ms", 10_000);
+    all.put("reconnect.backoff.ms", 50);
+    all.put("reconnect.backoff.max.ms", 1_000);
+    all.put("enable.metrics.push", false);
+    all.putAll(properties);
+    all.put("bootstrap.servers", bootstrapServers);
+    all.putAll(ours);
+    return all;
+  }
+
+  /** An admin client with Kafka's timeout of one minute per call. */
+  public Admin admin(String clientId) {
+    return admin(clientId, Map.of());
+  }
+
+  /** An admin client whose calls fail after {@code timeout}. */
+  public Admin admin(String clientId, Duration timeout) {
+    int millis = Math.toIntExact(timeout.toMillis());
+    return admin(
+        clientId, Map.of("request.timeout.ms", millis / 2, "default.api.timeout.ms", millis));
+  }
+
+  /** An admin client with additional settings. */
+  public Admin admin(String clientId, Map<String, ?> settings) {
+    return Admin.create(merged(clientId, Map.of(), settings));
+  }
+
+  /** The topics of a cluster, on a new admin client with a timeout of one minute per call. */
+  public Topics topics(String clusterName) {
+    return new Topics(admin("byssus-topics"), clusterName);
+  }
+
+  /** The topics of a cluster, on a new admin client whose calls fail after {@code timeout}. */
+  public Topics topics(String clusterName, Duration timeout) {
+    return new Topics(admin("byssus-topics", timeout), clusterName);
+  }
+
+  /** An idempotent producer with {@code acks=all}, unless {@code settings} override that. */
+  public KafkaProducer<byte[], byte[]> producer(String clientId, Map<String, ?> settings) {
+    var bytes = new ByteArraySerializer();
+    return new KafkaProducer<>(merged(clientId, Map.of("acks", "all"), settings), bytes, bytes);
+  }
+
+  /** A {@link #producer(String, Map) producer} that blocks and retries for {@code timeout} each. */
+  public KafkaProducer<byte[], byte[]> producer(
+      String clientId, Duration timeout, Map<String, ?> settings) {
+    int millis = Math.toIntExact(timeout.toMillis());
+    Map<String, Object> all = new HashMap<>(settings);
+    all.putIfAbsent("max.block.ms", millis);
+    all.putIfAbsent("request.timeout.ms", millis / 2);
+    all.putIfAbsent("delivery.timeout.ms", millis);
+    return producer(clientId, all);
+  }
+
+  /**
+   * A consumer. Unless {@code settings} override it, the consumer reads only committed
+   * transactions, starts at the earliest offset, does not commit offsets by itself and does not let
+   * brokers create topics.
+   */
+  public KafkaConsumer<byte[], byte[]> consumer(String clientId, Map<String, ?> settings) {
+    Map<String, Object> defaults =
+        Map.of(
+            "isolation.level",
+            "read_committed",
+            "auto.offset.reset",
+            "earliest",
+            "enable.auto.commit",
+            false,
+            "allow.auto.create.topics",
+            false);
+    var bytes = new ByteArrayDeserializer();
+    return new KafkaConsumer<>(merged(clientId, defaults, settings), bytes, bytes);
+  }
+
+  private Map<String, Object> merged(
+      String clientId, Map<String, Object> defaults, Map<String, ?> settings) {
+    Map<String, Object> all = with(defaults);
+    all.putAll(settings);
+    all.put("client.id", clientId);
+    return all;
   }
 }

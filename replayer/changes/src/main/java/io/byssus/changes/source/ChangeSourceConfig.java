@@ -2,7 +2,6 @@ package io.byssus.changes.source;
 
 import io.byssus.changes.mariadb.MariaDbTask;
 import io.byssus.model.XxHash64;
-import io.byssus.runtime.kafka.KafkaClientSettings;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.ChangeTopics;
@@ -149,8 +148,7 @@ public final class ChangeSourceConfig {
   }
 
   private static void kafka(Map<String, String> config, String prefix, KafkaClients kafka) {
-    Map<String, Object> settings =
-        KafkaClientSettings.of(kafka.bootstrapServers(), kafka.properties(), Map.of());
+    Map<String, Object> settings = kafka.with(Map.of());
     settings.forEach(
         (name, value) -> {
           // Replayers put in their own: passwords may be among them, and where Kafka is may change.

@@ -1,6 +1,5 @@
 package io.byssus.replayer.connect;
 
-import io.byssus.runtime.kafka.KafkaClientSettings;
 import io.byssus.runtime.kafka.KafkaClients;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -32,7 +31,8 @@ public record ConnectSettings(
   /** The worker's configuration, in Kafka Connect's words. */
   Map<String, String> properties() {
     Map<String, String> all = new LinkedHashMap<>();
-    KafkaClientSettings.of(kafka.bootstrapServers(), kafka.properties(), Map.of())
+    kafka
+        .with(Map.of())
         .forEach(
             (name, value) -> {
               for (String client : List.of("", "producer.", "consumer.", "admin.")) {

@@ -1,9 +1,7 @@
 package io.byssus.replayer.connect;
 
-import io.byssus.runtime.kafka.KafkaClientSettings;
 import io.byssus.runtime.kafka.KafkaClients;
 import java.time.Duration;
-import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -21,12 +19,7 @@ final class KafkaCheck {
 
   /** Returns when Kafka answers; throws where it does not within ten seconds, or is interrupted. */
   static void answers(KafkaClients kafka) {
-    Admin admin =
-        Admin.create(
-            KafkaClientSettings.of(
-                kafka.bootstrapServers(),
-                kafka.properties(),
-                Map.of("client.id", "byssus-connect-check")));
+    Admin admin = kafka.admin("byssus-connect-check");
     try {
       admin.describeCluster().clusterId().get(LIMIT_SECONDS, TimeUnit.SECONDS);
     } catch (ExecutionException e) {

@@ -1,0 +1,297 @@
+package io.byssus.runtime.kafka;
+
+import io.byssus.runtime.Await;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.CreateTopicsOptions;
+import org.apache.kafka.clients.admin.DescribeClusterOptions;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.errors.GroupIdNotFoundException;
+import org.apache.kafka.common.errors.InterruptException;
+import org.apache.kafka.common.errors.TopicExistsException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+
+/**
+ * Creates, finds and deletes Kafka topics. No other class creates a topic, so that each gets the
+ * replication of the cluster's log. Thread-safe.
+ *
+ * <p>All methods block. They fail as Kafka's consumer does, with unchecked exceptions: a {@link
+ * KafkaException} whose message names the topic and whose cause is Kafka's error, or an {@link
+ * InterruptException} with the thread's interrupt flag set.
+ */
+public final class Topics implements AutoCloseable {
+  private static final int DEFAULT_LOG_COPIES = 3;
+  private static final Duration PROPAGATION_TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
+  // Not zero, which Kafka's client can take for unlimited.
+  private static final Duration CLOSE_TIMEOUT = Duration.ofMillis(100);
+
+  private final Admin admin;
+  private final String clusterName;
+
+  /** Takes ownership of {@code admin}. {@link KafkaClients#topics} is the usual way to get one. */
+  public Topics(Admin admin, String clusterName) {
+    this.admin = admin;
+    this.clusterName = clusterName;
+  }
+
+  /** The name of a cluster's log. */
+  public static String log(String clusterName) {
+    return clusterName + ".wal";
+  }
+
+  /** The admin client, for calls that have no method here; see {@link #get}. */
+  public Admin admin() {
+    return admin;
+  }
+
+  /**
+   * The replication that the log has in Kafka now. If there is no log, the replication that a new
+   * log gets by default: three copies, or one per broker if there are fewer.
+   */
+  public Replication replication() {
+    String log = log(clusterName);
+    return describe(log)
+        .map(found -> replication(found, config(log)))
+        .orElseGet(() -> Replication.of(Math.min(DEFAULT_LOG_COPIES, brokers().size())));
+  }
+
+  /** The replication of a topic; the factor is that of the partition with the fewest copies. */
+  public static Replication replication(TopicDescription topic, Config config) {
+    return new Replication(
+        topic.partitions().stream().mapToInt(p -> p.replicas().size()).min().orElseThrow(),
+        Integer.parseInt(config.get(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG).value()));
+  }
+
+  /**
+   * Creates a topic with the log's replication, and waits until every partition accepts records. An
+   * existing topic is left unchanged.
+   *
+   * @return the topic's partitions, whose number may differ if the topic existed
+   */
+  public List<TopicPartition> create(String topic, int partitions, Map<String, String> settings) {
+    return partitions(ensure(topic, () -> newTopic(topic, partitions, settings, replication())));
+  }
+
+  /**
+   * Like {@link #create(String, int, Map)} with a given replication: for the log itself, and for
+   * topics outside any cluster.
+   */
+  public TopicDescription create(
+      String topic, int partitions, Map<String, String> settings, Replication replication) {
+    return ensure(topic, () -> newTopic(topic, partitions, settings, replication));
+  }
+
+  /** Fails if Kafka would refuse to create the topic. Creates nothing. */
+  public void checkCreatable(
+      String topic, int partitions, Map<String, String> settings, Replication replication) {
+    List<NewTopic> wanted = List.of(newTopic(topic, partitions, settings, replication));
+    var options = new CreateTopicsOptions().validateOnly(true);
+    get(admin.createTopics(wanted, options).all(), "create topic " + topic);
+  }
+
+  private static NewTopic newTopic(
+      String topic, int partitions, Map<String, String> settings, Replication replication) {
+    Map<String, String> all = new HashMap<>(settings);
+    all.putAll(replication.topicSettings());
+    Optional<Short> factor = Optional.of((short) replication.factor()).filter(f -> f > 0);
+    return new NewTopic(topic, Optional.of(partitions), factor).configs(all);
+  }
+
+  private TopicDescription ensure(String topic, Supplier<NewTopic> wanted) {
+    Optional<Uuid> created =
+        describe(topic).isPresent()
+            ? Optional.empty()
+            : getUnless(
+                TopicExistsException.class,
+                admin.createTopics(List.of(wanted.get())).topicId(topic),
+                "create topic " + topic);
+    // Brokers receive a new topic after the controller has confirmed it, and may still report a
+    // deleted one of that name. Until they host every partition, an idempotent producer's first
+    // batches fail permanently (KAFKA-15591).
+    Await.Poll<Optional<TopicDescription>, RuntimeException> hosted =
+        () ->
+            describe(topic)
+                .filter(found -> created.map(found.topicId()::equals).orElse(true))
+                .filter(this::isHosted);
+    try {
+      return Await.present(PROPAGATION_TIMEOUT, POLL_INTERVAL, hosted)
+          .orElseThrow(
+              () -> new KafkaException("Topic " + topic + " was created, but no broker hosts it"));
+    } catch (InterruptedException e) {
+      throw new InterruptException("Interrupted while waiting for topic " + topic, e);
+    }
+  }
+
+  private boolean isHosted(TopicDescription topic) {
+    var ends = admin.listOffsets(specs(partitions(topic), OffsetSpec.latest())).all();
+    return getUnless(UnknownTopicOrPartitionException.class, ends, "reach topic " + topic.name())
+        .isPresent();
+  }
+
+  /** The names of all topics in Kafka, except Kafka's internal ones. */
+  public Set<String> names() {
+    return get(admin.listTopics().names(), "list topics");
+  }
+
+  /** Describes a topic; empty if it does not exist. */
+  public Optional<TopicDescription> describe(String topic) {
+    return getUnless(
+        UnknownTopicOrPartitionException.class,
+        admin.describeTopics(List.of(topic)).topicNameValues().get(topic),
+        "describe topic " + topic);
+  }
+
+  /** The partitions of a topic; empty if it does not exist. */
+  public List<TopicPartition> partitions(String topic) {
+    return describe(topic).map(Topics::partitions).orElse(List.of());
+  }
+
+  /** The partitions of a described topic. */
+  public static List<TopicPartition> partitions(TopicDescription topic) {
+    return partitions(topic.name(), topic.partitions().size());
+  }
+
+  /** The partitions of a topic that has {@code count} of them. */
+  public static List<TopicPartition> partitions(String topic, int count) {
+    return IntStream.range(0, count).mapToObj(p -> new TopicPartition(topic, p)).toList();
+  }
+
+  /** The offset that the next record of each partition gets, open transactions included. */
+  public Map<TopicPartition, Long> ends(Collection<TopicPartition> partitions) {
+    return offsets(partitions, OffsetSpec.latest());
+  }
+
+  /** The offset that {@code spec} selects in each partition; -1 if there is none. */
+  public Map<TopicPartition, Long> offsets(Collection<TopicPartition> partitions, OffsetSpec spec) {
+    List<String> topics = partitions.stream().map(TopicPartition::topic).distinct().toList();
+    Map<TopicPartition, Long> offsets = new HashMap<>();
+    get(admin.listOffsets(specs(partitions, spec)).all(), "read the offsets of " + topics)
+        .forEach((partition, found) -> offsets.put(partition, found.offset()));
+    return offsets;
+  }
+
+  private static Map<TopicPartition, OffsetSpec> specs(
+      Collection<TopicPartition> partitions, OffsetSpec spec) {
+    Map<TopicPartition, OffsetSpec> specs = new HashMap<>();
+    partitions.forEach(partition -> specs.put(partition, spec));
+    return specs;
+  }
+
+  /** The committed offsets of a consumer group. Kafka drops them a week after the group stops. */
+  public Map<TopicPartition, Long> committed(String group) {
+    Map<TopicPartition, Long> offsets = new HashMap<>();
+    get(
+            admin.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata(),
+            "read the offsets of group " + group)
+        .forEach(
+            (partition, found) -> {
+              if (found != null) {
+                offsets.put(partition, found.offset());
+              }
+            });
+    return offsets;
+  }
+
+  /** The effective settings of a topic. */
+  public Config config(String topic) {
+    var resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
+    return get(
+        admin.describeConfigs(List.of(resource)).values().get(resource),
+        "read the settings of topic " + topic);
+  }
+
+  /** Changes the given settings of a topic, and keeps the others. */
+  public void configure(String topic, Map<String, String> settings) {
+    List<AlterConfigOp> changes =
+        settings.entrySet().stream()
+            .map(setting -> new ConfigEntry(setting.getKey(), setting.getValue()))
+            .map(entry -> new AlterConfigOp(entry, AlterConfigOp.OpType.SET))
+            .toList();
+    var resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
+    get(admin.incrementalAlterConfigs(Map.of(resource, changes)).all(), "configure topic " + topic);
+  }
+
+  /** Kafka's brokers, including those that are down. */
+  public Collection<Node> brokers() {
+    var all = new DescribeClusterOptions().includeFencedBrokers(true);
+    return get(admin.describeCluster(all).nodes(), "list brokers");
+  }
+
+  /** Deletes every topic whose name matches. Concurrent and repeated calls are harmless. */
+  public void delete(Predicate<String> matches) {
+    admin
+        .deleteTopics(names().stream().filter(matches).toList())
+        .topicNameValues()
+        .forEach(
+            (topic, done) ->
+                getUnless(UnknownTopicOrPartitionException.class, done, "delete topic " + topic));
+  }
+
+  /** Deletes those of the consumer groups that exist. Fails if one has members. */
+  public void deleteGroups(Collection<String> groups) {
+    admin
+        .deleteConsumerGroups(groups)
+        .deletedGroups()
+        .forEach(
+            (group, done) ->
+                getUnless(GroupIdNotFoundException.class, done, "delete group " + group));
+  }
+
+  /**
+   * Waits for the result of a call to Kafka.
+   *
+   * @param action completes "Failed to …" in the exception's message
+   */
+  public static <T> T get(Future<T> result, String action) {
+    try {
+      return result.get();
+    } catch (ExecutionException e) {
+      throw new KafkaException(
+          "Failed to " + action + ": " + e.getCause().getMessage(), e.getCause());
+    } catch (InterruptedException e) {
+      throw new InterruptException("Interrupted while waiting to " + action, e);
+    }
+  }
+
+  /** Like {@link #get}, but empty if the call fails with the {@code expected} error. */
+  public static <T> Optional<T> getUnless(
+      Class<? extends KafkaException> expected, Future<T> result, String action) {
+    try {
+      return Optional.ofNullable(get(result, action));
+    } catch (KafkaException e) {
+      if (expected.isInstance(e.getCause())) {
+        return Optional.empty();
+      }
+      throw e;
+    }
+  }
+
+  /** Closes the admin client; calls in flight fail. */
+  @Override
+  public void close() {
+    admin.close(CLOSE_TIMEOUT);
+  }
+}
