@@ -95,7 +95,6 @@
     <mariadb-client.version>3.5.3</mariadb-client.version>
     <cel.version>0.14.0</cel.version>
     <jedis.version>6.2.0</jedis.version>
-    <embedded-redis.version>1.4.3</embedded-redis.version>
     <jersey.version>3.1.10</jersey.version>
     <errorprone.version>2.42.0</errorprone.version>
     <google-java-format.version>1.28.0</google-java-format.version>
@@ -574,11 +573,6 @@
         <groupId>redis.clients</groupId>
         <artifactId>jedis</artifactId>
         <version>${jedis.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>com.github.codemonstur</groupId>
-        <artifactId>embedded-redis</artifactId>
-        <version>${embedded-redis.version}</version>
       </dependency>
       <!-- What Kafka brings; tests check the shard hash against it. -->
       <dependency>
