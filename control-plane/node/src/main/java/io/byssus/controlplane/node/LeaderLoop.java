@@ -13,12 +13,11 @@ import io.byssus.proto.internal.v1.ChangeNodeCommand;
 import io.byssus.proto.internal.v1.ControlCommand;
 import io.byssus.proto.internal.v1.Node;
 import io.byssus.proto.internal.v1.PlannedShard;
+import io.byssus.runtime.ServiceLoop;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
+import java.util.Optional;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,8 +45,7 @@ final class LeaderLoop implements AutoCloseable {
   private final Clock clock;
   private final LongSupplier nanos;
   private final SlowDrops slowDrops = new SlowDrops();
-  private final ScheduledExecutorService thread =
-      Executors.newSingleThreadScheduledExecutor(task -> new Thread(task, "leader-loop"));
+  private volatile Optional<ServiceLoop> loop = Optional.empty();
 
   LeaderLoop(
       ReplicatedState state,
@@ -74,8 +72,13 @@ final class LeaderLoop implements AutoCloseable {
 
   /** Takes turns from now on, with a pause between. */
   void start(Duration pause) {
-    thread.scheduleWithFixedDelay(
-        this::turn, pause.toNanos(), pause.toNanos(), TimeUnit.NANOSECONDS);
+    loop =
+        Optional.of(
+            ServiceLoop.named("leader-loop")
+                .initialDelay(pause)
+                .interval(pause)
+                .build(this::turn)
+                .start());
   }
 
   /** One turn. Never throws: the next turn finds what this one left. */
@@ -188,10 +191,7 @@ final class LeaderLoop implements AutoCloseable {
   }
 
   @Override
-  public void close() throws InterruptedException {
-    thread.shutdownNow();
-    if (!thread.awaitTermination(5, TimeUnit.SECONDS)) {
-      log.warn("The leader's turn did not end in time");
-    }
+  public void close() {
+    loop.ifPresent(ServiceLoop::close);
   }
 }

@@ -1,5 +1,6 @@
 package io.byssus.controlplane.node;
 
+import io.byssus.clustermap.Threads;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.proto.internal.v1.Cluster;
@@ -8,7 +9,6 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -30,8 +30,7 @@ final class LogProvisioning implements AutoCloseable {
   private final BiConsumer<Cluster, LogIdentity> ready;
   private final LongSupplier nanos;
   private final AtomicBoolean running = new AtomicBoolean();
-  private final ExecutorService thread =
-      Executors.newSingleThreadExecutor(task -> new Thread(task, "log-provisioning"));
+  private final ExecutorService thread = Threads.pool("log-provisioning", 1);
   private volatile Optional<ByssusException> failure = Optional.empty();
   private final Object attemptEnded = new Object();
   private long attempts;
@@ -155,10 +154,7 @@ final class LogProvisioning implements AutoCloseable {
   }
 
   @Override
-  public void close() throws InterruptedException {
-    thread.shutdownNow();
-    if (!thread.awaitTermination(5, TimeUnit.SECONDS)) {
-      log.warn("An attempt to create the log did not end in time");
-    }
+  public void close() {
+    Threads.stop("log-provisioning", thread, Duration.ofSeconds(5));
   }
 }

@@ -3,13 +3,11 @@ package io.byssus.controlplane.node;
 import io.byssus.controlplane.node.LogSettings.Changed;
 import io.byssus.model.ByssusException;
 import io.byssus.proto.internal.v1.Cluster;
+import io.byssus.runtime.ServiceLoop;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.slf4j.Logger;
@@ -29,8 +27,8 @@ final class LogSettingsLoop implements AutoCloseable {
   private final LogProvisioner kafka;
   private final Supplier<Optional<Cluster>> led;
   private final Counter found;
-  private final ScheduledExecutorService thread =
-      Executors.newSingleThreadScheduledExecutor(task -> new Thread(task, "log-settings"));
+  private final ServiceLoop loop =
+      ServiceLoop.named("log-settings").initialDelay(PAUSE).interval(PAUSE).build(this::look);
 
   /**
    * @param led the cluster whose log this member looks after: empty while another leads, or there
@@ -46,12 +44,11 @@ final class LogSettingsLoop implements AutoCloseable {
   }
 
   void start() {
-    thread.scheduleWithFixedDelay(
-        this::look, PAUSE.toNanos(), PAUSE.toNanos(), TimeUnit.NANOSECONDS);
+    loop.start();
   }
 
-  /** One look. Never throws: the next finds what this one left. */
-  void look() {
+  /** Checks the settings once. */
+  void look() throws InterruptedException {
     try {
       Optional<Cluster> cluster = led.get();
       if (cluster.isPresent()) {
@@ -66,10 +63,6 @@ final class LogSettingsLoop implements AutoCloseable {
       } else {
         log.info("The settings of the log could not be looked at: {}", e.getMessage());
       }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    } catch (RuntimeException e) {
-      log.error("The settings of the log could not be looked at", e);
     }
   }
 
@@ -87,10 +80,7 @@ final class LogSettingsLoop implements AutoCloseable {
   }
 
   @Override
-  public void close() throws InterruptedException {
-    thread.shutdownNow();
-    if (!thread.awaitTermination(5, TimeUnit.SECONDS)) {
-      log.warn("The look at the log's settings did not end in time");
-    }
+  public void close() {
+    loop.close();
   }
 }

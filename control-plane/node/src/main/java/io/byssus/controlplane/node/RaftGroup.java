@@ -10,6 +10,7 @@ import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.rpc.RaftRpcServerFactory;
 import com.alipay.sofa.jraft.rpc.RpcServer;
 import com.alipay.sofa.jraft.util.Endpoint;
+import io.byssus.clustermap.Threads;
 import io.byssus.proto.internal.v1.ControlCommand;
 import io.byssus.runtime.config.HostPort;
 import java.io.IOException;
@@ -22,10 +23,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 
 /** This member's place in the Raft group: proposes commands, and knows who leads. */
@@ -69,7 +66,7 @@ final class RaftGroup implements AutoCloseable {
       throws IOException {
     Files.createDirectories(directory);
     NodeOptions options = options(members, directory, electionTimeout, state, services);
-    ExecutorService rpcThreads = rpcThreads();
+    ExecutorService rpcThreads = Threads.pool("raft-rpc", RPC_THREADS, RPC_QUEUE);
     RpcServer server =
         RaftRpcServerFactory.createRaftRpcServer(
             new Endpoint(listen.host(), listen.port()), rpcThreads, rpcThreads);
@@ -81,17 +78,6 @@ final class RaftGroup implements AutoCloseable {
       rpcThreads.shutdownNow();
       throw new IOException("Raft cannot start in " + directory + " at " + listen + ": " + e, e);
     }
-  }
-
-  private static ExecutorService rpcThreads() {
-    AtomicInteger number = new AtomicInteger();
-    return new ThreadPoolExecutor(
-        RPC_THREADS,
-        RPC_THREADS,
-        0,
-        TimeUnit.SECONDS,
-        new LinkedBlockingQueue<>(RPC_QUEUE),
-        task -> new Thread(task, "raft-rpc-" + number.incrementAndGet()));
   }
 
   private static NodeOptions options(

@@ -7,12 +7,10 @@ import io.byssus.model.ErrorCode;
 import io.byssus.model.Formats;
 import io.byssus.proto.admin.v1.FinishUpgradeResponse;
 import io.byssus.proto.internal.v1.RaiseFormatCommand;
+import io.byssus.runtime.ServiceLoop;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -33,8 +31,8 @@ final class UpgradeLoop implements AutoCloseable {
   private final ReleaseSurvey survey;
   private final Duration finishAfter;
   private final LongSupplier nanos;
-  private final ScheduledExecutorService thread =
-      Executors.newSingleThreadScheduledExecutor(task -> new Thread(task, "upgrade-loop"));
+  private final ServiceLoop loop =
+      ServiceLoop.named("upgrade-loop").initialDelay(PAUSE).interval(PAUSE).build(this::turn);
   private OptionalLong completeSinceNanos = OptionalLong.empty();
 
   /**
@@ -57,11 +55,10 @@ final class UpgradeLoop implements AutoCloseable {
   }
 
   void start() {
-    thread.scheduleWithFixedDelay(
-        this::turn, PAUSE.toNanos(), PAUSE.toNanos(), TimeUnit.NANOSECONDS);
+    loop.start();
   }
 
-  /** One look. Never throws: the next finds what this one left. */
+  /** Raises the format if that is due. */
   void turn() {
     try {
       ClusterImage image = state.image();
@@ -87,8 +84,6 @@ final class UpgradeLoop implements AutoCloseable {
       }
     } catch (ByssusException e) {
       log.info("The cluster's format was not raised: code={} {}", e.code(), e.getMessage());
-    } catch (RuntimeException e) {
-      log.error("Whether the cluster's format can be raised could not be found out", e);
     }
   }
 
@@ -150,11 +145,8 @@ final class UpgradeLoop implements AutoCloseable {
   }
 
   @Override
-  public void close() throws InterruptedException {
-    thread.shutdownNow();
-    if (!thread.awaitTermination(5, TimeUnit.SECONDS)) {
-      log.warn("The look at the releases did not end in time");
-    }
+  public void close() {
+    loop.close();
     survey.close();
   }
 }
