@@ -54,6 +54,11 @@ public record ChangeTopics(String prefix) {
     return topic;
   }
 
+  /** The name of the cluster. */
+  public String cluster() {
+    return prefix.substring(0, prefix.indexOf('.'));
+  }
+
   /** The name of the change source. */
   public String source() {
     return prefix.split("[.]", -1)[2];
@@ -67,6 +72,11 @@ public record ChangeTopics(String prefix) {
   /** The topic whose records say only how far the database's log was read. */
   public String positions() {
     return prefix + "positions";
+  }
+
+  /** The topic in which Debezium keeps the history of the tables' definitions. */
+  public String schemaHistory() {
+    return prefix + "schema-history";
   }
 
   /** The table of a topic; empty where the topic is none of this generation's tables. */

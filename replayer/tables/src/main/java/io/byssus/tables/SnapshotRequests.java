@@ -3,20 +3,17 @@ package io.byssus.tables;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.runtime.kafka.KafkaClients;
+import io.byssus.runtime.kafka.Topics;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ExecutionException;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.OffsetSpec;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.InterruptException;
 
 /** Asks change sources for snapshots. Connects for each request: they are rare. */
 public final class SnapshotRequests {
-  private static final int LIMIT_MILLIS = 8_000;
+  private static final Duration TIMEOUT = Duration.ofSeconds(8);
 
   private final KafkaClients kafka;
 
@@ -35,57 +32,29 @@ public final class SnapshotRequests {
    * @throws ByssusException LOG_UNAVAILABLE
    */
   public long add(ChangeTopics topics, List<SnapshotRequest> added) throws InterruptedException {
-    Map<String, Object> settings =
-        kafka.with(
-            Map.of(
-                "client.id",
-                "byssus-snapshots",
-                "request.timeout.ms",
-                LIMIT_MILLIS / 2,
-                "default.api.timeout.ms",
-                LIMIT_MILLIS));
-    TopicPartition requests = new TopicPartition(topics.requests(), 0);
-    try (Admin admin = Admin.create(settings)) {
-      // A producer would have the topic made, of whatever kind.
-      admin.listOffsets(Map.of(requests, OffsetSpec.latest())).all().get();
-      return write(requests, added);
-    } catch (ExecutionException e) {
-      boolean missing = e.getCause() instanceof UnknownTopicOrPartitionException;
+    try (Topics all = kafka.topics(topics.cluster(), TIMEOUT)) {
+      // A producer would let the broker create the topic, with the broker's settings.
+      if (all.describe(topics.requests()).isEmpty()) {
+        throw new ByssusException(
+            ErrorCode.LOG_UNAVAILABLE,
+            "the change source has not begun yet; 'byssus describe' shows how it stands");
+      }
+      return write(topics.requests(), added);
+    } catch (InterruptException e) {
+      Thread.interrupted();
+      throw (InterruptedException) new InterruptedException(e.getMessage()).initCause(e);
+    } catch (KafkaException e) {
       throw new ByssusException(
-          ErrorCode.LOG_UNAVAILABLE,
-          missing
-              ? "the change source has not begun yet; 'byssus describe' shows how it stands"
-              : "the request was not stored: " + e.getCause().getMessage(),
-          e);
+          ErrorCode.LOG_UNAVAILABLE, "the request was not stored: " + e.getMessage(), e);
     }
   }
 
-  private long write(TopicPartition requests, List<SnapshotRequest> added)
-      throws ExecutionException, InterruptedException {
-    Map<String, Object> settings =
-        kafka.with(
-            Map.of(
-                "client.id",
-                "byssus-snapshots",
-                "acks",
-                "all",
-                "max.block.ms",
-                LIMIT_MILLIS,
-                "request.timeout.ms",
-                LIMIT_MILLIS / 2,
-                "delivery.timeout.ms",
-                LIMIT_MILLIS));
-    var bytes = new ByteArraySerializer();
-    try (var producer = new KafkaProducer<>(settings, bytes, bytes)) {
+  private long write(String topic, List<SnapshotRequest> added) {
+    try (var producer = kafka.producer("byssus-snapshots", TIMEOUT, Map.of())) {
       long offset = -1;
       for (SnapshotRequest request : added) {
-        offset =
-            producer
-                .send(
-                    new ProducerRecord<>(
-                        requests.topic(), requests.partition(), null, request.toJson()))
-                .get()
-                .offset();
+        var sent = producer.send(new ProducerRecord<>(topic, 0, null, request.toJson()));
+        offset = Topics.get(sent, "write to topic " + topic).offset();
       }
       return offset;
     }

@@ -161,7 +161,7 @@ public final class ChangeSourceConfig {
           config.put("schema.history.internal.consumer." + name, text);
         });
     config.put("schema.history.internal.kafka.bootstrap.servers", "${kafka:" + BOOTSTRAP + "}");
-    config.put("schema.history.internal.kafka.topic", prefix + "schema-history");
+    config.put("schema.history.internal.kafka.topic", new ChangeTopics(prefix).schemaHistory());
   }
 
   /** Debezium's lists are regular expressions between commas. */

@@ -3,6 +3,8 @@ package io.byssus.changes.source;
 import io.byssus.changes.mariadb.MariaDbTask;
 import io.byssus.changes.source.RequestReader.Read;
 import io.byssus.changes.source.TopicRecords.Position;
+import io.byssus.runtime.kafka.KafkaClients;
+import io.byssus.runtime.kafka.Topics;
 import io.byssus.tables.ChangeTopics;
 import io.byssus.tables.ControlRecords;
 import io.byssus.tables.TableName;
@@ -14,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.connect.data.Struct;
 import org.apache.kafka.connect.errors.ConnectException;
@@ -67,17 +68,24 @@ public final class ChangeSourceTask extends SourceTask {
             kafka.put(name.substring(ChangeSourceConfig.KAFKA.length()), value);
           }
         });
+    // The connector's configuration holds all settings of its clients.
+    var clients = new KafkaClients(String.valueOf(kafka.get("bootstrap.servers")));
+    var names = new ChangeTopics(prefix);
     topics =
         new TableTopics(
-            Admin.create(kafka),
-            new ChangeTopics(prefix),
+            new Topics(clients.admin(prefix + "topics", kafka), names.cluster()),
+            names,
             Integer.parseInt(config.get(ChangeSourceConfig.PARTITIONS)));
+    topics.createSchemaHistory();
     out = new TopicRecords(topics, status);
     stream = Map.of("server", config.get("topic.prefix"));
     Map<String, Object> handled = context.offsetStorageReader().offset(requestsOfStream());
+    String requestsTopic = topics.requests();
     requests =
         new RequestReader(
-            kafka, topics.requests(), handled == null ? 0 : (Long) handled.get(NEXT_REQUEST));
+            clients.consumer(requestsTopic, kafka),
+            requestsTopic,
+            handled == null ? 0 : (Long) handled.get(NEXT_REQUEST));
     capture(requests.all());
   }
 

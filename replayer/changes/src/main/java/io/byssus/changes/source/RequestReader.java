@@ -3,14 +3,11 @@ package io.byssus.changes.source;
 import io.byssus.tables.SnapshotRequest;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,14 +26,9 @@ final class RequestReader implements AutoCloseable {
   private final TopicPartition partition;
   private long lookedAt;
 
-  RequestReader(Map<String, Object> kafka, String topic, long from) {
-    Map<String, Object> settings = new HashMap<>(kafka);
-    settings.put("enable.auto.commit", false);
-    settings.put("isolation.level", "read_committed");
-    settings.put("auto.offset.reset", "earliest");
-    settings.put("allow.auto.create.topics", false);
-    var bytes = new ByteArrayDeserializer();
-    consumer = new KafkaConsumer<>(settings, bytes, bytes);
+  /** Takes ownership of the consumer. */
+  RequestReader(KafkaConsumer<byte[], byte[]> consumer, String topic, long from) {
+    this.consumer = consumer;
     partition = new TopicPartition(topic, 0);
     consumer.assign(List.of(partition));
     consumer.seek(partition, from);

@@ -5,14 +5,11 @@ import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.RunnableGeneration;
 import io.byssus.proto.definitions.v1.PartStatus;
 import io.byssus.proto.internal.v1.GenerationReport;
+import io.byssus.runtime.kafka.Topics;
 import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.ChangeTopics;
-import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /**
  * A generation of a change source: one connector, which some replayer runs. That replayer reports
@@ -53,21 +50,8 @@ public final class SourceRun implements GenerationRun {
       throw new IllegalStateException("its connector still runs");
     }
     String prefix = topics(generation, context).prefix();
-    try (Admin admin = Admin.create(context.kafka().with(Map.of("client.id", "byssus-removal")))) {
-      List<String> left =
-          admin.listTopics().names().get().stream()
-              .filter(topic -> topic.startsWith(prefix))
-              .toList();
-      admin.deleteTopics(left).all().get();
-    } catch (ExecutionException e) {
-      if (!(e.getCause() instanceof UnknownTopicOrPartitionException)) {
-        throw new IllegalStateException(
-            "the topics " + prefix + "* were not removed: " + e.getCause().getMessage(),
-            e.getCause());
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IllegalStateException("interrupted while topics were removed", e);
+    try (Topics topics = context.kafka().topics(context.clusterName())) {
+      topics.delete(topic -> topic.startsWith(prefix));
     }
   }
 

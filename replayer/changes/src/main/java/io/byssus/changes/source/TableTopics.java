@@ -1,22 +1,21 @@
 package io.byssus.changes.source;
 
+import io.byssus.runtime.Await;
+import io.byssus.runtime.kafka.Topics;
 import io.byssus.tables.ChangeTopics;
 import io.byssus.tables.TableName;
-import java.util.Arrays;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.errors.RetriableException;
-import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.connect.errors.ConnectException;
 
 /** Creates the topics of tables, and finds where they end. For one thread. */
@@ -36,18 +35,18 @@ final class TableTopics implements AutoCloseable {
           "delete.retention.ms", String.valueOf(WEEK_MILLIS),
           "max.message.bytes", String.valueOf(MOST_RECORD_BYTES));
 
-  private static final long WAIT_NANOS = TimeUnit.MINUTES.toNanos(2);
-  private static final long RETRY_MILLIS = 100;
+  private static final Duration RETRY_TIMEOUT = Duration.ofMinutes(2);
+  private static final Duration RETRY_INTERVAL = Duration.ofMillis(100);
 
-  private final Admin admin;
+  private final Topics kafka;
   private final ChangeTopics names;
   private final int partitions;
   private final Map<TableName, String> created = new HashMap<>();
   private final Set<String> others = new HashSet<>();
   private Set<TableName> tables;
 
-  TableTopics(Admin admin, ChangeTopics names, int partitions) {
-    this.admin = admin;
+  TableTopics(Topics kafka, ChangeTopics names, int partitions) {
+    this.kafka = kafka;
     this.names = names;
     this.partitions = partitions;
   }
@@ -61,7 +60,7 @@ final class TableTopics implements AutoCloseable {
   Set<TableName> tables() {
     if (tables == null) {
       tables = new HashSet<>(created.keySet());
-      names().forEach(topic -> names.table(topic).ifPresent(tables::add));
+      kafka.names().forEach(topic -> names.table(topic).ifPresent(tables::add));
     }
     return Set.copyOf(tables);
   }
@@ -89,10 +88,16 @@ final class TableTopics implements AutoCloseable {
     return other(names.positions(), Map.of("retention.ms", "3600000"));
   }
 
+  /** Creates the topic for the schema history, which Debezium would create with fewer copies. */
+  void createSchemaHistory() {
+    other(
+        names.schemaHistory(),
+        Map.of("cleanup.policy", "delete", "retention.ms", "-1", "retention.bytes", "-1"));
+  }
+
   private String other(String topic, Map<String, String> settings) {
     if (!others.contains(topic)) {
-      create(topic, 1, settings);
-      ends(topic, 1);
+      kafka.create(topic, 1, settings);
       others.add(topic);
     }
     return topic;
@@ -103,9 +108,7 @@ final class TableTopics implements AutoCloseable {
     String known = created.get(table);
     if (known == null) {
       known = names.topic(table);
-      create(known, partitions, SETTINGS);
-      // A topic answers before its brokers host it, and the first records would be lost.
-      ends(known, partitions);
+      kafka.create(known, partitions, SETTINGS);
       created.put(table, known);
       if (tables != null) {
         tables.add(table);
@@ -116,73 +119,34 @@ final class TableTopics implements AutoCloseable {
 
   /** The end of each partition of a table's topic: the offset that its next record gets. */
   List<Long> ends(TableName table) {
-    return ends(topic(table), partitions);
-  }
-
-  private Set<String> names() {
+    List<TopicPartition> all = Topics.partitions(topic(table), partitions);
+    // A broker may not have received a new topic yet, and Kafka may be restarting.
+    Await.Poll<Optional<Map<TopicPartition, Long>>, RuntimeException> ends =
+        () -> {
+          try {
+            return Optional.of(kafka.ends(all));
+          } catch (KafkaException e) {
+            if (e.getCause() instanceof RetriableException) {
+              return Optional.empty();
+            }
+            throw e;
+          }
+        };
     try {
-      return admin.listTopics().names().get();
-    } catch (ExecutionException e) {
-      throw new ConnectException("Kafka's topics are unknown: " + e.getCause().getMessage(), e);
+      Map<TopicPartition, Long> found =
+          Await.present(RETRY_TIMEOUT, RETRY_INTERVAL, ends)
+              .orElseThrow(
+                  () ->
+                      new ConnectException(
+                          "Kafka did not report the end of topic " + topic(table) + " in time"));
+      return all.stream().map(found::get).toList();
     } catch (InterruptedException e) {
-      throw interrupted(e);
+      throw new InterruptException(e);
     }
-  }
-
-  private void create(String topic, int partitions, Map<String, String> settings) {
-    var wanted = new NewTopic(topic, Optional.of(partitions), Optional.empty()).configs(settings);
-    try {
-      admin.createTopics(List.of(wanted)).all().get();
-    } catch (ExecutionException e) {
-      if (!(e.getCause() instanceof TopicExistsException)) {
-        throw new ConnectException(
-            "topic " + topic + " was not created: " + e.getCause().getMessage(), e.getCause());
-      }
-    } catch (InterruptedException e) {
-      throw interrupted(e);
-    }
-  }
-
-  private List<Long> ends(String topic, int partitions) {
-    Map<TopicPartition, OffsetSpec> question = new HashMap<>();
-    for (int p = 0; p < partitions; p++) {
-      question.put(new TopicPartition(topic, p), OffsetSpec.latest());
-    }
-    long deadline = System.nanoTime() + WAIT_NANOS;
-    while (true) {
-      try {
-        var answers = admin.listOffsets(question).all().get();
-        long[] ends = new long[partitions];
-        answers.forEach((partition, end) -> ends[partition.partition()] = end.offset());
-        return Arrays.stream(ends).boxed().toList();
-      } catch (ExecutionException e) {
-        if (!(e.getCause() instanceof RetriableException) || System.nanoTime() > deadline) {
-          throw new ConnectException(
-              "the end of topic " + topic + " is unknown: " + e.getCause().getMessage(),
-              e.getCause());
-        }
-        pause();
-      } catch (InterruptedException e) {
-        throw interrupted(e);
-      }
-    }
-  }
-
-  private static void pause() {
-    try {
-      Thread.sleep(RETRY_MILLIS);
-    } catch (InterruptedException e) {
-      throw interrupted(e);
-    }
-  }
-
-  private static ConnectException interrupted(InterruptedException e) {
-    Thread.currentThread().interrupt();
-    return new ConnectException("interrupted while waiting for Kafka", e);
   }
 
   @Override
   public void close() {
-    admin.close();
+    kafka.close();
   }
 }

@@ -4,10 +4,12 @@ import com.google.protobuf.ByteString;
 import io.byssus.changes.source.TableRows;
 import io.byssus.changes.verify.Differences.Kind;
 import io.byssus.model.Limits;
+import io.byssus.runtime.Await;
 import io.byssus.tables.RowKey;
 import io.byssus.tables.TableName;
 import io.byssus.tables.TableRecord;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -18,7 +20,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
@@ -148,14 +149,14 @@ final class TableComparison {
           return false;
         }
         read.run();
-        TimeUnit.NANOSECONDS.sleep(System.nanoTime() - begin);
+        Await.pause(Duration.ofNanos(System.nanoTime() - begin));
         return true;
       } catch (SQLException e) {
         // The table was altered just now, or the connection was lost.
         if (attempt == MOST_ATTEMPTS) {
           throw e;
         }
-        TimeUnit.SECONDS.sleep(attempt);
+        Await.pause(Duration.ofSeconds(attempt));
       }
     }
   }

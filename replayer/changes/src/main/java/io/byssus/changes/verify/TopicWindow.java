@@ -22,7 +22,6 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
 /**
  * A window on a table's topic. The change source is asked for a watermark: everything that the
@@ -72,9 +71,9 @@ final class TopicWindow implements ChangeWindow, AutoCloseable {
 
   private void open() {
     // Only reads what the group has committed, and never joins it.
-    changes = consumer(kafka, Map.of("group.id", group, "isolation.level", "read_committed"));
+    changes = consumer("group.id", group);
     // A request may lie there before the transaction that it belongs to is known to have ended.
-    requests = consumer(kafka, Map.of("isolation.level", "read_uncommitted"));
+    requests = consumer("isolation.level", "read_uncommitted");
     partitions =
         changes.partitionsFor(topics.topic(table)).stream()
             .map(p -> new TopicPartition(p.topic(), p.partition()))
@@ -83,16 +82,9 @@ final class TopicWindow implements ChangeWindow, AutoCloseable {
     requests.assign(List.of(requestsPartition));
   }
 
-  private static KafkaConsumer<byte[], byte[]> consumer(
-      KafkaClients kafka, Map<String, Object> more) {
-    Map<String, Object> settings = new HashMap<>(more);
-    settings.put("client.id", "byssus-verification");
-    settings.put("enable.auto.commit", false);
-    settings.put("auto.offset.reset", "earliest");
-    settings.put("allow.auto.create.topics", false);
-    settings.put("max.partition.fetch.bytes", 512 * 1024);
-    var bytes = new ByteArrayDeserializer();
-    return new KafkaConsumer<>(kafka.with(settings), bytes, bytes);
+  private KafkaConsumer<byte[], byte[]> consumer(String setting, String value) {
+    return kafka.consumer(
+        "byssus-verification", Map.of(setting, value, "max.partition.fetch.bytes", 512 * 1024));
   }
 
   @Override

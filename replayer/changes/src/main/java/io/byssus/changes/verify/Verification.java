@@ -6,6 +6,7 @@ import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.RunnableGeneration;
 import io.byssus.proto.operations.v1.OperationProgress;
 import io.byssus.runtime.kafka.KafkaClients;
+import io.byssus.runtime.kafka.Topics;
 import io.byssus.sinks.SinkPlaces;
 import io.byssus.sinks.SinkSpec;
 import io.byssus.tables.ChangeSourceSpec;
@@ -18,11 +19,8 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ExecutionException;
-import org.apache.kafka.clients.admin.Admin;
 
 /** The operation that compares the tables of a sink with their mirrors. */
 public final class Verification {
@@ -115,11 +113,8 @@ public final class Verification {
     String wanted = task.arguments().getOrDefault(TABLES, "");
     var patterns = new TablePatterns(wanted.isEmpty() ? List.of() : List.of(wanted.split(",")));
     Set<String> all;
-    try (Admin admin =
-        Admin.create(context.kafka().with(Map.of("client.id", "byssus-verification")))) {
-      all = admin.listTopics().names().get();
-    } catch (ExecutionException e) {
-      throw new IllegalStateException("Kafka: " + e.getCause().getMessage(), e);
+    try (Topics kafka = context.kafka().topics(context.clusterName())) {
+      all = kafka.names();
     }
     List<TableName> tables =
         all.stream()

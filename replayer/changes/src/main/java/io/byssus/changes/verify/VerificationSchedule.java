@@ -11,6 +11,7 @@ import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.RunnableGeneration;
 import io.byssus.proto.definitions.v1.PartStatus;
 import io.byssus.proto.internal.v1.GenerationReport;
+import io.byssus.runtime.ServiceLoop;
 import io.byssus.sinks.SinkSpec;
 import java.time.Clock;
 import java.time.Duration;
@@ -19,10 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledFuture;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Starts a verification whenever one is due, and measures what came of the last ones.
@@ -32,7 +29,7 @@ import java.util.concurrent.TimeUnit;
  */
 public final class VerificationSchedule implements GenerationRun {
   private static final String SINK = SinkSpec.KIND.name();
-  private static final long LOOK_SECONDS = 15;
+  private static final Duration INTERVAL = Duration.ofSeconds(15);
   private static final Duration AFTER_FAILURE = Duration.ofMinutes(15);
 
   private final String name;
@@ -41,14 +38,8 @@ public final class VerificationSchedule implements GenerationRun {
   private final DefinitionsClient definitions;
   private final Clock clock;
   private final VerificationMetrics metrics;
-  private final ScheduledExecutorService thread =
-      Executors.newSingleThreadScheduledExecutor(
-          task -> {
-            Thread started = new Thread(task, "verification-schedule");
-            started.setDaemon(true);
-            return started;
-          });
-  private Optional<ScheduledFuture<?>> looks = Optional.empty();
+  private final ServiceLoop loop =
+      ServiceLoop.named("verification-schedule").interval(INTERVAL).build(this::look);
   private volatile PartStatus status =
       PartStatus.newBuilder().setPart("schedule").setRunning(true).build();
 
@@ -78,10 +69,7 @@ public final class VerificationSchedule implements GenerationRun {
             context.client(),
             clock,
             new VerificationMetrics(context.metrics(), name, spec, clock.instant()));
-    schedule.looks =
-        Optional.of(
-            schedule.thread.scheduleWithFixedDelay(
-                schedule::look, 0, LOOK_SECONDS, TimeUnit.SECONDS));
+    schedule.loop.start();
     return schedule;
   }
 
@@ -116,7 +104,7 @@ public final class VerificationSchedule implements GenerationRun {
     } catch (ByssusClientException e) {
       now.setRunning(false).setError("asked again: " + e.getMessage());
     } catch (RuntimeException e) {
-      // Else the thread would end with it, and nobody would know.
+
       now.setRunning(false).setError(e.toString());
     }
     status = now.build();
@@ -151,8 +139,7 @@ public final class VerificationSchedule implements GenerationRun {
 
   @Override
   public void close() {
-    looks.ifPresent(each -> each.cancel(true));
-    thread.shutdownNow();
+    loop.close();
     metrics.close();
   }
 }

@@ -1,12 +1,11 @@
 package io.byssus.replayer.connect;
 
 import io.byssus.clustermap.Backoff;
+import io.byssus.runtime.ServiceLoop;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
-import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,16 +22,17 @@ public final class ConnectHost implements AutoCloseable {
   private static final Duration LONGEST_PAUSE = Duration.ofMinutes(1);
 
   private final ConnectorKeeper keeper;
-  private final Backoff pauses =
-      new Backoff(FIRST_PAUSE, LONGEST_PAUSE, RandomGenerator.of("L64X128MixRandom"));
-  private final Thread thread = new Thread(this::run, "connect-host");
-  private final Object changed = new Object();
-
-  private Optional<ConnectSettings> settings = Optional.empty();
-  private String address = "";
-  private WantedConnectors wanted = WantedConnectors.NONE;
-  private boolean closed;
-
+  private final Backoff pauses = new Backoff(FIRST_PAUSE, LONGEST_PAUSE);
+  private final ServiceLoop loop =
+      ServiceLoop.named("connect-host")
+          .interval(ROUND)
+          .unblockWith(this::interruptStart)
+          .onExit(this::stopWorker)
+          .closeTimeout(STOP_LIMIT)
+          .build(this::round);
+  private volatile Optional<ConnectSettings> settings = Optional.empty();
+  private volatile String address = "";
+  private volatile WantedConnectors wanted = WantedConnectors.NONE;
   private volatile Optional<ConnectWorker> worker = Optional.empty();
   private volatile String fault = "";
   private long startFrom = System.nanoTime();
@@ -41,7 +41,6 @@ public final class ConnectHost implements AutoCloseable {
   /** Runs nothing before {@link #start}. */
   public ConnectHost(MeterRegistry metrics) {
     this.keeper = new ConnectorKeeper(metrics, System::nanoTime);
-    thread.setDaemon(true);
   }
 
   /**
@@ -50,20 +49,16 @@ public final class ConnectHost implements AutoCloseable {
    * @param reachedAt where other workers reach this process by gRPC: host:port
    */
   public void start(String reachedAt) {
-    synchronized (changed) {
-      address = reachedAt;
-    }
-    thread.start();
+    address = reachedAt;
+    loop.start();
   }
 
   /** Says which connectors there are to be. */
   public void want(ConnectSettings worked, WantedConnectors connectors) {
-    synchronized (changed) {
-      settings = Optional.of(worked);
-      if (!connectors.equals(wanted)) {
-        wanted = connectors;
-        changed.notifyAll();
-      }
+    settings = Optional.of(worked);
+    if (!connectors.equals(wanted)) {
+      wanted = connectors;
+      loop.wakeUp();
     }
   }
 
@@ -74,10 +69,7 @@ public final class ConnectHost implements AutoCloseable {
       return new ConnectorState(
           false, "", fault.isEmpty() ? "" : "Kafka Connect does not start: " + fault);
     }
-    WantedConnectors connectors;
-    synchronized (changed) {
-      connectors = wanted;
-    }
+    WantedConnectors connectors = wanted;
     Map<String, Map<String, String>> present = running.get().connectors();
     String name =
         connector.among(present.keySet()).orElseGet(() -> connector.inGroup(connectors.newest()));
@@ -113,48 +105,15 @@ public final class ConnectHost implements AutoCloseable {
     return worker;
   }
 
-  private void run() {
-    WantedConnectors connectors = WantedConnectors.NONE;
-    while (await(connectors)) {
-      ConnectSettings worked;
-      synchronized (changed) {
-        connectors = wanted;
-        worked = settings.orElse(null);
-      }
-      try {
-        if (worked != null) {
-          round(worked, connectors);
-        }
-      } catch (RuntimeException e) {
-        log.error("connectors could not be looked after", e);
-      }
-    }
-    worker.ifPresent(ConnectWorker::close);
-  }
-
-  /** Waits for another list of connectors or the next round; false once closed. */
-  private boolean await(WantedConnectors known) {
-    long end = System.nanoTime() + ROUND.toNanos();
-    synchronized (changed) {
-      try {
-        while (!closed && wanted.equals(known) && end - System.nanoTime() > 0) {
-          TimeUnit.NANOSECONDS.timedWait(changed, end - System.nanoTime());
-        }
-      } catch (InterruptedException e) {
-        // By close().
-      }
-      return !closed;
-    }
-  }
-
-  private void round(ConnectSettings worked, WantedConnectors connectors) {
+  private void round() {
+    WantedConnectors connectors = wanted;
     long now = System.nanoTime();
     if (connectors.needsWorker()) {
       neededAt = now;
     }
     if (worker.isEmpty()) {
       if (connectors.needsWorker() && now - startFrom >= 0) {
-        startWorker(worked);
+        startWorker(settings.orElseThrow());
       }
     } else if (worker.get().fault().isPresent()) {
       failed(worker.get().fault().get());
@@ -170,7 +129,7 @@ public final class ConnectHost implements AutoCloseable {
   private void startWorker(ConnectSettings worked) {
     log.info("starting Kafka Connect group={}", worked.group());
     try {
-      KafkaCheck.answers(worked.kafka());
+
       worker = Optional.of(ConnectWorker.start(worked, address));
       fault = "";
     } catch (RuntimeException e) {
@@ -185,29 +144,21 @@ public final class ConnectHost implements AutoCloseable {
   }
 
   private void stopWorker() {
-    ConnectWorker stopped = worker.orElseThrow();
+    Optional<ConnectWorker> stopped = worker;
     worker = Optional.empty();
-    stopped.close();
+    stopped.ifPresent(ConnectWorker::close);
+  }
+
+  /** A starting worker may be waiting for Kafka. A running one must stop undisturbed. */
+  private void interruptStart() {
+    if (worker.isEmpty()) {
+      loop.interrupt();
+    }
   }
 
   /** Stops the worker, whose connectors go on in others. */
   @Override
   public void close() {
-    synchronized (changed) {
-      closed = true;
-      changed.notifyAll();
-    }
-    if (worker.isEmpty()) {
-      // It may wait for Kafka.
-      thread.interrupt();
-    }
-    try {
-      thread.join(STOP_LIMIT.toMillis());
-      if (thread.isAlive()) {
-        log.warn("Kafka Connect does not stop in time; its connectors go on when its session ends");
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    loop.close();
   }
 }

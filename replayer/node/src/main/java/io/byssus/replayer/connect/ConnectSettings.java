@@ -1,6 +1,7 @@
 package io.byssus.replayer.connect;
 
 import io.byssus.runtime.kafka.KafkaClients;
+import io.byssus.runtime.kafka.Replication;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -29,7 +30,7 @@ public record ConnectSettings(
   }
 
   /** The worker's configuration, in Kafka Connect's words. */
-  Map<String, String> properties() {
+  Map<String, String> properties(Replication replication) {
     Map<String, String> all = new LinkedHashMap<>();
     kafka
         .with(Map.of())
@@ -43,12 +44,13 @@ public record ConnectSettings(
     all.put("client.id", nodeId);
     for (String topic : List.of("config", "offset", "status")) {
       all.put(topic + ".storage.topic", group() + "." + topic);
-      // As the brokers are set: Connect's own default of 3 fails where there is one broker.
-      all.put(topic + ".storage.replication.factor", "-1");
+      all.putAll(replication.connectSettings(topic + ".storage."));
     }
     all.put("offset.storage.partitions", "5");
     all.put("exactly.once.source.support", "enabled");
     all.put("consumer.isolation.level", "read_committed");
+    // A sink that starts before its source would let the broker create the source's topic.
+    all.put("consumer.allow.auto.create.topics", "false");
     // Decides how soon the connectors of a dead worker go on: 6 s is the least that brokers allow.
     all.put("session.timeout.ms", "6000");
     all.put("heartbeat.interval.ms", "1500");

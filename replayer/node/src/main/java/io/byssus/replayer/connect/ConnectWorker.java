@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.connect.connector.policy.AllConnectorClientConfigOverridePolicy;
 import org.apache.kafka.connect.errors.NotFoundException;
@@ -33,8 +34,13 @@ import org.apache.kafka.connect.util.SharedTopicAdmin;
 final class ConnectWorker implements AutoCloseable {
   private final WorkerHerder herder;
   private final KafkaConfigBackingStore configurations;
+  private final ConnectorTopics connectorTopics;
 
-  private ConnectWorker(WorkerHerder herder, KafkaConfigBackingStore configurations) {
+  private ConnectWorker(
+      WorkerHerder herder,
+      KafkaConfigBackingStore configurations,
+      ConnectorTopics connectorTopics) {
+    this.connectorTopics = connectorTopics;
     this.herder = herder;
     this.configurations = configurations;
   }
@@ -43,11 +49,13 @@ final class ConnectWorker implements AutoCloseable {
    * Starts a worker; it joins its group by itself.
    *
    * @param address where other workers reach this one by gRPC: host:port
-   * @throws org.apache.kafka.connect.errors.ConnectException where Kafka does not answer within a
-   *     minute
+   * @throws KafkaException if Kafka does not respond
    */
   static ConnectWorker start(ConnectSettings settings, String address) {
-    Map<String, String> properties = settings.properties();
+    // First, because this call can be interrupted: a worker that starts without Kafka cannot be
+    // stopped for a minute.
+    ConnectorTopics connectorTopics = new ConnectorTopics(settings.kafka(), settings.clusterName());
+    Map<String, String> properties = settings.properties(connectorTopics.replication());
     Plugins plugins = new Plugins(properties);
     try (LoaderSwap loaders = plugins.withClassLoader(plugins.delegatingLoader())) {
       DistributedConfig config = new DistributedConfig(properties);
@@ -74,7 +82,7 @@ final class ConnectWorker implements AutoCloseable {
           new KafkaConfigBackingStore(
               worker.getInternalValueConverter(),
               config,
-              worker.configTransformer(),
+              connectorTopics.addingDefaults(worker),
               topics,
               clients);
       WorkerHerder herder =
@@ -88,7 +96,7 @@ final class ConnectWorker implements AutoCloseable {
               policy,
               topics);
       herder.start();
-      return new ConnectWorker(herder, configurations);
+      return new ConnectWorker(herder, configurations, connectorTopics);
     }
   }
 
@@ -138,6 +146,12 @@ final class ConnectWorker implements AutoCloseable {
   /** Takes a step; the callback is given what went wrong, or null. */
   void take(ConnectorPlanner.Step step, Consumer<Throwable> done) {
     if (step instanceof ConnectorPlanner.Put put) {
+      try {
+        connectorTopics.createDeadLetterTopic(put.configuration());
+      } catch (KafkaException e) {
+        done.accept(e);
+        return;
+      }
       herder.putConnectorConfig(
           put.connector(), put.configuration(), true, (error, result) -> done.accept(error));
     } else if (step instanceof ConnectorPlanner.Delete delete) {

@@ -10,7 +10,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
-import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,8 +34,7 @@ final class ConnectorKeeper {
 
   /** One connector's steps. Guarded by itself. */
   private static final class Upkeep {
-    private final Backoff pauses =
-        new Backoff(FIRST_PAUSE, LONGEST_PAUSE, RandomGenerator.of("L64X128MixRandom"));
+    private final Backoff pauses = new Backoff(FIRST_PAUSE, LONGEST_PAUSE);
     private boolean underWay;
     private long notBefore;
     private long calmSince;

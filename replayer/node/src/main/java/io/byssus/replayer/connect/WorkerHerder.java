@@ -1,9 +1,9 @@
 package io.byssus.replayer.connect;
 
+import io.byssus.runtime.Await;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.connect.connector.policy.ConnectorClientConfigOverridePolicy;
 import org.apache.kafka.connect.runtime.Worker;
@@ -18,7 +18,7 @@ import org.apache.kafka.connect.storage.StatusBackingStore;
  * thread does nothing more, and {@link #fault} says why.
  */
 final class WorkerHerder extends DistributedHerder {
-  private static final long REST_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+  private static final Duration IDLE_INTERVAL = Duration.ofMillis(50);
 
   private volatile boolean leader;
   private volatile Throwable fault;
@@ -72,13 +72,15 @@ final class WorkerHerder extends DistributedHerder {
 
   @Override
   public void tick() {
-    if (fault != null) {
-      // Until it is stopped.
-      LockSupport.parkNanos(REST_NANOS);
-      return;
-    }
     try {
-      super.tick();
+      if (fault == null) {
+        super.tick();
+      } else {
+        // Until it is stopped.
+        Await.pause(IDLE_INTERVAL);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
     } catch (RuntimeException | Error e) {
       fault = e;
     }

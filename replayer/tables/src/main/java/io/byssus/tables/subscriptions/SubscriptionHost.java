@@ -1,5 +1,6 @@
 package io.byssus.tables.subscriptions;
 
+import io.byssus.clustermap.Threads;
 import io.byssus.definitions.family.DispatcherContext;
 import io.byssus.definitions.family.ServedGenerations;
 import io.byssus.model.ByssusException;
@@ -14,18 +15,13 @@ import io.byssus.tables.subscriptions.Subscription.Subscriber;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,19 +45,7 @@ public final class SubscriptionHost implements AutoCloseable {
   public SubscriptionHost(KafkaClients kafka, long memoryBytes) {
     this.kafka = kafka;
     this.maxSubscribers = (int) Math.max(MIN_SUBSCRIBERS, memoryBytes / SUBSCRIBER_BYTES);
-    AtomicInteger number = new AtomicInteger();
-    this.threads =
-        new ThreadPoolExecutor(
-            0,
-            maxSubscribers,
-            1,
-            TimeUnit.SECONDS,
-            new SynchronousQueue<>(),
-            task -> {
-              Thread thread = new Thread(task, "subscriber-" + number.incrementAndGet());
-              thread.setDaemon(true);
-              return thread;
-            });
+    this.threads = Threads.pool("subscriber", maxSubscribers, 0);
   }
 
   /** Returns the dispatcher's host. All families share it, and so share its memory limit. */
@@ -140,19 +124,10 @@ public final class SubscriptionHost implements AutoCloseable {
 
   private SubscribedTables open(
       ChangeTopics topics, SubscriptionPlace place, TablePatterns wanted) {
-    Map<String, Object> settings = new HashMap<>();
-    settings.put("client.id", "byssus-subscriber");
-    settings.put("isolation.level", "read_committed");
-    settings.put("auto.offset.reset", "earliest");
-    settings.put("allow.auto.create.topics", false);
-    settings.put("fetch.max.bytes", FETCHED_BYTES);
-    settings.put("max.partition.fetch.bytes", FETCHED_BYTES / 4);
+    Map<String, Object> settings =
+        Map.of("fetch.max.bytes", FETCHED_BYTES, "max.partition.fetch.bytes", FETCHED_BYTES / 4);
     return new SubscribedTables(
-        new KafkaConsumer<>(
-            kafka.with(settings), new ByteArrayDeserializer(), new ByteArrayDeserializer()),
-        topics,
-        wanted,
-        place);
+        kafka.consumer("byssus-subscriber", settings), topics, wanted, place);
   }
 
   /** Ends all subscriptions; their callers go on elsewhere. */
