@@ -27,6 +27,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class FormatsTest {
   private static final UnknownFieldSet UNKNOWN =
@@ -82,9 +84,11 @@ class FormatsTest {
   /**
    * Otherwise a cluster in the middle of an upgrade would store what its old release cannot read.
    */
-  @Test
-  void everyFieldThatWasAddedToStoredMessagesNamesTheFormatThatBroughtIt() throws IOException {
-    Set<String> released = released("field ");
+  @ParameterizedTest
+  @CsvSource({"d1b5257, 1", "262c6f7, 2"})
+  void everyFieldThatWasAddedToStoredMessagesNamesTheFormatThatBroughtIt(String commit, int format)
+      throws IOException {
+    Set<String> released = released(commit, "field ");
     Set<Descriptor> stored = stored();
     Set<String> unmarked = new TreeSet<>();
     for (Descriptor message : stored) {
@@ -92,7 +96,7 @@ class FormatsTest {
           message.getFields().stream().anyMatch(field -> released.contains(field.getFullName()));
       for (FieldDescriptor field : message.getFields()) {
         int since = field.getOptions().getExtension(FormatsProto.sinceFormat);
-        boolean marked = since > Formats.FIRST && since <= Formats.HIGHEST;
+        boolean marked = since > format && since <= Formats.HIGHEST;
         // The fields of a new message came with the field that holds it.
         if (messageIsReleased && marked == released.contains(field.getFullName())) {
           unmarked.add(field.getFullName());
@@ -103,9 +107,11 @@ class FormatsTest {
   }
 
   /** Otherwise members of two releases would decide differently about one command. */
-  @Test
-  void everyValueThatWasAddedToStoredEnumsNamesTheFormatThatBroughtIt() throws IOException {
-    Set<String> released = released("value ");
+  @ParameterizedTest
+  @CsvSource({"d1b5257, 1", "262c6f7, 2"})
+  void everyValueThatWasAddedToStoredEnumsNamesTheFormatThatBroughtIt(String commit, int format)
+      throws IOException {
+    Set<String> released = released(commit, "value ");
     Set<String> unmarked = new TreeSet<>();
     for (Descriptor message : stored()) {
       for (FieldDescriptor field : message.getFields()) {
@@ -117,7 +123,7 @@ class FormatsTest {
             values.stream().anyMatch(value -> released.contains(value.getFullName()));
         for (EnumValueDescriptor value : values) {
           int since = value.getOptions().getExtension(FormatsProto.valueSinceFormat);
-          boolean marked = since > Formats.FIRST && since <= Formats.HIGHEST;
+          boolean marked = since > format && since <= Formats.HIGHEST;
           if (enumIsReleased && marked == released.contains(value.getFullName())) {
             unmarked.add(value.getFullName());
           }
@@ -128,8 +134,9 @@ class FormatsTest {
     assertEquals(Set.of(), unmarked, "value_since_format of these is missing or wrong");
   }
 
-  private static Set<String> released(String what) throws IOException {
-    return Files.readAllLines(Path.of("src", "test", "resources", "protocol-d1b5257.txt")).stream()
+  private static Set<String> released(String commit, String what) throws IOException {
+    return Files.readAllLines(Path.of("src", "test", "resources", "protocol-" + commit + ".txt"))
+        .stream()
         .filter(line -> line.startsWith(what))
         .map(line -> line.split(" ")[1])
         .collect(Collectors.toSet());

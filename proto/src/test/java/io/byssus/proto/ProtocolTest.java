@@ -1,6 +1,7 @@
 package io.byssus.proto;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.EnumDescriptor;
@@ -30,6 +31,7 @@ import io.byssus.proto.operations.v1.OperationsProto;
 import io.byssus.proto.signals.v1.SignalsProto;
 import io.byssus.proto.views.v1.ViewsProto;
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -44,7 +46,8 @@ import org.junit.jupiter.api.Test;
 /**
  * Holds the protocol to what it has promised. {@code protocol.txt} lists every field, value and
  * call by name, number and type; whoever adds one adds its line there, and nobody takes a line away
- * or changes it.
+ * or changes it. {@code protocol-COMMIT.txt} is the same list as of a release; {@code
+ * PublicApiTest} in {@code ops/system-tests} records it.
  */
 class ProtocolTest {
   private static final Path SOURCES = Path.of("src", "main", "protobuf");
@@ -96,6 +99,25 @@ class ProtocolTest {
         Set.of(),
         unlisted,
         "these are new: add their lines to " + PROMISED + " (see " + FOUND + ")");
+  }
+
+  @Test
+  void nothingReleasedIsRemovedRenumberedOrRetyped() throws IOException {
+    Set<String> found = new TreeSet<>();
+    FILES.forEach(file -> describe(file, found));
+    Set<String> broken = new TreeSet<>();
+    int releases = 0;
+    try (DirectoryStream<Path> lists =
+        Files.newDirectoryStream(PROMISED.getParent(), "protocol-*.txt")) {
+      for (Path list : lists) {
+        releases++;
+        Files.readAllLines(list).stream()
+            .filter(line -> !found.contains(line))
+            .forEach(line -> broken.add(list.getFileName() + ": " + line));
+      }
+    }
+    assertTrue(releases >= 2, "the lists of d1b5257 and 262c6f7 are missing");
+    assertEquals(Set.of(), broken, "these lines were released and are no longer true");
   }
 
   @Test

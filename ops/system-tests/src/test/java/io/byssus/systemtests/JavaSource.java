@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
  *
  * @param path from the repository's root, with slashes
  */
-record JavaSource(String path, String text) {
+public record JavaSource(String path, String text) {
   private static final Pattern PACKAGE = Pattern.compile("(?m)^package ([\\w.]+);");
   private static final Pattern IMPORT = Pattern.compile("(?m)^import (?:static )?([\\w.]+)");
   private static final Pattern TYPE =
@@ -34,7 +34,7 @@ record JavaSource(String path, String text) {
     return PROSE.matcher(text).replaceAll("");
   }
 
-  String packageName() {
+  public String packageName() {
     var match = PACKAGE.matcher(text);
     return match.find() ? match.group(1) : "";
   }

@@ -17,7 +17,7 @@ import org.w3c.dom.Element;
 /**
  * The repository as it lies on disk: its top folder and its modules in the order of the root pom.
  */
-record SourceTree(Path root, List<Module> modules) {
+public record SourceTree(Path root, List<Module> modules) {
 
   /**
    * One leaf.
@@ -25,20 +25,20 @@ record SourceTree(Path root, List<Module> modules) {
    * @param path where it lies, from the root, such as {@code server/node}
    * @param dependencies the artifact ids of the modules of ours that its pom names, tests included
    */
-  record Module(
+  public record Module(
       String path, String artifactId, Set<String> dependencies, List<JavaSource> sources) {
     /** The top-level folder that contains the module. */
     String folder() {
       return path.split("/")[0];
     }
 
-    List<JavaSource> mainSources() {
+    public List<JavaSource> mainSources() {
       return sources.stream().filter(JavaSource::isMain).toList();
     }
   }
 
   /** The tree that this test belongs to. */
-  static SourceTree find() throws Exception {
+  public static SourceTree find() throws Exception {
     Path root = Path.of("").toAbsolutePath();
     while (!Files.isDirectory(root.resolve(".mvn"))) {
       root = root.getParent();
@@ -46,7 +46,7 @@ record SourceTree(Path root, List<Module> modules) {
     return read(root);
   }
 
-  static SourceTree read(Path root) throws Exception {
+  public static SourceTree read(Path root) throws Exception {
     var modules = new ArrayList<Module>();
     for (Element module : elements(xml(root.resolve("pom.xml")), "module")) {
       modules.add(module(root, module.getTextContent().trim()));
@@ -58,7 +58,7 @@ record SourceTree(Path root, List<Module> modules) {
     return modules.stream().flatMap(module -> module.sources.stream()).toList();
   }
 
-  List<JavaSource> mainSources() {
+  public List<JavaSource> mainSources() {
     return sources().stream().filter(JavaSource::isMain).toList();
   }
 
