@@ -1,0 +1,293 @@
+package io.byssus.systemtests.compat;
+
+import static org.junit.jupiter.api.Assertions.assertAll;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.common.collect.Sets;
+import io.byssus.client.ByssusClient;
+import io.byssus.client.Key;
+import io.byssus.client.MergeQueueClient;
+import io.byssus.client.admin.Quota;
+import io.byssus.client.definitions.AppliedDefinition;
+import io.byssus.client.definitions.DefinitionChange;
+import io.byssus.client.definitions.DefinitionDescription;
+import io.byssus.client.mergequeue.QueueStatus;
+import io.byssus.client.operations.OperationDescription;
+import io.byssus.client.operations.OperationState;
+import io.byssus.cluster.ClusterProcesses;
+import io.byssus.model.Formats;
+import io.byssus.systemtests.ReleasedBuild;
+import io.byssus.systemtests.TestCluster;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ThrowingRunnable;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * A release runs a definition of every kind and is killed. This build continues on the same data
+ * directories and the same Kafka, without rebuilding anything.
+ */
+@Tag("faults")
+final class DefinitionsUpgradeTest {
+  private static final String RELEASE = "262c6f7";
+  private static final String CURRENT = System.getProperty("java.class.path");
+  private static final Duration TIMEOUT = Duration.ofMinutes(3);
+  private static final Quota QUOTA = new Quota(4_321, false, 1L << 30);
+  private static final List<String> NAMESPACES =
+      List.of(
+          "plain",
+          "shop-customers",
+          "shop-orders",
+          "orders",
+          "clicks",
+          "visits",
+          "fans",
+          "fans-members");
+
+  /**
+   * Matches the records whose inputs change after the upgrade; all others must stay as they are.
+   */
+  private static final String CHANGED_RECORD = "\\S+ (1|10|20|40|ann|bob|counter)/.*";
+
+  private TestCluster cluster;
+  private ByssusClient client;
+  private Workload workload;
+
+  @Test
+  void everyKindOfDefinitionContinuesAfterAnUpgrade() throws Exception {
+    String released = ReleasedBuild.classPath(RELEASE);
+    TestCluster.with(
+        "definitions-upgrade",
+        4,
+        config -> {
+          FileLinesConnector.install(config.directory().resolve("plugins"));
+          return config.withNodes(1, 1, 1).withReplayers(1).withClassPath(released);
+        },
+        started -> {
+          cluster = started;
+          try (ByssusClient opened = cluster.client().adminDeadline(TIMEOUT).build();
+              Workload running = new Workload(cluster, opened)) {
+            client = opened;
+            workload = running;
+            runRelease(released);
+            upgradeAndCompare();
+          }
+        });
+  }
+
+  private void runRelease(String released) throws Exception {
+    workload.sql(
+        "CREATE DATABASE shop",
+        "CREATE TABLE shop.customers (id INT PRIMARY KEY, name VARCHAR(40) CHARACTER SET utf8mb4)",
+        "CREATE TABLE shop.orders (id BIGINT PRIMARY KEY, customer_id INT, total DECIMAL(10,2))",
+        "INSERT INTO shop.customers VALUES (1, 'Zoë'), (2, 'Max')",
+        "INSERT INTO shop.orders VALUES (10, 1, 1.50), (20, 2, 20), (30, 2, NULL)");
+    client.definitions().apply(workload.definitions());
+    assertEquals(
+        releasedKinds(),
+        client.definitions().list().stream()
+            .map(DefinitionDescription::kind)
+            .collect(Collectors.toSet()),
+        "the workload needs a definition of every kind of the release");
+    workload.startWorker(released);
+
+    client.admin().createNamespace("plain");
+    client.admin().setQuota("plain", QUOTA);
+    client.namespace("plain").put(Key.of("greeting", "en"), "hello");
+    client.namespace("plain").increment(Key.of("counter"), 41);
+    workload.appendLine("one");
+    workload.appendLine("two");
+    workload.sendEvent(1, "ann", "page");
+    workload.sendEvent(2, "ann", "page");
+    workload.sendEvent(3, "bob", "film");
+    workload.sendEvent(4, "eve", "film");
+
+    await(
+        "the connector copies", () -> assertEquals(List.of("one", "two"), workload.copiedLines()));
+    awaitRecords("shop-customers", "1/.*Zoë", "2/.*Max");
+    awaitRecords("shop-orders", "10/", "20/", "30/");
+    awaitRecords("orders", "10/.*Zoë", "20/.*Max", "30/.*Max");
+    awaitRecords("clicks", "ann/.*/e1", "ann/.*/e2", "bob/.*/e3", "eve/.*/e4");
+    awaitRecords("visits", openSession("ann", 2), openSession("bob", 1), openSession("eve", 1));
+    awaitRecords("fans", "bob/", "eve/");
+    awaitRecords("fans-members", "bob/", "eve/");
+
+    MergeQueueClient queue = client.mergeQueue(Workload.QUEUE);
+    await("the queue reads the branch", () -> assertFalse(queue.status().tip().isEmpty()));
+    workload.enqueue(1);
+    workload.awaitLanded(1, TIMEOUT);
+    queue.pause("upgrade");
+    workload.enqueue(2);
+    awaitVerificationSince(Instant.EPOCH);
+    awaitDefinitionsRunning();
+  }
+
+  private void upgradeAndCompare() throws Exception {
+    Set<String> identities = ClusterSnapshot.identities(cluster, client);
+    Set<String> records = ClusterSnapshot.records(client, NAMESPACES);
+    Set<String> metrics = ClusterSnapshot.metrics(cluster);
+    QueueStatus queue = client.mergeQueue(Workload.QUEUE).status();
+
+    ClusterProcesses processes = cluster.processes();
+    for (String node : processes.nodes()) {
+      processes.process(node).kill();
+      processes.runFrom(node, CURRENT);
+    }
+    Instant killed = Instant.now();
+    processes.startAll();
+    processes.awaitReady(TIMEOUT);
+    awaitDefinitionsRunning();
+
+    assertSameLines("records", records, ClusterSnapshot.records(client, NAMESPACES));
+    assertEquals(QUOTA, client.admin().quotaUsage("plain").quota());
+    await("the queue is restored", () -> assertSameQueue(queue));
+    await(
+        "the upgrade finishes",
+        () -> assertEquals(Formats.HIGHEST, client.admin().finishUpgrade()));
+    for (AppliedDefinition applied : client.definitions().apply(workload.definitions())) {
+      assertEquals(DefinitionChange.UNCHANGED, applied.change(), applied.definition().kind());
+    }
+
+    newInputFlows();
+    awaitVerificationSince(killed);
+    awaitDefinitionsRunning();
+
+    // A result that is computed again gets a new version, so this also finds a replay of old input.
+    Set<String> recordsNow = ClusterSnapshot.records(client, NAMESPACES);
+    Set<String> identitiesNow = ClusterSnapshot.identities(cluster, client);
+    Set<String> metricsNow = ClusterSnapshot.metrics(cluster);
+    assertAll(
+        () -> assertSameLines("untouched records", untouched(records), untouched(recordsNow)),
+        () -> assertSameLines("identities", identities, identitiesNow),
+        () -> assertSameLines("metrics", metrics, Sets.intersection(metricsNow, metrics)));
+  }
+
+  private void newInputFlows() throws Exception {
+    workload.sql(
+        "UPDATE shop.customers SET name = 'Renée' WHERE id = 1",
+        "DELETE FROM shop.orders WHERE id = 20",
+        "INSERT INTO shop.orders VALUES (40, 2, 7)");
+    workload.appendLine("three");
+    // Only the release's state identifies the first of these as a duplicate.
+    workload.sendEvent(2, "ann", "page");
+    workload.sendEvent(5, "ann", "film");
+    workload.sendEvent(6, "bob", "logout");
+    client.mergeQueue(Workload.QUEUE).resume();
+
+    // The release's worker lands the change that was waiting; this build's worker lands the next.
+    workload.awaitLanded(2, TIMEOUT);
+    workload.startWorker(CURRENT);
+    workload.enqueue(3);
+    workload.awaitLanded(3, TIMEOUT);
+
+    assertEquals(42, client.namespace("plain").increment(Key.of("counter"), 1).sum().orElseThrow());
+    awaitRecords("shop-customers", "1/.*Renée", "2/.*Max");
+    awaitRecords("shop-orders", "10/", "30/", "40/");
+    awaitRecords("orders", "10/.*Renée", "30/.*Max", "40/.*Max");
+    awaitRecords("clicks", "ann/.*/e2", "ann/.*/e5", "bob/.*/e3", "bob/.*/e6", "eve/.*/e4");
+    awaitRecords("visits", openSession("ann", 3), openSession("bob", 2), openSession("eve", 1));
+    awaitRecords("fans", "ann/", "bob/", "eve/");
+    awaitRecords("fans-members", "ann/", "eve/");
+    await("the connector continues", () -> assertTrue(workload.copiedLines().contains("three")));
+    assertEquals(List.of("one", "two", "three"), workload.copiedLines());
+  }
+
+  private static Set<String> releasedKinds() throws Exception {
+    return PublicApi.recorded(RELEASE).subjects().stream()
+        .filter(subject -> subject.matches(SettingFacts.DEFINITION + "\\w+"))
+        .map(subject -> subject.substring(SettingFacts.DEFINITION.length()))
+        .collect(Collectors.toSet());
+  }
+
+  private static String openSession(String user, int events) {
+    return user + "/.*\"open\":true,\"count\":" + events + "\\b";
+  }
+
+  /** Waits until a namespace has exactly one record for each pattern, in the order of the keys. */
+  private void awaitRecords(String namespace, String... patterns) {
+    await(
+        namespace + " holds " + List.of(patterns),
+        () -> {
+          List<String> found = List.copyOf(ClusterSnapshot.records(client, List.of(namespace)));
+          assertEquals(patterns.length, found.size(), found::toString);
+          for (int i = 0; i < patterns.length; i++) {
+            assertTrue(found.get(i).matches(namespace + " " + patterns[i] + ".*"), found::toString);
+          }
+        });
+  }
+
+  private void awaitDefinitionsRunning() {
+    await(
+        "every definition serves without an error",
+        () -> {
+          for (DefinitionDescription listed : client.definitions().list()) {
+            DefinitionDescription definition =
+                client.definitions().get(listed.kind(), listed.name());
+            var parts = definition.serving().map(serving -> serving.parts()).orElse(List.of());
+            assertTrue(
+                !parts.isEmpty()
+                    && parts.stream().allMatch(part -> part.running() && part.error().isEmpty()),
+                definition::toString);
+          }
+          // A fresh view has committed all its input, so a kill repeats none of its work.
+          assertTrue(client.views().freshness("orders").get(0).asOf().isPresent(), "view is fresh");
+        });
+  }
+
+  /** Waits for a run that the Verification definition started, and checks its result. */
+  private void awaitVerificationSince(Instant since) {
+    await(
+        "a scheduled verification finds no difference",
+        () -> {
+          List<OperationDescription> all = client.operations().list();
+          assertTrue(
+              all.stream()
+                  .filter(operation -> operation.arguments().containsKey("schedule"))
+                  .filter(operation -> operation.started().isAfter(since))
+                  .filter(operation -> operation.state() == OperationState.SUCCEEDED)
+                  .map(OperationDescription::progress)
+                  .anyMatch(progress -> progress.done() > 0 && progress.problems() == 0),
+              all::toString);
+        });
+  }
+
+  private void assertSameQueue(QueueStatus before) {
+    QueueStatus now = client.mergeQueue(Workload.QUEUE).status();
+    assertEquals(
+        List.of(before.tip(), before.pauseReason(), before.waiting(), before.ended()),
+        List.of(now.tip(), now.pauseReason(), now.waiting(), now.ended()));
+  }
+
+  private static Set<String> untouched(Set<String> records) {
+    return Sets.filter(records, record -> !record.matches(CHANGED_RECORD));
+  }
+
+  private static void assertSameLines(String what, Set<String> before, Set<String> after) {
+    assertFalse(before.isEmpty(), "the release has no " + what);
+    assertTrue(
+        before.equals(after),
+        () ->
+            "%s differ%nonly before the upgrade:%n%s%nonly after the upgrade:%n%s%n"
+                .formatted(
+                    what,
+                    String.join("\n", Sets.difference(before, after)),
+                    String.join("\n", Sets.difference(after, before))));
+  }
+
+  private static void await(String what, ThrowingRunnable assertion) {
+    Awaitility.await(what)
+        .atMost(TIMEOUT)
+        .pollDelay(Duration.ZERO)
+        .pollInterval(Duration.ofMillis(500))
+        .ignoreExceptions()
+        .untilAsserted(assertion);
+    System.out.println(Instant.now() + " " + what);
+  }
+}
