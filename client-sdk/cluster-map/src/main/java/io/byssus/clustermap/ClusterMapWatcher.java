@@ -8,6 +8,7 @@ import io.byssus.proto.internal.v1.WatchRequest;
 import io.byssus.proto.internal.v1.WatchResponse;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -129,8 +130,7 @@ public final class ClusterMapWatcher implements AutoCloseable {
     this.logIdentity = logOf(current);
     client.speakFor(this::knownClusterId, this::knownRevision);
     this.listeners = new MapListeners(file, this::current);
-    this.thread = new Thread(this::run, "cluster-map-watcher");
-    thread.setDaemon(true);
+    this.thread = Threads.unstarted("cluster-map-watcher", this::run);
   }
 
   /** The newest map. */
@@ -215,7 +215,7 @@ public final class ClusterMapWatcher implements AutoCloseable {
       }
       at = (at + 1) % members.size();
       try {
-        TimeUnit.NANOSECONDS.sleep(backoff.nextNanos());
+        backoff.sleep();
       } catch (InterruptedException e) {
         return;
       }
@@ -323,11 +323,7 @@ public final class ClusterMapWatcher implements AutoCloseable {
   public void close() {
     closed = true;
     thread.interrupt();
-    try {
-      thread.join();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    Threads.join(thread, ChronoUnit.FOREVER.getDuration());
     listeners.close();
     if (replaced) {
       // With the former log in it, the process would begin anew for ever.

@@ -17,7 +17,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import java.util.random.RandomGenerator;
 
 /**
  * Calls the control plane: finds the leader among the members and stays with it.
@@ -94,7 +93,7 @@ public final class ControlPlaneClient implements AutoCloseable {
    */
   public <T> T call(Duration limit, Call<T> call) {
     Deadline deadline = deadline(limit);
-    Backoff backoff = new Backoff(FIRST_PAUSE, MAX_PAUSE, RandomGenerator.of("L64X128MixRandom"));
+    Backoff backoff = new Backoff(FIRST_PAUSE, MAX_PAUSE);
     String known = leader.get();
     String target = known == null ? members.get(0) : known;
     ByssusException last = null;
@@ -223,9 +222,7 @@ public final class ControlPlaneClient implements AutoCloseable {
 
   private static boolean pause(Backoff backoff, Deadline deadline) {
     try {
-      long nanos =
-          Math.min(backoff.nextNanos(), Math.max(0, deadline.timeRemaining(TimeUnit.NANOSECONDS)));
-      TimeUnit.NANOSECONDS.sleep(nanos);
+      backoff.sleepAtMost(deadline.timeRemaining(TimeUnit.NANOSECONDS));
       return true;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

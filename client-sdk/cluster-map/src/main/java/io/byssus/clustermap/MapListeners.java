@@ -1,13 +1,12 @@
 package io.byssus.clustermap;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -20,18 +19,13 @@ import org.slf4j.LoggerFactory;
  */
 final class MapListeners implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(MapListeners.class);
+  private static final String THREAD = "cluster-map-listeners";
 
   private final Optional<MapFile> file;
   private final Supplier<ClusterImage> newest;
   private final List<Subscription> subscriptions = new CopyOnWriteArrayList<>();
   private final AtomicBoolean roundWaits = new AtomicBoolean();
-  private final ExecutorService thread =
-      Executors.newSingleThreadExecutor(
-          task -> {
-            Thread t = new Thread(task, "cluster-map-listeners");
-            t.setDaemon(true);
-            return t;
-          });
+  private final ExecutorService thread = Threads.pool(THREAD, 1);
   private long writtenRevision;
 
   MapListeners(Optional<MapFile> file, Supplier<ClusterImage> newest) {
@@ -83,14 +77,7 @@ final class MapListeners implements AutoCloseable {
   /** Returns when the rounds in hand are over. */
   @Override
   public void close() {
-    thread.shutdown();
-    try {
-      if (!thread.awaitTermination(10, TimeUnit.SECONDS)) {
-        log.warn("A listener of the cluster map still runs");
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    Threads.drain(THREAD, thread, Duration.ofSeconds(10));
   }
 
   private static final class Subscription {

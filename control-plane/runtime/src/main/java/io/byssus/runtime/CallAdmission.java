@@ -1,5 +1,6 @@
 package io.byssus.runtime;
 
+import io.byssus.clustermap.Threads;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.model.GrpcErrors;
@@ -12,10 +13,7 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import java.util.Set;
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Decides for each new call whether it is let in, and which thread works for it.
@@ -64,16 +62,7 @@ final class CallAdmission implements ServerCallExecutorSupplier, ServerIntercept
     this.eventLoopServices = Set.copyOf(eventLoopServices);
     this.eventLoopMethods = Set.copyOf(eventLoopMethods);
     this.neverRefused = Set.copyOf(neverRefused);
-    var number = new AtomicInteger();
-    this.pool =
-        new ThreadPoolExecutor(
-            threads,
-            threads,
-            1,
-            TimeUnit.MINUTES,
-            new LinkedBlockingQueue<>(2 * (mostCalls + mostEndlessCalls)),
-            task -> new Thread(task, name + "-" + number.incrementAndGet()));
-    pool.allowCoreThreadTimeOut(true);
+    this.pool = Threads.pool(name, threads, 2 * (mostCalls + mostEndlessCalls));
   }
 
   /** Null leaves the call on the event loop. */

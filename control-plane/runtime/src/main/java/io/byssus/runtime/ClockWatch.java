@@ -2,9 +2,7 @@ package io.byssus.runtime;
 
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
+import java.time.Duration;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,7 +19,7 @@ public final class ClockWatch implements AutoCloseable {
   private final String role;
   private final long toleratedMillis;
   private final Supplier<Differences> differences;
-  private final ScheduledExecutorService timer;
+  private final ServiceLoop loop;
   private long quietSeconds = SECONDS_BETWEEN_WARNINGS;
   private boolean warned;
 
@@ -54,14 +52,12 @@ public final class ClockWatch implements AutoCloseable {
     this.differences = differences;
     gauge("log", () -> differences.get().ofLog(), registry);
     gauge("shards", () -> differences.get().ofShards(), registry);
-    this.timer =
-        Executors.newSingleThreadScheduledExecutor(
-            task -> {
-              Thread thread = new Thread(task, "clock-watch");
-              thread.setDaemon(true);
-              return thread;
-            });
-    timer.scheduleWithFixedDelay(this::look, 1, PERIOD_SECONDS, TimeUnit.SECONDS);
+    this.loop =
+        ServiceLoop.named("clock-watch")
+            .initialDelay(Duration.ofSeconds(1))
+            .interval(Duration.ofSeconds(PERIOD_SECONDS))
+            .build(this::look)
+            .start();
   }
 
   private static void gauge(String of, Supplier<Long> millis, MeterRegistry registry) {
@@ -73,30 +69,25 @@ public final class ClockWatch implements AutoCloseable {
 
   /** Compares once. */
   void look() {
-    try {
-      long ahead = differences.get().largest();
-      boolean wrong = Math.abs(ahead) > toleratedMillis;
-      quietSeconds += PERIOD_SECONDS;
-      if (wrong && (!warned || quietSeconds >= SECONDS_BETWEEN_WARNINGS)) {
-        log.warn(
-            "The clock of this {} and the log's differ: this one is {} s {}. Have a time server set"
-                + " the clocks of all machines, the Kafka brokers' too",
-            role,
-            Math.abs(ahead) / 1_000,
-            ahead > 0 ? "ahead" : "behind");
-        quietSeconds = 0;
-      } else if (!wrong && warned) {
-        log.info("The clock of this {} and the log's agree again", role);
-      }
-      warned = wrong;
-    } catch (RuntimeException e) {
-      // The next look must come.
-      log.error("Clocks could not be compared", e);
+    long ahead = differences.get().largest();
+    boolean wrong = Math.abs(ahead) > toleratedMillis;
+    quietSeconds += PERIOD_SECONDS;
+    if (wrong && (!warned || quietSeconds >= SECONDS_BETWEEN_WARNINGS)) {
+      log.warn(
+          "The clock of this {} and the log's differ: this one is {} s {}. Have a time server set"
+              + " the clocks of all machines, the Kafka brokers' too",
+          role,
+          Math.abs(ahead) / 1_000,
+          ahead > 0 ? "ahead" : "behind");
+      quietSeconds = 0;
+    } else if (!wrong && warned) {
+      log.info("The clock of this {} and the log's agree again", role);
     }
+    warned = wrong;
   }
 
   @Override
   public void close() {
-    timer.shutdownNow();
+    loop.close();
   }
 }

@@ -1,5 +1,6 @@
 package io.byssus.runtime;
 
+import io.byssus.clustermap.Threads;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
@@ -16,9 +17,7 @@ public final class ExitWithStdin {
 
   /** Starts to watch. Needs {@link ProcessLifecycle#stopOnSignals}. */
   public static void watch(ProcessLifecycle lifecycle) {
-    var thread = new Thread(() -> waitForEnd(System.in, lifecycle), "exit-with-stdin");
-    thread.setDaemon(true);
-    thread.start();
+    Threads.start("exit-with-stdin", () -> waitForEnd(System.in, lifecycle));
   }
 
   private static void waitForEnd(InputStream in, ProcessLifecycle lifecycle) {

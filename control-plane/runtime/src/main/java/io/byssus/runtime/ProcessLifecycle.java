@@ -1,5 +1,6 @@
 package io.byssus.runtime;
 
+import io.byssus.clustermap.Threads;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -76,7 +77,7 @@ public final class ProcessLifecycle {
   public void beginAnew() {
     beginsAnew = true;
     // Not on this thread, which may be that of a part.
-    new Thread(this::stop, "begin-anew").start();
+    Threads.start("begin-anew", this::stop);
   }
 
   /** Whether it stopped to start again. */
@@ -101,7 +102,7 @@ public final class ProcessLifecycle {
   public void stopOnSignals() {
     SLF4JBridgeHandler.removeHandlersForRootLogger();
     SLF4JBridgeHandler.install();
-    Runtime.getRuntime().addShutdownHook(new Thread(this::stopAndHalt, "stop"));
+    Runtime.getRuntime().addShutdownHook(Threads.unstarted("stop", this::stopAndHalt));
   }
 
   /**
@@ -132,9 +133,7 @@ public final class ProcessLifecycle {
   }
 
   private void haltAfter(Duration limit, int code) {
-    var thread = new Thread(() -> haltUnlessStopped(limit, code), "stop-limit");
-    thread.setDaemon(true);
-    thread.start();
+    Threads.start("stop-limit", () -> haltUnlessStopped(limit, code));
   }
 
   private void haltUnlessStopped(Duration limit, int code) {

@@ -1,5 +1,6 @@
 package io.byssus.dispatcher.operations;
 
+import io.byssus.clustermap.Threads;
 import io.byssus.dispatcher.calls.LeaderCalls;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
@@ -17,7 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
@@ -35,7 +36,7 @@ final class OperationWatches implements AutoCloseable {
 
   private final LeaderCalls leader;
   private final AtomicInteger open = new AtomicInteger();
-  private final ScheduledThreadPoolExecutor thread;
+  private final ScheduledExecutorService thread = Threads.scheduler("operation-watches", 1);
 
   // Only ever touched by the thread.
   private final List<Watcher> watchers = new ArrayList<>();
@@ -54,15 +55,6 @@ final class OperationWatches implements AutoCloseable {
 
   OperationWatches(LeaderCalls leader) {
     this.leader = leader;
-    this.thread =
-        new ScheduledThreadPoolExecutor(
-            1,
-            task -> {
-              Thread daemon = new Thread(task, "operation-watches");
-              daemon.setDaemon(true);
-              return daemon;
-            });
-    thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
   }
 
   /** Streams an operation until it has ended. */

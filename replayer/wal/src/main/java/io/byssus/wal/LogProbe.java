@@ -1,11 +1,10 @@
 package io.byssus.wal;
 
+import io.byssus.runtime.ServiceLoop;
 import io.byssus.wal.LogIdentityCheck.Verdict;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,7 +19,7 @@ final class LogProbe implements AutoCloseable {
   private final LogIdentityCheck<long[]> check;
   private final ShardGate[] gates;
   private final Runnable beforeOurs;
-  private final ScheduledExecutorService clock;
+  private final ServiceLoop loop;
   private final CompletableFuture<Void> firstLook = new CompletableFuture<>();
   private Verdict.Kind lastKind;
   private int ticksSinceLook;
@@ -35,14 +34,12 @@ final class LogProbe implements AutoCloseable {
     this.check = check;
     this.gates = gates;
     this.beforeOurs = beforeOurs;
-    this.clock =
-        Executors.newSingleThreadScheduledExecutor(
-            task -> {
-              Thread thread = new Thread(task, "wal-probe");
-              thread.setDaemon(true);
-              return thread;
-            });
-    clock.scheduleWithFixedDelay(this::tick, 0, 1, TimeUnit.SECONDS);
+    this.loop =
+        ServiceLoop.named("wal-probe")
+            .interval(Duration.ofSeconds(1))
+            .onFailure(failure -> firstLook.complete(null))
+            .build(this::tick)
+            .start();
   }
 
   /** Completes when the gates have been told what the first look saw, or that it failed. */
@@ -50,22 +47,15 @@ final class LogProbe implements AutoCloseable {
     return firstLook;
   }
 
-  private void tick() {
-    try {
-      ticksSinceLook++;
-      boolean doubted = Arrays.stream(gates).anyMatch(ShardGate::doubted);
-      if (doubted) {
-        check.askAnew();
-      }
-      if (doubted || anyShut() || ticksSinceLook >= LOOKS_APART_WHILE_OPEN) {
-        ticksSinceLook = 0;
-        look();
-        firstLook.complete(null);
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    } catch (RuntimeException e) {
-      log.error("the log could not be looked at; shut shards stay shut", e);
+  private void tick() throws InterruptedException {
+    ticksSinceLook++;
+    boolean doubted = Arrays.stream(gates).anyMatch(ShardGate::doubted);
+    if (doubted) {
+      check.askAnew();
+    }
+    if (doubted || anyShut() || ticksSinceLook >= LOOKS_APART_WHILE_OPEN) {
+      ticksSinceLook = 0;
+      look();
       firstLook.complete(null);
     }
   }
@@ -132,12 +122,7 @@ final class LogProbe implements AutoCloseable {
 
   @Override
   public void close() {
-    clock.shutdownNow();
-    try {
-      clock.awaitTermination(5, TimeUnit.SECONDS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    loop.close();
     check.close();
   }
 }

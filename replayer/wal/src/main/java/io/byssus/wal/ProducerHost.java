@@ -1,5 +1,6 @@
 package io.byssus.wal;
 
+import io.byssus.clustermap.Threads;
 import java.time.Duration;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -59,18 +60,15 @@ final class ProducerHost implements AutoCloseable {
   private void end(GuardedProducer broken) {
     current = null;
     ending = true;
-    Thread closer =
-        new Thread(
-            () -> {
-              try {
-                broken.close(Duration.ZERO);
-              } finally {
-                ended();
-              }
-            },
-            "wal-producer-closer");
-    closer.setDaemon(true);
-    closer.start();
+    Threads.start(
+        "wal-producer-closer",
+        () -> {
+          try {
+            broken.close(Duration.ZERO);
+          } finally {
+            ended();
+          }
+        });
   }
 
   private synchronized void ended() {

@@ -1,6 +1,7 @@
 package io.byssus.wal;
 
 import io.byssus.proto.internal.v1.LogIdentity;
+import io.byssus.runtime.ServiceLoop;
 import io.byssus.runtime.kafka.KafkaClients;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -51,11 +52,10 @@ final class ReplayLoop implements AutoCloseable {
   private final Consumer<ShardFeed> whenCaughtUp;
   private final LinkedBlockingQueue<Runnable> commands = new LinkedBlockingQueue<>();
   private final Map<TopicPartition, ShardFeed> feeds = new HashMap<>();
-  private final Thread thread;
+  private final ServiceLoop loop;
   private final Map<TopicPartition, Integer> corruptFetches = new HashMap<>();
   private volatile boolean metForeign;
   private volatile String brokenDown;
-  private volatile boolean closed;
 
   /**
    * A loop that runs at once.
@@ -83,9 +83,12 @@ final class ReplayLoop implements AutoCloseable {
             config.with(settings(name)),
             new ByteArrayDeserializer(),
             new ClusterIdGuard(identity.getKafkaClusterId(), this::metForeign));
-    this.thread = new Thread(this::run, name);
-    thread.setDaemon(true);
-    thread.start();
+    this.loop =
+        ServiceLoop.named(name)
+            .unblockWith(consumer::wakeup)
+            .onExit(consumer::close)
+            .build(this::run);
+    loop.start();
   }
 
   private static Map<String, Object> settings(String name) {
@@ -147,19 +150,18 @@ final class ReplayLoop implements AutoCloseable {
 
   private void run() {
     try {
-      while (!closed) {
+      while (loop.isOpen()) {
         step();
       }
     } catch (RuntimeException | Error e) {
-      if (!closed) {
+      if (loop.isOpen()) {
+        loop.stop();
         log.error("{} broke down; its replicas halt", name, e);
         brokenDown = "the replay loop broke down: " + e;
         // Feeds that are still to be added see the sentence above, or are among these.
         commands.forEach(Runnable::run);
         List.copyOf(feeds.values()).forEach(feed -> feed.halt(HaltReason.APPLY_FAILED, brokenDown));
       }
-    } finally {
-      consumer.close();
     }
   }
 
@@ -345,12 +347,6 @@ final class ReplayLoop implements AutoCloseable {
 
   @Override
   public void close() {
-    closed = true;
-    consumer.wakeup();
-    try {
-      thread.join(5_000);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    loop.close();
   }
 }

@@ -1,12 +1,14 @@
 package io.byssus.wal;
 
+import io.byssus.clustermap.Threads;
 import io.byssus.proto.internal.v1.LogIdentity;
+import io.byssus.runtime.ServiceLoop;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.wal.LogIdentityCheck.Verdict;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -24,7 +26,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Replayer implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Replayer.class);
-  private static final long LOOK_PERIOD_MILLIS = 300;
+  private static final Duration LOOK_PERIOD = Duration.ofMillis(300);
   private static final long SIGHT_NANOS = 5_000_000_000L;
 
   private final LogIdentityCheck<Long> check;
@@ -32,7 +34,7 @@ public final class Replayer implements AutoCloseable {
   private final FeedBudget budget = FeedBudget.ofHeap();
   private final ReplayLoop tailing;
   private final ReplayLoop catchingUp;
-  private final ScheduledExecutorService clock;
+  private final ServiceLoop probe;
   private final Map<Integer, ShardFeed> feeds = new ConcurrentHashMap<>();
   private volatile Verdict<Long> verdict = Verdict.unknown("the log has not been looked at yet");
   private volatile boolean ours;
@@ -50,10 +52,7 @@ public final class Replayer implements AutoCloseable {
     this.check =
         new LogIdentityCheck<>(
             config, "byssus-replay-probe", identity, shardCount, AclOperation.READ);
-    AtomicInteger number = new AtomicInteger();
-    this.lanes =
-        Executors.newScheduledThreadPool(
-            threads, task -> daemon(task, "apply-" + number.getAndIncrement()));
+    this.lanes = Threads.scheduler("apply", threads);
     this.tailing =
         new ReplayLoop("replay-tail", config, identity, this::logIsOurs, this::metForeign, null);
     this.catchingUp =
@@ -64,14 +63,7 @@ public final class Replayer implements AutoCloseable {
             this::logIsOurs,
             this::metForeign,
             this::moveToTail);
-    this.clock = Executors.newSingleThreadScheduledExecutor(task -> daemon(task, "replay-probe"));
-    clock.scheduleWithFixedDelay(this::look, 0, LOOK_PERIOD_MILLIS, TimeUnit.MILLISECONDS);
-  }
-
-  private static Thread daemon(Runnable task, String name) {
-    Thread thread = new Thread(task, name);
-    thread.setDaemon(true);
-    return thread;
+    this.probe = ServiceLoop.named("replay-probe").interval(LOOK_PERIOD).build(this::look).start();
   }
 
   /** Replays a shard into a target, from where the target stands. */
@@ -129,33 +121,27 @@ public final class Replayer implements AutoCloseable {
     tailing.add(feed);
   }
 
-  private void look() {
-    try {
-      long askedNanos = ElapsedClock.OF_PROCESS.getAsLong();
-      int meetingsBefore = meetings.get();
-      feeds.forEach((shard, feed) -> check.heard(shard, feed.lastEpoch()));
-      Verdict<Long> seen = check.look(askedNanos);
-      if (seen.kind() != verdict.kind()) {
-        announce(seen);
-      }
-      if (seen.kind() == Verdict.Kind.OURS) {
-        seenOursNanos = ElapsedClock.OF_PROCESS.getAsLong();
-        meetingsBeforeSeenOurs = meetingsBefore;
-      }
-      verdict = seen;
-      seen.ends()
-          .forEach(
-              (shard, end) -> {
-                ShardFeed feed = feeds.get(shard);
-                if (feed != null) {
-                  feed.target().logEnd(end.offset(), end.asked());
-                }
-              });
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    } catch (RuntimeException e) {
-      log.error("the log could not be looked at", e);
+  private void look() throws InterruptedException {
+    long askedNanos = ElapsedClock.OF_PROCESS.getAsLong();
+    int meetingsBefore = meetings.get();
+    feeds.forEach((shard, feed) -> check.heard(shard, feed.lastEpoch()));
+    Verdict<Long> seen = check.look(askedNanos);
+    if (seen.kind() != verdict.kind()) {
+      announce(seen);
     }
+    if (seen.kind() == Verdict.Kind.OURS) {
+      seenOursNanos = ElapsedClock.OF_PROCESS.getAsLong();
+      meetingsBeforeSeenOurs = meetingsBefore;
+    }
+    verdict = seen;
+    seen.ends()
+        .forEach(
+            (shard, end) -> {
+              ShardFeed feed = feeds.get(shard);
+              if (feed != null) {
+                feed.target().logEnd(end.offset(), end.asked());
+              }
+            });
   }
 
   private void announce(Verdict<Long> seen) {
@@ -177,17 +163,11 @@ public final class Replayer implements AutoCloseable {
 
   @Override
   public void close() {
-    clock.shutdownNow();
+    probe.close();
     catchingUp.close();
     tailing.close();
     feeds.keySet().forEach(shard -> stop(shard).join());
-    lanes.shutdown();
-    try {
-      clock.awaitTermination(5, TimeUnit.SECONDS);
-      lanes.awaitTermination(5, TimeUnit.SECONDS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    Threads.drain("apply", lanes, Duration.ofSeconds(5));
     check.close();
   }
 }

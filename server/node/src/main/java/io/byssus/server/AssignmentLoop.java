@@ -6,16 +6,13 @@ import io.byssus.proto.admin.v1.ReplicaState;
 import io.byssus.proto.internal.v1.Node;
 import io.byssus.runtime.DataDirectory;
 import io.byssus.runtime.Readiness;
+import io.byssus.runtime.ServiceLoop;
 import io.byssus.runtime.membership.NodeLease;
 import io.byssus.wal.LogHost;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Owns the thread that brings the replicas in line with the newest cluster map, and tells whether
@@ -23,8 +20,8 @@ import org.slf4j.LoggerFactory;
  * whose name does not resolve yet, is tried again.
  */
 final class AssignmentLoop implements AutoCloseable {
-  private static final Logger log = LoggerFactory.getLogger(AssignmentLoop.class);
-  private static final long PERIOD_MILLIS = 500;
+
+  private static final Duration PERIOD = Duration.ofMillis(500);
   private static final String CLUSTER_STAMP = "cluster-id";
 
   private final String nodeId;
@@ -34,9 +31,8 @@ final class AssignmentLoop implements AutoCloseable {
   private final LogHost logHost;
   private final ReplicaHost host;
   private final Readiness readiness;
-  private final ScheduledExecutorService clock;
+  private final ServiceLoop loop;
   private final AutoCloseable listener;
-  private String lastFailure = "";
 
   /** A loop that runs at once. */
   AssignmentLoop(
@@ -54,15 +50,16 @@ final class AssignmentLoop implements AutoCloseable {
     this.logHost = logHost;
     this.host = host;
     this.readiness = readiness;
-    this.clock =
-        Executors.newSingleThreadScheduledExecutor(
-            task -> {
-              Thread thread = new Thread(task, "assignments");
-              thread.setDaemon(true);
-              return thread;
-            });
-    clock.scheduleWithFixedDelay(this::step, 0, PERIOD_MILLIS, TimeUnit.MILLISECONDS);
-    this.listener = map.listen(image -> clock.execute(this::step));
+    this.loop =
+        ServiceLoop.named("assignments")
+            .interval(PERIOD)
+            .onFailure(failure -> readiness.waitingFor("its replicas to open: " + failure))
+            // An interrupt would break the file operations of a replica that is being opened.
+            .unblockWith(() -> {})
+            .closeTimeout(Duration.ofSeconds(30))
+            .build(this::step)
+            .start();
+    this.listener = map.listen(image -> loop.wakeUp());
   }
 
   /** The cluster that a data directory belongs to; empty where it has not been in one yet. */
@@ -70,28 +67,12 @@ final class AssignmentLoop implements AutoCloseable {
     return data.read(CLUSTER_STAMP).map(id -> new String(id, StandardCharsets.UTF_8)).orElse("");
   }
 
-  private void step() {
-    try {
-      ClusterImage image = map.current();
-      stamp(image);
-      image.cluster().ifPresent(logHost::follow);
-      host.follow(image);
-      tellReadiness(image);
-      lastFailure = "";
-    } catch (IOException | RuntimeException e) {
-      failed(e);
-    } catch (Error e) {
-      failed(e);
-      throw e;
-    }
-  }
-
-  private void failed(Throwable failure) {
-    readiness.waitingFor("its replicas to open: " + failure);
-    if (!failure.toString().equals(lastFailure)) {
-      log.error("the cluster map cannot be followed; trying on", failure);
-      lastFailure = failure.toString();
-    }
+  private void step() throws IOException {
+    ClusterImage image = map.current();
+    stamp(image);
+    image.cluster().ifPresent(logHost::follow);
+    host.follow(image);
+    tellReadiness(image);
   }
 
   /** From the first map on the data belongs to one cluster: a map of another is refused. */
@@ -129,7 +110,6 @@ final class AssignmentLoop implements AutoCloseable {
   @Override
   public void close() throws Exception {
     listener.close();
-    clock.shutdown();
-    clock.awaitTermination(30, TimeUnit.SECONDS);
+    loop.close();
   }
 }

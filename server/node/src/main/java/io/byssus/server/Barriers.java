@@ -1,11 +1,10 @@
 package io.byssus.server;
 
+import io.byssus.clustermap.Threads;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /** The barriers of each replica that is read at a level that needs them. */
 final class Barriers implements AutoCloseable {
@@ -19,16 +18,9 @@ final class Barriers implements AutoCloseable {
 
   Barriers(MarkAppender marks) {
     this.marks = marks;
-    AtomicInteger number = new AtomicInteger();
+
     // Each shard has one barrier at a time to hand over, which bounds the queue.
-    this.appenders =
-        Executors.newFixedThreadPool(
-            APPENDERS,
-            task -> {
-              Thread thread = new Thread(task, "barriers-" + number.getAndIncrement());
-              thread.setDaemon(true);
-              return thread;
-            });
+    this.appenders = Threads.pool("barriers", APPENDERS);
   }
 
   /** The barriers of a replica; what was proven of another of the same shard is nothing to it. */
@@ -57,11 +49,6 @@ final class Barriers implements AutoCloseable {
 
   @Override
   public void close() {
-    appenders.shutdown();
-    try {
-      appenders.awaitTermination(5, TimeUnit.SECONDS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    Threads.drain("barriers", appenders, Duration.ofSeconds(5));
   }
 }

@@ -2,14 +2,14 @@ package io.byssus.server;
 
 import io.byssus.clustermap.ClusterImage;
 import io.byssus.model.ByssusException;
+import io.byssus.runtime.ServiceLoop;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.storage.DeadLetter;
 import io.byssus.storage.Shard;
 import io.byssus.wal.DeadLetterAppender;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
@@ -23,12 +23,13 @@ import org.slf4j.LoggerFactory;
  */
 final class DeadLetterLoop implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(DeadLetterLoop.class);
+  private static final Duration PERIOD = Duration.ofSeconds(1);
 
   private final String nodeId;
   private final ReplicaHost host;
   private final Supplier<ClusterImage> map;
   private final KafkaClients kafka;
-  private final ScheduledExecutorService clock;
+  private final ServiceLoop loop;
   private DeadLetterAppender appender;
 
   DeadLetterLoop(String nodeId, ReplicaHost host, Supplier<ClusterImage> map, KafkaClients kafka) {
@@ -36,26 +37,21 @@ final class DeadLetterLoop implements AutoCloseable {
     this.host = host;
     this.map = map;
     this.kafka = kafka;
-    this.clock =
-        Executors.newSingleThreadScheduledExecutor(
-            task -> {
-              Thread thread = new Thread(task, "dead-letters");
-              thread.setDaemon(true);
-              return thread;
-            });
-    clock.scheduleWithFixedDelay(this::copyAll, 1, 1, TimeUnit.SECONDS);
+    this.loop =
+        ServiceLoop.named("dead-letters")
+            .initialDelay(PERIOD)
+            .interval(PERIOD)
+            .build(this::copyAll)
+            .start();
   }
 
-  private void copyAll() {
+  private void copyAll() throws InterruptedException {
     for (Replica replica : host.replicas()) {
       try {
         Optional<Shard> shard = replica.shardIfOpen();
         if (shard.isPresent() && shard.get().deadLetters() > 0 && owns(replica.shard())) {
           copy(replica.shard(), shard.get());
         }
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        return;
       } catch (ExecutionException | TimeoutException | ByssusException e) {
         log.warn(
             "dead letters wait to be copied: shard={} reason={}", replica.shard(), e.toString());
@@ -98,12 +94,7 @@ final class DeadLetterLoop implements AutoCloseable {
 
   @Override
   public void close() {
-    clock.shutdownNow();
-    try {
-      clock.awaitTermination(5, TimeUnit.SECONDS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    loop.close();
     if (appender != null) {
       appender.close();
     }

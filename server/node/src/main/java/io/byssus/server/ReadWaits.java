@@ -1,5 +1,6 @@
 package io.byssus.server;
 
+import io.byssus.clustermap.Threads;
 import io.byssus.model.ByssusException;
 import io.byssus.runtime.PaidCalls;
 import io.grpc.Context;
@@ -9,13 +10,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
 /**
@@ -30,33 +27,10 @@ final class ReadWaits implements AutoCloseable {
   private final ScheduledExecutorService timer;
 
   ReadWaits(int threads) {
-    AtomicInteger number = new AtomicInteger();
+
     // The queue is bounded by what bounds those who wait, each of whom is here at most once.
-    readers =
-        new ThreadPoolExecutor(
-            threads,
-            threads,
-            1,
-            TimeUnit.MINUTES,
-            new LinkedBlockingQueue<>(),
-            task -> new Reader(task, "reader-" + number.getAndIncrement()));
-    ScheduledThreadPoolExecutor scheduled =
-        new ScheduledThreadPoolExecutor(1, task -> daemon(task, "read-deadlines"));
-    scheduled.setRemoveOnCancelPolicy(true);
-    timer = scheduled;
-  }
-
-  /** A thread that may wait for the disk. */
-  private static final class Reader extends Thread {
-    Reader(Runnable task, String name) {
-      super(task, name);
-      setDaemon(true);
-    }
-  }
-
-  /** Whether this thread is one of those that may wait for the disk. */
-  static boolean mayBlock() {
-    return Thread.currentThread() instanceof Reader;
+    readers = Threads.pool("reader", threads);
+    timer = Threads.scheduler("read-deadlines", 1);
   }
 
   /** Reads something on a thread that may wait for the disk, in the current gRPC context. */
@@ -70,12 +44,6 @@ final class ReadWaits implements AutoCloseable {
    */
   Context.CancellableContext within(long timeout, TimeUnit unit) {
     return PaidCalls.in(Context.ROOT).withDeadlineAfter(timeout, unit, timer);
-  }
-
-  private static Thread daemon(Runnable task, String name) {
-    Thread thread = new Thread(task, name);
-    thread.setDaemon(true);
-    return thread;
   }
 
   /** Fires what must not block. */

@@ -2,44 +2,39 @@ package io.byssus.server;
 
 import io.byssus.proto.internal.v1.ReplicaReport;
 import io.byssus.proto.internal.v1.WatchReplicasResponse;
+import io.byssus.runtime.ServiceLoop;
 import io.byssus.storage.Shard;
 import io.grpc.stub.ServerCallStreamObserver;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Tells dispatchers how the replicas stand: all of them every second, those that changed five times
  * a second. A watcher that does not take what it is sent misses steps and no more.
  */
 final class ReplicaFeed implements AutoCloseable {
-  private static final Logger log = LoggerFactory.getLogger(ReplicaFeed.class);
-  private static final long PERIOD_MILLIS = 200;
+
+  private static final Duration PERIOD = Duration.ofMillis(200);
   private static final int PERIODS_BETWEEN_ALL = 5;
 
   private final ReplicaHost host;
   private final List<Watcher> watchers = new CopyOnWriteArrayList<>();
-  private final ScheduledExecutorService clock;
+  private final ServiceLoop loop;
   private int period;
 
   ReplicaFeed(ReplicaHost host) {
     this.host = host;
-    this.clock =
-        Executors.newSingleThreadScheduledExecutor(
-            task -> {
-              Thread thread = new Thread(task, "replica-feed");
-              thread.setDaemon(true);
-              return thread;
-            });
-    clock.scheduleWithFixedDelay(this::tick, PERIOD_MILLIS, PERIOD_MILLIS, TimeUnit.MILLISECONDS);
+    this.loop =
+        ServiceLoop.named("replica-feed")
+            .initialDelay(PERIOD)
+            .interval(PERIOD)
+            .build(this::tick)
+            .start();
   }
 
   /** Takes on a watcher, within its call's handler. */
@@ -52,16 +47,12 @@ final class ReplicaFeed implements AutoCloseable {
   }
 
   private void tick() {
-    try {
-      boolean all = ++period % PERIODS_BETWEEN_ALL == 0;
-      if (!watchers.isEmpty()) {
-        // In this order: a replica that is reported as fresh has its times reported.
-        List<ReplicaReport> reports = host.reports();
-        WatchReplicasResponse times = times(host);
-        watchers.forEach(watcher -> watcher.send(times, reports, all));
-      }
-    } catch (RuntimeException e) {
-      log.error("the states of replicas could not be told", e);
+    boolean all = ++period % PERIODS_BETWEEN_ALL == 0;
+    if (!watchers.isEmpty()) {
+      // In this order: a replica that is reported as fresh has its times reported.
+      List<ReplicaReport> reports = host.reports();
+      WatchReplicasResponse times = times(host);
+      watchers.forEach(watcher -> watcher.send(times, reports, all));
     }
   }
 
@@ -81,7 +72,7 @@ final class ReplicaFeed implements AutoCloseable {
 
   @Override
   public void close() {
-    clock.shutdownNow();
+    loop.close();
     watchers.forEach(Watcher::end);
   }
 

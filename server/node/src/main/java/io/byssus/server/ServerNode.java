@@ -2,6 +2,7 @@ package io.byssus.server;
 
 import io.byssus.clustermap.ClusterMapWatcher;
 import io.byssus.clustermap.ControlPlaneClient;
+import io.byssus.clustermap.Threads;
 import io.byssus.clustermap.replicas.EventLoops;
 import io.byssus.model.StampTimes;
 import io.byssus.proto.admin.v1.NodeRole;
@@ -29,6 +30,7 @@ import java.io.IOException;
 import java.time.Clock;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -165,7 +167,9 @@ public final class ServerNode implements AutoCloseable {
     EventLoops loops =
         lifecycle.closeAtStop("event loops", new EventLoops("server-io", EVENT_LOOPS));
     GetStreams gets = new GetStreams(waits, metrics.registry());
-    StreamThreads streams = lifecycle.closeAtStop("streams", new StreamThreads(STREAM_THREADS));
+    // Scans take turns here, apart from single reads: each has at most one short task queued.
+    ExecutorService streams = Threads.pool("streams", STREAM_THREADS);
+    lifecycle.closeAtStop("streams", streams::shutdown);
     ReplicaFeed feed = lifecycle.closeAtStop("replica feed", new ReplicaFeed(host));
     GrpcListener listener =
         lifecycle.closeAtStop(

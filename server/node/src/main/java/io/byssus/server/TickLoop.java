@@ -3,15 +3,14 @@ package io.byssus.server;
 import io.byssus.clustermap.ClusterImage;
 import io.byssus.model.ByssusException;
 import io.byssus.proto.admin.v1.ReplicaState;
+import io.byssus.runtime.ServiceLoop;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -27,7 +26,7 @@ import org.slf4j.LoggerFactory;
  */
 final class TickLoop implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(TickLoop.class);
-  private static final long PERIOD_MILLIS = 100;
+  private static final Duration PERIOD = Duration.ofMillis(100);
 
   private final ReplicaHost host;
   private final Supplier<ClusterImage> map;
@@ -36,13 +35,8 @@ final class TickLoop implements AutoCloseable {
   private final LongSupplier nanoTime;
   private final RandomGenerator random;
   private final Map<Integer, Paces> shards = new HashMap<>();
-  private final ScheduledExecutorService thread =
-      Executors.newSingleThreadScheduledExecutor(
-          task -> {
-            Thread t = new Thread(task, "ticks");
-            t.setDaemon(true);
-            return t;
-          });
+  private final ServiceLoop loop =
+      ServiceLoop.named("ticks").initialDelay(PERIOD).interval(PERIOD).build(this::step);
 
   private record Paces(MarkPace tick, MarkPace drop) {}
 
@@ -68,21 +62,16 @@ final class TickLoop implements AutoCloseable {
   }
 
   TickLoop start() {
-    thread.scheduleWithFixedDelay(this::step, PERIOD_MILLIS, PERIOD_MILLIS, TimeUnit.MILLISECONDS);
+    loop.start();
     return this;
   }
 
   /** Looks at every replica once. */
   void step() {
-    try {
-      ClusterImage image = map.get();
-      shards.keySet().removeIf(shard -> !host.holds(shard));
-      for (Replica replica : host.replicas()) {
-        look(replica, image);
-      }
-    } catch (RuntimeException e) {
-      // The next round must come.
-      log.error("ticks could not be looked after", e);
+    ClusterImage image = map.get();
+    shards.keySet().removeIf(shard -> !host.holds(shard));
+    for (Replica replica : host.replicas()) {
+      look(replica, image);
     }
   }
 
@@ -127,11 +116,6 @@ final class TickLoop implements AutoCloseable {
 
   @Override
   public void close() {
-    thread.shutdownNow();
-    try {
-      thread.awaitTermination(5, TimeUnit.SECONDS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    loop.close();
   }
 }

@@ -110,7 +110,7 @@ class ReadViewsTest {
                 readable -> false)
             .join(),
         "memory tells it here");
-    assertFalse(ReadWaits.mayBlock());
+    assertFalse(onReaderThread());
     assertTrue(
         views(TestHooks.NONE)
             .readFromMemory(
@@ -118,7 +118,7 @@ class ReadViewsTest {
                 ShardView.getDefaultInstance(),
                 Runnable::run,
                 readable -> Optional.empty(),
-                readable -> ReadWaits.mayBlock())
+                readable -> onReaderThread())
             .join());
   }
 
@@ -150,7 +150,7 @@ class ReadViewsTest {
                 LINEARIZABLE,
                 Runnable::run,
                 readable -> Optional.empty(),
-                readable -> ReadWaits.mayBlock());
+                readable -> onReaderThread());
     applyBarrier(end);
     assertTrue(read.join());
     assertTrue(applied.wal.read(0, end + 1).isEmpty());
@@ -241,5 +241,9 @@ class ReadViewsTest {
     applyBarrier(end + 1);
     KeyResult result = read.join().get(0).getResults(0);
     assertEquals(100, result.getRecord().getValue().size(), result::toString);
+  }
+
+  private static boolean onReaderThread() {
+    return Thread.currentThread().getName().startsWith("reader");
   }
 }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.google.protobuf.ByteString;
 import io.byssus.clustermap.ClusterImage;
+import io.byssus.clustermap.Threads;
 import io.byssus.clustermap.replicas.EventLoops;
 import io.byssus.kafka.EmbeddedKafka;
 import io.byssus.kafka.KafkaAdmin;
@@ -50,6 +51,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -81,7 +83,7 @@ final class ServedShard implements AutoCloseable {
   private final NamespaceGate namespaces;
   private final EventLoops loops;
   private final GetStreams gets;
-  private final StreamThreads streams;
+  private final ExecutorService streams;
   private final ReplicaFeed feed;
   private final GrpcListener listener;
   private final ManagedChannel channel;
@@ -128,7 +130,7 @@ final class ServedShard implements AutoCloseable {
     namespaces = OpenGates.of(() -> map, waits);
     loops = new EventLoops("server-io", 1);
     gets = new GetStreams(waits, metrics.registry());
-    streams = new StreamThreads(2);
+    streams = Threads.pool("streams", 2);
     feed = new ReplicaFeed(host);
     listener =
         GrpcListener.on(new HostPort("127.0.0.1", 0), new Readiness(), metrics.registry())
@@ -220,7 +222,7 @@ final class ServedShard implements AutoCloseable {
     listener.close();
     loops.close();
     feed.close();
-    streams.close();
+    streams.shutdown();
     waits.close();
     barriers.close();
     ticks.close();

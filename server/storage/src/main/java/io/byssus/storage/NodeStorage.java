@@ -1,17 +1,15 @@
 package io.byssus.storage;
 
-import static java.util.concurrent.TimeUnit.MILLISECONDS;
-import static java.util.concurrent.TimeUnit.SECONDS;
 
+import io.byssus.runtime.ServiceLoop;
 import io.byssus.storage.rowcache.RowCache;
 import io.byssus.wal.ReplayHaltedException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.Cache;
@@ -39,8 +37,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class NodeStorage implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(NodeStorage.class);
-  private static final long LOOK_PERIOD_MILLIS = 100;
-  private static final long REMOVAL_PERIOD_MILLIS = 50;
+  private static final Duration LOOK_PERIOD = Duration.ofMillis(100);
+  private static final Duration REMOVAL_PERIOD = Duration.ofMillis(50);
+  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(30);
   private static final long WRITE_BYTES_PER_SECOND = 256L << 20;
 
   // RocksDB counts a memtable by its blocks, the last one whole: hundreds of replicas with a few
@@ -88,8 +87,8 @@ public final class NodeStorage implements AutoCloseable {
   private final Options options;
   private final Set<ShardStore> stores = ConcurrentHashMap.newKeySet();
   private final Set<Shard> shards = ConcurrentHashMap.newKeySet();
-  private final ScheduledExecutorService flusher;
-  private final ScheduledExecutorService remover;
+  private final ServiceLoop flusher;
+  private final ServiceLoop remover;
   private boolean closed;
 
   /** Opens no file. */
@@ -149,23 +148,19 @@ public final class NodeStorage implements AutoCloseable {
                     .setDataBlockIndexType(DataBlockIndexType.kDataBlockBinaryAndHash)
                     .setBlockSize(8 * 1024));
     options.setTablePropertiesCollectorFactory(List.of(deletions));
-    this.flusher = thread("flusher");
-    this.remover = thread("remover");
+    this.flusher = loop("flusher", LOOK_PERIOD, this::flushWhatIsDue).start();
+    this.remover = loop("remover", REMOVAL_PERIOD, this::removeWhatHasEnded);
     if (removing) {
-      remover.scheduleWithFixedDelay(
-          this::removeWhatHasEnded, REMOVAL_PERIOD_MILLIS, REMOVAL_PERIOD_MILLIS, MILLISECONDS);
+      remover.start();
     }
-    flusher.scheduleWithFixedDelay(
-        this::flushWhatIsDue, LOOK_PERIOD_MILLIS, LOOK_PERIOD_MILLIS, MILLISECONDS);
   }
 
-  private static ScheduledExecutorService thread(String name) {
-    return Executors.newSingleThreadScheduledExecutor(
-        task -> {
-          Thread thread = new Thread(task, name);
-          thread.setDaemon(true);
-          return thread;
-        });
+  private static ServiceLoop loop(String name, Duration period, ServiceLoop.Step step) {
+    return ServiceLoop.named(name)
+        .initialDelay(period)
+        .interval(period)
+        .closeTimeout(CLOSE_TIMEOUT)
+        .build(step);
   }
 
   Options options() {
@@ -294,14 +289,8 @@ public final class NodeStorage implements AutoCloseable {
 
   @Override
   public void close() {
-    remover.shutdownNow();
-    flusher.shutdownNow();
-    try {
-      remover.awaitTermination(30, SECONDS);
-      flusher.awaitTermination(30, SECONDS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    remover.close();
+    flusher.close();
     synchronized (this) {
       closed = true;
     }

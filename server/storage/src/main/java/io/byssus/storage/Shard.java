@@ -21,13 +21,17 @@ import java.util.concurrent.locks.ReentrantLock;
  * #ceilingPosition} is what no read that has ended has seen more than: it moves before a batch is
  * written, the other one after. A session token takes the ceiling, read after the data: a token
  * below what its client has seen would let the client go back in time at another replica.
+ *
+ * <p>Reads treat records as absent that have expired by the shard clock. They read the clock before
+ * the store: in the other order, a record that was renewed in between would be found in its old
+ * state and treated as expired.
  */
 public final class Shard implements AutoCloseable {
   private final NodeStorage node;
   private final ShardStore store;
   private final ShardApplier applier;
   private final DeadLetters deadLetters;
-  private final ShardReads reads;
+
   private final UseCount uses = new UseCount();
   // Held by whoever changes the shard: a batch is applied, or a little of what has ended is
   // removed.
@@ -48,7 +52,7 @@ public final class Shard implements AutoCloseable {
     this.deadLetters = new DeadLetters(store);
     this.applier = new ShardApplier(store, identity, applied, deadLetters, node.hooks());
     this.namespaces = applier.namespaces();
-    this.reads = new ShardReads(store, uses, this::clockMillis);
+
     node.opened(this, store);
   }
 
@@ -231,12 +235,16 @@ public final class Shard implements AutoCloseable {
 
   /** Reads one record. */
   public Optional<StoredRecord> get(int namespaceId, ByteString partitionKey, ByteString sortKey) {
-    return reads.get(namespaceId, partitionKey, sortKey);
+    long clock = clockMillis();
+    byte[] key = ShardKeys.record(namespaceId, partitionKey, sortKey);
+    return uses.during(() -> RecordReader.get(store, key, clock));
   }
 
   /** Reads one record without ever waiting for the disk. */
   public MemoryRead getFromMemory(int namespaceId, ByteString partitionKey, ByteString sortKey) {
-    return reads.getFromMemory(namespaceId, partitionKey, sortKey);
+    long clock = clockMillis();
+    byte[] key = ShardKeys.record(namespaceId, partitionKey, sortKey);
+    return uses.during(() -> RecordReader.getFromMemory(store, key, clock));
   }
 
   /**
@@ -245,7 +253,9 @@ public final class Shard implements AutoCloseable {
    */
   public Optional<StoredRecord> get(
       int namespaceId, ByteString partitionKey, ByteString sortKey, long atVersion) {
-    return reads.get(namespaceId, partitionKey, sortKey, atVersion);
+    long clock = clockMillis();
+    byte[] key = ShardKeys.record(namespaceId, partitionKey, sortKey);
+    return uses.during(() -> RecordReader.get(store, key, atVersion, clock));
   }
 
   /**
@@ -254,12 +264,14 @@ public final class Shard implements AutoCloseable {
    */
   public VersionList listVersions(
       int namespaceId, ByteString partitionKey, ByteString sortKey, VersionRange range) {
-    return reads.listVersions(namespaceId, partitionKey, sortKey, range);
+    long clock = clockMillis();
+    byte[] key = ShardKeys.record(namespaceId, partitionKey, sortKey);
+    return uses.during(() -> RecordReader.list(store, key, range, clock));
   }
 
   /** Walks over records of one partition key. Not a snapshot of what is applied while it walks. */
   public ShardScan scan(int namespaceId, ByteString partitionKey, SortKeyRange range) {
-    return reads.scan(range.place(namespaceId, partitionKey));
+    return scan(range.place(namespaceId, partitionKey));
   }
 
   /**
@@ -268,22 +280,23 @@ public final class Shard implements AutoCloseable {
    * @param after goes on behind this record, which need not be there; absent: from the first
    */
   public ShardScan scanNamespace(int namespaceId, Optional<RecordKey> after) {
-    return reads.scan(ScanPlace.inNamespace(namespaceId, after));
+    return scan(ScanPlace.inNamespace(namespaceId, after));
   }
 
   /** Goes on where an earlier scan stood, with what is there now. */
   public ShardScan scan(ScanPlace place) {
-    return reads.scan(place);
+    long clock = clockMillis();
+    return uses.handOver(() -> new ShardScan(store, place, uses, clock));
   }
 
   /** About how much of a namespace the shard holds. */
   public SizeEstimate namespaceSize(int namespaceId) {
-    return reads.namespaceSize(namespaceId);
+    return uses.during(() -> SizeEstimate.ofNamespace(store, namespaceId));
   }
 
   /** Everything that the shard holds now. */
   public ShardDump dump() {
-    return reads.dump();
+    return uses.handOver(() -> new ShardDump(store, uses));
   }
 
   /**
@@ -291,7 +304,8 @@ public final class Shard implements AutoCloseable {
    * WriteOutcome}. A write to a namespace that was dropped before it is OUTCOME_NOT_APPLIED.
    */
   public WriteOutcome outcome(WriterStamp stamp) {
-    return reads.outcome(stamp);
+    long clock = clockMillis();
+    return uses.during(() -> OutcomeReader.read(store, stamp, clock));
   }
 
   /** How many undecodable records wait to be copied to the dead-letter topic. */
@@ -301,7 +315,7 @@ public final class Shard implements AutoCloseable {
 
   /** The oldest undecodable records that wait to be copied: a hundred or 8 MiB at the most. */
   public List<DeadLetter> oldestDeadLetters() {
-    return reads.read(deadLetters::oldest);
+    return uses.during(deadLetters::oldest);
   }
 
   /**
@@ -319,12 +333,12 @@ public final class Shard implements AutoCloseable {
 
   /** About how many records the shard holds. */
   public long recordsEstimate() {
-    return reads.read(store::keysEstimate);
+    return uses.during(store::keysEstimate);
   }
 
   /** The bytes of the shard's files. */
   public long diskBytes() {
-    return reads.read(store::diskBytes);
+    return uses.during(store::diskBytes);
   }
 
   /** Makes everything applied so far durable. */

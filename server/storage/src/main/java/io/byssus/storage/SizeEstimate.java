@@ -6,4 +6,20 @@ package io.byssus.storage;
  * @param records how many records, about: what is expired and still on disk counts as well
  * @param bytes how many bytes, about, on disk and in memory
  */
-public record SizeEstimate(long records, long bytes) {}
+public record SizeEstimate(long records, long bytes) {
+  /** The records of a namespace, and their bytes including older versions and the expiry index. */
+  static SizeEstimate ofNamespace(ShardStore store, int namespaceId) {
+    SizeEstimate data = ofSpace(store, ShardKeys.DATA, namespaceId);
+    return new SizeEstimate(
+        data.records,
+        data.bytes
+            + ofSpace(store, ShardKeys.OLDER_VALUES, namespaceId).bytes
+            + ofSpace(store, ShardKeys.PAST, namespaceId).bytes
+            + ofSpace(store, ShardKeys.EXPIRY, namespaceId).bytes);
+  }
+
+  private static SizeEstimate ofSpace(ShardStore store, byte space, int namespaceId) {
+    byte[] prefix = ShardKeys.namespace(space, namespaceId);
+    return store.size(prefix, ShardKeys.endOf(prefix));
+  }
+}

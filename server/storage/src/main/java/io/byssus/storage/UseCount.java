@@ -2,6 +2,7 @@ package io.byssus.storage;
 
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
+import java.util.function.Supplier;
 
 /**
  * Counts who is using something native, so that it is closed only when nobody is: after that a use
@@ -28,6 +29,27 @@ final class UseCount {
   void require() {
     if (!begin()) {
       throw new ByssusException(ErrorCode.SHARD_NOT_HERE, "the shard is being closed");
+    }
+  }
+
+  /** Runs a short read as one use; fails as {@link #require} does. */
+  <T> T during(Supplier<T> read) {
+    require();
+    try {
+      return read.get();
+    } finally {
+      end();
+    }
+  }
+
+  /** Begins a use for a new reader, which ends it when it is closed. */
+  <T> T handOver(Supplier<T> reader) {
+    require();
+    try {
+      return reader.get();
+    } catch (RuntimeException e) {
+      end();
+      throw e;
     }
   }
 

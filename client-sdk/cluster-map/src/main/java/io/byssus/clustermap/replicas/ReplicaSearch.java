@@ -1,5 +1,6 @@
 package io.byssus.clustermap.replicas;
 
+import io.byssus.clustermap.Backoff;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.model.Position;
@@ -28,7 +29,10 @@ public final class ReplicaSearch {
   private final Runnable retried;
   private final Set<String> triedInRound = new HashSet<>();
   private final Map<String, ByssusException> failures = new LinkedHashMap<>();
-  private Duration pause = FIRST_PAUSE;
+
+  /** Created on demand, because nearly every read ends in its first round. */
+  private Backoff backoff;
+
   private boolean others;
 
   /**
@@ -99,9 +103,10 @@ public final class ReplicaSearch {
   /** Starts another round; returns how long to wait before it. */
   public Duration newRound() {
     triedInRound.clear();
-    Duration before = pause;
-    pause = pause.multipliedBy(2).compareTo(MAX_PAUSE) > 0 ? MAX_PAUSE : pause.multipliedBy(2);
-    return before;
+    if (backoff == null) {
+      backoff = Backoff.withoutJitter(FIRST_PAUSE, MAX_PAUSE);
+    }
+    return Duration.ofNanos(backoff.nextNanos());
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.byssus.clustermap.replicas;
 
+import io.byssus.clustermap.Backoff;
 import io.byssus.proto.internal.v1.ShardServiceGrpc;
 import io.byssus.proto.internal.v1.WatchReplicasRequest;
 import io.byssus.proto.internal.v1.WatchReplicasResponse;
@@ -8,6 +9,7 @@ import io.grpc.ClientCall;
 import io.grpc.Context;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
+import java.time.Duration;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -20,16 +22,16 @@ import org.slf4j.LoggerFactory;
 public final class ReplicaWatcher implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(ReplicaWatcher.class);
 
-  private static final long FIRST_PAUSE_MILLIS = 50;
-  private static final long MAX_PAUSE_MILLIS = 1_000;
+  private static final Duration FIRST_PAUSE = Duration.ofMillis(50);
+  private static final Duration MAX_PAUSE = Duration.ofSeconds(1);
 
   private final Replica server;
   private final ServerChannels channels;
   private final ReplicaBoard board;
   private final ScheduledExecutorService timer;
-  private final RandomGenerator random;
+  private final Backoff backoff;
   private final AtomicBoolean closed = new AtomicBoolean();
-  private long pauseMillis = FIRST_PAUSE_MILLIS;
+
   private volatile ClientCall<WatchReplicasRequest, WatchReplicasResponse> call;
 
   public ReplicaWatcher(
@@ -42,7 +44,7 @@ public final class ReplicaWatcher implements AutoCloseable {
     this.channels = channels;
     this.board = board;
     this.timer = timer;
-    this.random = random;
+    this.backoff = new Backoff(FIRST_PAUSE, MAX_PAUSE, random);
   }
 
   public Replica server() {
@@ -88,7 +90,7 @@ public final class ReplicaWatcher implements AutoCloseable {
       }
       board.heard(server.nodeId(), step, !heard);
       heard = true;
-      pauseMillis = FIRST_PAUSE_MILLIS;
+      backoff.reset();
     }
 
     @Override
@@ -109,10 +111,8 @@ public final class ReplicaWatcher implements AutoCloseable {
       if (heard) {
         log.info("Lost a server's replicas: server={} reason={}", server.nodeId(), reason);
       }
-      long pause = pauseMillis / 2 + random.nextLong(pauseMillis / 2 + 1);
-      pauseMillis = Math.min(MAX_PAUSE_MILLIS, 2 * pauseMillis);
       try {
-        timer.schedule(ReplicaWatcher.this::connect, pause, TimeUnit.MILLISECONDS);
+        timer.schedule(ReplicaWatcher.this::connect, backoff.nextNanos(), TimeUnit.NANOSECONDS);
       } catch (RejectedExecutionException e) {
         log.debug("The process is stopping");
       }

@@ -13,6 +13,8 @@ import io.byssus.proto.internal.v1.Node;
 import io.byssus.proto.internal.v1.RegisterNodeRequest;
 import io.byssus.proto.internal.v1.RegisterNodeResponse;
 import io.byssus.proto.internal.v1.ReplicaReport;
+import io.byssus.runtime.Await;
+import io.byssus.runtime.ServiceLoop;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -59,7 +61,7 @@ public final class NodeLease implements AutoCloseable {
   private final LongSupplier mapRevision;
   private final Consumer<HeartbeatRequest.Builder> reports;
   private final Consumer<HeartbeatResponse> answers;
-  private final Thread thread;
+  private final ServiceLoop loop;
   private final long startedNanos = System.nanoTime();
 
   private final Object changed = new Object();
@@ -117,7 +119,7 @@ public final class NodeLease implements AutoCloseable {
       Consumer<HeartbeatRequest.Builder> reports,
       Consumer<HeartbeatResponse> answers) {
     NodeLease lease = new NodeLease(client, node, clusterId, mapRevision, reports, answers);
-    lease.thread.start();
+    lease.loop.start();
     return lease;
   }
 
@@ -134,8 +136,8 @@ public final class NodeLease implements AutoCloseable {
     this.mapRevision = mapRevision;
     this.reports = reports;
     this.answers = answers;
-    this.thread = new Thread(this::run, "node-lease");
-    thread.setDaemon(true);
+    // No heartbeat may follow the deregistration, so close() waits without a timeout.
+    this.loop = ServiceLoop.named("node-lease").closeTimeout(Await.FOREVER).build(this::step);
   }
 
   /** Whether the lease holds, by this process' clock. */
@@ -172,22 +174,18 @@ public final class NodeLease implements AutoCloseable {
     }
   }
 
-  private void run() {
-    while (true) {
-      Duration pause;
-      try {
-        pause = registered() ? heartbeat() : register();
-      } catch (ByssusException e) {
-        pause = failed(e);
-      } catch (RuntimeException | Error e) {
-        // Without this thread the node would be declared down while it serves.
-        log.error("A heartbeat could not be made", e);
-        pause = PAUSE;
-      }
-      if (!sleep(pause)) {
-        return;
-      }
+  private void step() {
+    Duration pause;
+    try {
+      pause = registered() ? heartbeat() : register();
+    } catch (ByssusException e) {
+      pause = failed(e);
+    } catch (RuntimeException | Error e) {
+      // Without this thread the node would be declared down while it serves.
+      log.error("A heartbeat could not be made", e);
+      pause = PAUSE;
     }
+    loop.pause(pause);
   }
 
   private Duration register() {
@@ -336,20 +334,6 @@ public final class NodeLease implements AutoCloseable {
     }
   }
 
-  private boolean sleep(Duration pause) {
-    long end = System.nanoTime() + pause.toNanos();
-    synchronized (changed) {
-      try {
-        for (long left = pause.toNanos(); !closed && left > 0; left = end - System.nanoTime()) {
-          TimeUnit.NANOSECONDS.timedWait(changed, left);
-        }
-        return !closed;
-      } catch (InterruptedException e) {
-        return false;
-      }
-    }
-  }
-
   /** Gives the lease back, as far as the control plane can be reached within 2 s. */
   @Override
   public void close() {
@@ -357,14 +341,9 @@ public final class NodeLease implements AutoCloseable {
       closed = true;
       changed.notifyAll();
     }
-    thread.interrupt();
-    try {
-      thread.join();
-      if (mayBeRegistered()) {
-        deregister();
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+    loop.close();
+    if (!Thread.currentThread().isInterrupted() && mayBeRegistered()) {
+      deregister();
     }
   }
 

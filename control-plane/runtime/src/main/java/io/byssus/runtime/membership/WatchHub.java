@@ -1,6 +1,7 @@
 package io.byssus.runtime.membership;
 
 import io.byssus.clustermap.ClusterImage;
+import io.byssus.clustermap.Threads;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.proto.internal.v1.MapChange;
@@ -14,7 +15,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -51,8 +51,7 @@ public final class WatchHub implements AutoCloseable {
   private final LongSupplier nanos;
   private final Set<Watcher> watchers = new HashSet<>();
   private final AtomicBoolean roundWaits = new AtomicBoolean();
-  private final ScheduledExecutorService thread =
-      Executors.newSingleThreadScheduledExecutor(task -> new Thread(task, "watch-hub"));
+  private final ScheduledExecutorService thread = Threads.scheduler("watch-hub", 1);
   private Optional<WatchResponse> wholeMap = Optional.empty();
   private boolean stopping;
   private volatile int count;
