@@ -5,6 +5,7 @@ import io.byssus.runtime.config.ConfigReader;
 import io.byssus.runtime.config.HostPort;
 import io.byssus.runtime.config.Section;
 import io.byssus.runtime.kafka.KafkaClients;
+import io.byssus.runtime.node.NodeConfig;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -33,7 +34,8 @@ public record DispatcherConfig(
     KafkaClients kafka,
     Optional<Path> data,
     Duration lagLimit,
-    int mostCalls) {
+    int mostCalls)
+    implements NodeConfig {
   private static final HostPort LISTEN = new HostPort("127.0.0.1", 7400);
   private static final HostPort METRICS = new HostPort("127.0.0.1", 9400);
   static final Duration LAG_LIMIT = Duration.ofSeconds(60);
@@ -64,17 +66,10 @@ public record DispatcherConfig(
         r.string("node-id").required(),
         r.properties("labels").orElse(Map.of()),
         ProcessConfig.read(r, LISTEN, METRICS),
-        r.addresses("control-plane")
-            .check(members -> !members.isEmpty(), "at least one address")
-            .required(),
-        r.section("kafka", DispatcherConfig::readKafka),
+        NodeConfig.readControlPlane(r),
+        NodeConfig.readKafka(r),
         r.path("data").optional(),
         r.duration("lag-limit", Duration.ofSeconds(1), Duration.ofDays(1)).orElse(LAG_LIMIT),
         r.integer("most-calls", 1, 1_000_000).orElse(MOST_CALLS));
-  }
-
-  private static KafkaClients readKafka(Section k) {
-    return new KafkaClients(
-        k.string("bootstrap").required(), k.properties("properties").orElse(Map.of()));
   }
 }

@@ -5,8 +5,8 @@ import io.byssus.clustermap.ControlPlaneClient;
 import io.byssus.definitions.family.DispatcherContext;
 import io.byssus.definitions.family.Families;
 import io.byssus.definitions.family.StoreReads;
-import io.byssus.runtime.ProcessLifecycle;
 import io.byssus.runtime.kafka.KafkaClients;
+import io.byssus.runtime.node.NodeRuntime;
 import io.grpc.BindableService;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.LinkedHashMap;
@@ -21,7 +21,7 @@ final class FamilyHost implements DispatcherContext {
   private final Supplier<ClusterImage> map;
   private final StoreReads reads;
   private final MeterRegistry metrics;
-  private final ProcessLifecycle lifecycle;
+  private final NodeRuntime node;
   private final Map<Class<?>, AutoCloseable> streamHosts = new LinkedHashMap<>();
 
   FamilyHost(
@@ -30,13 +30,13 @@ final class FamilyHost implements DispatcherContext {
       Supplier<ClusterImage> map,
       StoreReads reads,
       MeterRegistry metrics,
-      ProcessLifecycle lifecycle) {
+      NodeRuntime node) {
     this.kafka = kafka;
     this.controlPlane = controlPlane;
     this.map = map;
     this.reads = reads;
     this.metrics = metrics;
-    this.lifecycle = lifecycle;
+    this.node = node;
   }
 
   /** Creates the services of all families on the class path. */
@@ -48,7 +48,7 @@ final class FamilyHost implements DispatcherContext {
 
   /** Registers the stream hosts for shutdown. Call it after the listener is registered. */
   void closeStreamsAtStop() {
-    streamHosts.forEach((type, host) -> lifecycle.closeAtStop(type.getSimpleName(), host));
+    streamHosts.forEach((type, host) -> node.closeAtStop(type.getSimpleName(), host));
   }
 
   @Override
@@ -78,7 +78,7 @@ final class FamilyHost implements DispatcherContext {
 
   @Override
   public <T extends AutoCloseable> T closeAtStop(String name, T part) {
-    return lifecycle.closeAtStop(name, part);
+    return node.closeAtStop(name, part);
   }
 
   @Override

@@ -56,11 +56,6 @@ final class KvService extends KvServiceImplBase {
     this.nanoTime = nanoTime;
   }
 
-  /** The streams of writes, which have to be ended before the service is. */
-  WriteStreamHost streams() {
-    return streams;
-  }
-
   @Override
   public void resolve(ResolveRequest request, StreamObserver<ResolveResponse> caller) {
     ReadChecks.check(request);

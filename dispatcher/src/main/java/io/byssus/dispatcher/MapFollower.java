@@ -3,7 +3,7 @@ package io.byssus.dispatcher;
 import io.byssus.clustermap.ClusterImage;
 import io.byssus.clustermap.replicas.ReplicaWatcherHost;
 import io.byssus.clustermap.replicas.ServerChannels;
-import io.byssus.dispatcher.writes.Writes;
+import io.byssus.dispatcher.writes.WriteParts;
 import io.byssus.proto.admin.v1.NodeRole;
 import io.byssus.proto.internal.v1.Cluster;
 import io.byssus.runtime.Readiness;
@@ -32,7 +32,7 @@ final class MapFollower {
   /**
    * Follows no map yet.
    *
-   * @param logReady see {@link Writes#logReady}
+   * @param logReady see {@link WriteParts#requestLogTime}
    */
   MapFollower(
       Supplier<ClusterImage> map,
@@ -53,15 +53,7 @@ final class MapFollower {
 
   /** Follows the newest map. Must not run twice at a time; repeating it does no harm. */
   void follow() {
-    try {
-      follow(map.get());
-    } catch (RuntimeException e) {
-      // The next round must come.
-      log.error("A map could not be followed", e);
-    }
-  }
-
-  private void follow(ClusterImage image) {
+    ClusterImage image = map.get();
     watchers.follow(image);
     channels.follow(image);
     openLog(image);

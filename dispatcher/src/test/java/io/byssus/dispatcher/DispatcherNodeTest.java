@@ -20,11 +20,10 @@ import io.byssus.proto.internal.v1.ShardAssignment;
 import io.byssus.proto.kv.v1.KvServiceGrpc;
 import io.byssus.proto.log.v1.LogRecord;
 import io.byssus.runtime.ProcessConfig;
-import io.byssus.runtime.ProcessLifecycle;
-import io.byssus.runtime.Readiness;
 import io.byssus.runtime.config.ConfigException;
 import io.byssus.runtime.config.HostPort;
 import io.byssus.runtime.kafka.KafkaClients;
+import io.byssus.runtime.node.NodeRuntime;
 import io.byssus.wal.InMemoryWal;
 import io.byssus.wal.LogClock;
 import io.byssus.wal.Wal;
@@ -79,7 +78,7 @@ class DispatcherNodeTest {
   @Test
   void itSaysWhatItWaitsForUntilItServes() throws Exception {
     firstLook = new CompletableFuture<>();
-    DispatcherNode node = start(Optional.empty(), 100);
+    NodeRuntime node = start(Optional.empty(), 100);
     HealthGrpc.HealthBlockingStub health = HealthGrpc.newBlockingStub(channel(node));
     awaitHealth(node, 503, "waiting for");
     assertEquals(ServingStatus.NOT_SERVING, status(health));
@@ -112,7 +111,7 @@ class DispatcherNodeTest {
 
   @Test
   void itRegistersUnderANewInstanceIdAndDeregistersWhenItStops() throws Exception {
-    DispatcherNode node = start(Optional.empty(), 100);
+    NodeRuntime node = start(Optional.empty(), 100);
     await().until(() -> !controlPlane.registered().isEmpty());
     Node registered = controlPlane.registered().get(0).getNode();
     assertEquals("dispatcher-1", registered.getNodeId());
@@ -130,12 +129,12 @@ class DispatcherNodeTest {
   @Test
   void withItsMapOnDiskItServesThoughTheControlPlaneIsAway() throws Exception {
     everything();
-    DispatcherNode first = start(Optional.of(directory), 100);
+    NodeRuntime first = start(Optional.of(directory), 100);
     awaitHealth(first, 200, "");
     controlPlane.stop();
     assertTrue(kv(first).put(TestCluster.putRequest("p", "s", "v")).getPosition() != 0);
     first.close();
-    DispatcherNode second = start(Optional.of(directory), 100);
+    NodeRuntime second = start(Optional.of(directory), 100);
     awaitHealth(second, 200, "");
     assertTrue(kv(second).get(TestCluster.getRequest("p", "s")).hasRecord());
     assertTrue(kv(second).put(TestCluster.putRequest("p", "t", "v")).getPosition() != 0);
@@ -151,7 +150,7 @@ class DispatcherNodeTest {
   @Test
   void administrationIsPassedOnAndItsErrorsPassedBack() throws Exception {
     everything();
-    DispatcherNode node = start(Optional.empty(), 100);
+    NodeRuntime node = start(Optional.empty(), 100);
     AdminServiceGrpc.AdminServiceBlockingStub admin =
         AdminServiceGrpc.newBlockingStub(channel(node)).withDeadlineAfter(10, TimeUnit.SECONDS);
     assertEquals(
@@ -173,7 +172,7 @@ class DispatcherNodeTest {
   @Test
   void callsAboveTheBoundAreRefused() throws Exception {
     everything();
-    DispatcherNode node = start(Optional.empty(), 3);
+    NodeRuntime node = start(Optional.empty(), 3);
     awaitHealth(node, 200, "");
     wal.hold();
     KvServiceGrpc.KvServiceFutureStub writers =
@@ -194,7 +193,7 @@ class DispatcherNodeTest {
   @Test
   void metricsTellOfWritesPerShardAndOfRules() throws Exception {
     everything();
-    DispatcherNode node = start(Optional.empty(), 100);
+    NodeRuntime node = start(Optional.empty(), 100);
     awaitHealth(node, 200, "");
     int shard = kv(node).put(TestCluster.putRequest("p", "s", "v")).getShard();
     String metrics = TestCluster.http(node, "/metrics").body();
@@ -214,7 +213,7 @@ class DispatcherNodeTest {
   @Test
   void theBytesOfAWriteAreInHandUntilItIsAnswered() throws Exception {
     everything();
-    DispatcherNode node = start(Optional.empty(), 100);
+    NodeRuntime node = start(Optional.empty(), 100);
     awaitHealth(node, 200, "");
     wal.hold();
     KvServiceGrpc.newFutureStub(channel(node)).put(TestCluster.putRequest("p", "s", "a value"));
@@ -224,7 +223,7 @@ class DispatcherNodeTest {
     await().until(() -> bytesInHand(node) == 0);
   }
 
-  private static double bytesInHand(DispatcherNode node) throws Exception {
+  private static double bytesInHand(NodeRuntime node) throws Exception {
     return TestCluster.metric(node, "byssus_dispatcher_writes_bytes");
   }
 
@@ -293,7 +292,7 @@ class DispatcherNodeTest {
     }
   }
 
-  private DispatcherNode start(Optional<Path> data, int mostCalls) throws IOException {
+  private NodeRuntime start(Optional<Path> data, int mostCalls) throws IOException {
     DispatcherConfig config =
         new DispatcherConfig(
             "dispatcher-1",
@@ -304,23 +303,21 @@ class DispatcherNodeTest {
             data,
             Duration.ofSeconds(60),
             mostCalls);
-    Readiness readiness = new Readiness();
     return closing(
-        new DispatcherAssembly(
-                config,
-                readiness,
-                new ProcessLifecycle(readiness),
-                Clock.systemUTC(),
-                cluster -> new KeptOpen(wal, firstLook),
-                TestHooks.NONE)
-            .start());
+        new NodeRuntime()
+            .start(
+                new DispatcherAssembly(
+                    config,
+                    Clock.systemUTC(),
+                    cluster -> new KeptOpen(wal, firstLook),
+                    TestHooks.NONE)));
   }
 
-  private KvServiceGrpc.KvServiceBlockingStub kv(DispatcherNode node) {
+  private KvServiceGrpc.KvServiceBlockingStub kv(NodeRuntime node) {
     return KvServiceGrpc.newBlockingStub(channel(node)).withDeadlineAfter(10, TimeUnit.SECONDS);
   }
 
-  private ManagedChannel channel(DispatcherNode node) {
+  private ManagedChannel channel(NodeRuntime node) {
     ManagedChannel channel =
         NettyChannelBuilder.forTarget("dns:///" + node.address()).usePlaintext().build();
     open.add(channel::shutdownNow);
@@ -331,7 +328,7 @@ class DispatcherNodeTest {
     return health.check(HealthCheckRequest.getDefaultInstance()).getStatus();
   }
 
-  private static void awaitHealth(DispatcherNode node, int status, String reason) {
+  private static void awaitHealth(NodeRuntime node, int status, String reason) {
     await()
         .untilAsserted(
             () -> {

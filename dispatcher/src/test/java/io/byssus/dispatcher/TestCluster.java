@@ -21,10 +21,9 @@ import io.byssus.proto.kv.v1.WriteOptions;
 import io.byssus.proto.kv.v1.WriteResponse;
 import io.byssus.proto.log.v1.LogRecord;
 import io.byssus.runtime.ProcessConfig;
-import io.byssus.runtime.ProcessLifecycle;
-import io.byssus.runtime.Readiness;
 import io.byssus.runtime.config.HostPort;
 import io.byssus.runtime.kafka.KafkaClients;
+import io.byssus.runtime.node.NodeRuntime;
 import io.byssus.wal.InMemoryWal;
 import io.byssus.wal.LogEntry;
 import io.byssus.wal.Wal;
@@ -70,7 +69,7 @@ public final class TestCluster implements AutoCloseable {
   final FakeControlPlane controlPlane = new FakeControlPlane();
   final List<FakeServer> servers = new ArrayList<>();
   final NamespaceEntry namespace;
-  final DispatcherNode dispatcher;
+  final NodeRuntime dispatcher;
   private final ManagedChannel channel;
 
   TestCluster(int serverCount) throws IOException {
@@ -131,7 +130,7 @@ public final class TestCluster implements AutoCloseable {
         .build();
   }
 
-  private DispatcherNode startDispatcher(TestHooks hooks, Wal log) throws IOException {
+  private NodeRuntime startDispatcher(TestHooks hooks, Wal log) throws IOException {
     HostPort any = new HostPort("127.0.0.1", 0);
     DispatcherConfig config =
         new DispatcherConfig(
@@ -143,10 +142,7 @@ public final class TestCluster implements AutoCloseable {
             Optional.empty(),
             Duration.ofSeconds(60),
             4_000);
-    Readiness readiness = new Readiness();
-    return new DispatcherAssembly(
-            config, readiness, new ProcessLifecycle(readiness), clock(), cluster -> log, hooks)
-        .start();
+    return new NodeRuntime().start(new DispatcherAssembly(config, clock(), cluster -> log, hooks));
   }
 
   /** The clock of the dispatcher's machine, which a test moves by {@link #clockAheadMillis}. */
@@ -185,7 +181,7 @@ public final class TestCluster implements AutoCloseable {
   }
 
   /** The first value of a metric. */
-  static double metric(DispatcherNode node, String name) throws Exception {
+  static double metric(NodeRuntime node, String name) throws Exception {
     return http(node, "/metrics")
         .body()
         .lines()
@@ -196,7 +192,7 @@ public final class TestCluster implements AutoCloseable {
   }
 
   /** What the dispatcher's HTTP port answers. */
-  static HttpResponse<String> http(DispatcherNode node, String path) throws Exception {
+  static HttpResponse<String> http(NodeRuntime node, String path) throws Exception {
     return HTTP.send(
         HttpRequest.newBuilder(URI.create("http://" + node.metricsAddress() + path)).build(),
         HttpResponse.BodyHandlers.ofString());

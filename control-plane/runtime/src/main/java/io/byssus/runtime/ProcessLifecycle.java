@@ -71,7 +71,7 @@ public final class ProcessLifecycle {
   }
 
   /**
-   * Has a node that runs in {@link NodeLives} stop and start again, as if its process had been
+   * Has a node that runs in a {@code NodeProcess} stop and start again, as if its process had been
    * restarted. Returns at once.
    */
   public void beginAnew() {
@@ -81,7 +81,7 @@ public final class ProcessLifecycle {
   }
 
   /** Whether it stopped to start again. */
-  boolean beginsAnew() {
+  public boolean beginsAnew() {
     return beginsAnew;
   }
 

@@ -50,32 +50,6 @@ import java.util.function.Supplier;
  * others asked; see {@link SharedReads}.
  */
 public final class ReadPath {
-  /**
-   * What surrounds a dispatcher's reads.
-   *
-   * @param map the newest map
-   * @param quotas what may be done for callers
-   * @param router says which replicas are asked, and in what order
-   * @param servers asks a server a question of one answer
-   * @param channels leads to the servers, for scans and for reads of many keys
-   * @param timer fires pauses and deadlines; its tasks do not block
-   * @param nanoTime measures how long a read is under way
-   * @param clock the dispatcher's clock, which callers are told
-   * @param hotBytes how much the answers may hold that are remembered
-   */
-  public record Surroundings(
-      NamespaceResolver namespaces,
-      Supplier<ClusterImage> map,
-      QuotaGate quotas,
-      ShardRouter router,
-      ServerCalls servers,
-      ServerChannels channels,
-      ScheduledExecutorService timer,
-      LongSupplier nanoTime,
-      Clock clock,
-      DispatcherMetrics metrics,
-      long hotBytes,
-      TestHooks hooks) {}
 
   /** Stands for the namespace of a name, whatever its id. */
   private static final int ANY = 0;
@@ -91,22 +65,38 @@ public final class ReadPath {
   private final ReplicaCall.Tools tools;
   private final Clock clock;
 
-  /** The way of reads amid what surrounds them. */
-  public ReadPath(Surroundings around) {
-    this.namespaces = around.namespaces();
-    this.quotas = around.quotas();
-    this.shards = new ShardLocator(around.map());
-    this.pages = new PagePlanner(around.map(), shards);
-    this.channels = around.channels();
-    this.clock = around.clock();
-    this.tools = new ReplicaCall.Tools(around.timer(), around.nanoTime(), around.metrics());
-    this.replicas = new ReplicaReads(around.router(), around.servers(), tools);
-    this.hot =
-        new HotRecords(
-            around.hotBytes(),
-            around.nanoTime(),
-            around.clock(),
-            around.hooks().cacheLinearizable());
+  /**
+   * Creates the read path and registers its gauges.
+   *
+   * @param router orders the replicas of a shard
+   * @param servers makes unary calls to servers
+   * @param channels the connections to servers, for scans and reads of many keys
+   * @param timer fires pauses and deadlines; its tasks must not block
+   * @param clock the dispatcher's clock, which is reported to callers
+   * @param hotBytes the maximum size of all cached responses
+   */
+  public ReadPath(
+      NamespaceResolver namespaces,
+      Supplier<ClusterImage> map,
+      QuotaGate quotas,
+      ShardRouter router,
+      ServerCalls servers,
+      ServerChannels channels,
+      ScheduledExecutorService timer,
+      LongSupplier nanoTime,
+      Clock clock,
+      DispatcherMetrics metrics,
+      long hotBytes,
+      TestHooks hooks) {
+    this.namespaces = namespaces;
+    this.quotas = quotas;
+    this.shards = new ShardLocator(map);
+    this.pages = new PagePlanner(map, shards);
+    this.channels = channels;
+    this.clock = clock;
+    this.tools = new ReplicaCall.Tools(timer, nanoTime, metrics);
+    this.replicas = new ReplicaReads(router, servers, tools);
+    this.hot = new HotRecords(hotBytes, nanoTime, clock, hooks.cacheLinearizable());
     this.shared = new SharedReads(replicas::get, tools, hot);
     tools.metrics().gauge("byssus.dispatcher.answers.held", hot, HotRecords::size);
     tools.metrics().gauge("byssus.dispatcher.reads.under.way", shared, SharedReads::underWay);

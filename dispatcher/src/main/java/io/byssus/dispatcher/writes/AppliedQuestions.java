@@ -33,7 +33,7 @@ import java.util.concurrent.ConcurrentHashMap;
 final class AppliedQuestions {
   private static final int QUESTION_SECONDS = 2;
 
-  private final Writes.AppliedQuestion question;
+  private final AppliedQuestion question;
   private final Map<Integer, Line> lines = new ConcurrentHashMap<>();
 
   /** What is to be known about one write. */
@@ -47,7 +47,7 @@ final class AppliedQuestions {
     }
   }
 
-  AppliedQuestions(Writes.AppliedQuestion question) {
+  AppliedQuestions(AppliedQuestion question) {
     this.question = question;
   }
 

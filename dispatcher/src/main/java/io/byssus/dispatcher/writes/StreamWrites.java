@@ -59,13 +59,13 @@ final class StreamWrites {
     this.open = open;
     this.namespaceId = namespaceId;
     this.results = results;
-    this.lanes = new WriteLanes(parts.router());
+    this.lanes = new WriteLanes(parts.router);
   }
 
   /** Takes the writes of a message. Each gets its result in {@link StreamResults}. */
   void take(List<StreamedWrite> writes) {
     synchronized (lock) {
-      arrivals.add(new Arrival(writes, parts.nanoTime().getAsLong()));
+      arrivals.add(new Arrival(writes, parts.nanoTime.getAsLong()));
     }
     handOverSoon();
   }
@@ -78,7 +78,7 @@ final class StreamWrites {
       handingOver = true;
     }
     try {
-      parts.handOvers().execute(this::handOver);
+      parts.handOvers.execute(this::handOver);
     } catch (RejectedExecutionException e) {
       reject();
     }
@@ -121,7 +121,7 @@ final class StreamWrites {
       released = takeTurns();
     }
     try {
-      lanes.begin(parts.router().rules(open.getNamespace(), namespaceId));
+      lanes.begin(parts.router.rules(open.getNamespace(), namespaceId));
       released.forEach(this::goOn);
       if (arrival != null) {
         arrival.writes.forEach(write -> start(write, arrival.nanos));
@@ -188,10 +188,10 @@ final class StreamWrites {
 
   /** Whether the write has a slot now; else it comes back with one, or fails. */
   private boolean slotOpens(OpenWrite write, WriteLane lane) {
-    if (!parts.appender().knowsTime()) {
-      throw parts.appender().waitsForTime(lane.shard());
+    if (!parts.appender.knowsTime()) {
+      throw parts.appender.waitsForTime(lane.shard());
     }
-    CompletableFuture<DispatcherWriter.Slot> opening = parts.writer().open(lane.shard());
+    CompletableFuture<DispatcherWriter.Slot> opening = parts.writer.open(lane.shard());
     if (opening.isDone() && !opening.isCompletedExceptionally()) {
       write.slot = opening.join();
       write.stamp = write.slot.stamp();
@@ -228,7 +228,7 @@ final class StreamWrites {
 
   private void handOver(OpenWrite write, WriteLane lane) {
     LogAppender.HandOver handOver =
-        parts.appender().prepare(lane, write.write, write.stamp, write.slot == null);
+        parts.appender.prepare(lane, write.write, write.stamp, write.slot == null);
     synchronized (lock) {
       write.handedOver = !write.ended;
       write.write = null;
@@ -237,8 +237,8 @@ final class StreamWrites {
       leave(write);
     } else {
       handOver.append((position, failure) -> logged(write, lane, position, failure));
-      if (parts.hooks().acknowledgeEarly()) {
-        answer(write, parts.answers().early(lane));
+      if (parts.hooks.acknowledgeEarly()) {
+        answer(write, parts.answers.early(lane));
       }
     }
   }
@@ -262,19 +262,19 @@ final class StreamWrites {
 
   /** Where the shard may have dropped the write, the log is asked for its times, then a replica. */
   private void conclude(OpenWrite write, WriteLane lane, long position, boolean logAsked) {
-    if (!write.applied && parts.shardTimes().cameInTime(write.stamp)) {
+    if (!write.applied && parts.shardTimes.cameInTime(write.stamp)) {
       acknowledge(write, lane, position);
     } else if (write.applied || logAsked) {
       context.run(() -> awaitApplied(write, lane, position));
     } else {
-      parts.shardTimes().askLog().thenRun(() -> conclude(write, lane, position, true));
+      parts.shardTimes.askLog().thenRun(() -> conclude(write, lane, position, true));
     }
   }
 
   private void acknowledge(OpenWrite write, WriteLane lane, long position) {
     write.closeSlot();
     if (!open.getLoggedTogether()) {
-      answer(write, parts.answers().logged(lane, position));
+      answer(write, parts.answers.logged(lane, position));
     } else if (endsNow(write)) {
       results.addLogged(write.number, lane.shard(), position, write.bytes);
     }
@@ -282,10 +282,10 @@ final class StreamWrites {
 
   /** A shard forgets an outcome once its sequence is closed, so that ours stays open for now. */
   private void awaitApplied(OpenWrite write, WriteLane lane, long position) {
-    long left = LIMIT.toNanos() - (parts.nanoTime().getAsLong() - write.arrivedNanos);
-    CallDeadline deadline = CallDeadline.after(Duration.ofNanos(left), parts.nanoTime());
+    long left = LIMIT.toNanos() - (parts.nanoTime.getAsLong() - write.arrivedNanos);
+    CallDeadline deadline = CallDeadline.after(Duration.ofNanos(left), parts.nanoTime);
     parts
-        .appliedQuestions()
+        .appliedQuestions
         .ask(lane.shard(), position, write.stamp, deadline)
         .whenComplete(
             (outcome, failure) -> {
@@ -294,7 +294,7 @@ final class StreamWrites {
                 if (failure != null) {
                   throw WriteAnswers.untold(failure);
                 }
-                answer(write, parts.answers().applied(lane, position, outcome));
+                answer(write, parts.answers.applied(lane, position, outcome));
               } catch (ByssusException e) {
                 lane.meters().failed(e.code());
                 end(write, WriteAnswers.failed(write.number, e));
@@ -304,7 +304,7 @@ final class StreamWrites {
 
   /** Gives up what is under way for too long. */
   void sweep() {
-    long now = parts.nanoTime().getAsLong();
+    long now = parts.nanoTime.getAsLong();
     List<OpenWrite> late;
     synchronized (lock) {
       late = byAge.endWhile(write -> now - write.arrivedNanos >= LIMIT.toNanos());

@@ -1,72 +1,122 @@
 package io.byssus.dispatcher.writes;
 
+import io.byssus.clustermap.ClusterImage;
 import io.byssus.dispatcher.calls.DispatcherMetrics;
 import io.byssus.dispatcher.calls.NamespaceResolver;
 import io.byssus.dispatcher.calls.TestHooks;
 import io.byssus.proto.log.v1.NamespaceRules;
 import io.byssus.proto.log.v1.Write;
 import io.byssus.runtime.quotas.QuotaGate;
+import io.byssus.wal.LogHost;
 import java.time.Clock;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
 
-/**
- * What the ways of all writes share, single ones and those of streams.
- *
- * @param quotas what may be done for callers
- * @param full where nothing more may be stored
- * @param clock what accept-until is counted from, which callers are told
- * @param nanoTime measures how long a write is under way
- * @param handOvers where records are handed to the log, which may block for about a second
- * @param sendings where results of streams are sent; never blocked
- */
-record WriteParts(
-    NamespaceResolver namespaces,
-    QuotaGate quotas,
-    FullNamespaces full,
-    WriteRouter router,
-    WriteBudget budget,
-    DispatcherWriter writer,
-    LogAppender appender,
-    ShardTimes shardTimes,
-    AppliedQuestions appliedQuestions,
-    WriteAnswers answers,
-    Clock clock,
-    LongSupplier nanoTime,
-    Executor handOvers,
-    Executor sendings,
-    TestHooks hooks) {
+/** The parts that single and streamed writes share: one writer, one budget and one log. */
+public final class WriteParts {
+  /** How long a dispatcher waits for the log's time before it serves without it. */
+  private static final Duration LOG_TIME_TIMEOUT = Duration.ofSeconds(1);
 
-  /** That a write is one that the log's readers take, and that its namespace has room. */
+  final NamespaceResolver namespaces;
+  final QuotaGate quotas;
+  final WriteRouter router;
+  final WriteBudget budget;
+  final DispatcherWriter writer;
+  final LogAppender appender;
+  final ShardTimes shardTimes;
+  final AppliedQuestions appliedQuestions;
+  final WriteAnswers answers;
+  final Clock clock;
+  final LongSupplier nanoTime;
+  final ScheduledExecutorService timer;
+  final Executor handOvers;
+  final Executor sendings;
+  final TestHooks hooks;
+  private final FullNamespaces full;
+  private final LogHost logHost;
+
+  /**
+   * Creates the parts and registers their gauges.
+   *
+   * @param lagging whether a shard's replicas are too far behind to accept more writes
+   * @param reportedAgeMillis the age of the replica reports of the shard with the oldest ones
+   * @param outcomes requests the outcomes of writes from replicas
+   * @param writerId the source of the dispatcher's writer id
+   * @param clock the clock for accept-until times, which is reported to callers
+   * @param timer fires deadlines; its tasks must not block
+   * @param handOvers passes records to the log, which may block for about a second
+   * @param sendings sends the results of streams; its tasks must not block
+   * @param budgetBytes the maximum size of all writes in flight
+   */
+  public WriteParts(
+      NamespaceResolver namespaces,
+      Supplier<ClusterImage> map,
+      QuotaGate quotas,
+      FullNamespaces full,
+      IntPredicate lagging,
+      LongSupplier reportedAgeMillis,
+      LogHost logHost,
+      AppliedQuestion outcomes,
+      RandomGenerator writerId,
+      Clock clock,
+      LongSupplier nanoTime,
+      ScheduledExecutorService timer,
+      Executor handOvers,
+      Executor sendings,
+      DispatcherMetrics metrics,
+      long budgetBytes,
+      TestHooks hooks) {
+    RulesAnnouncer announcer = new RulesAnnouncer();
+    this.namespaces = namespaces;
+    this.quotas = quotas;
+    this.router = new WriteRouter(map, lagging, announcer, metrics);
+    this.budget = new WriteBudget(budgetBytes);
+    this.writer = new DispatcherWriter(writerId, clock);
+    this.appender = new LogAppender(logHost, announcer, metrics);
+    this.shardTimes = new ShardTimes(logHost, reportedAgeMillis, handOvers);
+    this.appliedQuestions = new AppliedQuestions(outcomes);
+    this.answers = new WriteAnswers(clock);
+    this.clock = clock;
+    this.nanoTime = nanoTime;
+    this.timer = timer;
+    this.handOvers = handOvers;
+    this.sendings = sendings;
+    this.hooks = hooks;
+    this.full = full;
+    this.logHost = logHost;
+    metrics.gauge("byssus.dispatcher.writes.waiting", writer, DispatcherWriter::waiting);
+    metrics.gauge("byssus.dispatcher.writes.bytes", budget, WriteBudget::inHand);
+  }
+
+  /**
+   * Requests the log's time after the first check of the log. Call it once.
+   *
+   * @return completes when the request has succeeded, failed or timed out
+   */
+  public CompletableFuture<Void> requestLogTime() {
+    CompletableFuture<Void> done = new CompletableFuture<>();
+    logHost
+        .lookedAt()
+        .thenRunAsync(
+            () -> {
+              timer.schedule(
+                  () -> done.complete(null), LOG_TIME_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
+              appender.askForTime(0).whenComplete((offset, failure) -> done.complete(null));
+            },
+            handOvers);
+    return done;
+  }
+
+  /** Checks that the log's readers accept the write, and that its namespace has room. */
   void check(Write write, boolean batch, NamespaceRules rules) {
     WriteChecks.check(write, batch, rules);
     full.check(rules, write);
-  }
-
-  /** The parts amid what surrounds them. */
-  static WriteParts of(Writes.Surroundings around) {
-    DispatcherMetrics metrics = around.metrics();
-    Clock clock = around.clock();
-    DispatcherWriter writer = new DispatcherWriter(around.writerId(), clock);
-    metrics.gauge("byssus.dispatcher.writes.waiting", writer, DispatcherWriter::waiting);
-    WriteBudget budget = new WriteBudget(around.budgetBytes());
-    metrics.gauge("byssus.dispatcher.writes.bytes", budget, WriteBudget::inHand);
-    RulesAnnouncer announcer = new RulesAnnouncer();
-    return new WriteParts(
-        around.namespaces(),
-        around.quotas(),
-        around.full(),
-        new WriteRouter(around.map(), around.lagging(), announcer, metrics),
-        budget,
-        writer,
-        new LogAppender(around.logHost(), announcer, metrics),
-        new ShardTimes(around.logHost(), around.reportedAgeMillis(), around.handOvers()),
-        new AppliedQuestions(around.appliedQuestion()),
-        new WriteAnswers(clock),
-        clock,
-        around.nanoTime(),
-        around.handOvers(),
-        around.sendings(),
-        around.hooks());
   }
 }

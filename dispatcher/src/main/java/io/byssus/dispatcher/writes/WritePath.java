@@ -14,7 +14,6 @@ import io.grpc.Context;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 
@@ -30,16 +29,9 @@ import java.util.concurrent.atomic.AtomicReference;
  */
 public final class WritePath {
   private final WriteParts parts;
-  private final ScheduledExecutorService timer;
 
-  /**
-   * The way of single writes.
-   *
-   * @param timer fires deadlines
-   */
-  WritePath(WriteParts parts, ScheduledExecutorService timer) {
+  public WritePath(WriteParts parts) {
     this.parts = parts;
-    this.timer = timer;
   }
 
   /**
@@ -49,9 +41,9 @@ public final class WritePath {
    */
   public CompletableFuture<WriteResponse> write(WriteIntent intent, CallDeadline deadline) {
     long bytes = intent.write().getSerializedSize();
-    parts.budget().take(bytes);
+    parts.budget.take(bytes);
     Call call = new Call(intent, deadline);
-    call.answer.whenComplete((response, failure) -> parts.budget().giveBack(bytes));
+    call.answer.whenComplete((response, failure) -> parts.budget.giveBack(bytes));
     call.start();
     return call.answer;
   }
@@ -78,10 +70,10 @@ public final class WritePath {
 
     void start() {
       releaseWithAnswer(
-          timer.schedule(this::timeIsUp, deadline.remainingNanos(), TimeUnit.NANOSECONDS));
+          parts.timer.schedule(this::timeIsUp, deadline.remainingNanos(), TimeUnit.NANOSECONDS));
       answer.whenComplete((response, failure) -> stage.compareAndSet(Stage.BEFORE, Stage.GIVEN_UP));
       parts
-          .namespaces()
+          .namespaces
           .resolve(intent.namespace(), deadline)
           .thenAccept(this::route)
           .exceptionally(this::fail);
@@ -93,7 +85,7 @@ public final class WritePath {
       parts.check(intent.write(), intent.batch(), namespace.getRules());
       waitsFor = "its namespace's quota";
       parts
-          .quotas()
+          .quotas
           .enter(
               namespace,
               QuotaGate.writeUnits(intent.write().getSerializedSize()),
@@ -103,14 +95,14 @@ public final class WritePath {
     }
 
     private void number(NamespaceEntry namespace) {
-      lane = parts.router().lane(namespace.getRules(), intent.write().getPartitionKey());
+      lane = parts.router.lane(namespace.getRules(), intent.write().getPartitionKey());
       if (intent.options().hasStamp()) {
         handOverSoon(Stamps.toLog(intent.options().getStamp()), () -> {});
-      } else if (!parts.appender().knowsTime()) {
-        parts.handOvers().execute(() -> fail(parts.appender().waitsForTime(lane.shard())));
+      } else if (!parts.appender.knowsTime()) {
+        parts.handOvers.execute(() -> fail(parts.appender.waitsForTime(lane.shard())));
       } else {
         waitsFor = "room in the window of " + Limits.WRITER_WINDOW + " open writes";
-        CompletableFuture<DispatcherWriter.Slot> opening = parts.writer().open(lane.shard());
+        CompletableFuture<DispatcherWriter.Slot> opening = parts.writer.open(lane.shard());
         releaseWithAnswer(opening);
         opening
             .thenAccept(slot -> handOverSoon(slot.stamp(), slot::close))
@@ -122,7 +114,7 @@ public final class WritePath {
     private void handOverSoon(WriterStamp stamp, Runnable close) {
       waitsFor = "a thread";
       try {
-        parts.handOvers().execute(context.wrap(() -> handOver(stamp, close)));
+        parts.handOvers.execute(context.wrap(() -> handOver(stamp, close)));
       } catch (RejectedExecutionException e) {
         close.run();
         fail(new ByssusException(ErrorCode.OVERLOADED, "too many writes wait for the log"));
@@ -132,8 +124,7 @@ public final class WritePath {
     private void handOver(WriterStamp stamp, Runnable close) {
       LogAppender.HandOver handOver;
       try {
-        handOver =
-            parts.appender().prepare(lane, intent.write(), stamp, intent.options().hasStamp());
+        handOver = parts.appender.prepare(lane, intent.write(), stamp, intent.options().hasStamp());
       } catch (RuntimeException e) {
         close.run();
         fail(e);
@@ -150,9 +141,9 @@ public final class WritePath {
             if (failure != null) {
               close.run();
               fail(failure);
-            } else if (!intent.wantsApplied() && parts.shardTimes().cameInTime(stamp)) {
+            } else if (!intent.wantsApplied() && parts.shardTimes.cameInTime(stamp)) {
               close.run();
-              answer.complete(parts.answers().logged(lane, position));
+              answer.complete(parts.answers.logged(lane, position));
             } else {
               // A shard forgets an outcome once its sequence is closed; somebody still asks for it.
               answer.whenComplete((response, failed) -> close.run());
@@ -163,20 +154,20 @@ public final class WritePath {
               }
             }
           });
-      if (parts.hooks().acknowledgeEarly()) {
-        answer.complete(parts.answers().early(lane));
+      if (parts.hooks.acknowledgeEarly()) {
+        answer.complete(parts.answers.early(lane));
       }
     }
 
     private void awaitTimes(long position, WriterStamp stamp) {
       waitsFor = "the log's times, as servers are silent; the write is logged";
       parts
-          .shardTimes()
+          .shardTimes
           .askLog()
           .thenRun(
               () -> {
-                if (parts.shardTimes().cameInTime(stamp)) {
-                  answer.complete(parts.answers().logged(lane, position));
+                if (parts.shardTimes.cameInTime(stamp)) {
+                  answer.complete(parts.answers.logged(lane, position));
                 } else {
                   awaitApplied(position, stamp);
                 }
@@ -190,7 +181,7 @@ public final class WritePath {
 
     private void askReplica(long position, WriterStamp stamp) {
       parts
-          .appliedQuestions()
+          .appliedQuestions
           .ask(lane.shard(), position, stamp, deadline)
           .whenComplete(
               (outcome, failure) -> {
@@ -199,7 +190,7 @@ public final class WritePath {
                   return;
                 }
                 try {
-                  answer.complete(parts.answers().applied(lane, position, outcome));
+                  answer.complete(parts.answers.applied(lane, position, outcome));
                 } catch (ByssusException e) {
                   fail(e);
                 }

@@ -74,7 +74,7 @@ final class WriteStream implements StreamObserver<WriteStreamRequest> {
     this.caller = caller;
     this.gone = gone;
     this.results =
-        new StreamResults(caller, parts.sendings(), parts.clock(), this::openWrites, this::sent);
+        new StreamResults(caller, parts.sendings, parts.clock, this::openWrites, this::sent);
     caller.disableAutoRequest();
     caller.setOnReadyHandler(results::send);
     caller.setOnCancelHandler(this::free);
@@ -119,8 +119,8 @@ final class WriteStream implements StreamObserver<WriteStreamRequest> {
     // Holds the stream open until it is known whether it opens.
     hold(1);
     parts
-        .namespaces()
-        .resolve(open.getNamespace(), CallDeadline.of(context, parts.nanoTime()))
+        .namespaces
+        .resolve(open.getNamespace(), CallDeadline.of(context, parts.nanoTime))
         .thenAccept(namespace -> context.run(() -> opened(first, namespace)))
         .whenComplete(
             (opened, failure) -> {
@@ -137,7 +137,7 @@ final class WriteStream implements StreamObserver<WriteStreamRequest> {
     NamespaceResolver.checkWritable(
         namespace, first.getOpen().getNamespace(), first.getOpen().getNamespaceId());
     namespaceId = namespace.getRules().getNamespaceId();
-    int shardCount = WriteRouter.shardCount(parts.router().image());
+    int shardCount = WriteRouter.shardCount(parts.router.image());
     writes = new StreamWrites(parts, first.getOpen(), namespaceId, results);
     results.opened(
         WriteStreamOpened.newBuilder()
@@ -145,7 +145,7 @@ final class WriteStream implements StreamObserver<WriteStreamRequest> {
             .setWindowBytes(WINDOW_BYTES)
             .setNamespaceId(namespaceId)
             .setShardCount(shardCount)
-            .setDispatcherTimeMs(parts.clock().millis())
+            .setDispatcherTimeMs(parts.clock.millis())
             .build());
     take(first.getWritesList());
   }
@@ -185,7 +185,7 @@ final class WriteStream implements StreamObserver<WriteStreamRequest> {
       }
       heldWrites += message.size();
       try {
-        parts.budget().take(bytes);
+        parts.budget.take(bytes);
         heldBytes += bytes;
       } catch (ByssusException e) {
         refusal = Optional.of(e);
@@ -227,10 +227,10 @@ final class WriteStream implements StreamObserver<WriteStreamRequest> {
       }
     }
     return parts
-        .router()
+        .router
         .image()
         .namespace(namespaceId)
-        .map(namespace -> parts.quotas().enter(namespace, units, LISTENS_NANOS))
+        .map(namespace -> parts.quotas.enter(namespace, units, LISTENS_NANOS))
         .orElse(CompletableFuture.completedFuture(null));
   }
 
@@ -265,7 +265,7 @@ final class WriteStream implements StreamObserver<WriteStreamRequest> {
       }
       heldWrites -= count;
       heldBytes -= bytes;
-      parts.budget().giveBack(bytes);
+      parts.budget.giveBack(bytes);
     }
     askForMore();
     endIfIdle();
@@ -304,7 +304,7 @@ final class WriteStream implements StreamObserver<WriteStreamRequest> {
         return;
       }
       over = true;
-      parts.budget().giveBack(heldBytes);
+      parts.budget.giveBack(heldBytes);
       heldBytes = 0;
       heldWrites = 0;
     }

@@ -11,7 +11,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,14 +28,10 @@ public final class WriteStreamHost implements AutoCloseable {
   private final Set<WriteStream> streams = new HashSet<>();
   private boolean stopping;
 
-  /**
-   * No stream yet.
-   *
-   * @param timer where the writes of all streams are looked over now and then
-   */
-  WriteStreamHost(WriteParts parts, ScheduledExecutorService timer) {
+  /** Starts without streams, and checks the writes of all streams periodically. */
+  public WriteStreamHost(WriteParts parts) {
     this.parts = parts;
-    timer.scheduleWithFixedDelay(
+    parts.timer.scheduleWithFixedDelay(
         this::sweep, SWEEP.toMillis(), SWEEP.toMillis(), TimeUnit.MILLISECONDS);
   }
 
@@ -63,7 +58,7 @@ public final class WriteStreamHost implements AutoCloseable {
   }
 
   /** How many streams are open. */
-  int open() {
+  public int open() {
     synchronized (streams) {
       return streams.size();
     }

@@ -53,12 +53,12 @@ class StreamWritesTest {
   private final AtomicLong nanos = new AtomicLong();
   private final SlowLog log = new SlowLog();
   private final StreamCaller caller = new StreamCaller();
-  private final RulesAnnouncer announcer = new RulesAnnouncer();
-  private final DispatcherWriter writer = new DispatcherWriter(new Random(1), Clock.systemUTC());
+
   private final List<Runnable> timed = new ArrayList<>();
   private ClusterImage image = image(Quota.getDefaultInstance());
   private QuotaGate quotas;
   private WriteParts parts;
+  private DispatcherWriter writer;
   private boolean rejecting;
   private StreamWrites writes;
 
@@ -75,20 +75,23 @@ class StreamWritesTest {
                 (test, limit) -> Optional.empty(),
                 (name, limit) -> false,
                 Runnable::run),
+            () -> image,
             quotas,
             new FullNamespaces(() -> image, id -> Optional.empty()),
-            new WriteRouter(() -> image, shard -> false, announcer, metrics),
-            new WriteBudget(1 << 30),
-            writer,
-            new LogAppender(logHost, announcer, metrics),
-            new ShardTimes(logHost, () -> 0, Runnable::run),
-            new AppliedQuestions((shard, position, stamps, deadline) -> new CompletableFuture<>()),
-            new WriteAnswers(Clock.systemUTC()),
+            shard -> false,
+            () -> 0,
+            logHost,
+            (shard, position, stamps, deadline) -> new CompletableFuture<>(),
+            new Random(1),
             Clock.systemUTC(),
             nanos::get,
+            timer(),
             this::handOver,
             Runnable::run,
+            metrics,
+            1 << 30,
             TestHooks.NONE);
+    writer = parts.writer;
     WriteStreamOpen open = WriteStreamOpen.newBuilder().setNamespace("n").build();
     StreamResults results =
         new StreamResults(caller, Runnable::run, Clock.systemUTC(), () -> 0, (count, bytes) -> {});

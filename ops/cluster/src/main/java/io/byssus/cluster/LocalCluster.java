@@ -6,19 +6,20 @@ import io.byssus.clustermap.ControlPlaneClient;
 import io.byssus.controlplane.node.ControlPlaneConfig;
 import io.byssus.controlplane.node.ControlPlaneNode;
 import io.byssus.dispatcher.DispatcherConfig;
-import io.byssus.dispatcher.DispatcherNode;
+import io.byssus.dispatcher.DispatcherMain;
 import io.byssus.kafka.EmbeddedKafka;
 import io.byssus.proto.admin.v1.AdminServiceGrpc;
 import io.byssus.proto.admin.v1.InitClusterRequest;
 import io.byssus.proto.internal.v1.ShardAssignment;
 import io.byssus.replayer.ReplayerConfig;
-import io.byssus.replayer.ReplayerNode;
+import io.byssus.replayer.ReplayerMain;
 import io.byssus.runtime.DataDirectory;
 import io.byssus.runtime.ProcessLifecycle;
 import io.byssus.runtime.Readiness;
 import io.byssus.runtime.config.ConfigReader;
+import io.byssus.runtime.node.NodeRuntime;
 import io.byssus.server.ServerConfig;
-import io.byssus.server.ServerNode;
+import io.byssus.server.ServerMain;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -144,16 +145,16 @@ public final class LocalCluster implements AutoCloseable {
       progress.accept("server " + number + " of " + shape.servers() + " to start");
       Path file = file(NodeRole.SERVER, number, SMALL_STORAGE);
       parts.closeAtStop(
-          "server " + number, ServerNode.start(ConfigReader.read(file, ServerConfig::read)));
+          "server " + number, ServerMain.start(ConfigReader.read(file, ServerConfig::read)));
     }
     progress.accept("the dispatcher to start");
-    DispatcherNode dispatcher =
+    NodeRuntime dispatcher =
         parts.closeAtStop(
             "dispatcher",
-            DispatcherNode.start(DispatcherConfig.read(file(NodeRole.DISPATCHER, 1, Map.of()))));
+            DispatcherMain.start(DispatcherConfig.read(file(NodeRole.DISPATCHER, 1, Map.of()))));
     endpoint = dispatcher.address().toString();
     parts.closeAtStop(
-        "replayer", ReplayerNode.start(ReplayerConfig.read(file(NodeRole.REPLAYER, 1, Map.of()))));
+        "replayer", ReplayerMain.start(ReplayerConfig.read(file(NodeRole.REPLAYER, 1, Map.of()))));
     progress.accept("the log of " + shape.shards() + " shards");
     init(shape);
     awaitReady();

@@ -14,8 +14,8 @@ import io.byssus.dispatcher.calls.TestHooks;
 import io.byssus.dispatcher.reads.ReadPath;
 import io.byssus.dispatcher.writes.FullNamespaces;
 import io.byssus.dispatcher.writes.WriteIntent;
+import io.byssus.dispatcher.writes.WriteParts;
 import io.byssus.dispatcher.writes.WritePath;
-import io.byssus.dispatcher.writes.Writes;
 import io.byssus.proto.admin.v1.NodeRole;
 import io.byssus.proto.internal.v1.Cluster;
 import io.byssus.proto.kv.v1.GetRequest;
@@ -105,40 +105,39 @@ final class DispatcherSeat {
     TestHooks hooks = new TestHooks(acknowledgeEarly, rememberAlways);
     reads =
         new ReadPath(
-            new ReadPath.Surroundings(
-                namespaces,
-                map,
-                quotas,
-                router,
-                around,
-                NO_CHANNELS,
-                around.timer(),
-                nanoTime,
-                stamps,
-                metrics,
-                HOT_BYTES,
-                hooks));
-    writes =
-        new Writes(
-                new Writes.Surroundings(
-                    namespaces,
-                    map,
-                    quotas,
-                    new FullNamespaces(map, id -> Optional.empty()),
-                    shard -> router.lagging(shard, LAG_LIMIT),
-                    router::reportedAgeMillis,
-                    logHost,
-                    reads::awaitApplied,
-                    around.random(),
-                    stamps,
-                    nanoTime,
-                    around.timer(),
-                    around.timer(),
-                    around.timer(),
-                    metrics,
-                    BUDGET_BYTES,
-                    hooks))
-            .path();
+            namespaces,
+            map,
+            quotas,
+            router,
+            around,
+            NO_CHANNELS,
+            around.timer(),
+            nanoTime,
+            stamps,
+            metrics,
+            HOT_BYTES,
+            hooks);
+    WriteParts parts =
+        new WriteParts(
+            namespaces,
+            map,
+            quotas,
+            new FullNamespaces(map, id -> Optional.empty()),
+            shard -> router.lagging(shard, LAG_LIMIT),
+            router::reportedAgeMillis,
+            logHost,
+            reads::awaitApplied,
+            around.random(),
+            stamps,
+            nanoTime,
+            around.timer(),
+            around.timer(),
+            around.timer(),
+            metrics,
+            BUDGET_BYTES,
+            hooks);
+    var unused = parts.requestLogTime();
+    writes = new WritePath(parts);
   }
 
   private Optional<ClusterImage> mapOfNow(Predicate<ClusterImage> test, Duration limit) {

@@ -11,7 +11,8 @@ import io.byssus.cluster.ClusterProcesses;
 import io.byssus.cluster.NodeRole;
 import io.byssus.mariadb.EmbeddedMariaDb;
 import io.byssus.replayer.ReplayerConfig;
-import io.byssus.replayer.ReplayerNode;
+import io.byssus.replayer.ReplayerMain;
+import io.byssus.runtime.node.NodeRuntime;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -72,7 +73,7 @@ final class ReplayerLoginTest {
                 "CREATE DATABASE shop",
                 "CREATE TABLE shop.orders (id INT PRIMARY KEY, note LONGTEXT)",
                 "INSERT INTO shop.orders VALUES (1, 'a'), (2, REPEAT('x', " + TOO_LARGE + "))");
-            try (ReplayerNode replayer = ReplayerNode.start(config(cluster))) {
+            try (NodeRuntime replayer = ReplayerMain.start(config(cluster))) {
               assertTrue(replayer.address().port() > 0);
               client
                   .definitions()

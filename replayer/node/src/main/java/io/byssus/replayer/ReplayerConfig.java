@@ -5,6 +5,7 @@ import io.byssus.runtime.config.ConfigReader;
 import io.byssus.runtime.config.HostPort;
 import io.byssus.runtime.config.Section;
 import io.byssus.runtime.kafka.KafkaClients;
+import io.byssus.runtime.node.NodeConfig;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -35,7 +36,8 @@ public record ReplayerConfig(
     Optional<Path> data,
     Optional<Path> plugins,
     Optional<Path> secrets,
-    Optional<Path> history) {
+    Optional<Path> history)
+    implements NodeConfig {
   private static final HostPort LISTEN = new HostPort("127.0.0.1", 7404);
   private static final HostPort METRICS = new HostPort("127.0.0.1", 9404);
 
@@ -64,18 +66,11 @@ public record ReplayerConfig(
         r.string("node-id").required(),
         r.properties("labels").orElse(Map.of()),
         ProcessConfig.read(r, LISTEN, METRICS),
-        r.addresses("control-plane")
-            .check(members -> !members.isEmpty(), "at least one address")
-            .required(),
-        r.section("kafka", ReplayerConfig::readKafka),
+        NodeConfig.readControlPlane(r),
+        NodeConfig.readKafka(r),
         r.path("data").optional(),
         r.path("plugins").optional(),
         r.path("secrets").optional(),
         r.path("history").optional());
-  }
-
-  private static KafkaClients readKafka(Section k) {
-    return new KafkaClients(
-        k.string("bootstrap").required(), k.properties("properties").orElse(Map.of()));
   }
 }

@@ -1,52 +1,27 @@
 package io.byssus.replayer;
 
 import io.byssus.definitions.family.Families;
-import io.byssus.model.ByssusException;
-import io.byssus.runtime.ExitWithStdin;
-import io.byssus.runtime.NodeLives;
-import io.byssus.runtime.ProcessLifecycle;
-import io.byssus.runtime.Readiness;
-import io.byssus.runtime.config.ConfigException;
+import io.byssus.runtime.node.NodeProcess;
+import io.byssus.runtime.node.NodeRuntime;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** A replayer as a process of its own. */
+/** Runs a replayer. */
 public final class ReplayerMain {
-  private static final int FAILED = 1;
-  private static final int BAD_CONFIG = 2;
-
   private ReplayerMain() {}
 
-  /**
-   * Runs a replayer until the process is stopped.
-   *
-   * @param file its configuration
-   * @param exitWithStdin whether the process ends when its standard input does
-   * @return the exit code: 0 after an orderly stop, 1 where it could not start, 2 where the
-   *     configuration is wrong
-   */
+  /** Runs it as a process of its own, and returns the exit code of {@link NodeProcess#run}. */
   public static int run(Path file, boolean exitWithStdin) {
-    ReplayerConfig config;
-    try {
-      config = ReplayerConfig.read(file);
-    } catch (ConfigException e) {
-      System.err.println(e.getMessage());
-      return BAD_CONFIG;
-    }
-    ProcessLifecycle process = new ProcessLifecycle(new Readiness());
-    process.stopOnSignals();
-    if (exitWithStdin) {
-      ExitWithStdin.watch(process);
-    }
-    try {
-      NodeLives.run(
-          process,
-          (readiness, life) ->
-              new ReplayerAssembly(config, readiness, life, Families.load()).start());
-    } catch (IOException | ByssusException e) {
-      System.err.println("byssus replayer: " + e.getMessage());
-      return FAILED;
-    }
-    return 0;
+    return NodeProcess.run("replayer", exitWithStdin, () -> assembly(ReplayerConfig.read(file)));
+  }
+
+  /** Starts it inside this JVM: see {@link NodeRuntime#start}. */
+  public static NodeRuntime start(ReplayerConfig config) throws IOException {
+    return new NodeRuntime().start(assembly(config));
+  }
+
+  /** Loads the families at each start, so that a restarted node shares no state with the last. */
+  private static NodeRuntime.Assembly assembly(ReplayerConfig config) {
+    return node -> new ReplayerAssembly(config, Families.load()).assemble(node);
   }
 }

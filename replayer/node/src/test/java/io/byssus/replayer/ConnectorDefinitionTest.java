@@ -7,10 +7,9 @@ import io.byssus.kafka.EmbeddedKafka;
 import io.byssus.proto.definitions.v1.GenerationState;
 import io.byssus.replayer.connectors.ConnectorFamily;
 import io.byssus.runtime.ProcessConfig;
-import io.byssus.runtime.ProcessLifecycle;
-import io.byssus.runtime.Readiness;
 import io.byssus.runtime.config.HostPort;
 import io.byssus.runtime.kafka.KafkaClients;
+import io.byssus.runtime.node.NodeRuntime;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -39,7 +38,6 @@ class ConnectorDefinitionTest {
   void aChangedConnectorOfOthersGoesOnFromWhereItWas() throws Exception {
     Path plugins = Files.createDirectory(folder.resolve("plugins"));
     PluginJar.write(plugins);
-    Readiness readiness = new Readiness();
     try (EmbeddedKafka kafka = EmbeddedKafka.start(folder.resolve("kafka"));
         FakeControlPlane controlPlane = new FakeControlPlane()) {
       ReplayerConfig config =
@@ -53,11 +51,9 @@ class ConnectorDefinitionTest {
               Optional.of(plugins),
               Optional.empty(),
               Optional.empty());
-      ReplayerAssembly replayer =
-          new ReplayerAssembly(
-              config, readiness, new ProcessLifecycle(readiness), List.of(new ConnectorFamily()));
+      ReplayerAssembly replayer = new ReplayerAssembly(config, List.of(new ConnectorFamily()));
       controlPlane.store("Connector", "count", 1, GenerationState.SERVING, yaml("old"));
-      try (ReplayerNode node = replayer.start()) {
+      try (NodeRuntime node = new NodeRuntime().start(replayer)) {
         await().atMost(LIMIT).ignoreExceptions().until(() -> records(kafka).size() > 10);
         await().atMost(LIMIT).until(() -> controlPlane.reported.get(1).getReady());
         controlPlane.store("Connector", "count", 2, GenerationState.BUILDING, yaml("new"));

@@ -7,10 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.proto.definitions.v1.GenerationState;
 import io.byssus.runtime.ProcessConfig;
-import io.byssus.runtime.ProcessLifecycle;
-import io.byssus.runtime.Readiness;
 import io.byssus.runtime.config.HostPort;
 import io.byssus.runtime.kafka.KafkaClients;
+import io.byssus.runtime.node.NodeRuntime;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -32,9 +31,8 @@ class ReplayerNodeTest {
       """;
 
   private final ScriptedFamily family = new ScriptedFamily();
-  private final Readiness readiness = new Readiness();
 
-  private ReplayerNode start(HostPort controlPlane) throws Exception {
+  private NodeRuntime start(HostPort controlPlane) throws Exception {
     ReplayerConfig config =
         new ReplayerConfig(
             "replayer-1",
@@ -47,16 +45,15 @@ class ReplayerNodeTest {
             Optional.empty(),
             Optional.empty(),
             Optional.empty());
-    return new ReplayerAssembly(config, readiness, new ProcessLifecycle(readiness), List.of(family))
-        .start();
+    return new NodeRuntime().start(new ReplayerAssembly(config, List.of(family)));
   }
 
   @Test
   void itRunsWhatIsStoredAndReportsIt() throws Exception {
     try (FakeControlPlane controlPlane = new FakeControlPlane();
-        ReplayerNode node = start(controlPlane.address())) {
+        NodeRuntime node = start(controlPlane.address())) {
       assertTrue(node.address().port() > 0);
-      await().atMost(LIMIT).until(() -> readiness.state().serving());
+      await().atMost(LIMIT).until(() -> node.readiness().state().serving());
       controlPlane.store("Connector", 1, GenerationState.SERVING, YAML);
       controlPlane.store("Connector", 2, GenerationState.BUILDING, YAML);
       controlPlane.store("Connector", 3, GenerationState.SERVING, YAML + "  typo: x\n");
@@ -77,11 +74,13 @@ class ReplayerNodeTest {
 
   @Test
   void itSaysWhatItWaitsFor() throws Exception {
-    try (ReplayerNode node = start(new HostPort("127.0.0.1", 1))) {
+    try (NodeRuntime node = start(new HostPort("127.0.0.1", 1))) {
       assertTrue(node.metricsAddress().port() > 0);
       await()
           .atMost(LIMIT)
-          .until(() -> readiness.state().reason().contains("the control plane at [127.0.0.1:1]"));
+          .until(
+              () ->
+                  node.readiness().state().reason().contains("the control plane at [127.0.0.1:1]"));
     }
   }
 }

@@ -20,7 +20,6 @@ import java.util.Optional;
  * whose name does not resolve yet, is tried again.
  */
 final class AssignmentLoop implements AutoCloseable {
-
   private static final Duration PERIOD = Duration.ofMillis(500);
   private static final String CLUSTER_STAMP = "cluster-id";
 

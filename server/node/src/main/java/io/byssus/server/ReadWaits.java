@@ -27,7 +27,6 @@ final class ReadWaits implements AutoCloseable {
   private final ScheduledExecutorService timer;
 
   ReadWaits(int threads) {
-
     // The queue is bounded by what bounds those who wait, each of whom is here at most once.
     readers = Threads.pool("reader", threads);
     timer = Threads.scheduler("read-deadlines", 1);

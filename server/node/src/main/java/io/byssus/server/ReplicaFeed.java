@@ -18,7 +18,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
  * a second. A watcher that does not take what it is sent misses steps and no more.
  */
 final class ReplicaFeed implements AutoCloseable {
-
   private static final Duration PERIOD = Duration.ofMillis(200);
   private static final int PERIODS_BETWEEN_ALL = 5;
 

@@ -6,6 +6,7 @@ import io.byssus.runtime.config.DataSize;
 import io.byssus.runtime.config.HostPort;
 import io.byssus.runtime.config.Section;
 import io.byssus.runtime.kafka.KafkaClients;
+import io.byssus.runtime.node.NodeConfig;
 import io.byssus.storage.StorageConfig;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -32,7 +33,8 @@ public record ServerConfig(
     List<HostPort> controlPlane,
     KafkaClients kafka,
     StorageConfig storage,
-    int applyThreads) {
+    int applyThreads)
+    implements NodeConfig {
   /** How many replicas are applied at once where the configuration does not say. */
   public static final int USUAL_APPLY_THREADS = 2;
 
@@ -52,17 +54,10 @@ public record ServerConfig(
         file.string("node-id").required(),
         file.properties("labels").orElse(Map.of()),
         file.path("data").required(),
-        file.addresses("control-plane")
-            .check(members -> !members.isEmpty(), "at least one address")
-            .required(),
-        file.section("kafka", ServerConfig::readKafka),
+        NodeConfig.readControlPlane(file),
+        NodeConfig.readKafka(file),
         file.optionalSection("storage", ServerConfig::readStorage).orElse(StorageConfig.DEFAULT),
         file.integer("apply-threads", 1, 256).orElse(USUAL_APPLY_THREADS));
-  }
-
-  private static KafkaClients readKafka(Section kafka) {
-    return new KafkaClients(
-        kafka.string("bootstrap").required(), kafka.properties("properties").orElse(Map.of()));
   }
 
   private static StorageConfig readStorage(Section storage) {

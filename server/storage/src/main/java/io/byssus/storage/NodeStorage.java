@@ -1,6 +1,5 @@
 package io.byssus.storage;
 
-
 import io.byssus.runtime.ServiceLoop;
 import io.byssus.storage.rowcache.RowCache;
 import io.byssus.wal.ReplayHaltedException;

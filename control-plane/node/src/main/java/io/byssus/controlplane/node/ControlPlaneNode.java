@@ -10,35 +10,28 @@ import io.byssus.proto.internal.v1.ControlPlaneServiceGrpc;
 import io.byssus.proto.internal.v1.LogIdentity;
 import io.byssus.proto.internal.v1.LogReadyCommand;
 import io.byssus.runtime.DataDirectory;
-import io.byssus.runtime.GrpcListener;
-import io.byssus.runtime.MetricsEndpoint;
-import io.byssus.runtime.ProcessLifecycle;
-import io.byssus.runtime.ProcessMetrics;
 import io.byssus.runtime.Readiness;
+import io.byssus.runtime.ServiceLoop;
 import io.byssus.runtime.config.HostPort;
 import io.byssus.runtime.membership.WatchHub;
+import io.byssus.runtime.node.NodeRuntime;
 import io.grpc.BindableService;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
+import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A member of the control plane: puts its parts together and takes them apart. Needs nobody else to
  * be up; it is ready while it knows a leader.
  */
 public final class ControlPlaneNode implements AutoCloseable {
-  private static final Logger log = LoggerFactory.getLogger(ControlPlaneNode.class);
   // Enough for a watcher that was away for some minutes; beyond it is sent the whole map.
   private static final int HISTORY_CHANGES = 20_000;
   private static final int MOST_CALLS = 16_384;
@@ -46,8 +39,7 @@ public final class ControlPlaneNode implements AutoCloseable {
   private static final Duration COMMIT_LIMIT = Duration.ofSeconds(10);
   private static final Duration READINESS_PAUSE = Duration.ofMillis(100);
 
-  private final ProcessLifecycle lifecycle;
-  private final Readiness readiness;
+  private final NodeRuntime node;
   private final ControlPlaneConfig config;
   private final Clock clock = Clock.systemUTC();
   private final LongSupplier nanos = System::nanoTime;
@@ -55,14 +47,10 @@ public final class ControlPlaneNode implements AutoCloseable {
   private final ReplicatedState state = new ReplicatedState(halt, HISTORY_CHANGES);
   private final VoteGate votes;
   private volatile RaftGroup group;
-  private HostPort address;
-  private HostPort metricsAddress;
 
-  private ControlPlaneNode(
-      ControlPlaneConfig config, Readiness readiness, ProcessLifecycle lifecycle) {
+  ControlPlaneNode(ControlPlaneConfig config, NodeRuntime node) {
     this.config = config;
-    this.readiness = readiness;
-    this.lifecycle = lifecycle;
+    this.node = node;
     this.votes = new VoteGate(config.self().peer());
   }
 
@@ -73,9 +61,7 @@ public final class ControlPlaneNode implements AutoCloseable {
    *     taken
    */
   public static ControlPlaneNode start(ControlPlaneConfig config) throws IOException {
-    Readiness readiness = new Readiness();
-    return start(
-        config, readiness, new ProcessLifecycle(readiness), () -> {}, UnaryOperator.identity());
+    return start(config, () -> {}, UnaryOperator.identity());
   }
 
   /**
@@ -85,34 +71,17 @@ public final class ControlPlaneNode implements AutoCloseable {
    * @param disk stands before the storage of term and vote: nothing in a process, faults in tests
    */
   static ControlPlaneNode start(
-      ControlPlaneConfig config,
-      Readiness readiness,
-      ProcessLifecycle lifecycle,
-      Runnable haltProcess,
-      UnaryOperator<RaftMetaStorage> disk)
+      ControlPlaneConfig config, Runnable haltProcess, UnaryOperator<RaftMetaStorage> disk)
       throws IOException {
-    ControlPlaneNode node = new ControlPlaneNode(config, readiness, lifecycle);
-    try {
-      node.startParts(haltProcess, disk);
-      return node;
-    } catch (IOException | RuntimeException e) {
-      lifecycle.stop();
-      throw e;
-    }
+    ControlPlaneNode member = new ControlPlaneNode(config, new NodeRuntime());
+    member.node.start(runtime -> member.startParts(haltProcess, disk));
+    return member;
   }
 
-  private void startParts(Runnable haltProcess, UnaryOperator<RaftMetaStorage> disk)
-      throws IOException {
-    DataDirectory data = lifecycle.closeAtStop("data directory", DataDirectory.open(config.data()));
+  void startParts(Runnable haltProcess, UnaryOperator<RaftMetaStorage> disk) throws IOException {
+    DataDirectory data = node.openData(config.data());
     MemberStamp.check(data, config);
-    ProcessMetrics metrics =
-        lifecycle.closeAtStop("metrics", new ProcessMetrics("control-plane", config.nodeId()));
-    metricsAddress =
-        lifecycle
-            .closeAtStop(
-                "metrics endpoint",
-                MetricsEndpoint.start(config.process().metrics(), metrics, readiness))
-            .address();
+    MeterRegistry metrics = node.startMetrics("control-plane", config.nodeId(), config.process());
     LeaseTable leases = new LeaseTable(config.lease(), nanos.getAsLong());
     ShardPlacement placement =
         new ShardPlacement(leases, config.replaceAfter(), config.balanceAfter(), nanos);
@@ -124,10 +93,10 @@ public final class ControlPlaneNode implements AutoCloseable {
           placement.begin();
         });
     WatchHub watches =
-        lifecycle.closeAtStop("watches", new WatchHub(state, this::followsALeader, nanos));
-    ControlPlaneMetrics.register(metrics.registry(), state, votes, halt, watches);
+        node.closeAtStop("watches", new WatchHub(state, this::followsALeader, nanos));
+    ControlPlaneMetrics.register(metrics, state, votes, halt, watches);
     group =
-        lifecycle.closeAtStop(
+        node.closeAtStop(
             "Raft",
             RaftGroup.join(
                 config.self(),
@@ -142,18 +111,16 @@ public final class ControlPlaneNode implements AutoCloseable {
     LogProvisioner logProvisioner =
         new LogProvisioner(config.kafkaBootstrap(), config.kafkaProperties(), clock, nanos);
     LogProvisioning logProvisioning =
-        lifecycle.closeAtStop("log provisioning", logProvisioning(logProvisioner, leadership));
-    lifecycle
-        .closeAtStop(
-            "log settings", new LogSettingsLoop(logProvisioner, this::ledLog, metrics.registry()))
+        node.closeAtStop("log provisioning", logProvisioning(logProvisioner, leadership));
+    node.closeAtStop("log settings", new LogSettingsLoop(logProvisioner, this::ledLog, metrics))
         .start();
     LeaderLoop loop =
-        lifecycle.closeAtStop(
+        node.closeAtStop(
             "leader loop", leaderLoop(leadership, leases, placement, replayers, logProvisioning));
     loop.start(shorter(LONGEST_TURN, config.lease().dividedBy(4)));
     ReleaseSurvey releases = new ReleaseSurvey(config.self(), config.members());
     UpgradeLoop upgrade =
-        lifecycle.closeAtStop(
+        node.closeAtStop(
             "upgrade loop",
             new UpgradeLoop(state, leadership, releases, config.finishUpgradeAfter(), nanos));
     upgrade.start();
@@ -169,35 +136,32 @@ public final class ControlPlaneNode implements AutoCloseable {
             upgrade,
             UUID::randomUUID,
             nanos);
-    address =
-        lifecycle
-            .closeAtStop(
-                "gRPC",
-                GrpcListener.on(config.process().listen(), readiness, metrics.registry())
-                    .name("control-plane")
-                    .mostCalls(MOST_CALLS)
-                    .service(ofThisCluster(admin, watches))
-                    .service(
-                        ofThisCluster(new DefinitionStoreService(leadership, replayers), watches))
-                    .service(
-                        ofThisCluster(new OperationStoreService(leadership, replayers), watches))
-                    .service(
-                        new ControlPlaneService(
-                            leadership,
-                            leases,
-                            placement,
-                            quotas,
-                            releases,
-                            config.lease(),
-                            watches,
-                            halt,
-                            nanos))
-                    .endless(ControlPlaneServiceGrpc.getWatchMethod())
-                    .start())
-            .address();
+    node.closeAtStop(
+        "gRPC",
+        node.listen(
+            node.listener("control-plane")
+                .mostCalls(MOST_CALLS)
+                .service(ofThisCluster(admin, watches))
+                .service(ofThisCluster(new DefinitionStoreService(leadership, replayers), watches))
+                .service(ofThisCluster(new OperationStoreService(leadership, replayers), watches))
+                .service(
+                    new ControlPlaneService(
+                        leadership,
+                        leases,
+                        placement,
+                        quotas,
+                        releases,
+                        config.lease(),
+                        watches,
+                        halt,
+                        nanos))
+                .endless(ControlPlaneServiceGrpc.getWatchMethod())));
     // Before the port closes, so that watchers are told to go on elsewhere.
-    lifecycle.closeAtStop("watch streams", watches::endStreams);
-    followReadiness();
+    node.closeAtStop("watch streams", watches::endStreams);
+    // Raft has no callback for a leader that is lost briefly, so the loop polls.
+    node.closeAtStop(
+        "readiness",
+        ServiceLoop.named("readiness").interval(READINESS_PAUSE).build(this::followGroup).start());
   }
 
   /** Nodes name their cluster in what they ask of the other service. */
@@ -255,30 +219,8 @@ public final class ControlPlaneNode implements AutoCloseable {
         nanos);
   }
 
-  /** Raft has no call-back for a leader that is lost for a moment, so it is asked. */
-  private void followReadiness() {
-    ScheduledExecutorService thread =
-        Executors.newSingleThreadScheduledExecutor(
-            task -> {
-              Thread t = new Thread(task, "readiness");
-              t.setDaemon(true);
-              return t;
-            });
-    lifecycle.closeAtStop("readiness", thread::shutdownNow);
-    thread.scheduleWithFixedDelay(
-        this::tellReadiness, 0, READINESS_PAUSE.toMillis(), TimeUnit.MILLISECONDS);
-  }
-
-  private void tellReadiness() {
-    try {
-      followGroup();
-    } catch (Throwable e) {
-      // What throws is not run again by the scheduler.
-      log.error("Whether this member is ready could not be found out", e);
-    }
-  }
-
   private void followGroup() {
+    Readiness readiness = node.readiness();
     if (halt.state().isPresent()) {
       readiness.waitingFor("an operator; this member has halted: " + halt.state().get());
     } else if (group.leader().isEmpty()) {
@@ -299,17 +241,17 @@ public final class ControlPlaneNode implements AutoCloseable {
 
   /** Where it answers gRPC. */
   public HostPort address() {
-    return address;
+    return node.address();
   }
 
   /** Where it serves its metrics. */
   public HostPort metricsAddress() {
-    return metricsAddress;
+    return node.metricsAddress();
   }
 
   /** Whether it serves, and if not, what it waits for. */
   public Readiness.State state() {
-    return readiness.state();
+    return node.readiness().state();
   }
 
   /** Whether it leads. */
@@ -336,6 +278,6 @@ public final class ControlPlaneNode implements AutoCloseable {
   /** Stops in good order: finishes calls, hands leadership over, closes the Raft log. */
   @Override
   public void close() {
-    lifecycle.stop();
+    node.close();
   }
 }

@@ -5,8 +5,6 @@ import static org.awaitility.Awaitility.await;
 import com.alipay.sofa.jraft.storage.RaftMetaStorage;
 import io.byssus.clustermap.ControlPlaneClient;
 import io.byssus.runtime.ProcessConfig;
-import io.byssus.runtime.ProcessLifecycle;
-import io.byssus.runtime.Readiness;
 import io.byssus.runtime.config.HostPort;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -116,10 +114,7 @@ final class TestGroup implements AutoCloseable {
   }
 
   ControlPlaneNode start(int i, UnaryOperator<RaftMetaStorage> disk) throws IOException {
-    Readiness readiness = new Readiness();
-    nodes[i] =
-        ControlPlaneNode.start(
-            config(i), readiness, new ProcessLifecycle(readiness), () -> {}, disk);
+    nodes[i] = ControlPlaneNode.start(config(i), () -> {}, disk);
     return nodes[i];
   }
 

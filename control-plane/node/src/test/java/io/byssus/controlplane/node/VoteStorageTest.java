@@ -5,8 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.byssus.runtime.ProcessLifecycle;
-import io.byssus.runtime.Readiness;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -56,12 +54,9 @@ final class VoteStorageTest {
       ControlPlaneNode[] faulty = new ControlPlaneNode[3];
       try {
         for (int i = 1; i < 3; i++) {
-          Readiness readiness = new Readiness();
           faulty[i] =
               ControlPlaneNode.start(
                   patient(group.config(i)),
-                  readiness,
-                  new ProcessLifecycle(readiness),
                   halts::incrementAndGet,
                   storage -> new FaultyMetaStorage(storage, candidate::equals));
         }
@@ -100,13 +95,7 @@ final class VoteStorageTest {
   }
 
   private static ControlPlaneNode startPatient(TestGroup group, int i) throws Exception {
-    Readiness readiness = new Readiness();
-    return ControlPlaneNode.start(
-        patient(group.config(i)),
-        readiness,
-        new ProcessLifecycle(readiness),
-        () -> {},
-        UnaryOperator.identity());
+    return ControlPlaneNode.start(patient(group.config(i)), () -> {}, UnaryOperator.identity());
   }
 
   private static ControlPlaneConfig patient(ControlPlaneConfig config) {

@@ -1,8 +1,10 @@
-package io.byssus.runtime;
+package io.byssus.runtime.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.byssus.runtime.ProcessLifecycle;
+import io.byssus.runtime.Readiness;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,19 +12,19 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(30)
-class NodeLivesTest {
+class NodeProcessTest {
   private final ProcessLifecycle process = new ProcessLifecycle(new Readiness());
   private final List<String> events = new ArrayList<>();
 
   @Test
   void aNodeBeginsAnewWhenItsPartsAreClosedAndEndsWithItsProcess() throws IOException {
-    NodeLives.run(
+    NodeProcess.runWithRestarts(
         process,
-        (readiness, life) -> {
+        node -> {
           events.add("start");
-          life.closeAtStop("part", () -> events.add("close"));
+          node.closeAtStop("part", () -> events.add("close"));
           if (events.size() < 4) {
-            life.beginAnew();
+            node.lifecycle().beginAnew();
           } else {
             new Thread(process::stop).start();
           }
@@ -35,12 +37,26 @@ class NodeLivesTest {
     assertThrows(
         IOException.class,
         () ->
-            NodeLives.run(
+            NodeProcess.runWithRestarts(
                 process,
-                (readiness, life) -> {
+                node -> {
                   throw new IOException("the port is taken");
                 }));
     // A process that has not stopped by now would end with the code of an orderly stop, 0.
     process.awaitStopped();
+  }
+
+  @Test
+  void aFailedStartClosesItsPartsInReverseOrder() {
+    NodeRuntime.Assembly failing =
+        node -> {
+          node.closeAtStop("first", () -> events.add("first"));
+          node.closeAtStop("second", () -> events.add("second"));
+          throw new IOException("the port is taken");
+        };
+
+    assertThrows(IOException.class, () -> new NodeRuntime().start(failing));
+
+    assertEquals(List.of("second", "first"), events);
   }
 }

@@ -1,0 +1,40 @@
+package io.byssus.runtime.node;
+
+import io.byssus.runtime.ProcessConfig;
+import io.byssus.runtime.config.HostPort;
+import io.byssus.runtime.config.Section;
+import io.byssus.runtime.kafka.KafkaClients;
+import java.util.List;
+import java.util.Map;
+
+/** The settings of every node that registers with the control plane. */
+public interface NodeConfig {
+  /** The node's name in the cluster. */
+  String nodeId();
+
+  /** The operator's labels, such as the zone. */
+  Map<String, String> labels();
+
+  /** The node's addresses. */
+  ProcessConfig process();
+
+  /** The members of the control plane. */
+  List<HostPort> controlPlane();
+
+  /** Reads the setting {@code control-plane}. */
+  static List<HostPort> readControlPlane(Section file) {
+    return file.addresses("control-plane")
+        .check(members -> !members.isEmpty(), "at least one address")
+        .required();
+  }
+
+  /** Reads the section {@code kafka}. */
+  static KafkaClients readKafka(Section file) {
+    return file.section(
+        "kafka",
+        kafka ->
+            new KafkaClients(
+                kafka.string("bootstrap").required(),
+                kafka.properties("properties").orElse(Map.of())));
+  }
+}

@@ -1,0 +1,169 @@
+package io.byssus.server;
+
+import io.byssus.clustermap.ClusterMapWatcher;
+import io.byssus.clustermap.Threads;
+import io.byssus.clustermap.replicas.EventLoops;
+import io.byssus.model.StampTimes;
+import io.byssus.proto.admin.v1.NodeRole;
+import io.byssus.proto.internal.v1.ShardServiceGrpc;
+import io.byssus.runtime.ClockWatch;
+import io.byssus.runtime.DataDirectory;
+import io.byssus.runtime.PaidCalls;
+import io.byssus.runtime.membership.NodeLease;
+import io.byssus.runtime.node.NodeRuntime;
+import io.byssus.runtime.quotas.QuotaGate;
+import io.byssus.storage.NodeStorage;
+import io.byssus.storage.StorageConfig;
+import io.byssus.wal.KafkaWal;
+import io.byssus.wal.LogClock;
+import io.byssus.wal.LogHost;
+import io.grpc.BindableService;
+import io.grpc.ServerInterceptors;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.io.IOException;
+import java.time.Clock;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.ThreadLocalRandom;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Creates and starts the parts of a server. */
+final class ServerAssembly implements NodeRuntime.Assembly {
+  private static final Logger log = LoggerFactory.getLogger(ServerAssembly.class);
+
+  /** Dispatchers and direct clients have a connection or a few each. */
+  private static final int EVENT_LOOPS =
+      Math.max(2, Math.min(16, Runtime.getRuntime().availableProcessors()));
+
+  private static final int READER_THREADS =
+      Math.max(8, 2 * Runtime.getRuntime().availableProcessors());
+  private static final int STREAM_THREADS = 4;
+
+  private final ServerConfig config;
+
+  ServerAssembly(ServerConfig config) {
+    this.config = config;
+  }
+
+  @Override
+  public void assemble(NodeRuntime node) throws IOException {
+    String nodeId = config.nodeId();
+    DataDirectory data = node.openData(config.data());
+    MeterRegistry metrics = node.startMetrics("server", nodeId, config.process());
+    node.connect(config);
+    ClusterMapWatcher map = node.watchMap(Optional.of(data), AssignmentLoop.clusterOf(data));
+    OpenFiles files = OpenFiles.ofThisProcess(data.resolve("shards"));
+    files.problem().ifPresent(log::warn);
+    StorageConfig storageConfig =
+        config.storage().openTables() == -1
+            ? config.storage().withOpenTables(files.tablesOfEach())
+            : config.storage();
+    NodeStorage storage = node.closeAtStop("storage", new NodeStorage(storageConfig));
+    LogHost logHost =
+        node.closeAtStop(
+            "log",
+            new LogHost(
+                cluster ->
+                    KafkaWal.forMarks(config.kafka(), cluster.getLog(), cluster.getShardCount())));
+    ReplicaHost host =
+        node.closeAtStop(
+            "replicas",
+            new ReplicaHost(
+                nodeId,
+                data.instanceId(),
+                data.resolve("shards"),
+                storage,
+                config.kafka(),
+                config.applyThreads(),
+                new ReplicaMetrics(metrics, storage)));
+    MemoryBound.ofThisProcess(config.storage()).register(metrics, () -> host.replicas().size());
+    node.closeAtStop(
+        "dead letters", new DeadLetterLoop(nodeId, host, map::current, config.kafka()));
+    node.closeAtStop(
+        "clock watch",
+        new ClockWatch(
+            "server", StampTimes.TOLERATED_MILLIS, () -> clocks(logHost, host), metrics));
+    MarkAppender marks = new MarkAppender(logHost::wal, metrics);
+    Barriers barriers = node.closeAtStop("barriers", new Barriers(marks));
+    node.closeAtStop(
+        "ticks",
+        new TickLoop(
+                host,
+                map::current,
+                marks,
+                Clock.systemUTC(),
+                System::nanoTime,
+                new SplittableRandom())
+            .start());
+    ReadWaits waits = node.closeAtStop("read waits", new ReadWaits(READER_THREADS));
+    ReadViews views = new ReadViews(waits, barriers, TestHooks.fromSystemProperties());
+    QuotaGate quotas =
+        new QuotaGate(
+            map::current,
+            NodeRole.SERVER,
+            waits.timer(),
+            System::nanoTime,
+            () -> ThreadLocalRandom.current().nextLong());
+    NamespaceGate namespaces = new NamespaceGate(map::current, quotas, waits);
+    node.closeAtStop("namespaces", map.listen(image -> namespaces.mapChanged()));
+    EventLoops loops = node.closeAtStop("event loops", new EventLoops("server-io", EVENT_LOOPS));
+    GetStreams gets = new GetStreams(waits, metrics);
+    // Scans take turns here, apart from single reads: each has at most one short task queued.
+    ExecutorService streams = Threads.pool("streams", STREAM_THREADS);
+    node.closeAtStop("streams", streams::shutdown);
+    ReplicaFeed feed = node.closeAtStop("replica feed", new ReplicaFeed(host));
+    node.closeAtStop(
+        "gRPC",
+        node.listen(
+            node.listener("read")
+                .eventLoops(loops.group(), loops.serverChannelType())
+                .service(
+                    paidFor(
+                        new ReadService(
+                            map::current,
+                            host,
+                            namespaces,
+                            views,
+                            gets,
+                            loops::here,
+                            feed,
+                            streams)))
+                .onEventLoop(ShardServiceGrpc.getGetMethod())
+                .onEventLoop(ShardServiceGrpc.getGetStreamMethod())
+                .endless(ShardServiceGrpc.getGetStreamMethod())
+                .endless(ShardServiceGrpc.getWatchReplicasMethod())));
+    NodeLease lease =
+        node.startLease(
+            config,
+            NodeRole.SERVER,
+            data.instanceId(),
+            heartbeat -> {
+              quotas.report(heartbeat);
+              heartbeat
+                  .addAllReplicas(UndroppedNamespaces.reports(map.current(), host))
+                  .addAllKeptCopies(host.keptCopies().reports(map.current()));
+            },
+            answer -> {
+              quotas.answered(answer);
+              host.keptCopies().spare(answer.getSpareCopiesList());
+            });
+    node.closeAtStop(
+        "assignments",
+        new AssignmentLoop(nodeId, data, map, lease, logHost, host, node.readiness()));
+  }
+
+  private static BindableService paidFor(BindableService reads) {
+    return () -> ServerInterceptors.intercept(reads, new PaidCalls());
+  }
+
+  private static ClockWatch.Differences clocks(LogHost logHost, ReplicaHost host) {
+    if (!logHost.open()) {
+      return new ClockWatch.Differences(0, 0);
+    }
+    LogClock clock = logHost.wal().clock();
+    clock.heard(ReplicaFeed.times(host).getShardClockMs(), 0);
+    return new ClockWatch.Differences(clock.aheadOfLogMillis(), clock.aheadOfShardsMillis());
+  }
+}
