@@ -16,6 +16,12 @@
   <description>Small tools for tests; knows nothing of Byssus</description>
 
   <dependencies>
+    <!-- Surefire and Failsafe add it to the class path of every test. -->
+    <dependency>
+      <groupId>org.junit.platform</groupId>
+      <artifactId>junit-platform-launcher</artifactId>
+      <scope>provided</scope>
+    </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>

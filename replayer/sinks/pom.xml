@@ -84,11 +84,6 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>com.github.codemonstur</groupId>
-      <artifactId>embedded-redis</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>io.byssus</groupId>
       <artifactId>byssus-testkit</artifactId>
       <scope>test</scope>

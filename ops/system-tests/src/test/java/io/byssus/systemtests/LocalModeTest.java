@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.cluster.LocalCluster;
 import io.byssus.cluster.LocalClusterConfig;
+import io.byssus.testkit.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,7 +16,6 @@ import java.util.Map;
 import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -58,11 +58,8 @@ final class LocalModeTest {
 
   @Test
   void aClientInNodePutsGetsScansAndIsToldWhatIsWrong() throws Exception {
-    boolean available = runs("node", "--version") && runs("npm", "--version");
-    if (!available) {
-      System.out.println("skipped: there is no Node.js with npm on this machine");
-    }
-    Assumptions.assumeTrue(available, "there is no Node.js with npm on this machine");
+    String node = Program.NODE.require();
+    String npm = Program.NODE.require("npm");
 
     Path modules = Files.createDirectories(Path.of("target", "node").toAbsolutePath());
     Files.copy(
@@ -72,28 +69,14 @@ final class LocalModeTest {
     run(
         modules,
         Map.of(),
-        List.of("npm", "install", "--no-package-lock", "--no-audit", "--no-fund", "--silent"));
+        List.of(npm, "install", "--no-package-lock", "--no-audit", "--no-fund", "--silent"));
     run(
         SOURCES,
         Map.of("NODE_PATH", modules.resolve("node_modules").toString()),
-        List.of("node", "kv.test.js", cluster.endpoint()));
-  }
-
-  private static boolean runs(String... command) throws InterruptedException {
-    try {
-      return run(directory, Map.of(), List.of(command), false) == 0;
-    } catch (IOException e) {
-      return false;
-    }
+        List.of(node, "kv.test.js", cluster.endpoint()));
   }
 
   private static void run(Path where, Map<String, String> environment, List<String> command)
-      throws IOException, InterruptedException {
-    assertEquals(0, run(where, environment, command, true), String.join(" ", command));
-  }
-
-  private static int run(
-      Path where, Map<String, String> environment, List<String> command, boolean shown)
       throws IOException, InterruptedException {
     Path output = directory.resolve("output");
     ProcessBuilder builder =
@@ -108,9 +91,7 @@ final class LocalModeTest {
     } finally {
       process.destroyForcibly();
     }
-    if (shown) {
-      System.out.println(String.join(" ", command) + "\n" + Files.readString(output));
-    }
-    return process.exitValue();
+    System.out.println(String.join(" ", command) + "\n" + Files.readString(output));
+    assertEquals(0, process.exitValue(), String.join(" ", command));
   }
 }

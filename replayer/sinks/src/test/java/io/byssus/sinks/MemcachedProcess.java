@@ -3,8 +3,8 @@ package io.byssus.sinks;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.byssus.runtime.config.HostPort;
+import io.byssus.testkit.Program;
 import java.io.BufferedReader;
-import java.io.File;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.lang.ProcessBuilder.Redirect;
@@ -17,13 +17,13 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 
-/** The real one, in a process of its own. */
-final class MemcachedProcess implements MemcachedServer {
+/** A Memcached server on a free loopback port, which starts with the given entries. */
+final class MemcachedProcess implements AutoCloseable {
   private static final Pattern PORT = Pattern.compile("TCP INET: (\\d+)\n");
 
+  private final String executable = Program.MEMCACHED.require();
   private final Path ports = Files.createTempFile("memcached", ".ports");
   private final Process process;
   private final HostPort address;
@@ -32,7 +32,7 @@ final class MemcachedProcess implements MemcachedServer {
     // Port -1: a free one. Root has to name the user as whom it runs.
     String user = System.getProperty("user.name");
     ProcessBuilder command =
-        new ProcessBuilder("memcached", "-l", "127.0.0.1", "-p", "-1", "-m", "16", "-u", user);
+        new ProcessBuilder(executable, "-l", "127.0.0.1", "-p", "-1", "-m", "16", "-u", user);
     command.environment().put("MEMCACHED_PORT_FILENAME", ports.toString());
     process = command.redirectOutput(Redirect.DISCARD).redirectError(Redirect.DISCARD).start();
     try {
@@ -44,11 +44,6 @@ final class MemcachedProcess implements MemcachedServer {
       process.destroy();
       throw e;
     }
-  }
-
-  static boolean isInstalled() {
-    return Stream.of(System.getenv("PATH").split(File.pathSeparator))
-        .anyMatch(folder -> Files.isExecutable(Path.of(folder, "memcached")));
   }
 
   private int port() {
@@ -68,13 +63,12 @@ final class MemcachedProcess implements MemcachedServer {
     }
   }
 
-  @Override
-  public HostPort address() {
+  HostPort address() {
     return address;
   }
 
-  @Override
-  public Set<String> held(Set<String> names) throws IOException {
+  /** Returns those of the names for which the server still has an entry. */
+  Set<String> held(Set<String> names) throws IOException {
     Set<String> held = new TreeSet<>();
     for (String name : names) {
       if (ask("get " + name).startsWith("VALUE ")) {

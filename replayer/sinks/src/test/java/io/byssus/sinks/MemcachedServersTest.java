@@ -5,38 +5,20 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.runtime.config.HostPort;
-import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
-/** Runs against a stand-in, and against the real {@code memcached} where the machine has it. */
 @Tag("integration")
 class MemcachedServersTest {
-  /** Starts a server that holds entries. */
-  private interface Kind {
-    MemcachedServer start(String... names) throws IOException;
-  }
-
-  static Stream<Kind> kinds() {
-    Stream<Kind> standIn = Stream.of(MemcachedStandIn::new);
-    return MemcachedProcess.isInstalled()
-        ? Stream.concat(standIn, Stream.of(MemcachedProcess::new))
-        : standIn;
-  }
-
-  @ParameterizedTest
-  @MethodSource("kinds")
-  void anEntryIsDeletedWhicheverServerHasIt(Kind kind) throws Exception {
-    try (MemcachedServer one = kind.start("a", "b");
-        MemcachedServer other = kind.start("c", "d");
+  @Test
+  void anEntryIsDeletedWhicheverServerHasIt() throws Exception {
+    try (MemcachedProcess one = new MemcachedProcess("a", "b");
+        MemcachedProcess other = new MemcachedProcess("c", "d");
         var servers = new MemcachedServers(List.of(one.address(), other.address()))) {
       servers.delete(List.of("a", "c", "absent", "no name", ""));
       assertEquals(Set.of("b"), one.held(Set.of("a", "b")));

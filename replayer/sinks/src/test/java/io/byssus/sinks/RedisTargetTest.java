@@ -10,6 +10,7 @@ import io.byssus.runtime.config.HostPort;
 import io.byssus.tables.KeyExpression;
 import io.byssus.tables.RowKey;
 import io.byssus.tables.TableRecord;
+import io.byssus.testkit.RedisProcess;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
@@ -35,28 +36,24 @@ class RedisTargetTest implements SinkTargetContract {
   private static final TablePartition PARTITION = new TablePartition(TABLE, 0, 1, false, false);
 
   private static int port;
-  private static redis.embedded.RedisServer server;
+  private static RedisProcess server;
   private static JedisPooled direct;
 
   private SinkTarget target;
 
   @BeforeAll
   static void start() throws Exception {
-    port = freePort();
-    server =
-        redis.embedded.RedisServer.newRedisServer()
-            .port(port)
-            .bind("127.0.0.1")
-            .setting("save \"\"")
-            .build();
-    server.start();
+    server = RedisProcess.start();
+    port = server.port();
     direct = new JedisPooled(new HostAndPort("127.0.0.1", port));
   }
 
   @AfterAll
-  static void stop() throws Exception {
-    direct.close();
-    server.stop();
+  static void stop() {
+    if (server != null) {
+      direct.close();
+      server.close();
+    }
   }
 
   @BeforeEach

@@ -30,6 +30,7 @@ import io.byssus.systemtests.TestCluster;
 import io.byssus.systemtests.faults.RandomKills;
 import io.byssus.systemtests.faults.Strike;
 import io.byssus.systemtests.faults.Victim;
+import io.byssus.testkit.Program;
 import io.byssus.testkit.Seed;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -63,6 +64,7 @@ final class MergeQueueRun {
       Seed seed,
       Duration limit)
       throws Exception {
+    Program.GIT.require();
     this.cluster = cluster;
     this.kills = kills;
     this.seed = seed;

@@ -21,6 +21,7 @@ import io.byssus.mergequeue.worker.QueueWorker;
 import io.byssus.proto.mergequeue.v1.CheckResult;
 import io.byssus.proto.mergequeue.v1.RecordedEvent;
 import io.byssus.runtime.config.HostPort;
+import io.byssus.testkit.Program;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -48,6 +49,7 @@ final class MergeQueueTest {
 
   @BeforeAll
   static void start() throws Exception {
+    Program.GIT.require();
     cluster =
         LocalCluster.start(
             new LocalClusterConfig(
@@ -57,8 +59,10 @@ final class MergeQueueTest {
 
   @AfterAll
   static void end() {
-    client.close();
-    cluster.close();
+    if (cluster != null) {
+      client.close();
+      cluster.close();
+    }
   }
 
   private static QueueWorker worker(String queue, int checks) throws Exception {

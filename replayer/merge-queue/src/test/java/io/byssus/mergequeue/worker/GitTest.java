@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.mergequeue.worker.Git.Result;
+import io.byssus.testkit.Program;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
@@ -16,6 +17,7 @@ final class GitTest {
   @TempDir private Path folder;
 
   private Result run(Duration limit, String script) throws Exception {
+    Program.GIT.require();
     return new Git(folder, limit).run("-c", "alias.script=!" + script, "script");
   }
 

@@ -6,6 +6,7 @@ import io.byssus.proto.mergequeue.v1.CheckSettings;
 import io.byssus.proto.mergequeue.v1.MergeMethod;
 import io.byssus.proto.mergequeue.v1.QueueSettings;
 import io.byssus.proto.mergequeue.v1.Step;
+import io.byssus.testkit.Program;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -25,6 +26,7 @@ final class SharedRepository {
   final Git git;
 
   SharedRepository(Path folder) throws Exception {
+    Program.GIT.require();
     this.folder = Files.createDirectories(folder);
     this.git = new Git(folder);
     git.get("init", "--quiet", "--bare", "--initial-branch=main", ".");
