@@ -36,6 +36,12 @@
       <artifactId>byssus-demo</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- PublicApiTest needs every command. -->
+    <dependency>
+      <groupId>io.byssus</groupId>
+      <artifactId>byssus-bench</artifactId>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>io.byssus</groupId>
       <artifactId>byssus-cluster</artifactId>
