@@ -30,6 +30,10 @@
       <artifactId>byssus-client</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.byssus</groupId>
+      <artifactId>byssus-cluster-map</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-clients</artifactId>
     </dependency>

@@ -1,6 +1,5 @@
 package io.byssus.client;
 
-import io.byssus.client.calls.Backoff;
 import io.byssus.client.calls.Calls;
 import io.byssus.client.calls.Dispatcher;
 import io.byssus.client.calls.DispatcherClock;
@@ -16,6 +15,8 @@ import io.byssus.client.internal.reads.ReadPath;
 import io.byssus.client.internal.writes.WritePath;
 import io.byssus.client.stamps.OpenWrites;
 import io.byssus.client.stamps.WriterSession;
+import io.byssus.clustermap.Backoff;
+import io.byssus.clustermap.Threads;
 import io.byssus.clustermap.replicas.EventLoops;
 import io.grpc.MethodDescriptor;
 import java.security.SecureRandom;
@@ -69,14 +70,14 @@ public final class ByssusClient implements AutoCloseable {
    */
   ByssusClient(ByssusClientBuilder settings, LongSupplier nanoTime, RandomGenerator random) {
     this.dispatchers = dispatchers(settings, loops, nanoTime);
-    this.timer = timer();
+    this.timer = Threads.scheduler("byssus-client-timer", 1);
+    Duration initialBackoff = Durations.capped(settings.retryPolicy.initialBackoff());
+    Duration maxBackoff = Durations.capped(settings.retryPolicy.maxBackoff());
     this.calls =
         new Calls(
             dispatchers,
             direct(settings, loops, timer, nanoTime, random),
-            new Backoff.Waits(
-                Durations.nanos(settings.retryPolicy.initialBackoff()),
-                Durations.nanos(settings.retryPolicy.maxBackoff())),
+            () -> new Backoff(initialBackoff, maxBackoff, random),
             Durations.nanos(settings.retryPolicy.attemptTimeout()),
             timer,
             settings.callbackExecutor,
@@ -134,20 +135,6 @@ public final class ByssusClient implements AutoCloseable {
     DirectReads reads = new DirectReads(settings.endpoints, loops, timer, nanoTime, random);
     Dispatcher servers = Dispatcher.direct(reads.channel(), nanoTime);
     return Optional.of(new Calls.DirectPath(reads, servers));
-  }
-
-  private static ScheduledThreadPoolExecutor timer() {
-    ScheduledThreadPoolExecutor timer =
-        new ScheduledThreadPoolExecutor(
-            1,
-            task -> {
-              Thread thread = new Thread(task, "byssus-client-timer");
-              thread.setDaemon(true);
-              return thread;
-            });
-    // A deadline that was not needed must not hold its write until it would have passed.
-    timer.setRemoveOnCancelPolicy(true);
-    return timer;
   }
 
   /** Begins a client. */

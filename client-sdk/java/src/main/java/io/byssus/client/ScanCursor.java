@@ -1,6 +1,6 @@
 package io.byssus.client;
 
-import io.byssus.client.calls.Backoff;
+import io.byssus.client.calls.CallBackoff;
 import io.byssus.client.calls.CallFailure;
 import io.byssus.client.calls.Dispatcher;
 import io.byssus.client.calls.LiveCalls;
@@ -132,7 +132,7 @@ public final class ScanCursor
   /** The next piece; empty where the scan turned out to be at its end. */
   private List<StoredRecord> fetch() throws InterruptedException {
     long deadline = path.calls().now() + waitNanos;
-    Backoff backoff = path.calls().backoff();
+    CallBackoff backoff = path.calls().backoff();
     while (!progress.isDone()) {
       requireOpen();
       if (stream == null) {
@@ -204,7 +204,7 @@ public final class ScanCursor
     return null;
   }
 
-  private void waitOrThrow(CallFailure failure, Backoff backoff, long deadline)
+  private void waitOrThrow(CallFailure failure, CallBackoff backoff, long deadline)
       throws InterruptedException {
     requireOpen();
     long delay = path.calls().delay(backoff, dispatcher, failure);

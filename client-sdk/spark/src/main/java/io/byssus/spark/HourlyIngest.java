@@ -1,5 +1,6 @@
 package io.byssus.spark;
 
+import io.byssus.spark.kafka.KafkaClients;
 import io.byssus.spark.kafka.TopicIds;
 import java.time.Clock;
 import java.util.HashMap;
@@ -11,7 +12,6 @@ import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.spark.sql.Column;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
@@ -111,14 +111,8 @@ public final class HourlyIngest {
     Map<String, Object> settings = new HashMap<>();
     config
         .source()
-        .forEach(
-            (name, value) -> {
-              String setting = name.replaceFirst("^kafka\\.", "");
-              if (AdminClientConfig.configNames().contains(setting)) {
-                settings.put(setting, value);
-              }
-            });
-    try (Admin admin = Admin.create(settings)) {
+        .forEach((name, value) -> settings.put(name.replaceFirst("^kafka\\.", ""), value));
+    try (Admin admin = KafkaClients.admin(settings)) {
       return List.copyOf(admin.listTopics().names().get());
     } catch (ExecutionException e) {
       throw new IllegalStateException("Kafka names no topics: " + e.getCause().getMessage(), e);

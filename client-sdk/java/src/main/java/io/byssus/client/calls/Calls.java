@@ -1,6 +1,7 @@
 package io.byssus.client.calls;
 
 import io.byssus.client.direct.DirectReads;
+import io.byssus.clustermap.Backoff;
 import io.grpc.MethodDescriptor;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -12,6 +13,7 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
@@ -19,7 +21,7 @@ import java.util.random.RandomGenerator;
  *
  * @param dispatchers where calls go
  * @param direct where reads go first; empty: to the dispatchers
- * @param waits how long they wait before they are repeated
+ * @param backoffs creates the back-off of one call
  * @param attemptNanos how long one attempt may take
  * @param timer one thread, for waits and deadlines; its tasks never block
  * @param callbacks where users' code is told; see {@link #callBack}
@@ -30,7 +32,7 @@ import java.util.random.RandomGenerator;
 public record Calls(
     Dispatchers dispatchers,
     Optional<DirectPath> direct,
-    Backoff.Waits waits,
+    Supplier<Backoff> backoffs,
     long attemptNanos,
     ScheduledExecutorService timer,
     Executor callbacks,
@@ -64,7 +66,7 @@ public record Calls(
   }
 
   /** How long to wait after a failure: not at all after one of a server. */
-  public long delay(Backoff backoff, Dispatcher from, CallFailure failure) {
+  public long delay(CallBackoff backoff, Dispatcher from, CallFailure failure) {
     return from != null && from.isDirect() ? 0 : backoff.next(failure);
   }
 
@@ -77,7 +79,8 @@ public record Calls(
   /** The same, with attempts that may take as long as the whole call. */
   public Calls withPatientAttempts() {
     long patient = Durations.MAX.toNanos();
-    return new Calls(dispatchers, direct, waits, patient, timer, callbacks, nanoTime, random, live);
+    return new Calls(
+        dispatchers, direct, backoffs, patient, timer, callbacks, nanoTime, random, live);
   }
 
   /**
@@ -127,7 +130,7 @@ public record Calls(
         : new CompletableFuture<Void>().defaultExecutor();
   }
 
-  public Backoff backoff() {
-    return new Backoff(waits, dispatchers.size(), random);
+  public CallBackoff backoff() {
+    return new CallBackoff(backoffs.get(), dispatchers.size(), random);
   }
 }

@@ -33,8 +33,13 @@ public final class Durations {
     return duration.compareTo(MAX_MILLIS) > 0 ? Long.MAX_VALUE : duration.toMillis();
   }
 
+  /** The duration, or {@link #MAX} if that is shorter. */
+  public static Duration capped(Duration duration) {
+    return duration.compareTo(MAX) > 0 ? MAX : duration;
+  }
+
   /** Nanoseconds, at most those of {@link #MAX}. */
   public static long nanos(Duration duration) {
-    return duration.compareTo(MAX) > 0 ? MAX.toNanos() : duration.toNanos();
+    return capped(duration).toNanos();
   }
 }

@@ -18,7 +18,7 @@ public final class RetriedCall<Q, R> implements LiveCalls.Call {
   private final long deadline;
   private final Predicate<CallFailure> retry;
   private final Outcome<R> outcome;
-  private final Backoff backoff;
+  private final CallBackoff backoff;
 
   // Guarded by this.
   private boolean ended;

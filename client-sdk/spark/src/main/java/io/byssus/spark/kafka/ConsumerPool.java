@@ -1,5 +1,6 @@
 package io.byssus.spark.kafka;
 
+import io.byssus.clustermap.Threads;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -7,8 +8,7 @@ import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.Timer;
-import java.util.TimerTask;
+import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 
 /**
@@ -29,14 +29,13 @@ final class ConsumerPool {
       Map<String, Object> settings, KafkaConsumer<byte[], byte[]> consumer, long since) {}
 
   private ConsumerPool() {
-    TimerTask expiry =
-        new TimerTask() {
-          @Override
-          public void run() {
-            close(expired(System.nanoTime()));
-          }
-        };
-    new Timer("byssus-kafka-consumers", true).schedule(expiry, IDLE_MILLIS, IDLE_MILLIS);
+    var unused =
+        Threads.scheduler("byssus-kafka-consumers", 1)
+            .scheduleWithFixedDelay(
+                () -> close(expired(System.nanoTime())),
+                IDLE_MILLIS,
+                IDLE_MILLIS,
+                TimeUnit.MILLISECONDS);
   }
 
   KafkaConsumer<byte[], byte[]> take(Map<String, Object> settings) {
@@ -49,7 +48,7 @@ final class ConsumerPool {
         }
       }
     }
-    return new KafkaConsumer<>(settings);
+    return KafkaClients.consumer(settings);
   }
 
   /** Takes back a consumer that did all it was asked to do; any other is closed. */

@@ -3,6 +3,7 @@ package io.byssus.spark.kafka;
 import static java.util.stream.Collectors.toMap;
 import static java.util.stream.Collectors.toSet;
 
+import io.byssus.clustermap.Backoff;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.UncheckedIOException;
@@ -32,7 +33,9 @@ final class TopicCatalog implements AutoCloseable {
   private static final Duration CLOSE_LIMIT = Duration.ofSeconds(10);
 
   private static final int ATTEMPTS = 5;
-  private static final long PAUSE_MILLIS = 500;
+
+  /** Each delay is at least half of this, so the attempts span two seconds or more. */
+  private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
   private final Admin admin;
   private final TopicSelection topics;
@@ -41,11 +44,9 @@ final class TopicCatalog implements AutoCloseable {
   private Map<String, String> ids = Map.of();
 
   TopicCatalog(KafkaOptions options) {
-    Map<String, Object> settings = new HashMap<>(options.client());
-    settings.keySet().retainAll(AdminClientConfig.configNames());
-    this.admin = Admin.create(settings);
+    this.admin = KafkaClients.admin(options.client());
     this.topics = options.topics();
-    this.brokers = String.valueOf(settings.get(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG));
+    this.brokers = String.valueOf(options.client().get(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG));
     boolean committed = "read_committed".equals(options.client().get("isolation.level"));
     this.isolation =
         new ListOffsetsOptions(
@@ -103,6 +104,7 @@ final class TopicCatalog implements AutoCloseable {
    * @param read up to where they were read
    */
   Map<TopicPartition, Long> latest(Map<TopicPartition, Long> read) {
+    Backoff backoff = new Backoff(RETRY_DELAY, RETRY_DELAY);
     for (int attempt = 1; ; attempt++) {
       Map<TopicPartition, Long> latest = latest(partitions());
       if (attempt == ATTEMPTS
@@ -110,7 +112,7 @@ final class TopicCatalog implements AutoCloseable {
         return latest;
       }
       try {
-        Thread.sleep(PAUSE_MILLIS);
+        backoff.sleep();
       } catch (InterruptedException e) {
         throw interrupted(e);
       }

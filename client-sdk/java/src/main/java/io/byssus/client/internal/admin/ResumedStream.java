@@ -2,7 +2,7 @@ package io.byssus.client.internal.admin;
 
 import io.byssus.client.ByssusClientException;
 import io.byssus.client.calls.Attempt;
-import io.byssus.client.calls.Backoff;
+import io.byssus.client.calls.CallBackoff;
 import io.byssus.client.calls.CallFailure;
 import io.byssus.client.calls.CallTag;
 import io.byssus.client.calls.Calls;
@@ -33,7 +33,7 @@ public final class ResumedStream<Q, R> implements AutoCloseable {
   private final MethodDescriptor<Q, R> method;
   private final Supplier<Q> question;
   private final String requestId;
-  private final Backoff backoff;
+  private final CallBackoff backoff;
   private final long firstLimitNanos;
   private final LiveCalls.Call live = failure -> close();
   private final LinkedBlockingQueue<Event<Q, R>> arrived = new LinkedBlockingQueue<>();

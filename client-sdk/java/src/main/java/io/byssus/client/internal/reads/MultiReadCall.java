@@ -1,7 +1,7 @@
 package io.byssus.client.internal.reads;
 
 import com.google.protobuf.ByteString;
-import io.byssus.client.calls.Backoff;
+import io.byssus.client.calls.CallBackoff;
 import io.byssus.client.calls.CallFailure;
 import io.byssus.client.calls.Cancellations;
 import io.byssus.client.calls.LiveCalls;
@@ -31,7 +31,7 @@ final class MultiReadCall<Q, A, T> implements LiveCalls.Call {
   private final ReadPath path;
   private final String namespace;
   private final ReadTerms terms;
-  private final Backoff backoff;
+  private final CallBackoff backoff;
   private final CompletableFuture<T> result = new CompletableFuture<>();
 
   // Only ever changed by the one step that runs.

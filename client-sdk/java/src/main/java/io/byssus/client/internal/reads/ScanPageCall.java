@@ -4,7 +4,7 @@ import io.byssus.client.Scan;
 import io.byssus.client.ScanPage;
 import io.byssus.client.StoredRecord;
 import io.byssus.client.calls.Attempt;
-import io.byssus.client.calls.Backoff;
+import io.byssus.client.calls.CallBackoff;
 import io.byssus.client.calls.CallFailure;
 import io.byssus.client.calls.Dispatcher;
 import io.byssus.client.calls.LiveCalls;
@@ -28,7 +28,7 @@ final class ScanPageCall implements LiveCalls.Call {
   private final ReadTerms terms;
   private final ScanProgress progress;
   private final ScanFailures failures;
-  private final Backoff backoff;
+  private final CallBackoff backoff;
   private final CompletableFuture<ScanPage> result = new CompletableFuture<>();
 
   // Only ever changed by the one step that runs.

@@ -6,7 +6,7 @@ import com.google.protobuf.ByteString;
 import io.byssus.client.ByssusClientException;
 import io.byssus.client.Key;
 import io.byssus.client.StoredRecord;
-import io.byssus.client.calls.Backoff;
+import io.byssus.client.calls.CallBackoff;
 import io.byssus.client.calls.CallFailure;
 import io.byssus.client.calls.Dispatcher;
 import io.byssus.client.calls.ResolvedNamespace;
@@ -33,7 +33,7 @@ public final class ShardScan {
   private final String namespace;
   private final int shard;
   private final Consumer<Piece> arrived;
-  private final Backoff backoff;
+  private final CallBackoff backoff;
   private ByteString pageToken = ByteString.EMPTY;
   private SessionView view = SessionView.NONE;
   private Dispatcher dispatcher;

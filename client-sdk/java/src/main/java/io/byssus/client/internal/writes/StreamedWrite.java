@@ -6,7 +6,7 @@ import io.byssus.client.Key;
 import io.byssus.client.StreamedWriter;
 import io.byssus.client.WriteListener;
 import io.byssus.client.WriteResult;
-import io.byssus.client.calls.Backoff;
+import io.byssus.client.calls.CallBackoff;
 import io.byssus.client.calls.CallFailure;
 import io.byssus.client.calls.Calls;
 import io.byssus.client.internal.Failures;
@@ -41,7 +41,7 @@ public final class StreamedWrite implements WriteHold.Owner {
   private List<WriteOperation> operations;
 
   private boolean underWay;
-  private Backoff backoff;
+  private CallBackoff backoff;
   private long retryAt;
   private WriteResult result;
   private ByssusClientException failure;

@@ -2,7 +2,7 @@ package io.byssus.client.internal.writes;
 
 import io.byssus.client.WriteResult;
 import io.byssus.client.calls.Attempt;
-import io.byssus.client.calls.Backoff;
+import io.byssus.client.calls.CallBackoff;
 import io.byssus.client.calls.CallFailure;
 import io.byssus.client.calls.Calls;
 import io.byssus.client.calls.Dispatcher;
@@ -37,7 +37,7 @@ final class WriteCall<Q> implements LiveCalls.Call, WriteHold.Owner {
   private final Calls calls;
   private final WriteRequest<Q> request;
   private final WriteTerms terms;
-  private final Backoff backoff;
+  private final CallBackoff backoff;
   private final WriteHold hold;
   private final CompletableFuture<WriteResult> result = new CompletableFuture<>();
 

@@ -2,7 +2,7 @@ package io.byssus.client.internal.writes;
 
 import io.byssus.client.StreamedWriter;
 import io.byssus.client.WriteResult;
-import io.byssus.client.calls.Backoff;
+import io.byssus.client.calls.CallBackoff;
 import io.byssus.client.calls.CallFailure;
 import io.byssus.client.calls.Calls;
 import io.byssus.client.calls.Dispatcher;
@@ -11,6 +11,7 @@ import io.byssus.client.calls.ResolvedNamespace;
 import io.byssus.client.calls.RetriedCall;
 import io.byssus.client.internal.WriteTerms;
 import io.byssus.client.stamps.OpenWrites;
+import io.byssus.clustermap.Threads;
 import io.byssus.model.ErrorCode;
 import io.byssus.proto.kv.v1.LoggedWrites;
 import io.byssus.proto.kv.v1.WriteResponse;
@@ -56,7 +57,7 @@ public final class WriterLoop implements LiveCalls.Call {
       new PriorityQueue<>((a, b) -> Long.compare(a.retryAt() - b.retryAt(), 0));
   private WriteStreamCall stream;
   private Dispatcher last;
-  private Backoff streamBackoff;
+  private CallBackoff streamBackoff;
   private long streamAt;
   private long sweepAt;
 
@@ -73,8 +74,7 @@ public final class WriterLoop implements LiveCalls.Call {
     this.streamBackoff = calls.backoff();
     this.streamAt = calls.now();
     this.sweepAt = calls.now();
-    this.thread = new Thread(this::run, "byssus-client-writer-" + namespace);
-    this.thread.setDaemon(true);
+    this.thread = Threads.unstarted("byssus-client-writer-" + namespace, this::run);
   }
 
   public void start() {

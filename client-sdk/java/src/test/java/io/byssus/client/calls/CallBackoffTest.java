@@ -4,22 +4,25 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.client.Seeds;
+import io.byssus.clustermap.Backoff;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.model.GrpcErrors;
 import io.grpc.Status;
+import java.time.Duration;
 import java.util.Random;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-final class BackoffTest {
-  private static final Backoff.Waits WAITS =
-      new Backoff.Waits(TimeUnit.MILLISECONDS.toNanos(10), TimeUnit.MILLISECONDS.toNanos(400));
-
+final class CallBackoffTest {
   private static final CallFailure UNREACHABLE =
       CallFailure.of(Status.UNAVAILABLE.asRuntimeException(), false);
 
   private final Random random = new Random(Seeds.next());
+
+  private CallBackoff backoff(int dispatchers) {
+    Backoff delays = new Backoff(Duration.ofMillis(10), Duration.ofMillis(400), random);
+    return new CallBackoff(delays, dispatchers, random);
+  }
 
   private static CallFailure named(ErrorCode code) {
     return CallFailure.of(GrpcErrors.toGrpc(new ByssusException(code, "test")), true);
@@ -33,7 +36,7 @@ final class BackoffTest {
 
   @Test
   void theWaitDoublesUpToItsBoundAndIsShortenedByHalfAtMost() {
-    Backoff backoff = new Backoff(WAITS, 1, random);
+    CallBackoff backoff = backoff(1);
     CallFailure failure = CallFailure.local(ErrorCode.NO_REPLICA, "test");
     for (long wait = 10; wait < 400; wait *= 2) {
       assertBetween(wait / 2, wait, backoff.next(failure));
@@ -45,14 +48,14 @@ final class BackoffTest {
 
   @Test
   void itIsNeverShorterThanTheDispatcherAsked() {
-    Backoff backoff = new Backoff(WAITS, 1, random);
+    CallBackoff backoff = backoff(1);
     assertBetween(500, 625, backoff.next(named(ErrorCode.SHARD_LAGGING)));
     assertBetween(250, 313, backoff.next(named(ErrorCode.LOG_UNAVAILABLE)));
   }
 
   @Test
   void theOtherDispatchersAreTriedWithoutAWait() {
-    Backoff backoff = new Backoff(WAITS, 3, random);
+    CallBackoff backoff = backoff(3);
     assertEquals(0, backoff.next(UNREACHABLE));
     assertEquals(0, backoff.next(named(ErrorCode.SHUTTING_DOWN)));
     assertBetween(5, 10, backoff.next(UNREACHABLE));
