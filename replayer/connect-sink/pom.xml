@@ -32,6 +32,17 @@
     <dependency>
       <groupId>io.byssus</groupId>
       <artifactId>byssus-tables</artifactId>
+      <exclusions>
+        <!-- The plug-in uses only the key formats. Its tests run without these, as a worker does. -->
+        <exclusion>
+          <groupId>io.byssus</groupId>
+          <artifactId>byssus-definitions</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>io.byssus</groupId>
+          <artifactId>byssus-runtime</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
 
     <!-- Every worker has these. -->
@@ -87,7 +98,6 @@
                   <include>com.fasterxml.jackson.core:jackson-core</include>
                 </includes>
                 <excludes>
-                  <exclude>io.grpc:grpc-services</exclude>
                   <exclude>com.google.code.findbugs:*</exclude>
                   <exclude>com.google.android:*</exclude>
                 </excludes>
