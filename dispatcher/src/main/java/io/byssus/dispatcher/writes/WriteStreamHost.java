@@ -4,6 +4,7 @@ import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.proto.kv.v1.WriteStreamRequest;
 import io.byssus.proto.kv.v1.WriteStreamResponse;
+import io.byssus.runtime.Await;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
@@ -23,6 +24,7 @@ public final class WriteStreamHost implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(WriteStreamHost.class);
   private static final Duration SWEEP = Duration.ofMillis(500);
   private static final Duration END_LIMIT = Duration.ofSeconds(8);
+  private static final Duration END_POLL = Duration.ofMillis(10);
 
   private final WriteParts parts;
   private final Set<WriteStream> streams = new HashSet<>();
@@ -67,7 +69,6 @@ public final class WriteStreamHost implements AutoCloseable {
   private void gone(WriteStream stream) {
     synchronized (streams) {
       streams.remove(stream);
-      streams.notifyAll();
     }
   }
 
@@ -99,16 +100,8 @@ public final class WriteStreamHost implements AutoCloseable {
       stopping = true;
     }
     all().forEach(stream -> stream.end(Optional.of(stopping())));
-    long end = System.nanoTime() + END_LIMIT.toNanos();
-    synchronized (streams) {
-      long left = END_LIMIT.toNanos();
-      while (!streams.isEmpty() && left > 0) {
-        TimeUnit.NANOSECONDS.timedWait(streams, left);
-        left = end - System.nanoTime();
-      }
-      if (!streams.isEmpty()) {
-        log.warn("Streams of writes are cut off by the stop: open={}", streams.size());
-      }
+    if (!Await.until(END_LIMIT, END_POLL, () -> open() == 0)) {
+      log.warn("Streams of writes are cut off by the stop: open={}", open());
     }
   }
 }

@@ -11,7 +11,6 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
  * Copies records that are no records of Byssus to the dead-letter topic, at least once. The copy's
@@ -25,7 +24,6 @@ public final class DeadLetterAppender implements AutoCloseable {
   /** Opens the topic. Never waits for Kafka. */
   public DeadLetterAppender(KafkaClients config, String topic) {
     Map<String, Object> settings = new HashMap<>();
-    settings.put("client.id", "byssus-dead-letters");
     settings.put("acks", "all");
     settings.put("enable.idempotence", true);
     settings.put("buffer.memory", 16L * 1024 * 1024);
@@ -34,9 +32,7 @@ public final class DeadLetterAppender implements AutoCloseable {
     settings.put("delivery.timeout.ms", 30_000);
     settings.put("request.timeout.ms", 10_000);
     this.topic = topic;
-    this.producer =
-        new KafkaProducer<>(
-            config.with(settings), new ByteArraySerializer(), new ByteArraySerializer());
+    this.producer = config.producer("byssus-dead-letters", settings);
   }
 
   /** Copies one record; completes when the copy is durable. */

@@ -1,12 +1,12 @@
 package io.byssus.wal;
 
+import io.byssus.runtime.kafka.KafkaClients;
 import java.time.Duration;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.apache.kafka.clients.producer.Callback;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
  * A producer for one Kafka cluster and no other: when it meets another it ends itself, on its own
@@ -32,11 +32,14 @@ final class GuardedProducer {
    * @param clusterId the cluster
    * @param foreign is told of another one, on the producer's thread; must not block
    */
-  GuardedProducer(Map<String, Object> settings, String clusterId, Consumer<String> foreign) {
+  GuardedProducer(
+      KafkaClients kafka,
+      Map<String, Object> settings,
+      String clusterId,
+      Consumer<String> foreign) {
     this.foreign = foreign;
     this.producer =
-        new KafkaProducer<>(
-            settings, new ByteArraySerializer(), new ClusterIdGuard(clusterId, this::metForeign));
+        kafka.producer("byssus-wal", settings, new ClusterIdGuard(clusterId, this::metForeign));
     this.made = producer;
     if (!usable) {
       producer.close(Duration.ZERO);

@@ -75,9 +75,10 @@ public final class KafkaWal implements Wal {
     for (int shard = 0; shard < shardCount; shard++) {
       gates[shard] = new ShardGate(shard, bytesInFlight);
     }
-    Map<String, Object> producerSettings = config.with(settings(encoding, shardCount));
+    Map<String, Object> producerSettings = settings(encoding, shardCount);
     this.producers =
-        new ProducerHost(() -> new GuardedProducer(producerSettings, clusterId, this::metForeign));
+        new ProducerHost(
+            () -> new GuardedProducer(config, producerSettings, clusterId, this::metForeign));
     this.times = new LogTimeReader(config, topic, shardCount, clock);
     this.probe =
         new LogProbe(
@@ -95,7 +96,6 @@ public final class KafkaWal implements Wal {
 
   private static Map<String, Object> settings(Map<String, Object> encoding, int shardCount) {
     Map<String, Object> settings = new HashMap<>();
-    settings.put("client.id", "byssus-wal");
     settings.put("acks", "all");
     settings.put("enable.idempotence", true);
     settings.put("linger.ms", 0);

@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DescribeClusterOptions;
 import org.apache.kafka.clients.admin.DescribeFeaturesOptions;
@@ -42,7 +43,7 @@ final class LogIdentityCheck<C> implements AutoCloseable {
   /** How long a look waits for the other shards' leaders once the first has answered. */
   private static final long STRAGGLERS_MILLIS = 300;
 
-  private final Map<String, Object> settings;
+  private final Supplier<Admin> newAdmin;
   private final LogIdentity expected;
   private final int shardCount;
   private final AclOperation right;
@@ -63,20 +64,18 @@ final class LogIdentityCheck<C> implements AutoCloseable {
       LogIdentity expected,
       int shardCount,
       AclOperation right) {
-    this.settings =
-        config.with(
-            Map.of(
-                "client.id",
-                clientId,
-                "request.timeout.ms",
-                CALL_TIMEOUT_MILLIS,
-                "default.api.timeout.ms",
-                CALL_TIMEOUT_MILLIS));
+    Map<String, Integer> timeouts =
+        Map.of(
+            "request.timeout.ms",
+            CALL_TIMEOUT_MILLIS,
+            "default.api.timeout.ms",
+            CALL_TIMEOUT_MILLIS);
+    this.newAdmin = () -> config.admin(clientId, timeouts);
     this.expected = expected;
     this.shardCount = shardCount;
     this.right = right;
     this.epochs = new LeaderEpochs(shardCount);
-    this.admin = Admin.create(settings);
+    this.admin = newAdmin.get();
   }
 
   /** What the last look saw is doubtful: the next one asks through a new client, if it can. */
@@ -181,7 +180,7 @@ final class LogIdentityCheck<C> implements AutoCloseable {
             .toList();
     if (renewal.isDue(leaders, heardDeposed, System.nanoTime())) {
       Admin last = admin;
-      admin = Admin.create(settings);
+      admin = newAdmin.get();
       // Its thread ends by itself; zero would be to wait for that without end.
       last.close(Duration.ofMillis(1));
     }

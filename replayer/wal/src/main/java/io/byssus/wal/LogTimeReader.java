@@ -57,7 +57,7 @@ final class LogTimeReader {
     for (int shard = 0; shard < shardCount; shard++) {
       question.put(new TopicPartition(topic, shard), OffsetSpec.maxTimestamp());
     }
-    Admin admin = Admin.create(config.with(Map.of("client.id", "byssus-wal-time")));
+    Admin admin = config.admin("byssus-wal-time");
     try {
       ListOffsetsResult answers =
           admin.listOffsets(question, new ListOffsetsOptions().timeoutMs(LIMIT_MILLIS));

@@ -24,7 +24,6 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.errors.WakeupException;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -79,9 +78,9 @@ final class ReplayLoop implements AutoCloseable {
     this.foreign = foreign;
     this.whenCaughtUp = whenCaughtUp;
     this.consumer =
-        new KafkaConsumer<>(
-            config.with(settings(name)),
-            new ByteArrayDeserializer(),
+        config.consumer(
+            "byssus-" + name,
+            settings(),
             new ClusterIdGuard(identity.getKafkaClusterId(), this::metForeign));
     this.loop =
         ServiceLoop.named(name)
@@ -91,12 +90,9 @@ final class ReplayLoop implements AutoCloseable {
     loop.start();
   }
 
-  private static Map<String, Object> settings(String name) {
+  private static Map<String, Object> settings() {
     Map<String, Object> settings = new HashMap<>();
-    settings.put("client.id", "byssus-" + name);
     settings.put("auto.offset.reset", "none");
-    settings.put("enable.auto.commit", false);
-    settings.put("allow.auto.create.topics", false);
     settings.put("isolation.level", "read_uncommitted");
     settings.put("check.crcs", true);
     settings.put("max.poll.records", 10_000);

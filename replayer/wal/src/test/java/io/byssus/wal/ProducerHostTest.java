@@ -21,7 +21,7 @@ class ProducerHostTest {
           () -> {
             made.incrementAndGet();
             return new GuardedProducer(
-                new KafkaClients("127.0.0.1:1").with(Map.of()), "cluster", foreign -> {});
+                new KafkaClients("127.0.0.1:1"), Map.of(), "cluster", foreign -> {});
           });
 
   @AfterEach

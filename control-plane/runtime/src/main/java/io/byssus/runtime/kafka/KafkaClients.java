@@ -9,6 +9,8 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.apache.kafka.common.serialization.Deserializer;
+import org.apache.kafka.common.serialization.Serializer;
 
 /**
  * Creates every Kafka client. The caller closes it. No method waits for Kafka.
@@ -99,8 +101,14 @@ public record KafkaClients(String bootstrapServers, Map<String, String> properti
 
   /** An idempotent producer with {@code acks=all}, unless {@code settings} override that. */
   public KafkaProducer<byte[], byte[]> producer(String clientId, Map<String, ?> settings) {
-    var bytes = new ByteArraySerializer();
-    return new KafkaProducer<>(merged(clientId, Map.of("acks", "all"), settings), bytes, bytes);
+    return producer(clientId, settings, new ByteArraySerializer());
+  }
+
+  /** A {@link #producer(String, Map) producer} with its own serializer for values. */
+  public KafkaProducer<byte[], byte[]> producer(
+      String clientId, Map<String, ?> settings, Serializer<byte[]> values) {
+    return new KafkaProducer<>(
+        merged(clientId, Map.of("acks", "all"), settings), new ByteArraySerializer(), values);
   }
 
   /** A {@link #producer(String, Map) producer} that blocks and retries for {@code timeout} each. */
@@ -120,6 +128,12 @@ public record KafkaClients(String bootstrapServers, Map<String, String> properti
    * brokers create topics.
    */
   public KafkaConsumer<byte[], byte[]> consumer(String clientId, Map<String, ?> settings) {
+    return consumer(clientId, settings, new ByteArrayDeserializer());
+  }
+
+  /** A {@link #consumer(String, Map) consumer} with its own deserializer for values. */
+  public KafkaConsumer<byte[], byte[]> consumer(
+      String clientId, Map<String, ?> settings, Deserializer<byte[]> values) {
     Map<String, Object> defaults =
         Map.of(
             "isolation.level",
@@ -130,8 +144,8 @@ public record KafkaClients(String bootstrapServers, Map<String, String> properti
             false,
             "allow.auto.create.topics",
             false);
-    var bytes = new ByteArrayDeserializer();
-    return new KafkaConsumer<>(merged(clientId, defaults, settings), bytes, bytes);
+    return new KafkaConsumer<>(
+        merged(clientId, defaults, settings), new ByteArrayDeserializer(), values);
   }
 
   private Map<String, Object> merged(

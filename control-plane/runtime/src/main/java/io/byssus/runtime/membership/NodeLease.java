@@ -49,6 +49,7 @@ public final class NodeLease implements AutoCloseable {
   private static final Duration REGISTER_LIMIT = Duration.ofSeconds(3);
   private static final Duration DEREGISTER_LIMIT = Duration.ofSeconds(2);
   private static final Duration PAUSE = Duration.ofMillis(500);
+  private static final Duration HELD_POLL = Duration.ofMillis(10);
 
   /** People wait for what replayers hear and report: a definition that was applied, and serves. */
   private static final Duration REPLAYERS_PAUSE = Duration.ofSeconds(1);
@@ -64,7 +65,7 @@ public final class NodeLease implements AutoCloseable {
   private final ServiceLoop loop;
   private final long startedNanos = System.nanoTime();
 
-  private final Object changed = new Object();
+  private final Object lock = new Object();
   private Optional<ByssusException> refusal = Optional.empty();
   private boolean refusalToldAsFault;
   private String failureTold = "";
@@ -75,8 +76,6 @@ public final class NodeLease implements AutoCloseable {
 
   /** Whether a registration was asked for whose answer has not come, so that it may hold. */
   private boolean unanswered;
-
-  private boolean closed;
 
   /**
    * Starts to register.
@@ -142,7 +141,7 @@ public final class NodeLease implements AutoCloseable {
 
   /** Whether the lease holds, by this process' clock. */
   public boolean held() {
-    synchronized (changed) {
+    synchronized (lock) {
       return registered && System.nanoTime() - renewedNanos < leaseNanos;
     }
   }
@@ -154,24 +153,15 @@ public final class NodeLease implements AutoCloseable {
    * that a person must see to, as long as that one does not renew it.
    */
   public Optional<ByssusException> refusal() {
-    synchronized (changed) {
+    synchronized (lock) {
       return refusal;
     }
   }
 
   /** Waits until the lease is held; false where it was not in time. */
   public boolean awaitHeld(Duration limit) throws InterruptedException {
-    long end = System.nanoTime() + limit.toNanos();
-    synchronized (changed) {
-      while (!held()) {
-        long remaining = end - System.nanoTime();
-        if (remaining <= 0 || closed) {
-          return false;
-        }
-        TimeUnit.NANOSECONDS.timedWait(changed, remaining);
-      }
-      return true;
-    }
+    Await.until(limit, HELD_POLL, () -> held() || !loop.isOpen());
+    return held();
   }
 
   private void step() {
@@ -196,7 +186,7 @@ public final class NodeLease implements AutoCloseable {
             .setHighestFormat(Formats.HIGHEST)
             .build();
     long asked = System.nanoTime();
-    synchronized (changed) {
+    synchronized (lock) {
       askedNanos = asked;
       unanswered = true;
     }
@@ -233,7 +223,7 @@ public final class NodeLease implements AutoCloseable {
   }
 
   private Duration failed(ByssusException error) {
-    synchronized (changed) {
+    synchronized (lock) {
       switch (error.code()) {
         case NOT_FOUND_IN_CLUSTER -> {
           log.info("The control plane asks to register again: node={}", node.getNodeId());
@@ -303,7 +293,7 @@ public final class NodeLease implements AutoCloseable {
   }
 
   private void renewed(long askedNanos, long leaseMillis) {
-    synchronized (changed) {
+    synchronized (lock) {
       registered = true;
       unanswered = false;
       refusal = Optional.empty();
@@ -311,24 +301,23 @@ public final class NodeLease implements AutoCloseable {
       leaseNanos = TimeUnit.MILLISECONDS.toNanos(leaseMillis);
       // Counted from before the call: the leader's lease ends later than this one, never earlier.
       renewedNanos = askedNanos;
-      changed.notifyAll();
     }
   }
 
   private boolean registered() {
-    synchronized (changed) {
+    synchronized (lock) {
       return registered;
     }
   }
 
   private boolean mayBeRegistered() {
-    synchronized (changed) {
+    synchronized (lock) {
       return registered || unanswered;
     }
   }
 
   private Duration callLimit() {
-    synchronized (changed) {
+    synchronized (lock) {
       Duration half = Duration.ofNanos(leaseNanos / 2);
       return half.compareTo(SHORTEST_CALL) < 0 ? SHORTEST_CALL : half;
     }
@@ -337,10 +326,6 @@ public final class NodeLease implements AutoCloseable {
   /** Gives the lease back, as far as the control plane can be reached within 2 s. */
   @Override
   public void close() {
-    synchronized (changed) {
-      closed = true;
-      changed.notifyAll();
-    }
     loop.close();
     if (!Thread.currentThread().isInterrupted() && mayBeRegistered()) {
       deregister();
