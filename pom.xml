@@ -21,10 +21,10 @@
 
   <!-- The leaves in dependency order: a module may depend only on modules above it. A test holds them to it. -->
   <modules>
+    <module>ops/testkit</module>
     <module>ops/kafka</module>
     <module>ops/mariadb</module>
     <module>ops/opensearch</module>
-    <module>ops/testkit</module>
     <module>proto</module>
     <module>client-sdk/cluster-map</module>
     <module>client-sdk/java</module>
@@ -55,6 +55,7 @@
     <module>ops/bench</module>
     <module>ops/distribution</module>
     <module>ops/system-tests</module>
+    <module>ops/integration</module>
   </modules>
 
   <properties>
@@ -103,17 +104,29 @@
     <errorprone.plugin>-XDcompilePolicy=simple</errorprone.plugin>
 
     <!-- Every test JVM. The protobuf flag silences JRaft's old generated code; RocksDB and netty load native code.
-         Most of them live for seconds: one quick compiler takes half of the processor's time that both take. -->
+         Most of them live for seconds: one quick compiler takes half of the processor's time that both take.
+         Skipping bytecode verification saves another 1.5 s each; the processes that tests start set their own flags. -->
     <test.heap>512m</test.heap>
     <test.log>WARN</test.log>
     <test.compiler>-XX:TieredStopAtLevel=1</test.compiler>
+    <test.verifier>-XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</test.verifier>
     <test.jvm.extra/>
+    <test.jvm.module/>
 
-    <!-- What takes minutes is tagged "faults" and runs with -Pfaults alone. Tests that repeat random runs use RandomRuns
-         of ops/testkit and are tagged "random": here they keep to their budgets, there they do all runs. -->
-    <excludedGroups>faults</excludedGroups>
+    <!-- Tags alone assign a test to a tier; *Test and *IT classes are treated alike.
+           no tag         mvn test              Surefire; SocketGuard in ops/testkit refuses sockets
+           integration    mvn verify            Failsafe, with the packaged jars on the class path
+           faults         mvn verify -Pfaults   Failsafe; takes precedence over "integration"
+         Surefire runs the selected tests that match test.surefire and Failsafe runs all other selected tests, so no
+         test can fall between them. Tests that use RandomRuns are also tagged "random": they keep to their time
+         budgets by default and do all runs with -Pfaults. -->
+    <test.selected>!faults</test.selected>
+    <test.surefire>!integration &amp; !faults</test.surefire>
+    <test.sockets>forbidden</test.sockets>
+    <test.deferred>false</test.deferred>
+    <skipITs>${test.deferred}</skipITs>
     <runs>budget</runs>
-    <argLine>-Xmx${test.heap} ${test.compiler} -DBYSSUS_LOG_LEVEL=${test.log} -Druns=${runs} -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED -Dcom.google.protobuf.use_unsafe_pre22_gencode ${test.jvm.extra}</argLine>
+    <argLine>-Xmx${test.heap} ${test.compiler} ${test.verifier} -DBYSSUS_LOG_LEVEL=${test.log} -Druns=${runs} -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED -Dcom.google.protobuf.use_unsafe_pre22_gencode ${test.jvm.extra} ${test.jvm.module}</argLine>
   </properties>
 
   <dependencyManagement>
@@ -632,6 +645,13 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>${surefire.version}</version>
           <configuration>
+            <includes>
+              <include>**/*Test.java</include>
+              <include>**/*IT.java</include>
+              <include>**/*Tests.java</include>
+            </includes>
+            <groups>(${test.selected}) &amp; (${test.surefire})</groups>
+            <argLine>${argLine} -Dsockets=${test.sockets}</argLine>
             <trimStackTrace>false</trimStackTrace>
           </configuration>
         </plugin>
@@ -639,6 +659,13 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>${surefire.version}</version>
           <configuration>
+            <includes>
+              <include>**/*Test.java</include>
+              <include>**/*IT.java</include>
+              <include>**/*Tests.java</include>
+            </includes>
+            <groups>(${test.selected}) &amp; !(${test.surefire})</groups>
+            <skipITs>${skipITs}</skipITs>
             <trimStackTrace>false</trimStackTrace>
           </configuration>
         </plugin>
@@ -829,9 +856,47 @@
       <!-- What takes minutes, in every module, and nothing else. -->
       <id>faults</id>
       <properties>
-        <groups>faults | random</groups>
-        <excludedGroups/>
+        <test.selected>faults | random</test.selected>
         <runs>all</runs>
+      </properties>
+    </profile>
+    <profile>
+      <!-- The module's Failsafe tests run in a project of their own; see ops/integration/pom.xml. A build with -pl
+           does not include that project, so there they run in the module itself. -->
+      <id>deferred-integration-tests</id>
+      <activation>
+        <file>
+          <exists>${basedir}/integration.xml</exists>
+        </file>
+      </activation>
+      <properties>
+        <test.deferred>${session.request.selectedProjects.empty}</test.deferred>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Failsafe ignores -DskipTests. -->
+      <id>skip-tests</id>
+      <activation>
+        <property>
+          <name>skipTests</name>
+        </property>
+      </activation>
+      <properties>
+        <skipITs>${skipTests}</skipITs>
+      </properties>
+    </profile>
+    <profile>
+      <!-- -Dtest=X runs X in Surefire even if it is an integration test, and runs nothing else. -->
+      <id>named-tests</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <test.surefire>any() | none()</test.surefire>
+        <test.sockets>allowed</test.sockets>
+        <skipITs>true</skipITs>
       </properties>
     </profile>
   </profiles>

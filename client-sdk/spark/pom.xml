@@ -21,6 +21,8 @@
     <spark.version>4.1.4</spark.version>
     <iceberg.version>1.12.0</iceberg.version>
     <test.heap>1g</test.heap>
+    <!-- As spark-submit sets it; Iceberg reads Parquet by Arrow. -->
+    <test.jvm.module>--add-opens=java.base/java.nio=ALL-UNNAMED</test.jvm.module>
     <shaded>io.byssus.spark.shaded</shaded>
   </properties>
 
@@ -89,13 +91,6 @@
 
   <build>
     <plugins>
-      <plugin>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <!-- As spark-submit sets it; Iceberg reads Parquet by Arrow. -->
-          <argLine>${argLine} --add-opens=java.base/java.nio=ALL-UNNAMED</argLine>
-        </configuration>
-      </plugin>
       <plugin>
         <artifactId>maven-shade-plugin</artifactId>
         <executions>
