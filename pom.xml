@@ -704,6 +704,10 @@
           </executions>
         </plugin>
         <plugin>
+          <artifactId>maven-antrun-plugin</artifactId>
+          <version>3.2.0</version>
+        </plugin>
+        <plugin>
           <artifactId>maven-assembly-plugin</artifactId>
           <version>3.8.0</version>
         </plugin>
@@ -800,6 +804,34 @@
               <rules>
                 <requireUpperBoundDeps/>
               </rules>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- Maven keeps the copy of a deleted resource. A stale service file would name a missing class. -->
+            <id>delete-stale-resources</id>
+            <phase>generate-resources</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <delete>
+                  <!-- JMH's annotation processor writes the two files in META-INF. -->
+                  <fileset dir="${project.build.outputDirectory}" erroronmissingdir="false"
+                           excludes="**/*.class META-INF/BenchmarkList META-INF/CompilerHints">
+                    <present present="srconly" targetdir="${project.basedir}/src/main/resources"/>
+                    <present present="srconly" targetdir="${project.basedir}/src/main/filtered"/>
+                  </fileset>
+                  <fileset dir="${project.build.testOutputDirectory}" erroronmissingdir="false" excludes="**/*.class">
+                    <present present="srconly" targetdir="${project.basedir}/src/test/resources"/>
+                  </fileset>
+                </delete>
+              </target>
             </configuration>
           </execution>
         </executions>

@@ -45,6 +45,34 @@
         <artifactId>maven-source-plugin</artifactId>
       </plugin>
       <plugin>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- protoc keeps the Java files of a removed message, and they no longer compile. If a .proto file or its
+                 folder has changed, this deletes all generated files and the generator's record of them. -->
+            <id>delete-stale-messages</id>
+            <phase>initialize</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <dependset>
+                  <sources>
+                    <fileset dir="${project.basedir}/src/main/protobuf"/>
+                    <dirset dir="${project.basedir}/src/main/protobuf"/>
+                  </sources>
+                  <targets>
+                    <fileset dir="${project.build.directory}" erroronmissingdir="false"
+                             includes="generated-sources/protobuf/** protobuf-maven-plugin/**/incremental-build-cache/**"/>
+                  </targets>
+                </dependset>
+              </target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <groupId>io.github.ascopes</groupId>
         <artifactId>protobuf-maven-plugin</artifactId>
         <configuration>

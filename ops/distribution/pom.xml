@@ -37,6 +37,11 @@
     </dependency>
 
     <dependency>
+      <groupId>io.byssus</groupId>
+      <artifactId>byssus-testkit</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
       <scope>test</scope>
@@ -78,6 +83,27 @@
                   </ignoreClasses>
                 </banDuplicateClasses>
               </rules>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <artifactId>maven-clean-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- The assembly only adds to its folder, which would keep the old jar of an upgraded library. -->
+            <id>delete-previous-folder</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>clean</goal>
+            </goals>
+            <configuration>
+              <excludeDefaultDirectories>true</excludeDefaultDirectories>
+              <filesets>
+                <fileset>
+                  <directory>${project.build.directory}/byssus-${project.version}</directory>
+                </fileset>
+              </filesets>
             </configuration>
           </execution>
         </executions>
