@@ -4,6 +4,8 @@ import io.byssus.clustermap.ClusterImage;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.proto.admin.v1.AdminServiceGrpc;
+import io.byssus.proto.admin.v1.CheckTopicsRequest;
+import io.byssus.proto.admin.v1.CheckTopicsResponse;
 import io.byssus.proto.admin.v1.CreateNamespaceRequest;
 import io.byssus.proto.admin.v1.CreateNamespaceResponse;
 import io.byssus.proto.admin.v1.DeleteNamespaceRequest;
@@ -32,10 +34,13 @@ import io.byssus.proto.admin.v1.PlanRebalanceRequest;
 import io.byssus.proto.admin.v1.PlanRebalanceResponse;
 import io.byssus.proto.admin.v1.RebalanceRequest;
 import io.byssus.proto.admin.v1.RebalanceResponse;
+import io.byssus.proto.admin.v1.RepairTopicsRequest;
+import io.byssus.proto.admin.v1.RepairTopicsResponse;
 import io.byssus.proto.admin.v1.SetQuotaRequest;
 import io.byssus.proto.admin.v1.SetQuotaResponse;
 import io.byssus.proto.admin.v1.SetReplicasRequest;
 import io.byssus.proto.admin.v1.SetReplicasResponse;
+import io.byssus.proto.admin.v1.TopicReport;
 import io.byssus.proto.admin.v1.UndeleteNamespaceByIdRequest;
 import io.byssus.proto.admin.v1.UndeleteNamespaceByIdResponse;
 import io.byssus.proto.admin.v1.UndeleteNamespaceRequest;
@@ -76,6 +81,7 @@ final class AdminService extends AdminServiceGrpc.AdminServiceImplBase {
   private final NamespaceAdmin namespaces;
   private final PlacementAdmin placement;
   private final QuotaAdmin quotas;
+  private final TopicAdmin topics;
   private final UpgradeLoop upgrade;
   private final Supplier<UUID> ids;
   private final LongSupplier nanos;
@@ -89,6 +95,7 @@ final class AdminService extends AdminServiceGrpc.AdminServiceImplBase {
       NamespaceAdmin namespaces,
       PlacementAdmin placement,
       QuotaAdmin quotas,
+      TopicAdmin topics,
       UpgradeLoop upgrade,
       Supplier<UUID> ids,
       LongSupplier nanos) {
@@ -99,6 +106,7 @@ final class AdminService extends AdminServiceGrpc.AdminServiceImplBase {
     this.namespaces = namespaces;
     this.placement = placement;
     this.quotas = quotas;
+    this.topics = topics;
     this.upgrade = upgrade;
     this.ids = ids;
     this.nanos = nanos;
@@ -111,7 +119,7 @@ final class AdminService extends AdminServiceGrpc.AdminServiceImplBase {
           ErrorCode.OVERLOADED, INIT_CALLS + " callers wait for the log already");
     }
     try {
-      long end = nanos.getAsLong() + initLimit().toNanos();
+      long end = nanos.getAsLong() + timeLeft().toNanos();
       ClusterImage image = leadership.require().image();
       if (request.getReplace() && image.cluster().isPresent() && image.namespaces().isEmpty()) {
         // It would come by itself, some seconds after all processes are up.
@@ -197,7 +205,7 @@ final class AdminService extends AdminServiceGrpc.AdminServiceImplBase {
     return new ByssusException(ErrorCode.SHUTTING_DOWN, "this member is stopping", e);
   }
 
-  private static Duration initLimit() {
+  private static Duration timeLeft() {
     Deadline deadline = Context.current().getDeadline();
     if (deadline == null) {
       return INIT_LIMIT;
@@ -332,6 +340,19 @@ final class AdminService extends AdminServiceGrpc.AdminServiceImplBase {
   public void getQuotaUsage(
       GetQuotaUsageRequest request, StreamObserver<GetQuotaUsageResponse> answer) {
     send(answer, quotas.usage(request));
+  }
+
+  @Override
+  public void checkTopics(CheckTopicsRequest request, StreamObserver<CheckTopicsResponse> answer) {
+    TopicReport report = topics.check(request.getSelection(), timeLeft());
+    send(answer, CheckTopicsResponse.newBuilder().setReport(report).build());
+  }
+
+  @Override
+  public void repairTopics(
+      RepairTopicsRequest request, StreamObserver<RepairTopicsResponse> answer) {
+    TopicReport report = topics.repair(request.getSelection(), timeLeft());
+    send(answer, RepairTopicsResponse.newBuilder().setReport(report).build());
   }
 
   private static <T> void send(StreamObserver<T> answer, T message) {

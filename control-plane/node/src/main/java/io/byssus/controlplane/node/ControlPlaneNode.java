@@ -133,6 +133,7 @@ public final class ControlPlaneNode implements AutoCloseable {
             new NamespaceAdmin(leadership, config.namespaceGrace()),
             new PlacementAdmin(leadership, placement),
             new QuotaAdmin(leadership, quotas, nanos),
+            new TopicAdmin(leadership, logProvisioner),
             upgrade,
             UUID::randomUUID,
             nanos);

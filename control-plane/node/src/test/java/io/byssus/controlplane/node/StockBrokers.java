@@ -1,0 +1,99 @@
+package io.byssus.controlplane.node;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Properties;
+import kafka.server.KafkaConfig;
+import kafka.server.KafkaRaftServer;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.metadata.storage.Formatter;
+import org.apache.kafka.server.common.MetadataVersion;
+
+/**
+ * Three brokers in this JVM with Kafka's defaults for topics: one copy, and creation on first use.
+ * Broker 1 is also the controller.
+ */
+final class StockBrokers implements AutoCloseable {
+  private static final int BROKERS = 3;
+
+  private final List<KafkaRaftServer> servers = new ArrayList<>();
+  // The controller's, then one for each broker.
+  private final List<Integer> ports = freePorts(BROKERS + 1);
+
+  StockBrokers(Path directory) throws Exception {
+    String clusterId = Uuid.randomUuid().toString();
+    for (int id = 1; id <= BROKERS; id++) {
+      String logs = directory.resolve("broker-" + id).toString();
+      new Formatter()
+          .setPrintStream(
+              new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8))
+          .setNodeId(id)
+          .setClusterId(clusterId)
+          .addDirectory(logs)
+          .setMetadataLogDirectory(logs)
+          .setControllerListenerName("CONTROLLER")
+          .setReleaseVersion(MetadataVersion.latestProduction())
+          .run();
+      var server =
+          new KafkaRaftServer(KafkaConfig.fromProps(settings(id, logs), false), Time.SYSTEM);
+      servers.add(server);
+      server.startup();
+    }
+  }
+
+  private Properties settings(int id, String logs) {
+    String clients = "PLAINTEXT://" + address(id);
+    Properties settings = new Properties();
+    settings.put("node.id", Integer.toString(id));
+    settings.put("log.dirs", logs);
+    settings.put("process.roles", id == 1 ? "broker,controller" : "broker");
+    settings.put("listeners", id == 1 ? clients + ",CONTROLLER://" + address(0) : clients);
+    settings.put("controller.listener.names", "CONTROLLER");
+    settings.put("controller.quorum.voters", "1@" + address(0));
+    settings.put("broker.heartbeat.interval.ms", "200");
+    settings.put("log.cleaner.dedupe.buffer.size", Integer.toString(2 << 20));
+    settings.put("log.index.size.max.bytes", Integer.toString(1 << 16));
+    return settings;
+  }
+
+  private static List<Integer> freePorts(int count) throws IOException {
+    if (count == 0) {
+      return new ArrayList<>();
+    }
+    try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      List<Integer> ports = freePorts(count - 1);
+      ports.add(socket.getLocalPort());
+      return ports;
+    }
+  }
+
+  private String address(int index) {
+    return "127.0.0.1:" + ports.get(index);
+  }
+
+  String bootstrapServers() {
+    return address(1);
+  }
+
+  /** Stops the running broker with the highest id. */
+  void stopLast() {
+    KafkaRaftServer server = servers.remove(servers.size() - 1);
+    server.shutdown();
+    server.awaitShutdown();
+  }
+
+  @Override
+  public void close() {
+    while (!servers.isEmpty()) {
+      stopLast();
+    }
+  }
+}
