@@ -5,6 +5,8 @@ import io.byssus.dispatcher.calls.LeaderCalls;
 import io.byssus.proto.admin.v1.AdminServiceGrpc;
 import io.byssus.proto.admin.v1.AdminServiceGrpc.AdminServiceBlockingStub;
 import io.byssus.proto.admin.v1.AdminServiceGrpc.AdminServiceImplBase;
+import io.byssus.proto.admin.v1.CheckTopicsRequest;
+import io.byssus.proto.admin.v1.CheckTopicsResponse;
 import io.byssus.proto.admin.v1.CreateNamespaceRequest;
 import io.byssus.proto.admin.v1.CreateNamespaceResponse;
 import io.byssus.proto.admin.v1.DeleteNamespaceRequest;
@@ -33,6 +35,8 @@ import io.byssus.proto.admin.v1.PlanRebalanceRequest;
 import io.byssus.proto.admin.v1.PlanRebalanceResponse;
 import io.byssus.proto.admin.v1.RebalanceRequest;
 import io.byssus.proto.admin.v1.RebalanceResponse;
+import io.byssus.proto.admin.v1.RepairTopicsRequest;
+import io.byssus.proto.admin.v1.RepairTopicsResponse;
 import io.byssus.proto.admin.v1.SetQuotaRequest;
 import io.byssus.proto.admin.v1.SetQuotaResponse;
 import io.byssus.proto.admin.v1.SetReplicasRequest;
@@ -45,8 +49,10 @@ import io.byssus.proto.admin.v1.UpdateNamespaceRequest;
 import io.byssus.proto.admin.v1.UpdateNamespaceResponse;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
+import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * The administration API, passed on to the control plane's leader and its answer passed back; only
@@ -63,10 +69,12 @@ final class AdminService extends AdminServiceImplBase {
 
   private final LeaderCalls leader;
   private final NamespaceSizer sizer;
+  private final Supplier<Set<String>> eventTopics;
 
-  AdminService(LeaderCalls leader, NamespaceSizer sizer) {
+  AdminService(LeaderCalls leader, NamespaceSizer sizer, Supplier<Set<String>> eventTopics) {
     this.leader = leader;
     this.sizer = sizer;
+    this.eventTopics = eventTopics;
   }
 
   @Override
@@ -181,6 +189,21 @@ final class AdminService extends AdminServiceImplBase {
   public void getQuotaUsage(
       GetQuotaUsageRequest request, StreamObserver<GetQuotaUsageResponse> caller) {
     passOn(AdminServiceBlockingStub::getQuotaUsage, request, caller);
+  }
+
+  @Override
+  public void checkTopics(CheckTopicsRequest request, StreamObserver<CheckTopicsResponse> caller) {
+    CheckTopicsRequest.Builder extended = request.toBuilder();
+    extended.getSelectionBuilder().addAllEventTopics(eventTopics.get());
+    passOn(AdminServiceBlockingStub::checkTopics, extended.build(), caller);
+  }
+
+  @Override
+  public void repairTopics(
+      RepairTopicsRequest request, StreamObserver<RepairTopicsResponse> caller) {
+    RepairTopicsRequest.Builder extended = request.toBuilder();
+    extended.getSelectionBuilder().addAllEventTopics(eventTopics.get());
+    passOn(AdminServiceBlockingStub::repairTopics, extended.build(), caller);
   }
 
   private <Q, T> void passOn(

@@ -231,7 +231,10 @@ final class DispatcherAssembly implements NodeRuntime.Assembly {
             node);
     List<BindableService> rarelyCalled = new ArrayList<>(families.services());
     rarelyCalled.addAll(
-        List.of(new AdminService(leader, sizer), new DefinitionService(leader), operations));
+        List.of(
+            new AdminService(leader, sizer, families::eventTopics),
+            new DefinitionService(leader),
+            operations));
     GrpcListener listener = listen(node, kv, new MapService(watches), rarelyCalled, loops);
     try {
       node.startLease(

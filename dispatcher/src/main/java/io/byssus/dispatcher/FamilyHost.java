@@ -4,6 +4,7 @@ import io.byssus.clustermap.ClusterImage;
 import io.byssus.clustermap.ControlPlaneClient;
 import io.byssus.definitions.family.DispatcherContext;
 import io.byssus.definitions.family.Families;
+import io.byssus.definitions.family.Family;
 import io.byssus.definitions.family.StoreReads;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.runtime.node.NodeRuntime;
@@ -12,7 +13,9 @@ import io.micrometer.core.instrument.MeterRegistry;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /** Creates the gRPC services of the feature families, and closes their streams at shutdown. */
 final class FamilyHost implements DispatcherContext {
@@ -44,6 +47,13 @@ final class FamilyHost implements DispatcherContext {
     return Families.load().stream()
         .flatMap(family -> family.dispatcherServices(this).stream())
         .toList();
+  }
+
+  /** The event topics of all families; see {@link Family#eventTopics}. */
+  Set<String> eventTopics() {
+    return Families.load().stream()
+        .flatMap(family -> family.eventTopics(this).stream())
+        .collect(Collectors.toSet());
   }
 
   /** Registers the stream hosts for shutdown. Call it after the listener is registered. */

@@ -9,6 +9,7 @@ import io.byssus.client.admin.Quota;
 import io.byssus.client.admin.QuotaUsage;
 import io.byssus.client.admin.RebalancePlan;
 import io.byssus.client.admin.ShardDescription;
+import io.byssus.client.admin.TopicReport;
 import io.byssus.client.calls.Calls;
 import io.byssus.client.calls.Durations;
 import io.byssus.client.internal.admin.AdminCodec;
@@ -353,6 +354,25 @@ public final class AdminClient {
             deadline,
             AdminServiceGrpc.getGetQuotaUsageMethod(),
             GetQuotaUsageRequest.newBuilder().setNamespace(namespace).build()));
+  }
+
+  /** Of the cluster's Kafka topics and {@code others}, those with less replication than the log. */
+  public TopicReport checkTopics(List<String> others) {
+    var method = AdminServiceGrpc.getCheckTopicsMethod();
+    return AdminCodec.topics(
+        client.call(deadline, method, AdminCodec.checkTopics(others)).getReport());
+  }
+
+  /**
+   * Takes the next step that raises the topics of {@link #checkTopics} to the log's replication.
+   * Repeat it until it returns no topic.
+   *
+   * @throws InvalidRequestException if fewer brokers are running than the log has copies
+   */
+  public TopicReport repairTopics(List<String> others) {
+    var method = AdminServiceGrpc.getRepairTopicsMethod();
+    return AdminCodec.topics(
+        client.call(deadline, method, AdminCodec.repairTopics(others)).getReport());
   }
 
   private static <P, T> List<T> pages(

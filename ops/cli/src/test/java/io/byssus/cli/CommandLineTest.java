@@ -40,6 +40,14 @@ class CommandLineTest {
   }
 
   @Test
+  void theStatusOfAReleaseThatCannotCheckTopicsSaysSoAndStaysWell() {
+    assertExit(0, run("admin", "status"));
+    assertTrue(
+        text().contains("note: the replication of the Kafka topics was not checked"), text());
+    assertTrue(text().contains("upgrade the control plane"), text());
+  }
+
+  @Test
   void whatIsPutIsGotByteForByte() {
     assertExit(0, run("kv", "put", "t", "P/plain", "hello"));
     assertEquals("shard 0, position 1/42\n", text());

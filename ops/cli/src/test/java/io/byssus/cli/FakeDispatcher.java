@@ -11,6 +11,8 @@ import io.byssus.model.Position;
 import io.byssus.proto.admin.v1.AdminServiceGrpc.AdminServiceImplBase;
 import io.byssus.proto.admin.v1.CreateNamespaceRequest;
 import io.byssus.proto.admin.v1.CreateNamespaceResponse;
+import io.byssus.proto.admin.v1.DescribeClusterRequest;
+import io.byssus.proto.admin.v1.DescribeClusterResponse;
 import io.byssus.proto.admin.v1.ListNamespacesRequest;
 import io.byssus.proto.admin.v1.ListNamespacesResponse;
 import io.byssus.proto.admin.v1.ListNodesRequest;
@@ -265,6 +267,18 @@ final class FakeDispatcher implements AutoCloseable {
           .setRulesVersion(1)
           .setCreatedMs(1_700_000_000_000L)
           .build();
+    }
+
+    @Override
+    public void describeCluster(
+        DescribeClusterRequest request, StreamObserver<DescribeClusterResponse> observer) {
+      answer(
+          observer,
+          DescribeClusterResponse.newBuilder()
+              .setReplicationFactor(1)
+              .setLogReady(true)
+              .setPlaced(true)
+              .build());
     }
 
     @Override

@@ -32,6 +32,7 @@ public final class AdminCommand {
         .addSubcommand(new AdminRebalanceCommand(streams))
         .addSubcommand(new AdminRebalanceCommand.Plan(streams))
         .addSubcommand(new AdminReplicasCommand(streams))
+        .addSubcommand(new AdminRepairTopicsCommand(streams))
         .addSubcommand(new AdminFinishUpgradeCommand(streams))
         .addSubcommand(new AdminClusterCommand(streams))
         .addSubcommand(NamespacesCommand.create(streams))

@@ -7,6 +7,8 @@ import io.byssus.cli.core.ExitCodes;
 import io.byssus.cli.core.Output;
 import io.byssus.cli.core.Streams;
 import io.byssus.client.ByssusClient;
+import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
@@ -23,6 +25,9 @@ import picocli.CommandLine.Mixin;
     },
     footer = {"", "Example:", "  byssus admin status"})
 final class AdminStatusCommand implements Callable<Integer> {
+  // The status must arrive promptly while Kafka is down.
+  private static final Duration TOPICS_TIMEOUT = Duration.ofSeconds(5);
+
   private final Streams streams;
 
   @Mixin private Connection connection;
@@ -36,11 +41,13 @@ final class AdminStatusCommand implements Callable<Integer> {
   public Integer call() {
     List<ClusterHealth.Finding> findings;
     try (ByssusClient client = connection.open()) {
+      Duration timeout = Collections.min(List.of(TOPICS_TIMEOUT, connection.timeout()));
       findings =
           ClusterHealth.of(
               client.admin().describeCluster(),
               client.admin().listNodes(),
-              client.admin().listShards());
+              client.admin().listShards(),
+              () -> client.admin().withDeadline(timeout).checkTopics(List.of()));
     }
     boolean well =
         findings.stream().allMatch(finding -> finding.weight() == ClusterHealth.Weight.NOTE);

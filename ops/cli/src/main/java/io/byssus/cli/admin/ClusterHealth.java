@@ -1,20 +1,24 @@
 package io.byssus.cli.admin;
 
+import io.byssus.client.ByssusClientException;
 import io.byssus.client.admin.ClusterDescription;
 import io.byssus.client.admin.NodeDescription;
 import io.byssus.client.admin.NodeRole;
 import io.byssus.client.admin.ReplicaDescription;
 import io.byssus.client.admin.ReplicaState;
 import io.byssus.client.admin.ShardDescription;
+import io.byssus.client.admin.TopicReport;
+import io.byssus.model.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** What is wrong with a cluster, the gravest first, and what to do about each. Pure. */
+/** What is wrong with a cluster, the gravest first, and what to do about each. */
 final class ClusterHealth {
   private static final int MOST_NAMED = 5;
 
@@ -48,13 +52,22 @@ final class ClusterHealth {
     this.shards = shards;
   }
 
+  /**
+   * @param topics is called only if the log is ready; its failure becomes a note
+   */
   static List<Finding> of(
-      ClusterDescription cluster, List<NodeDescription> nodes, List<ShardDescription> shards) {
+      ClusterDescription cluster,
+      List<NodeDescription> nodes,
+      List<ShardDescription> shards,
+      Supplier<TopicReport> topics) {
     ClusterHealth health = new ClusterHealth(cluster, nodes, shards);
     health.lookAtTheBeginning();
     health.lookAtMembers();
     health.lookAtNodes();
     health.lookAtShards();
+    if (cluster.logReady()) {
+      health.checkTopics(topics);
+    }
     health.lookAtTheUpgrade();
     return health.findings.stream().sorted((a, b) -> a.weight().compareTo(b.weight())).toList();
   }
@@ -187,6 +200,40 @@ final class ClusterHealth {
               : what.replaceFirst("^has ", "have ").replaceFirst("^is ", "are ");
       found(weight, shown(numbers) + " " + said, next);
     }
+  }
+
+  private void checkTopics(Supplier<TopicReport> topics) {
+    TopicReport report;
+    try {
+      report = topics.get();
+    } catch (ByssusClientException e) {
+      found(
+          Weight.NOTE,
+          "the replication of the Kafka topics was not checked: " + e.getMessage(),
+          e.code() == ErrorCode.NOT_SUPPORTED
+              ? "upgrade the control plane and the dispatchers"
+              : "check that Kafka is up; 'byssus admin repair-topics --dry-run' waits longer");
+      return;
+    }
+    List<String> names = report.topics().stream().map(TopicReport.Topic::name).toList();
+    if (!names.isEmpty()) {
+      found(
+          Weight.RISK,
+          count(names.size(), "Kafka topic")
+              + " below the log's "
+              + replication(report)
+              + ": "
+              + listed(names),
+          "'byssus admin repair-topics' raises them; with --dry-run it lists them");
+    }
+  }
+
+  /** The log's replication in words. */
+  static String replication(TopicReport report) {
+    return "replication factor "
+        + report.logReplicationFactor()
+        + " and min.insync.replicas "
+        + report.logMinInsyncReplicas();
   }
 
   private void lookAtTheUpgrade() {

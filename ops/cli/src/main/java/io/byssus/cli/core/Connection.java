@@ -56,6 +56,11 @@ public final class Connection {
     return client();
   }
 
+  /** The value of {@code --timeout}. */
+  public Duration timeout() {
+    return timeout;
+  }
+
   private void requireListener(ErrorCode code, String consequence) {
     if (timeout.isZero()) {
       throw new ParameterException(spec.commandLine(), "--timeout must be above 0");

@@ -10,16 +10,20 @@ import io.byssus.client.admin.NodeRole;
 import io.byssus.client.admin.ReplicaDescription;
 import io.byssus.client.admin.ReplicaState;
 import io.byssus.client.admin.ShardDescription;
+import io.byssus.client.admin.TopicReport;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 class ClusterHealthTest {
   private ClusterDescription cluster = cluster(true, 2);
   private final List<NodeDescription> nodes = new ArrayList<>();
   private final List<ShardDescription> shards = new ArrayList<>();
+
+  private Supplier<TopicReport> topics = () -> new TopicReport(3, 2, List.of());
 
   ClusterHealthTest() {
     for (String id : List.of("cp-1", "cp-2", "cp-3")) {
@@ -50,7 +54,7 @@ class ClusterHealthTest {
   }
 
   private List<ClusterHealth.Finding> findings() {
-    return ClusterHealth.of(cluster, nodes, shards);
+    return ClusterHealth.of(cluster, nodes, shards, topics);
   }
 
   private void assertFirst(Weight weight, String part) {
@@ -102,6 +106,19 @@ class ClusterHealthTest {
     assertFirst(Weight.NOTE, "s2 cannot be emptied: each shard needs 2 servers, and 1 may");
     nodes.add(node("s3", NodeRole.SERVER, true));
     assertEquals(List.of(), findings());
+  }
+
+  @Test
+  void aTopicBelowTheLogIsARiskWithItsCommand() {
+    topics =
+        () ->
+            new TopicReport(
+                3, 2, List.of(new TopicReport.Topic("shop.connect.offset", 1, 1, false)));
+    assertFirst(
+        Weight.RISK,
+        "1 Kafka topic below the log's replication factor 3 and min.insync.replicas 2:"
+            + " shop.connect.offset");
+    assertTrue(findings().get(0).next().contains("byssus admin repair-topics"));
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.byssus.definitions.family;
 import io.byssus.definitions.DefinitionKind;
 import io.grpc.BindableService;
 import java.util.List;
+import java.util.Set;
 
 /**
  * The registration point of a feature family: its kinds of definitions, its gRPC services and the
@@ -19,6 +20,14 @@ public interface Family {
   /** Creates the family's public gRPC services. Called once by each dispatcher. */
   default List<BindableService> dispatcherServices(DispatcherContext context) {
     return List.of();
+  }
+
+  /**
+   * The Kafka topics with names chosen by users that the family creates if they are missing. A
+   * dispatcher calls this to have their replication checked.
+   */
+  default Set<String> eventTopics(DispatcherContext context) {
+    return Set.of();
   }
 
   /** Creates the gRPC services that the family serves in each replayer. */

@@ -10,13 +10,18 @@ import io.byssus.client.admin.RebalancePlan;
 import io.byssus.client.admin.ReplicaDescription;
 import io.byssus.client.admin.ReplicaState;
 import io.byssus.client.admin.ShardDescription;
+import io.byssus.client.admin.TopicReport;
 import io.byssus.model.Formats;
 import io.byssus.model.Position;
+import io.byssus.proto.admin.v1.CheckTopicsRequest;
 import io.byssus.proto.admin.v1.DescribeClusterResponse;
 import io.byssus.proto.admin.v1.GetQuotaUsageResponse;
 import io.byssus.proto.admin.v1.InitClusterRequest;
 import io.byssus.proto.admin.v1.PlanRebalanceResponse;
+import io.byssus.proto.admin.v1.RepairTopicsRequest;
 import io.byssus.proto.admin.v1.SetQuotaRequest;
+import io.byssus.proto.admin.v1.TopicSelection;
+import java.util.List;
 import java.util.Optional;
 
 /** Between the messages of the admin API and the values that users see. */
@@ -137,5 +142,35 @@ public final class AdminCodec {
       case HALTED -> ReplicaState.HALTED;
       case REPLICA_STATE_UNSPECIFIED, UNRECOGNIZED -> ReplicaState.UNKNOWN;
     };
+  }
+
+  /** Converts a topic report. */
+  public static TopicReport topics(io.byssus.proto.admin.v1.TopicReport report) {
+    return new TopicReport(
+        report.getLogReplicationFactor(),
+        report.getLogMinInsyncReplicas(),
+        report.getTopicsList().stream()
+            .map(
+                t ->
+                    new TopicReport.Topic(
+                        t.getTopic(),
+                        t.getReplicationFactor(),
+                        t.getMinInsyncReplicas(),
+                        t.getCopying()))
+            .toList());
+  }
+
+  /** The request to check the cluster's topics and these. */
+  public static CheckTopicsRequest checkTopics(List<String> others) {
+    return CheckTopicsRequest.newBuilder()
+        .setSelection(TopicSelection.newBuilder().addAllTopics(others))
+        .build();
+  }
+
+  /** The request to repair the cluster's topics and these. */
+  public static RepairTopicsRequest repairTopics(List<String> others) {
+    return RepairTopicsRequest.newBuilder()
+        .setSelection(TopicSelection.newBuilder().addAllTopics(others))
+        .build();
   }
 }
