@@ -19,6 +19,7 @@
     <!-- Outside of a git checkout these stay. -->
     <git.commit.id.describe>unknown</git.commit.id.describe>
     <git.commit.time>unknown</git.commit.time>
+    <java-diff-utils.version>4.18</java-diff-utils.version>
   </properties>
 
   <dependencies>
@@ -57,6 +58,11 @@
     <dependency>
       <groupId>org.apache.commons</groupId>
       <artifactId>commons-csv</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.github.java-diff-utils</groupId>
+      <artifactId>java-diff-utils</artifactId>
+      <version>${java-diff-utils.version}</version>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
