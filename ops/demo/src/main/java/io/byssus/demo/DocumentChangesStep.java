@@ -7,12 +7,10 @@ import io.byssus.mariadb.EmbeddedMariaDb;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.concurrent.TimeUnit;
 
 /** Changes rows of several tables by SQL, and waits for documents to show it. */
 final class DocumentChangesStep {
   private static final int CHANGES = 50;
-  private static final long POLL_MILLIS = 2;
 
   private final DemoScreen screen;
   private final Summary summary;
@@ -67,16 +65,12 @@ final class DocumentChangesStep {
     }
     statement.executeUpdate(
         "UPDATE actor SET first_name = '" + name + "' WHERE actor_id = " + actor);
-    long committed = System.nanoTime();
-    while (!films
-        .get(Key.of(film))
-        .filter(record -> record.valueUtf8().contains(name + " "))
-        .isPresent()) {
-      if (System.nanoTime() - committed > Patience.STILL.toNanos()) {
-        throw new CheckFailed("film " + film + " does not show " + name + " in time");
-      }
-      TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
-    }
-    return System.nanoTime() - committed;
+    return Patience.awaitReadable(
+        "the name " + name + " in film " + film,
+        () ->
+            films
+                .get(Key.of(film))
+                .filter(record -> record.valueUtf8().contains(name + " "))
+                .isPresent());
   }
 }

@@ -9,6 +9,7 @@ import io.byssus.client.StoredRecord;
 import io.byssus.client.definitions.DefinitionDescription;
 import io.byssus.client.definitions.PartDescription;
 import io.byssus.mariadb.EmbeddedMariaDb;
+import io.byssus.runtime.Await;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -21,7 +22,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /** Has views built, and compares each of their documents with the database's own answer. */
@@ -54,13 +54,11 @@ final class DocumentsStep {
     long begin = System.nanoTime();
     client.definitions().apply(yaml);
     for (String view : VIEWS) {
-      DefinitionDescription built = client.definitions().get("View", view);
-      while (built.serving().isEmpty()) {
-        if (System.nanoTime() - begin > Patience.STILL.toNanos()) {
-          throw new CheckFailed("the view " + view + " is not served in time: " + errors(built));
-        }
-        TimeUnit.NANOSECONDS.sleep(POLL.toNanos());
-        built = client.definitions().get("View", view);
+      Await.Poll<DefinitionDescription, RuntimeException> built =
+          () -> client.definitions().get("View", view);
+      if (!Await.until(Patience.STILL, POLL, () -> built.get().serving().isPresent())) {
+        throw new CheckFailed(
+            "the view " + view + " is not served in time: " + errors(built.get()));
       }
     }
     summary.measured("2 views, from the file to readable documents", System.nanoTime() - begin);
@@ -82,15 +80,11 @@ final class DocumentsStep {
       statement.execute("USE sakila");
       statement.execute("SET group_concat_max_len = 1000000");
       for (String view : VIEWS) {
-        long end = System.nanoTime() + ARRIVAL.toNanos();
         Map<String, JsonNode> rows = answer(statement, view);
-        Map<String, JsonNode> found = documents(view);
-        while (!found.equals(rows)) {
-          if (System.nanoTime() - end > 0) {
-            throw new CheckFailed(view + ": " + difference(rows, found));
-          }
-          TimeUnit.NANOSECONDS.sleep(POLL.toNanos());
-          found = documents(view);
+        Map<String, JsonNode> found =
+            Await.value(ARRIVAL, POLL, () -> documents(view), rows::equals);
+        if (!found.equals(rows)) {
+          throw new CheckFailed(view + ": " + difference(rows, found));
         }
         screen.line(String.format("%,d %s, such as %s", rows.size(), view, rows.get("1")));
         documents += rows.size();

@@ -3,6 +3,9 @@ package io.byssus.demo;
 import io.byssus.cluster.ExitCleanUp;
 import io.byssus.cluster.ThrowAwayFolder;
 import io.byssus.kafka.EmbeddedKafka;
+import io.byssus.runtime.kafka.KafkaClients;
+import io.byssus.runtime.kafka.Replication;
+import io.byssus.runtime.kafka.Topics;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -10,17 +13,9 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntPredicate;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.admin.OffsetSpec;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
  * The demo of event ingestion: a topic with most of its bytes in one partition is read by Spark's
@@ -103,7 +98,7 @@ public final class IngestionDemo {
     Differences differences = new Differences();
     Map<String, Long> missing = new HashMap<>(expected);
     for (String line : found) {
-      String[] hour = line.split("\t");
+      String[] hour = line.split("\t", -1);
       long events = Long.parseLong(hour[1]);
       Long wanted = missing.remove(hour[0]);
       if (wanted == null || events != wanted || Long.parseLong(hour[2]) != events) {
@@ -118,41 +113,29 @@ public final class IngestionDemo {
     screen.line(String.format("%,d events in %d hours, each once", all, expected.size()));
   }
 
-  private static void createTopic(String kafka) throws InterruptedException {
-    try (Admin admin = Admin.create(Map.of("bootstrap.servers", kafka))) {
-      admin
-          .createTopics(List.of(new NewTopic(TOPIC, Optional.of(PARTITIONS), Optional.empty())))
-          .all()
-          .get();
-      // It answers before the broker hosts it, and the first records would be lost.
-      Map<TopicPartition, OffsetSpec> ends = new HashMap<>();
-      for (int partition = 0; partition < PARTITIONS; partition++) {
-        ends.put(new TopicPartition(TOPIC, partition), OffsetSpec.latest());
-      }
-      admin.listOffsets(ends).all().get();
-    } catch (ExecutionException e) {
-      throw new CheckFailed("the topic was not created: " + e.getCause().getMessage(), e);
+  private static void createTopic(String kafka) {
+    try (Topics topics = new KafkaClients(kafka).topics("demo")) {
+      topics.create(TOPIC, PARTITIONS, Map.of(), Replication.BROKER_DEFAULT);
     }
   }
 
   /** Large events go to partition 0, as if their key were one customer's. */
   private void send(String kafka, WebEvents events, IntPredicate which) {
     AtomicReference<Exception> failure = new AtomicReference<>();
-    ByteArraySerializer bytes = new ByteArraySerializer();
     long[] sent = new long[PARTITIONS];
     int count = 0;
-    Map<String, Object> settings =
-        Map.of("bootstrap.servers", kafka, "batch.size", 512 << 10, "linger.ms", 20);
-    try (KafkaProducer<byte[], byte[]> producer = new KafkaProducer<>(settings, bytes, bytes)) {
+    Map<String, Object> settings = Map.of("batch.size", 512 << 10, "linger.ms", 20);
+    try (var producer = new KafkaClients(kafka).producer("demo-events", settings)) {
       for (int number = 0; number < events.count(); number++) {
         if (which.test(number)) {
           WebEvents.Event event = events.event(number);
           int partition = event.large() ? 0 : 1 + number % (PARTITIONS - 1);
           sent[partition] += event.json().length;
           count++;
-          producer.send(
-              new ProducerRecord<>(TOPIC, partition, null, event.json()),
-              (written, failed) -> failure.compareAndSet(null, failed));
+          var unused =
+              producer.send(
+                  new ProducerRecord<>(TOPIC, partition, null, event.json()),
+                  (written, failed) -> failure.compareAndSet(null, failed));
         }
       }
     }

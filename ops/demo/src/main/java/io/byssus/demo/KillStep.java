@@ -4,14 +4,14 @@ import io.byssus.client.ByssusClientException;
 import io.byssus.client.Key;
 import io.byssus.client.Namespace;
 import io.byssus.cluster.ClusterProcesses;
+import io.byssus.clustermap.Threads;
+import io.byssus.runtime.Await;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGenerator.SplittableGenerator;
@@ -54,8 +54,7 @@ final class KillStep {
       Namespace visits,
       SplittableGenerator random)
       throws InterruptedException {
-    ExecutorService clients =
-        Executors.newFixedThreadPool(WRITERS + READERS, task -> new Thread(task, "demo-load"));
+    ExecutorService clients = Threads.pool("demo-load", WRITERS + READERS);
     List<Future<?>> running = new ArrayList<>();
     long begin = System.nanoTime();
     long killedAt;
@@ -86,11 +85,8 @@ final class KillStep {
 
   /** For so long, and on a slow machine until every reader has had an answer or nothing moves. */
   private static void letRun(Duration least, Latencies reads) throws InterruptedException {
-    TimeUnit.NANOSECONDS.sleep(least.toNanos());
-    long end = System.nanoTime() + Patience.STILL.toNanos();
-    while (reads.count() < READERS && System.nanoTime() - end < 0) {
-      TimeUnit.NANOSECONDS.sleep(POLL.toNanos());
-    }
+    Await.pause(least);
+    Await.until(Patience.STILL, POLL, () -> reads.count() >= READERS);
   }
 
   private void tell(long nanosBefore, long nanos) {

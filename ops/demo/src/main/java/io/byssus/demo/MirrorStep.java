@@ -10,6 +10,7 @@ import io.byssus.client.definitions.DefinitionDescription;
 import io.byssus.client.definitions.GenerationDescription;
 import io.byssus.client.definitions.PartDescription;
 import io.byssus.mariadb.EmbeddedMariaDb;
+import io.byssus.runtime.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.sql.Connection;
@@ -24,7 +25,7 @@ import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** Has tables mirrored, and compares the mirror with them. */
@@ -54,14 +55,13 @@ final class MirrorStep {
     yaml.lines().filter(line -> !line.isBlank()).forEach(screen::line);
     long begin = System.nanoTime();
     client.definitions().apply(yaml);
-    long end = begin + Patience.STILL.toNanos();
-    DefinitionDescription sink = client.definitions().get("Sink", SINK);
-    while (sink.serving().map(GenerationDescription::namespaces).orElse(Map.of()).size() < tables) {
-      if (System.nanoTime() - end > 0) {
-        throw new CheckFailed("the tables are not served in time: " + errors(sink));
-      }
-      TimeUnit.NANOSECONDS.sleep(POLL.toNanos());
-      sink = client.definitions().get("Sink", SINK);
+    Predicate<DefinitionDescription> served =
+        sink ->
+            sink.serving().map(GenerationDescription::namespaces).orElse(Map.of()).size() >= tables;
+    DefinitionDescription sink =
+        Await.value(Patience.STILL, POLL, () -> client.definitions().get("Sink", SINK), served);
+    if (!served.test(sink)) {
+      throw new CheckFailed("the tables are not served in time: " + errors(sink));
     }
     summary.measured(
         tables + " tables, from the file to readable records", System.nanoTime() - begin);
@@ -109,7 +109,7 @@ final class MirrorStep {
         if (System.nanoTime() - end > 0) {
           throw different;
         }
-        TimeUnit.NANOSECONDS.sleep(POLL.toNanos());
+        Await.pause(POLL);
       }
     }
   }

@@ -2,8 +2,10 @@ package io.byssus.demo;
 
 import io.byssus.client.ByssusClient;
 import io.byssus.client.RetryPolicy;
+import io.byssus.runtime.Await;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /**
  * How long the demo waits. The whole takes as long as the machine needs; only where nothing moves
@@ -24,5 +26,18 @@ final class Patience {
         .adminDeadline(STILL)
         .retryPolicy(RetryPolicy.defaults().withAttemptTimeout(STILL.dividedBy(4)))
         .build();
+  }
+
+  /**
+   * Waits until a change can be read, polling often enough to measure its latency.
+   *
+   * @return the time waited, in nanoseconds
+   */
+  static long awaitReadable(String change, BooleanSupplier readable) throws InterruptedException {
+    long begin = System.nanoTime();
+    if (!Await.until(STILL, Duration.ofMillis(2), readable::getAsBoolean)) {
+      throw new CheckFailed(change + " cannot be read in time");
+    }
+    return System.nanoTime() - begin;
   }
 }

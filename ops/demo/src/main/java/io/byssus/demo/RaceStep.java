@@ -8,12 +8,12 @@ import io.byssus.client.Namespace;
 import io.byssus.client.ReadOptions;
 import io.byssus.client.StoredRecord;
 import io.byssus.client.WriteOptions;
+import io.byssus.clustermap.Threads;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -61,8 +61,7 @@ final class RaceStep {
   /** How long all runners took, nanoseconds. */
   private static long race(List<String> dispatchers, String namespace, Consumer<Namespace> runner)
       throws InterruptedException {
-    ExecutorService runners =
-        Executors.newFixedThreadPool(CLIENTS, task -> new Thread(task, "demo-race"));
+    ExecutorService runners = Threads.pool("demo-race", CLIENTS);
     List<Future<?>> running = new ArrayList<>();
     long begin = System.nanoTime();
     try {

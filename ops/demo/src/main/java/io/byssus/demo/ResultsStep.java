@@ -10,6 +10,7 @@ import io.byssus.client.ScanAllCursor;
 import io.byssus.client.StoredRecord;
 import io.byssus.client.definitions.PartDescription;
 import io.byssus.client.signals.MemberPage;
+import io.byssus.runtime.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Clock;
@@ -17,7 +18,6 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
 
 /** Compares all results with a plain computation, and shows some. */
@@ -100,7 +100,7 @@ final class ResultsStep {
       if (System.nanoTime() - end > 0) {
         throw new CheckFailed(name + " is not as it should be: " + different);
       }
-      TimeUnit.NANOSECONDS.sleep(POLL.toNanos());
+      Await.pause(POLL);
     }
   }
 

@@ -9,13 +9,11 @@ import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.concurrent.TimeUnit;
 
 /** Changes rows by SQL, waits for each change to be readable, and kills a replayer meanwhile. */
 final class RowChangesStep {
   private static final int CHANGES = 200;
   private static final String VICTIM = "replayer-1";
-  private static final long POLL_MILLIS = 2;
 
   private final DemoScreen screen;
   private final Summary summary;
@@ -45,7 +43,8 @@ final class RowChangesStep {
       int deleted = statement.executeUpdate("DELETE FROM sakila.payment WHERE payment_id % 7 = 0");
       statement.executeUpdate("UPDATE sakila.customer SET active = 1 - active");
       change(statement, 1, "while a replayer is dead");
-      awaitAbsent(Key.of("16044"));
+      Patience.awaitReadable(
+          "the deletion of payment 16044", () -> payments.get(Key.of("16044")).isEmpty());
       summary.measured(
           "the same across the death of a replayer, at the longest", System.nanoTime() - killed);
       screen.line(
@@ -71,28 +70,10 @@ final class RowChangesStep {
       throws SQLException, InterruptedException {
     statement.executeUpdate(
         "UPDATE sakila.film SET title = '" + title + "' WHERE film_id = " + film);
-    long committed = System.nanoTime();
     String expected = "\"title\":\"" + title + "\"";
-    while (!films
-        .get(Key.of(Integer.toString(film)))
-        .filter(record -> record.valueUtf8().contains(expected))
-        .isPresent()) {
-      pause(committed, "the change of film " + film);
-    }
-    return System.nanoTime() - committed;
-  }
-
-  private void awaitAbsent(Key payment) throws InterruptedException {
-    long begin = System.nanoTime();
-    while (payments.get(payment).isPresent()) {
-      pause(begin, "the deletion of payment 16044");
-    }
-  }
-
-  private static void pause(long begin, String what) throws InterruptedException {
-    if (System.nanoTime() - begin > Patience.STILL.toNanos()) {
-      throw new CheckFailed(what + " cannot be read in time");
-    }
-    TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+    Key key = Key.of(Integer.toString(film));
+    return Patience.awaitReadable(
+        "the change of film " + film,
+        () -> films.get(key).filter(record -> record.valueUtf8().contains(expected)).isPresent());
   }
 }

@@ -1,6 +1,8 @@
 package io.byssus.bench.cases;
 
 import io.byssus.bench.stage.CapturedDatabase;
+import io.byssus.clustermap.Threads;
+import io.byssus.runtime.Await;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -104,7 +106,7 @@ final class CaptureProbes {
               work.run();
               return null;
             });
-    new Thread(task, name).start();
+    Threads.start(name, task);
     return task;
   }
 
@@ -114,7 +116,7 @@ final class CaptureProbes {
       long end = System.nanoTime() + length.toNanos();
       long every = (long) (LOAD_ROWS * TimeUnit.SECONDS.toNanos(1) / perSecond);
       for (long due = System.nanoTime(); due < end; due += every) {
-        TimeUnit.NANOSECONDS.sleep(due - System.nanoTime());
+        Await.pauseUntil(due);
         rows.write(LOAD_ROWS);
       }
     };
@@ -129,7 +131,7 @@ final class CaptureProbes {
       found.next();
       long id = found.getLong(1);
       for (long due = System.nanoTime(); !load.isDone(); due += EVERY_NANOS) {
-        TimeUnit.NANOSECONDS.sleep(due - System.nanoTime());
+        Await.pauseUntil(due);
         id++;
         // It may arrive before the database has answered; until then it counts from its beginning.
         committed.put(id, System.nanoTime());

@@ -14,6 +14,8 @@ import io.byssus.bench.stage.SignalCluster;
 import io.byssus.bench.stage.Stage;
 import io.byssus.cluster.JavaCommand;
 import io.byssus.cluster.JvmShape;
+import io.byssus.clustermap.Threads;
+import io.byssus.runtime.Await;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
@@ -141,19 +143,17 @@ final class Signals {
             () -> {
               long every = (long) (LOAD_EVENTS * TimeUnit.SECONDS.toNanos(1) / perSecond);
               for (long due = System.nanoTime(); due < end; due += every) {
-                TimeUnit.NANOSECONDS.sleep(due - System.nanoTime());
+                Await.pauseUntil(due);
                 cluster.events().write(LOAD_EVENTS);
               }
               return null;
             });
-    new Thread(load, "bench-load").start();
+    Threads.start("bench-load", load);
     Histogram latencies = new Histogram(2);
     while (!load.isDone()) {
       long begin = System.nanoTime();
       long number = cluster.events().write(1);
-      while (!cluster.isReadable(number)) {
-        TimeUnit.MILLISECONDS.sleep(2);
-      }
+      Await.until(Await.FOREVER, Duration.ofMillis(2), () -> cluster.isReadable(number));
       latencies.recordValue(System.nanoTime() - begin);
     }
     load.get();

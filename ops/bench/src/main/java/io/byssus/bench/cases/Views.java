@@ -10,9 +10,9 @@ import io.byssus.bench.stage.OrderChanges;
 import io.byssus.bench.stage.OrderChanges.Shape;
 import io.byssus.bench.stage.Stage;
 import io.byssus.bench.stage.ViewCluster;
+import io.byssus.runtime.Await;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 /** Materialised views: from changed rows until their documents can be read. */
 final class Views {
@@ -21,7 +21,7 @@ final class Views {
   private static final Tables TO_MANY = new Tables("many", new Shape(CHANGES, 4_000, true));
   private static final Tables SMALL = new Tables("small", new Shape(CHANGES, 1, false));
   private static final Tables LARGE = new Tables("large", new Shape(500_000, 1, false));
-  private static final int PROBE_MILLIS = 10;
+  private static final Duration PROBE_INTERVAL = Duration.ofMillis(10);
 
   /** Rounds of changes before the engine's own warm-up, which ends too soon for five JVMs. */
   private static final int WARM_UPS = 6;
@@ -138,7 +138,7 @@ final class Views {
         probes.percentile(
             percentile,
             ids -> {
-              TimeUnit.MILLISECONDS.sleep(PROBE_MILLIS);
+              Await.pause(PROBE_INTERVAL);
               orders.readable(probes.open()).forEach(ids::accept);
             },
             load);

@@ -14,6 +14,7 @@ import io.byssus.client.Acknowledgement;
 import io.byssus.client.Namespace;
 import io.byssus.client.StreamedWriter;
 import io.byssus.client.WriterOptions;
+import io.byssus.clustermap.Threads;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.FutureTask;
@@ -91,7 +92,7 @@ final class Visibility {
     FutureTask<Histogram> load =
         new FutureTask<>(
             () -> new OpenLoop(others, perSecond * (1 - TELLING), MOST_IN_FLIGHT).run(length));
-    new Thread(load, "bench-load").start();
+    Threads.start("bench-load", load);
     Histogram told = new OpenLoop(telling, perSecond * TELLING, MOST_IN_FLIGHT).run(length);
     load.get();
     return micros(told);

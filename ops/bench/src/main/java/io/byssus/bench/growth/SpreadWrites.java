@@ -6,10 +6,10 @@ import io.byssus.bench.stage.SpreadRecords;
 import io.byssus.client.OperationOptions;
 import io.byssus.client.StreamedWriter;
 import io.byssus.client.WriterOptions;
+import io.byssus.clustermap.Threads;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -33,8 +33,7 @@ final class SpreadWrites implements Running {
   private final SpreadRecords records;
   private final Semaphore room;
   private final long keysOfNamespace;
-  private final ExecutorService ending =
-      Executors.newSingleThreadExecutor(task -> new Thread(task, "ending-streams"));
+  private final ExecutorService ending = Threads.pool("ending-streams", 1);
   private StreamedWriter writer;
   private long written;
 

@@ -5,9 +5,10 @@ import io.byssus.client.Namespace;
 import io.byssus.client.StoredRecord;
 import io.byssus.cluster.JvmShape;
 import io.byssus.mariadb.EmbeddedMariaDb;
+import io.byssus.runtime.Await;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.LongConsumer;
 import java.util.stream.LongStream;
@@ -16,7 +17,7 @@ import java.util.stream.LongStream;
 public final class CapturingCluster implements AutoCloseable {
   private static final int LAST_ROWS = 200;
   private static final int NEXT_PROBES = 100;
-  private static final int PROBE_MILLIS = 10;
+  private static final Duration PROBE_INTERVAL = Duration.ofMillis(10);
   private static final String SOURCE =
       """
       apiVersion: byssus/v1
@@ -88,7 +89,7 @@ public final class CapturingCluster implements AutoCloseable {
    * second, as that costs the cluster, too.
    */
   public void probes(LongConsumer ids) throws InterruptedException {
-    TimeUnit.MILLISECONDS.sleep(PROBE_MILLIS);
+    Await.pause(PROBE_INTERVAL);
     List<Key> next =
         LongStream.range(probe, probe + NEXT_PROBES)
             .mapToObj(id -> Key.of("1", Long.toString(id)))

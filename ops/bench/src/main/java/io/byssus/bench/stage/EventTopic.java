@@ -1,20 +1,15 @@
 package io.byssus.bench.stage;
 
+import io.byssus.runtime.kafka.KafkaClients;
+import io.byssus.runtime.kafka.Replication;
+import io.byssus.runtime.kafka.Topics;
 import java.nio.charset.StandardCharsets;
-import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
-import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /** A topic of events of web users, each with the next number. Thread-safe. */
 public final class EventTopic implements AutoCloseable {
@@ -31,30 +26,17 @@ public final class EventTopic implements AutoCloseable {
   private long count;
 
   /** Creates the topic. */
-  public EventTopic(String bootstrap) throws ExecutionException, InterruptedException {
+  public EventTopic(String bootstrap) {
     create(bootstrap, NAME);
-    var bytes = new ByteArraySerializer();
     producer =
-        new KafkaProducer<>(
-            Map.of("bootstrap.servers", bootstrap, "linger.ms", 2, "batch.size", 1 << 17),
-            bytes,
-            bytes);
+        new KafkaClients(bootstrap)
+            .producer("bench-events", Map.of("linger.ms", 2, "batch.size", 1 << 17));
   }
 
   /** Creates a topic with as many partitions. */
-  public static void create(String bootstrap, String topic)
-      throws ExecutionException, InterruptedException {
-    try (Admin admin = Admin.create(Map.of("bootstrap.servers", bootstrap))) {
-      admin
-          .createTopics(List.of(new NewTopic(topic, Optional.of(PARTITIONS), Optional.empty())))
-          .all()
-          .get();
-      Map<TopicPartition, OffsetSpec> ends = new HashMap<>();
-      for (int p = 0; p < PARTITIONS; p++) {
-        ends.put(new TopicPartition(topic, p), OffsetSpec.latest());
-      }
-      // It answers before the broker hosts it, and the first records would be lost.
-      admin.listOffsets(ends).all().get();
+  public static void create(String bootstrap, String topic) {
+    try (Topics topics = new KafkaClients(bootstrap).topics("bench")) {
+      topics.create(topic, PARTITIONS, Map.of(), Replication.BROKER_DEFAULT);
     }
   }
 

@@ -1,10 +1,10 @@
 package io.byssus.bench.stage;
 
+import io.byssus.clustermap.Threads;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntConsumer;
@@ -23,7 +23,7 @@ final class Lanes {
    */
   static void run(int steps, IntConsumer step) throws ExecutionException, InterruptedException {
     AtomicInteger next = new AtomicInteger();
-    ExecutorService threads = Executors.newFixedThreadPool(Math.min(AT_ONCE, steps));
+    ExecutorService threads = Threads.pool("bench-lane", Math.min(AT_ONCE, steps));
     try {
       List<Future<?>> lanes = new ArrayList<>();
       for (int i = 0; i < Math.min(AT_ONCE, steps); i++) {

@@ -2,12 +2,12 @@ package io.byssus.bench.stage;
 
 import io.byssus.bench.engine.NotInstalledException;
 import io.byssus.bench.stage.MetricsReader.Metrics;
+import io.byssus.clustermap.Threads;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -24,13 +24,7 @@ public final class MemoryWatcher implements AutoCloseable {
   private final Consumer<String> told;
   private final long begin = System.nanoTime();
   private final List<Sample> samples = new ArrayList<>();
-  private final ScheduledExecutorService clock =
-      Executors.newSingleThreadScheduledExecutor(
-          task -> {
-            Thread thread = new Thread(task, "memory-watcher");
-            thread.setDaemon(true);
-            return thread;
-          });
+  private final ScheduledExecutorService clock = Threads.scheduler("memory-watcher", 1);
   private Exception failure;
 
   /**

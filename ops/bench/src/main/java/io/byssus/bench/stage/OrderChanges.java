@@ -2,6 +2,7 @@ package io.byssus.bench.stage;
 
 import io.byssus.client.Key;
 import io.byssus.client.Namespace;
+import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.tables.RowKey;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
@@ -14,7 +15,6 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
  * Changes of orders, and the documents that they must lead to. They are written into their topics
@@ -56,12 +56,9 @@ public final class OrderChanges implements AutoCloseable {
    * @param captured whether rows lie where a change source puts them; else where Kafka does
    */
   OrderChanges(String kafka, String topics, boolean captured, Shape shape, Namespace documents) {
-    var bytes = new ByteArraySerializer();
     this.producer =
-        new KafkaProducer<>(
-            Map.of("bootstrap.servers", kafka, "linger.ms", 20, "batch.size", 1 << 17),
-            bytes,
-            bytes);
+        new KafkaClients(kafka)
+            .producer("bench-orders", Map.of("linger.ms", 20, "batch.size", 1 << 17));
     this.topics = topics;
     this.captured = captured;
     this.shape = shape;

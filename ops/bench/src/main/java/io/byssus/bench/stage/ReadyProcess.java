@@ -2,6 +2,7 @@ package io.byssus.bench.stage;
 
 import io.byssus.cluster.ChildProcess;
 import io.byssus.cluster.JavaCommand;
+import io.byssus.runtime.Await;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -9,13 +10,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.locks.LockSupport;
 
 /** A process that says on a line of its own, beginning with {@code ready}, when it serves. */
 public final class ReadyProcess implements AutoCloseable {
   private static final String READY = "ready ";
   private static final Duration LIMIT = Duration.ofSeconds(60);
-  private static final long POLL_NANOS = 5_000_000;
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
   private static final int LINES = 200;
 
   private final ChildProcess process;
@@ -41,21 +41,14 @@ public final class ReadyProcess implements AutoCloseable {
       throws IOException, InterruptedException, TimeoutException {
     ChildProcess process = new ChildProcess(name, log);
     process.start(words, environment);
-    long limit = System.nanoTime() + LIMIT.toNanos();
-    Optional<String> ready = readyLine(process);
+    Optional<String> ready;
     try {
-      while (ready.isEmpty()) {
-        if (!process.isAlive()) {
-          throw new IOException(name + " has ended by itself: " + process.logTail(LINES));
-        }
-        if (System.nanoTime() > limit) {
-          throw new TimeoutException(name + " is not ready after " + LIMIT);
-        }
-        LockSupport.parkNanos(POLL_NANOS);
-        if (Thread.interrupted()) {
-          throw new InterruptedException();
-        }
-        ready = readyLine(process);
+      Await.until(LIMIT, POLL_INTERVAL, () -> !process.isAlive() || readyLine(process).isPresent());
+      ready = readyLine(process);
+      if (ready.isEmpty() && process.isAlive()) {
+        throw new TimeoutException(name + " is not ready after " + LIMIT);
+      } else if (ready.isEmpty()) {
+        throw new IOException(name + " has ended by itself: " + process.logTail(LINES));
       }
     } catch (IOException | InterruptedException | TimeoutException e) {
       process.close();

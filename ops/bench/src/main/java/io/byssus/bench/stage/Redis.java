@@ -4,6 +4,7 @@ import io.byssus.bench.ceilings.RedisLanes;
 import io.byssus.bench.engine.NotInstalledException;
 import io.byssus.bench.load.Records;
 import io.byssus.cluster.ChildProcess;
+import io.byssus.runtime.Await;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
@@ -14,14 +15,14 @@ import java.time.Duration;
 import java.util.AbstractList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.locks.LockSupport;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** A Redis of this machine's own packages, in memory only, with the same records. */
 public final class Redis implements AutoCloseable {
   private static final String PROGRAM = "redis-server";
   private static final Duration LIMIT = Duration.ofSeconds(10);
-  private static final long POLL_NANOS = 20_000_000;
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
   private static final int BATCH = 1_000;
   private static final int LOADERS = 8;
 
@@ -120,17 +121,19 @@ public final class Redis implements AutoCloseable {
     return RedisLanes.request(words);
   }
 
-  private RedisLanes connectWhenReady() throws IOException {
-    long limit = System.nanoTime() + LIMIT.toNanos();
-    while (true) {
-      try {
-        return connect(LOADERS);
-      } catch (ConnectException e) {
-        if (System.nanoTime() > limit || !process.isAlive()) {
-          throw new IOException("Redis does not start: " + process.logTail(LOADERS), e);
-        }
-        LockSupport.parkNanos(POLL_NANOS);
+  private RedisLanes connectWhenReady() throws IOException, InterruptedException {
+    return Await.present(LIMIT, POLL_INTERVAL, this::tryConnect)
+        .orElseThrow(() -> new IOException("Redis does not start: " + process.logTail(LOADERS)));
+  }
+
+  private Optional<RedisLanes> tryConnect() throws IOException {
+    try {
+      return Optional.of(connect(LOADERS));
+    } catch (ConnectException e) {
+      if (process.isAlive()) {
+        return Optional.empty();
       }
+      throw new IOException("Redis has exited: " + process.logTail(LOADERS), e);
     }
   }
 

@@ -10,6 +10,7 @@ import io.byssus.client.definitions.GenerationDescription;
 import io.byssus.cluster.ClusterProcesses;
 import io.byssus.cluster.JvmShape;
 import io.byssus.cluster.NodeRole;
+import io.byssus.runtime.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,7 +18,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 
@@ -25,7 +25,7 @@ import java.util.function.BooleanSupplier;
 final class ReplayerCluster implements AutoCloseable {
   static final ReadOptions EVENTUAL = ReadOptions.defaults().withConsistency(Consistency.EVENTUAL);
 
-  private static final long PAUSE_MILLIS = 50;
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
   private static final Duration LIMIT = Duration.ofMinutes(5);
 
   private final Closing open;
@@ -117,12 +117,8 @@ final class ReplayerCluster implements AutoCloseable {
 
   static void await(BooleanSupplier arrived, String problem)
       throws InterruptedException, TimeoutException {
-    long end = System.nanoTime() + LIMIT.toNanos();
-    while (!arrived.getAsBoolean()) {
-      if (System.nanoTime() - end > 0) {
-        throw new TimeoutException(problem + " within " + LIMIT);
-      }
-      TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
+    if (!Await.until(LIMIT, POLL_INTERVAL, arrived::getAsBoolean)) {
+      throw new TimeoutException(problem + " within " + LIMIT);
     }
   }
 

@@ -7,6 +7,7 @@ import io.byssus.client.OperationOptions;
 import io.byssus.client.admin.ConflictRule;
 import io.byssus.client.admin.NamespaceSettings;
 import io.byssus.cluster.JvmShape;
+import io.byssus.clustermap.Threads;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.Statement;
@@ -121,7 +122,7 @@ public final class ViewCluster implements AutoCloseable {
     joins.add(new BareJoin(cluster.kafka(), name + "-", shape.toMany(), name));
     var closed = new AtomicBoolean();
     FutureTask<Void> sink = new FutureTask<>(() -> carry(name, closed));
-    new Thread(sink, "bench-sink").start();
+    Threads.start("bench-sink", sink);
     joins.<AutoCloseable>add(
         () -> {
           closed.set(true);

@@ -1,5 +1,6 @@
 package io.byssus.cli.core;
 
+import io.byssus.clustermap.Threads;
 import io.byssus.runtime.config.HostPort;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -16,7 +17,6 @@ import java.util.concurrent.CompletionService;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -39,14 +39,7 @@ final class EndpointProbe {
    */
   static Optional<String> problem(List<HostPort> endpoints, Duration limit)
       throws InterruptedException {
-    ExecutorService threads =
-        Executors.newFixedThreadPool(
-            endpoints.size(),
-            task -> {
-              Thread thread = new Thread(task, "endpoint-probe");
-              thread.setDaemon(true);
-              return thread;
-            });
+    ExecutorService threads = Threads.pool("endpoint-probe", endpoints.size());
     try {
       CompletionService<Look> looks = new ExecutorCompletionService<>(threads);
       Map<HostPort, String> problems = new LinkedHashMap<>();

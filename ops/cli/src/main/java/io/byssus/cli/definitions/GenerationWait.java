@@ -7,6 +7,7 @@ import io.byssus.client.definitions.DefinitionDescription;
 import io.byssus.client.definitions.GenerationDescription;
 import io.byssus.client.definitions.GenerationState;
 import io.byssus.client.definitions.PartDescription;
+import io.byssus.runtime.Await;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,7 +21,7 @@ import java.util.stream.Collectors;
 
 /** Waits until generations serve, and says on standard error what it waits for. */
 final class GenerationWait {
-  private static final long POLL_MILLIS = 500;
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
   private static final long PAUSE_NANOS = Duration.ofSeconds(2).toNanos();
 
   /** Replayers hear of a generation with their next heartbeat, and report with the one after it. */
@@ -103,7 +104,7 @@ final class GenerationWait {
                         + "' shows how far it is"));
         return ExitCodes.UNAVAILABLE;
       }
-      Thread.sleep(POLL_MILLIS);
+      Await.pause(POLL_INTERVAL);
     }
   }
 
