@@ -24,11 +24,26 @@ final class SourceRules {
       Pattern.compile(
           "(Base|Abstract)[A-Z].*|.*(Impl|Manager|Utils?|Helpers?|Common|Info|Data|Processor)");
 
-  private static final Pattern WALL_CLOCK_OR_SLEEP =
-      Pattern.compile(
-          "\\bThread\\s*\\.\\s*sleep\\b"
-              + "|\\bSystem\\s*\\.\\s*currentTimeMillis\\b"
-              + "|\\bTimeUnit\\s*\\.\\s*\\w+\\s*\\.\\s*sleep\\b");
+  /** A job that main code does in one place. */
+  enum Mechanism {
+    THREAD(
+        "creates a thread; use ServiceLoop or Threads",
+        "new Thread\\s*\\(|Executors\\s*\\.\\s*new|new (Scheduled)?ThreadPoolExecutor"),
+    SLEEP("sleeps; use Await or Backoff", "(Thread|SECONDS)\\s*\\.\\s*sleep\\b"),
+    WALL_CLOCK("reads the wall clock; take a Clock", "System\\s*\\.\\s*currentTimeMillis\\b"),
+    KAFKA_CLIENT(
+        "creates a Kafka client; use KafkaClients",
+        "new Kafka(Producer|Consumer)\\b|Admin(Client)?\\s*\\.\\s*create\\b"),
+    TOPIC("creates a topic; use Topics", "\\bcreateTopics\\s*\\(|new NewTopic\\b");
+
+    private final String advice;
+    private final Pattern pattern;
+
+    Mechanism(String advice, String pattern) {
+      this.advice = advice;
+      this.pattern = Pattern.compile(pattern);
+    }
+  }
 
   private SourceRules() {}
 
@@ -127,13 +142,15 @@ final class SourceRules {
     return violations;
   }
 
-  /** Logic takes its clock as an argument and waits for conditions. */
-  static List<String> sleepsAndWallClocks(List<JavaSource> sources, Set<String> allowed) {
+  /** Only the allowed files and folders do by hand what a shared class is there for. */
+  static List<String> handMade(
+      Mechanism mechanism, List<JavaSource> sources, List<String> allowed) {
     return violating(
         sources,
         source ->
-            !allowed.contains(source.path()) && WALL_CLOCK_OR_SLEEP.matcher(source.code()).find(),
-        "sleeps, or reads the wall clock, in the middle of logic");
+            allowed.stream().noneMatch(source.path()::startsWith)
+                && mechanism.pattern.matcher(source.code()).find(),
+        mechanism.advice);
   }
 
   static List<String> tooLong(List<JavaSource> sources) {

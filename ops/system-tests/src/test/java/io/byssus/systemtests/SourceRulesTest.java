@@ -2,6 +2,7 @@ package io.byssus.systemtests;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.byssus.systemtests.SourceRules.Mechanism;
 import io.byssus.systemtests.SourceTree.Module;
 import java.util.List;
 import java.util.Set;
@@ -104,11 +105,32 @@ class SourceRulesTest {
     var clock = source("C.java", "long f() { return System\n.currentTimeMillis(); }");
     var talks = source("T.java", "/** No Thread.sleep here. */ String s = \"Thread.sleep\";");
     var allowed = source("A.java", "void f() { Thread.sleep(1); }");
+    var all = List.of(sleeps, naps, clock, talks, allowed);
+
     assertEquals(
-        List.of("S.java", "N.java", "C.java"),
-        paths(
-            SourceRules.sleepsAndWallClocks(
-                List.of(sleeps, naps, clock, talks, allowed), Set.of("A.java"))));
+        List.of("S.java", "N.java"),
+        paths(SourceRules.handMade(Mechanism.SLEEP, all, List.of("A.java"))));
+    assertEquals(
+        List.of("C.java"), paths(SourceRules.handMade(Mechanism.WALL_CLOCK, all, List.of())));
+  }
+
+  @Test
+  void threadsKafkaClientsAndTopicsMadeByHandAreFound() {
+    var all =
+        List.of(
+            source("A.java", "var t = new Thread(task);"),
+            source("B.java", "var p = Executors.newCachedThreadPool();"),
+            source("C.java", "var c = new KafkaConsumer<>(settings);"),
+            source("D.java", "var a = Admin.create(settings);"),
+            source("E.java", "admin.createTopics(wanted);"),
+            source("F.java", "var l = new ThreadLocal<>(); Threads.start(n, kafka.admin(n));"));
+
+    assertEquals(
+        List.of("A.java", "B.java"), paths(SourceRules.handMade(Mechanism.THREAD, all, List.of())));
+    assertEquals(
+        List.of("C.java", "D.java"),
+        paths(SourceRules.handMade(Mechanism.KAFKA_CLIENT, all, List.of())));
+    assertEquals(List.of("E.java"), paths(SourceRules.handMade(Mechanism.TOPIC, all, List.of())));
   }
 
   @Test

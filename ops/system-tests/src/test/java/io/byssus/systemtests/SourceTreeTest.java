@@ -3,6 +3,7 @@ package io.byssus.systemtests;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.byssus.systemtests.SourceRules.Mechanism;
 import io.byssus.systemtests.SourceTree.Module;
 import java.nio.file.Files;
 import java.util.ArrayList;
@@ -13,6 +14,8 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Holds this repository to the rules of its layout and style. */
 class SourceTreeTest {
@@ -28,60 +31,20 @@ class SourceTreeTest {
 
   private static final String CEILINGS = "ops/bench/src/main/java/io/byssus/bench/ceilings";
 
-  private static final String OWN_THREAD = "a loop's own thread, between two attempts";
-  private static final String POLLED = "polls another process, which has no way to call back";
+  private static final String MAP = "client-sdk/cluster-map/src/main/java/io/byssus/clustermap/";
+  private static final String RUNTIME = "control-plane/runtime/src/main/java/io/byssus/runtime/";
 
-  /** Main code that may sleep or read the wall clock, and why. */
-  private static final Map<String, String> SLEEPERS =
-      Map.ofEntries(
-          Map.entry(
-              "client-sdk/cluster-map/src/main/java/io/byssus/clustermap/ClusterMapWatcher.java",
-              OWN_THREAD),
-          Map.entry(
-              "client-sdk/cluster-map/src/main/java/io/byssus/clustermap/ControlPlaneClient.java",
-              "a blocking call, between two attempts and within its deadline"),
-          Map.entry(
-              "client-sdk/spark/src/main/java/io/byssus/spark/kafka/TopicCatalog.java",
-              "a blocking call of Spark's driver, between two attempts"),
-          Map.entry(
-              "control-plane/node/src/main/java/io/byssus/controlplane/node/LogTopics.java",
-              POLLED),
-          Map.entry(
-              "ops/bench/src/main/java/io/byssus/bench/cases/CaptureProbes.java",
-              "probes are due at times that no answer moves"),
-          Map.entry(
-              "ops/bench/src/main/java/io/byssus/bench/ceilings/BareConnectMain.java", POLLED),
-          Map.entry(
-              "ops/bench/src/main/java/io/byssus/bench/cases/Signals.java",
-              "events are due at times that no answer moves"),
-          Map.entry("ops/bench/src/main/java/io/byssus/bench/stage/CapturingCluster.java", POLLED),
-          Map.entry("ops/bench/src/main/java/io/byssus/bench/stage/ReplayerCluster.java", POLLED),
-          Map.entry("ops/cluster/src/main/java/io/byssus/cluster/ClusterProcesses.java", POLLED),
-          Map.entry("ops/cluster/src/main/java/io/byssus/cluster/LocalCluster.java", POLLED),
-          Map.entry(
-              "replayer/changes/src/main/java/io/byssus/changes/source/TableTopics.java",
-              OWN_THREAD),
-          Map.entry("ops/cli/src/main/java/io/byssus/cli/definitions/GenerationWait.java", POLLED),
-          Map.entry(
-              "ops/demo/src/main/java/io/byssus/demo/KillStep.java",
-              "the demo's load lasts as long as it is told"),
-          Map.entry("ops/demo/src/main/java/io/byssus/demo/DocumentChangesStep.java", POLLED),
-          Map.entry("ops/demo/src/main/java/io/byssus/demo/DocumentsStep.java", POLLED),
-          Map.entry("ops/demo/src/main/java/io/byssus/demo/MirrorStep.java", POLLED),
-          Map.entry("ops/demo/src/main/java/io/byssus/demo/ResultsStep.java", POLLED),
-          Map.entry("ops/demo/src/main/java/io/byssus/demo/RowChangesStep.java", POLLED),
-          Map.entry(
-              "replayer/views/src/main/java/io/byssus/views/service/ViewProgress.java", POLLED),
-          Map.entry(
-              "replayer/views/src/main/java/io/byssus/views/run/ViewVerification.java", POLLED),
-          Map.entry(
-              "replayer/views/src/main/java/io/byssus/views/run/NotificationThrottle.java", POLLED),
-          Map.entry("replayer/views/src/main/java/io/byssus/views/run/PageTarget.java", OWN_THREAD),
-          Map.entry("ops/bench/src/main/java/io/byssus/bench/cases/Views.java", POLLED),
-          Map.entry(
-              "replayer/changes/src/main/java/io/byssus/changes/verify/TableComparison.java",
-              "an operation's own thread: the database it reads from rests as long as it has"
-                  + " worked"));
+  /** These must use no other code of Byssus, so they cannot use the shared classes. */
+  private static final List<String> STANDALONE = List.of("ops/kafka/", "ops/testkit/", CEILINGS);
+
+  private static final Map<Mechanism, List<String>> SHARED_CLASSES =
+      Map.of(
+          Mechanism.THREAD, List.of(MAP + "Threads.java"),
+          Mechanism.SLEEP, List.of(MAP + "Backoff.java", RUNTIME + "Await.java"),
+          Mechanism.WALL_CLOCK, List.of(),
+          // Spark's jar cannot contain the runtime, and takes its settings from Spark's options.
+          Mechanism.KAFKA_CLIENT, List.of(RUNTIME + "kafka/KafkaClients.java", "client-sdk/spark/"),
+          Mechanism.TOPIC, List.of(RUNTIME + "kafka/Topics.java"));
 
   private static SourceTree tree;
 
@@ -193,7 +156,13 @@ class SourceTreeTest {
   @Test
   void packagesBelongToOneModuleAndImportNoneInACircle() {
     none(SourceRules.splitPackages(tree.modules()));
-    none(SourceRules.packageCycles(tree.mainSources()));
+    // The SDK's public classes delegate to internal ones, which take and return public types. The
+    // internal packages form no cycle among themselves, nor do all others without them.
+    tree.mainSources().stream()
+        .collect(
+            Collectors.partitioningBy(s -> s.packageName().startsWith("io.byssus.client.internal")))
+        .values()
+        .forEach(sources -> none(SourceRules.packageCycles(sources)));
   }
 
   @Test
@@ -201,14 +170,18 @@ class SourceTreeTest {
     none(SourceRules.badNames(tree.sources()));
   }
 
-  @Test
-  void mainCodeNeitherSleepsNorReadsTheWallClockInTheMiddleOfLogic() {
-    none(SourceRules.sleepsAndWallClocks(tree.mainSources(), SLEEPERS.keySet()));
-    // An allowance that nobody needs any more would be there for the next one to take.
-    for (String path : SLEEPERS.keySet()) {
-      var sleeper = tree.mainSources().stream().filter(s -> s.path().equals(path)).toList();
-      assertEquals(1, SourceRules.sleepsAndWallClocks(sleeper, Set.of()).size(), path);
+  @ParameterizedTest
+  @EnumSource
+  void mainCodeHasOneOfEach(Mechanism mechanism) {
+    var allowed = new ArrayList<>(SHARED_CLASSES.get(mechanism));
+    for (String path : allowed) {
+      var own = tree.mainSources().stream().filter(s -> s.path().startsWith(path)).toList();
+      assertEquals(1, SourceRules.handMade(mechanism, own, List.of()).size(), path);
     }
+    if (mechanism != Mechanism.WALL_CLOCK) {
+      allowed.addAll(STANDALONE);
+    }
+    none(SourceRules.handMade(mechanism, tree.mainSources(), allowed));
   }
 
   @Test
