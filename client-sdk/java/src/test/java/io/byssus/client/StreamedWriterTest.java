@@ -131,13 +131,18 @@ final class StreamedWriterTest extends WriteScenario {
 
   @Test
   void aWriteWithoutAnAnswerIsIndeterminateAndOneNeverSentIsNotWritten() {
+    // Connects before any short deadline runs.
+    places.put(AMSTERDAM, "0");
     cluster.faults = arrival -> new Fault.StickSilently();
-    WriterOptions brief = WriterOptions.defaults().withDeadline(Duration.ofMillis(300));
-    try (StreamedWriter writer = places.writer(brief)) {
-      CompletableFuture<WriteResult> first = writer.put(AMSTERDAM, "1");
-      CompletableFuture<WriteResult> second = writer.put(AMSTERDAM, "2");
-      failure(IndeterminateException.class, first);
+    WriterOptions options = WriterOptions.defaults();
+    // With equal deadlines, the second write could be sent between the end of the first and its
+    // own.
+    try (StreamedWriter slow = places.writer(options.withDeadline(Duration.ofMillis(1_500)));
+        StreamedWriter brief = places.writer(options.withDeadline(Duration.ofMillis(1)))) {
+      CompletableFuture<WriteResult> first = slow.put(AMSTERDAM, "1");
+      CompletableFuture<WriteResult> second = brief.put(AMSTERDAM, "2");
       failure(NotWrittenException.class, second);
+      failure(IndeterminateException.class, first);
     }
   }
 
