@@ -11,11 +11,12 @@ import io.byssus.replayer.connect.ConnectorName;
 import io.byssus.replayer.connect.ConnectorState;
 import io.byssus.replayer.connect.SecretFiles;
 import io.byssus.runtime.Readiness;
+import io.byssus.runtime.ServiceLoop;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,13 +28,16 @@ import org.slf4j.LoggerFactory;
 final class DefinitionLoop implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(DefinitionLoop.class);
   private static final Duration ROUND = Duration.ofMillis(500);
+  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(30);
   private static final long NEVER = -1;
 
   private final Dependencies parts;
-  private final Thread thread = new Thread(this::run, "definitions");
-  private final Object changed = new Object();
-  private long revision = NEVER;
-  private boolean closed;
+  private final ServiceLoop loop =
+      ServiceLoop.named("definitions")
+          .interval(ROUND)
+          .closeTimeout(CLOSE_TIMEOUT)
+          .build(this::round);
+  private final AtomicLong revision = new AtomicLong(NEVER);
 
   private DefinitionReader.Listing listing = new DefinitionReader.Listing(List.of(), NEVER);
   private String failure = "";
@@ -54,20 +58,16 @@ final class DefinitionLoop implements AutoCloseable {
 
   DefinitionLoop(Dependencies parts) {
     this.parts = parts;
-    thread.setDaemon(true);
   }
 
   void start() {
-    thread.start();
+    loop.start();
   }
 
   /** Takes note of the definitions' revision; where it is another one, they are listed. */
   void changedTo(long newest) {
-    synchronized (changed) {
-      if (revision != newest) {
-        revision = newest;
-        changed.notifyAll();
-      }
+    if (revision.getAndSet(newest) != newest) {
+      loop.wakeUp();
     }
   }
 
@@ -76,35 +76,7 @@ final class DefinitionLoop implements AutoCloseable {
     return followed;
   }
 
-  private void run() {
-    long seen = NEVER;
-    while (await(seen)) {
-      synchronized (changed) {
-        seen = revision;
-      }
-      try {
-        round(seen);
-      } catch (RuntimeException e) {
-        log.error("definitions could not be followed", e);
-      }
-    }
-  }
-
-  private boolean await(long seen) {
-    long end = System.nanoTime() + ROUND.toNanos();
-    synchronized (changed) {
-      try {
-        while (!closed && revision == seen && end - System.nanoTime() > 0) {
-          TimeUnit.NANOSECONDS.timedWait(changed, end - System.nanoTime());
-        }
-      } catch (InterruptedException e) {
-        // By close().
-      }
-      return !closed;
-    }
-  }
-
-  private void round(long newest) {
+  private void round() {
     ClusterImage map = parts.map().get();
     Optional<Cluster> cluster = map.cluster();
     if (cluster.isEmpty()) {
@@ -125,7 +97,7 @@ final class DefinitionLoop implements AutoCloseable {
       used = client;
       parts.generations().restart();
     }
-    if (newest != listing.revision()) {
+    if (revision.get() != listing.revision()) {
       list();
     }
     if (listing.revision() == NEVER) {
@@ -188,15 +160,6 @@ final class DefinitionLoop implements AutoCloseable {
 
   @Override
   public void close() {
-    synchronized (changed) {
-      closed = true;
-      changed.notifyAll();
-    }
-    thread.interrupt();
-    try {
-      thread.join();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    loop.close();
   }
 }

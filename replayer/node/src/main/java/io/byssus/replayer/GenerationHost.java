@@ -1,5 +1,6 @@
 package io.byssus.replayer;
 
+import io.byssus.clustermap.Threads;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.proto.definitions.v1.GenerationState;
 import io.byssus.proto.internal.v1.GenerationReport;
@@ -16,7 +17,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
@@ -32,13 +32,7 @@ final class GenerationHost implements AutoCloseable {
   private static final Duration CLOSE_LIMIT = Duration.ofSeconds(10);
 
   private final Map<Integer, HostedGeneration> hosted = new ConcurrentSkipListMap<>();
-  private final ExecutorService threads =
-      Executors.newCachedThreadPool(
-          task -> {
-            Thread thread = new Thread(task, "generation");
-            thread.setDaemon(true);
-            return thread;
-          });
+  private final ExecutorService threads = Threads.perTask("generation");
   private final Predicate<String> connectorsGone;
   private final Duration settle;
   private volatile List<ReadGeneration> known = List.of();

@@ -12,7 +12,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,8 +26,7 @@ final class HostedGeneration {
   private static final Duration LONGEST_PAUSE = Duration.ofMinutes(1);
 
   private final Surroundings surroundings;
-  private final Backoff pauses =
-      new Backoff(FIRST_PAUSE, LONGEST_PAUSE, RandomGenerator.of("L64X128MixRandom"));
+  private final Backoff pauses = new Backoff(FIRST_PAUSE, LONGEST_PAUSE);
   private ReadGeneration read;
   private Optional<GenerationRun> run = Optional.empty();
   private String failure = "";

@@ -1,5 +1,6 @@
 package io.byssus.replayer;
 
+import io.byssus.clustermap.Threads;
 import io.byssus.definitions.family.Family;
 import io.byssus.definitions.family.OperationTask;
 import io.byssus.definitions.family.ReplayerContext;
@@ -15,7 +16,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -29,13 +29,7 @@ final class OperationHost implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(OperationHost.class);
 
   private final Map<Long, Hosted> hosted = new ConcurrentHashMap<>();
-  private final ExecutorService threads =
-      Executors.newCachedThreadPool(
-          task -> {
-            Thread thread = new Thread(task, "operation");
-            thread.setDaemon(true);
-            return thread;
-          });
+  private final ExecutorService threads = Threads.perTask("operation");
   private volatile Known known = new Known(List.of(), generation -> null);
 
   private record Known(

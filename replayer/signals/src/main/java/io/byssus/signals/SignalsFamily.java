@@ -25,7 +25,9 @@ public final class SignalsFamily implements Family {
   public List<BindableService> dispatcherServices(DispatcherContext context) {
     return List.of(
         context.closeAtStop(
-            "events", new SignalService(context.reads(), context.kafka(), context.controlPlane())));
+            "events",
+            new SignalService(
+                context.reads(), context.kafka(), context::clusterName, context.controlPlane())));
   }
 
   @Override

@@ -8,6 +8,7 @@ import io.byssus.client.mergequeue.NewChange;
 import io.byssus.client.mergequeue.QueueStatus;
 import io.byssus.client.mergequeue.QueuedChange;
 import io.byssus.mergequeue.state.ChangeFields;
+import io.byssus.runtime.ServiceLoop;
 import io.byssus.runtime.config.HostPort;
 import java.io.IOException;
 import java.net.URI;
@@ -18,7 +19,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -29,7 +29,7 @@ import java.util.stream.Stream;
  * ended. Keeps nothing itself: it may be started again at any time.
  */
 public final class PullRequestBridge implements AutoCloseable {
-  private static final long REST_SECONDS = 10;
+  private static final Duration RETRY_DELAY = Duration.ofSeconds(10);
   private static final long CATCH_UP_NANOS = TimeUnit.MINUTES.toNanos(10);
 
   /** GitHub counts whole seconds. */
@@ -43,9 +43,9 @@ public final class PullRequestBridge implements AutoCloseable {
   private final GitHubApi github;
   private final Settings settings;
   private final Consumer<String> log;
-  private final CountDownLatch closed = new CountDownLatch(1);
-  private final Thread follower = new Thread(this::follow, "pull-requests");
+  private final ServiceLoop follower = ServiceLoop.named("pull-requests").build(this::follow);
   private WebhookListener listener;
+  private long caughtUpAt = System.nanoTime() - CATCH_UP_NANOS;
 
   /**
    * What it connects.
@@ -71,7 +71,6 @@ public final class PullRequestBridge implements AutoCloseable {
     this.settings = settings;
     this.reports = new PullRequestReports(client, settings.queue(), github, source(""), log);
     this.log = log;
-    follower.setDaemon(true);
   }
 
   /**
@@ -175,26 +174,18 @@ public final class PullRequestBridge implements AutoCloseable {
 
   // ---- what nobody brings
 
-  private void follow() {
-    QueueStatus status = null;
-    long caughtUpAt = System.nanoTime() - CATCH_UP_NANOS;
+  private void follow() throws InterruptedException {
     try {
-      while (closed.getCount() > 0) {
-        try {
-          status = status == null ? queue.status() : queue.await(status);
-          reports.report(status);
-          if (System.nanoTime() - caughtUpAt >= CATCH_UP_NANOS && !status.branch().isEmpty()) {
-            catchUp(status);
-            caughtUpAt = System.nanoTime();
-          }
-        } catch (GitHubException | ByssusClientException e) {
-          log.accept(e.getMessage());
-          status = null;
-          closed.await(REST_SECONDS, TimeUnit.SECONDS);
+      for (QueueStatus status = queue.status(); follower.isOpen(); status = queue.await(status)) {
+        reports.report(status);
+        if (System.nanoTime() - caughtUpAt >= CATCH_UP_NANOS && !status.branch().isEmpty()) {
+          catchUp(status);
+          caughtUpAt = System.nanoTime();
         }
       }
-    } catch (InterruptedException e) {
-      // It is being closed.
+    } catch (GitHubException | ByssusClientException e) {
+      log.accept(e.getMessage());
+      follower.pause(RETRY_DELAY);
     }
   }
 
@@ -257,8 +248,7 @@ public final class PullRequestBridge implements AutoCloseable {
 
   @Override
   public void close() {
-    closed.countDown();
-    follower.interrupt();
+    follower.close();
     if (listener != null) {
       listener.close();
     }

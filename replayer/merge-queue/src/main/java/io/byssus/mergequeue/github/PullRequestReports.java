@@ -20,7 +20,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -91,10 +90,7 @@ final class PullRequestReports {
     } catch (GitHubException e) {
       log.accept(e.getMessage());
       Rest before = resting.get(change.number());
-      Backoff backoff =
-          before == null
-              ? new Backoff(FIRST_REST, LONGEST_REST, ThreadLocalRandom.current())
-              : before.backoff();
+      Backoff backoff = before == null ? new Backoff(FIRST_REST, LONGEST_REST) : before.backoff();
       resting.put(change.number(), new Rest(backoff, System.nanoTime() + backoff.nextNanos()));
     }
   }

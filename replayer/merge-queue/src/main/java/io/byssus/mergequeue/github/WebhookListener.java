@@ -2,11 +2,11 @@ package io.byssus.mergequeue.github;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.byssus.clustermap.Threads;
 import io.byssus.runtime.config.HostPort;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 
 /** Takes webhooks over HTTP. Whose signature is wrong is refused before anything is read of it. */
@@ -15,7 +15,7 @@ final class WebhookListener implements AutoCloseable {
   private static final int THREADS = 8;
 
   private final HttpServer server;
-  private final ExecutorService threads = Executors.newFixedThreadPool(THREADS);
+  private final ExecutorService threads = Threads.pool("webhooks", THREADS);
   private final String secret;
   private final Consumer<Webhook> pullRequests;
 

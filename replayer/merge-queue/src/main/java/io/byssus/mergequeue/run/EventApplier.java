@@ -24,6 +24,9 @@ import org.apache.kafka.streams.state.Stores;
 final class EventApplier implements Processor<byte[], byte[], Void, Void> {
   private static final String STORE = "state";
 
+  /** What follows the application's name and a hyphen in the name of the store's topic. */
+  static final String CHANGELOG = STORE + "-changelog";
+
   /** The offset of the next event; no part of what replays compare. */
   private static final String PLACE = "next-offset";
 
@@ -74,6 +77,10 @@ final class EventApplier implements Processor<byte[], byte[], Void, Void> {
   @Override
   public void process(Record<byte[], byte[]> record) {
     long next = context.recordMetadata().orElseThrow().offset() + 1;
+    if (next <= live.view().nextOffset()) {
+      // Already in the state: Kafka has dropped the group's offset, so the history is read again.
+      return;
+    }
     machine.apply(EventLog.parse(record.value()), record.timestamp());
     store();
     store.put(PLACE, ByteBuffer.allocate(Long.BYTES).putLong(0, next).array());

@@ -1,48 +1,37 @@
 package io.byssus.mergequeue.run;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.proto.mergequeue.v1.QueueEvent;
 import io.byssus.proto.mergequeue.v1.RecordedEvent;
+import io.byssus.replayer.PartitionScan;
+import io.byssus.runtime.kafka.KafkaClients;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /** The history of a queue, in a topic with one partition: appends to it, and reads it. */
 final class EventLog implements AutoCloseable {
   private static final int LIMIT_MILLIS = 10_000;
   private static final int MOST_READ = 1_000;
   private static final int MOST_READ_BYTES = 2 << 20;
-  private static final Duration POLL = Duration.ofMillis(200);
 
-  private final ReplayerContext context;
+  private final KafkaClients kafka;
   private final TopicPartition partition;
   private final KafkaProducer<byte[], byte[]> producer;
 
-  EventLog(String topic, ReplayerContext context) {
-    this.context = context;
+  EventLog(String topic, KafkaClients kafka) {
+    this.kafka = kafka;
     this.partition = new TopicPartition(topic, 0);
-    Map<String, Object> settings = new HashMap<>();
-    settings.put("client.id", topic);
-    settings.put("acks", "all");
-    settings.put("max.block.ms", LIMIT_MILLIS);
-    settings.put("request.timeout.ms", LIMIT_MILLIS / 2);
-    settings.put("delivery.timeout.ms", LIMIT_MILLIS);
-    var bytes = new ByteArraySerializer();
-    this.producer = new KafkaProducer<>(context.kafka().with(settings), bytes, bytes);
+    this.producer = kafka.producer(topic, Duration.ofMillis(LIMIT_MILLIS), Map.of());
   }
 
   /** Appends an event; its offset. */
@@ -75,35 +64,25 @@ final class EventLog implements AutoCloseable {
 
   /** Reads events from an offset on; empty: there are no more. */
   List<RecordedEvent> read(long from) {
-    Map<String, Object> settings = new HashMap<>();
-    settings.put("client.id", partition.topic());
-    settings.put("enable.auto.commit", false);
-    settings.put("auto.offset.reset", "earliest");
-    settings.put("default.api.timeout.ms", LIMIT_MILLIS);
     List<RecordedEvent> events = new ArrayList<>();
-    int bytes = 0;
+    var bytes = new AtomicInteger();
     try (var consumer =
-        new KafkaConsumer<>(
-            context.kafka().with(settings),
-            new ByteArrayDeserializer(),
-            new ByteArrayDeserializer())) {
-      consumer.assign(List.of(partition));
-      long end = consumer.endOffsets(List.of(partition)).get(partition);
-      consumer.seek(partition, from);
-      while (consumer.position(partition) < end) {
-        for (ConsumerRecord<byte[], byte[]> record : consumer.poll(POLL)) {
-          events.add(
-              RecordedEvent.newBuilder()
-                  .setOffset(record.offset())
-                  .setTimeMs(record.timestamp())
-                  .setEvent(parse(record.value()))
-                  .build());
-          bytes += record.value().length;
-          if (events.size() == MOST_READ || bytes > MOST_READ_BYTES) {
-            return events;
-          }
-        }
-      }
+        kafka.consumer(partition.topic(), Map.of("default.api.timeout.ms", LIMIT_MILLIS))) {
+      PartitionScan.scan(
+          consumer,
+          partition,
+          from,
+          consumer.endOffsets(List.of(partition)).get(partition),
+          record -> {
+            events.add(
+                RecordedEvent.newBuilder()
+                    .setOffset(record.offset())
+                    .setTimeMs(record.timestamp())
+                    .setEvent(parse(record.value()))
+                    .build());
+            return events.size() < MOST_READ
+                && bytes.addAndGet(record.value().length) <= MOST_READ_BYTES;
+          });
     } catch (KafkaException e) {
       throw new ByssusException(
           ErrorCode.LOG_UNAVAILABLE, "the queue's history cannot be read: " + e.getMessage(), e);

@@ -1,6 +1,7 @@
 package io.byssus.mergequeue.run;
 
 import io.byssus.mergequeue.state.Lines;
+import io.byssus.mergequeue.state.MergeQueueState;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.proto.mergequeue.v1.Action;
@@ -9,6 +10,7 @@ import io.byssus.proto.mergequeue.v1.QueueEvent;
 import io.byssus.proto.mergequeue.v1.QueueSettings;
 import io.byssus.proto.mergequeue.v1.RecordedEvent;
 import io.byssus.proto.mergequeue.v1.Verdict;
+import io.byssus.replayer.Meters;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +33,7 @@ public final class LiveQueue implements AutoCloseable {
   private static final long APPEND_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private final EventLog events;
+  private final Meters meters;
   private final LeaseTable leases = new LeaseTable();
   private final WorkerBoard workers = new WorkerBoard();
   private final Waiters waiters = new Waiters();
@@ -38,17 +41,26 @@ public final class LiveQueue implements AutoCloseable {
       new AtomicLong(ThreadLocalRandom.current().nextLong(1, 1L << 52));
   private volatile QueueView view;
   private volatile boolean closed;
-  private volatile Optional<QueueMetrics> metrics = Optional.empty();
   private volatile CompletableFuture<Long> configured = CompletableFuture.completedFuture(-1L);
 
-  LiveQueue(EventLog events, QueueView view) {
+  /** Takes ownership of {@code events} and {@code meters}. */
+  LiveQueue(EventLog events, QueueView first, Meters meters) {
     this.events = events;
-    publish(view);
+    this.meters = meters;
+    publish(first);
+    meters
+        .gauge("byssus.mergequeue.waiting", "Waiting changes", () -> view.state().waiting().size())
+        .gauge("byssus.mergequeue.ended", "Changes ended since the queue began", this::ended)
+        .gauge("byssus.mergequeue.workers", "Recently active workers", this::workers)
+        .gauge(
+            "byssus.mergequeue.paused",
+            "1 if landing is paused",
+            () -> view.state().queue().getPaused() ? 1 : 0);
   }
 
-  /** Takes along what is to be closed with it. */
-  void measure(QueueMetrics meters) {
-    metrics = Optional.of(meters);
+  private long ended() {
+    MergeQueueState state = view.state();
+    return state.queue().getLastChange() - state.waiting().size();
   }
 
   QueueView view() {
@@ -182,7 +194,7 @@ public final class LiveQueue implements AutoCloseable {
   public void close() {
     closed = true;
     waiters.fail(elsewhere());
-    metrics.ifPresent(QueueMetrics::close);
+    meters.close();
     events.close();
   }
 }

@@ -1,6 +1,7 @@
 package io.byssus.mergequeue.run;
 
 import io.byssus.definitions.family.ReplayerContext;
+import io.byssus.replayer.Meters;
 import java.util.Map;
 
 /**
@@ -11,8 +12,8 @@ import java.util.Map;
  */
 record QueueHost(QueueNames names, ReplayerContext context, Map<String, LiveQueue> live) {
   LiveQueue open(QueueView view) {
-    LiveQueue queue = new LiveQueue(new EventLog(names.events(), context), view);
-    queue.measure(new QueueMetrics(context.metrics(), names.queue(), queue));
+    var meters = new Meters(context.metrics(), "definition", names.queue());
+    LiveQueue queue = new LiveQueue(new EventLog(names.events(), context.kafka()), view, meters);
     live.put(names.queue(), queue);
     return queue;
   }

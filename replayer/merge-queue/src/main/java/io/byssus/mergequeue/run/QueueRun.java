@@ -20,13 +20,13 @@ import io.byssus.proto.mergequeue.v1.MergeMethod;
 import io.byssus.proto.mergequeue.v1.QueueSettings;
 import io.byssus.replayer.streams.StreamsLoop;
 import io.byssus.replayer.streams.StreamsRemoval;
-import io.byssus.replayer.streams.StreamsTopics;
+import io.byssus.replayer.streams.StreamsSettings;
+import io.byssus.runtime.kafka.Topics;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ExecutionException;
-import org.apache.kafka.clients.admin.Admin;
+import java.util.Properties;
 import org.apache.kafka.streams.KafkaStreams;
 
 /**
@@ -81,10 +81,10 @@ public final class QueueRun implements GenerationRun, StreamsLoop.Application {
   }
 
   @Override
-  public StreamsLoop.Start prepare(Admin admin) throws ExecutionException, InterruptedException {
-    Map<String, String> topic = new HashMap<>(StreamsTopics.KEPT);
+  public KafkaStreams prepare(Topics topics, Properties streams) {
+    Map<String, String> topic = new HashMap<>(StreamsSettings.KEPT);
     topic.put("message.timestamp.type", "LogAppendTime");
-    new StreamsTopics(admin).create(host.names().events(), 1, topic);
+    topics.create(host.names().events(), 1, topic);
     try {
       host.context()
           .client()
@@ -93,7 +93,7 @@ public final class QueueRun implements GenerationRun, StreamsLoop.Application {
     } catch (AlreadyExistsException e) {
       // Another replayer was first, or an earlier start.
     }
-    return StreamsLoop.Start.now(EventApplier.topology(host.names().events(), host));
+    return new KafkaStreams(EventApplier.topology(host.names().events(), host), streams);
   }
 
   @Override
@@ -141,7 +141,11 @@ public final class QueueRun implements GenerationRun, StreamsLoop.Application {
     }
     QueueNames names = new QueueNames(context.clusterName(), generation.definition().name());
     StreamsRemoval.remove(
-        context, names.application(), List.of(names.application()), List.of(names.checks()));
+        context,
+        names.application(),
+        List.of(names.application()),
+        List.of(names.checks()),
+        EventApplier.CHANGELOG);
   }
 
   private static boolean isDefined(DefinitionName name, ReplayerContext context) {

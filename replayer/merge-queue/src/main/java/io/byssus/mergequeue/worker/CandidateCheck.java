@@ -9,6 +9,7 @@ import io.byssus.proto.mergequeue.v1.CheckSettings;
 import io.byssus.proto.mergequeue.v1.Checked;
 import io.byssus.proto.mergequeue.v1.Step;
 import io.byssus.proto.mergequeue.v1.Verdict;
+import io.byssus.runtime.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,7 +20,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -34,7 +34,7 @@ final class CandidateCheck {
   private final Path folder;
   private final Action action;
   private final Checked.Builder report;
-  private final CountDownLatch stopped = new CountDownLatch(1);
+  private volatile boolean stopped;
   private volatile Optional<CheckProcess> process = Optional.empty();
   private String commit = "";
 
@@ -69,12 +69,12 @@ final class CandidateCheck {
   }
 
   boolean isStopped() {
-    return stopped.getCount() == 0;
+    return stopped;
   }
 
   /** Ends it; its report is worth nothing then. */
   void stop() {
-    stopped.countDown();
+    stopped = true;
     process.ifPresent(CheckProcess::stop);
   }
 
@@ -217,13 +217,14 @@ final class CandidateCheck {
     long begin = System.nanoTime();
     for (Map.Entry<CheckSettings, Long> asked : outside.entrySet()) {
       CheckSettings check = asked.getKey();
-      Optional<Outside> result = reported(asked);
-      while (result.isEmpty()
-          && System.nanoTime() - begin < TimeUnit.MILLISECONDS.toNanos(check.getTimeoutMs())) {
-        if (stopped.await(ASK_SECONDS, TimeUnit.SECONDS)) {
-          return;
-        }
-        result = reported(asked);
+      Optional<Outside> result =
+          Await.value(
+              Duration.ofMillis(check.getTimeoutMs()).minusNanos(System.nanoTime() - begin),
+              Duration.ofSeconds(ASK_SECONDS),
+              () -> reported(asked),
+              found -> found.isPresent() || isStopped());
+      if (isStopped()) {
+        return;
       }
       String problem =
           result.isEmpty()

@@ -7,6 +7,7 @@ import io.byssus.client.IndeterminateException;
 import io.byssus.client.MergeQueueClient;
 import io.byssus.client.OverloadedException;
 import io.byssus.client.UnavailableException;
+import io.byssus.clustermap.Threads;
 import io.byssus.proto.mergequeue.v1.Action;
 import io.byssus.proto.mergequeue.v1.BranchSeen;
 import io.byssus.proto.mergequeue.v1.Checked;
@@ -20,8 +21,11 @@ import io.byssus.proto.mergequeue.v1.QueueSettings;
 import io.byssus.proto.mergequeue.v1.RenewLeaseRequest;
 import io.byssus.proto.mergequeue.v1.ReportRequest;
 import io.byssus.proto.mergequeue.v1.Step;
+import io.byssus.runtime.Await;
+import io.byssus.runtime.ServiceLoop;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -30,10 +34,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -50,8 +52,8 @@ public final class QueueWorker implements AutoCloseable {
   private static final int ALL = 1_000;
   private static final int WAIT_MILLIS = 5_000;
   private static final int LOOK_MILLIS = 2_000;
-  private static final long RENEW_SECONDS = 2;
-  private static final long REST_SECONDS = 1;
+  private static final Duration RENEW_INTERVAL = Duration.ofSeconds(2);
+  private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
   private static final long CLEAN_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private final MergeQueueClient queue;
@@ -59,11 +61,11 @@ public final class QueueWorker implements AutoCloseable {
   private final String name;
   private final Path folder;
   private final Consumer<String> log;
-  private final CountDownLatch closed = new CountDownLatch(1);
   private final Set<CandidateCheck> running = ConcurrentHashMap.newKeySet();
-  private final ExecutorService threads = Executors.newCachedThreadPool();
-  private final ScheduledExecutorService renewing = Executors.newSingleThreadScheduledExecutor();
+  private final List<ServiceLoop> loops = new CopyOnWriteArrayList<>();
+  private final ExecutorService outsideChecks = Threads.perTask("outside-check");
   private final int checks;
+  private volatile boolean closed;
 
   /** What hinders it, by what it was doing. */
   private final Map<String, String> problems = new ConcurrentHashMap<>();
@@ -102,32 +104,29 @@ public final class QueueWorker implements AutoCloseable {
   public void start() throws GitException, IOException, InterruptedException {
     Git.requireVersion();
     WorkerFolder.clean(folder);
-    var unused =
-        renewing.scheduleWithFixedDelay(
-            () -> running.forEach(this::renew), RENEW_SECONDS, RENEW_SECONDS, TimeUnit.SECONDS);
+    loops.add(
+        ServiceLoop.named("leases")
+            .interval(RENEW_INTERVAL)
+            .build(() -> running.forEach(this::renew))
+            .start());
     for (int i = 0; i < checks; i++) {
-      threads.execute(() -> repeat(CHECKING, this::check));
+      repeat("checks-" + i, CHECKING, this::check);
     }
-    threads.execute(() -> repeat(FOLLOWING, new Pushes()::round));
+    repeat("pushes", FOLLOWING, new Pushes()::round);
   }
 
-  private interface Round {
-    void run() throws GitException, InterruptedException, IOException;
-  }
-
-  private void repeat(String what, Round round) {
-    try {
-      while (closed.getCount() > 0) {
-        try {
-          round.run();
-        } catch (GitException | IOException | RuntimeException e) {
-          hindered(what, e);
-          closed.await(REST_SECONDS, TimeUnit.SECONDS);
-        }
-      }
-    } catch (InterruptedException e) {
-      // It is being closed.
-    }
+  /** Failures go to the worker's own output and to the queue, instead of the loop's logger. */
+  private void repeat(String thread, String what, ServiceLoop.Step round) {
+    ServiceLoop.Step step =
+        () -> {
+          try {
+            round.run();
+          } catch (GitException | IOException | RuntimeException e) {
+            hindered(what, e);
+            Await.pause(RETRY_DELAY);
+          }
+        };
+    loops.add(ServiceLoop.named(thread).build(step).start());
   }
 
   private String problem() {
@@ -139,7 +138,7 @@ public final class QueueWorker implements AutoCloseable {
         e instanceof RuntimeException && !(e instanceof ByssusClientException)
             ? e.toString()
             : String.valueOf(e.getMessage());
-    if (!text.equals(problems.put(what, text)) && closed.getCount() > 0) {
+    if (!text.equals(problems.put(what, text)) && !closed) {
       log.accept(text);
     }
   }
@@ -209,7 +208,7 @@ public final class QueueWorker implements AutoCloseable {
       renew(check);
       if (check.runCommands()) {
         CandidateCheck waiting = check;
-        threads.execute(() -> awaitOutside(waiting));
+        outsideChecks.execute(() -> awaitOutside(waiting));
       } else {
         report(check);
       }
@@ -246,7 +245,7 @@ public final class QueueWorker implements AutoCloseable {
 
   /** Goes on until it is in the queue's history: nobody else knows it. */
   private void report(ReportRequest report) throws InterruptedException {
-    while (closed.getCount() > 0) {
+    while (!closed) {
       try {
         queue.call(MergeQueueServiceGrpc.getReportMethod(), report);
         problems.remove(REPORTING);
@@ -256,7 +255,7 @@ public final class QueueWorker implements AutoCloseable {
           | OverloadedException
           | IndeterminateException e) {
         hindered(REPORTING, e);
-        closed.await(REST_SECONDS, TimeUnit.SECONDS);
+        Await.pause(RETRY_DELAY);
       }
     }
   }
@@ -321,7 +320,7 @@ public final class QueueWorker implements AutoCloseable {
                   .setMostEnded(reader.filter(BranchReader::isInDoubt).map(r -> ALL).orElse(0))
                   .build());
       if (!known.hasSettings()) {
-        closed.await(REST_SECONDS, TimeUnit.SECONDS);
+        Await.pause(RETRY_DELAY);
         return known;
       }
       QueueRepository repository = repository(known.getSettings());
@@ -340,11 +339,12 @@ public final class QueueWorker implements AutoCloseable {
   /** Gives back what it works on, and ends. */
   @Override
   public void close() {
-    closed.countDown();
-    renewing.shutdownNow();
+    closed = true;
+    loops.forEach(ServiceLoop::stop);
     List<CandidateCheck> left = new ArrayList<>(running);
     left.forEach(CandidateCheck::stop);
-    threads.shutdownNow();
+    outsideChecks.shutdownNow();
+    loops.forEach(ServiceLoop::close);
     for (CandidateCheck check : left) {
       try {
         renew(check.action(), true);

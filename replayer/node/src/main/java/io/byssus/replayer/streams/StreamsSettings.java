@@ -1,7 +1,7 @@
 package io.byssus.replayer.streams;
 
 import io.byssus.definitions.family.ReplayerContext;
-import io.byssus.runtime.kafka.KafkaClients;
+import io.byssus.runtime.kafka.Replication;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -16,6 +16,10 @@ public final class StreamsSettings {
   /** The largest record: a result with its key and what stands around it. */
   public static final int MOST_RECORD_BYTES = 3 << 20;
 
+  /** The settings of a topic whose records never expire, however old their timestamps are. */
+  public static final Map<String, String> KEPT =
+      Map.of("retention.ms", "-1", "max.message.bytes", String.valueOf(MOST_RECORD_BYTES));
+
   private StreamsSettings() {}
 
   /** Where the state of applications lies, in a folder for each. */
@@ -23,14 +27,13 @@ public final class StreamsSettings {
     return context.caches().resolve("streams");
   }
 
-  static Properties of(KafkaClients kafka, String application, Path state) {
-    Map<String, Object> ours = new HashMap<>();
+  static Properties of(ReplayerContext context, String application, Replication replication) {
+    Map<String, Object> ours = new HashMap<>(replication.streamsSettings());
     ours.put(StreamsConfig.APPLICATION_ID_CONFIG, application);
-    ours.put(StreamsConfig.STATE_DIR_CONFIG, state.toString());
+    ours.put(StreamsConfig.STATE_DIR_CONFIG, state(context).toString());
     ours.put(StreamsConfig.PROCESSING_GUARANTEE_CONFIG, StreamsConfig.EXACTLY_ONCE_V2);
     ours.put(StreamsConfig.NUM_STREAM_THREADS_CONFIG, 1);
     ours.put(StreamsConfig.NUM_STANDBY_REPLICAS_CONFIG, 1);
-    ours.put(StreamsConfig.REPLICATION_FACTOR_CONFIG, -1);
     // Results are seen when they are committed. With 25 a fifth fewer events went through.
     ours.put(StreamsConfig.COMMIT_INTERVAL_MS_CONFIG, 100);
     ours.put(StreamsConfig.producerPrefix(ProducerConfig.LINGER_MS_CONFIG), 5);
@@ -53,7 +56,7 @@ public final class StreamsSettings {
     ours.put(StreamsConfig.STATESTORE_CACHE_MAX_BYTES_CONFIG, 0);
     ours.put(StreamsConfig.ROCKSDB_CONFIG_SETTER_CLASS_CONFIG, SharedRocks.class);
     var properties = new Properties();
-    properties.putAll(kafka.with(ours));
+    properties.putAll(context.kafka().with(ours));
     return properties;
   }
 }

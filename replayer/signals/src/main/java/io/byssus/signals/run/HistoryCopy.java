@@ -1,6 +1,8 @@
 package io.byssus.signals.run;
 
+import io.byssus.replayer.PartitionScan;
 import io.byssus.runtime.kafka.KafkaClients;
+import io.byssus.runtime.kafka.Topics;
 import io.byssus.signals.events.HistoryFile;
 import io.byssus.signals.events.HistoryFolder;
 import java.io.IOException;
@@ -12,9 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongConsumer;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -23,14 +24,13 @@ import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InterruptException;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
  * Copies events from files into a topic of their own, each once: from there on they go the way of
  * all others. Kafka divides the topic's partitions among the replayers that have the files, and
  * each file belongs to one of them. How far it is copied is committed in one transaction with its
- * events, as text beside an offset that nobody reads from.
+ * events, as text beside an offset that nobody reads from. If Kafka has dropped that offset, the
+ * key of the last copied event gives the position.
  */
 final class HistoryCopy implements AutoCloseable {
   static final int PARTITIONS = 4;
@@ -39,7 +39,8 @@ final class HistoryCopy implements AutoCloseable {
   private static final Duration POLL = Duration.ofMillis(100);
   private static final Duration CLOSE_LIMIT = Duration.ofSeconds(3);
 
-  private final Admin admin;
+  private final Topics topics;
+  private final KafkaClients kafka;
   private final List<TopicPartition> partitions;
   private final HistoryFolder folder;
   private final List<String> files;
@@ -63,9 +64,6 @@ final class HistoryCopy implements AutoCloseable {
     static final Progress NONE = new Progress("", ALL, false);
 
     static Progress of(OffsetAndMetadata committed) {
-      if (committed == null) {
-        return NONE;
-      }
       String[] parts = committed.metadata().split(" ", 3);
       return new Progress(parts[2], Long.parseLong(parts[1]), parts[0].equals("done"));
     }
@@ -87,13 +85,14 @@ final class HistoryCopy implements AutoCloseable {
    * @param copied takes how many events were copied so far
    */
   HistoryCopy(
-      Admin admin,
+      Topics topics,
       KafkaClients kafka,
       List<TopicPartition> partitions,
       HistoryFolder folder,
       List<String> files,
       LongConsumer copied) {
-    this.admin = admin;
+    this.topics = topics;
+    this.kafka = kafka;
     this.partitions = List.copyOf(partitions);
     this.folder = folder;
     this.files = List.copyOf(files);
@@ -107,12 +106,12 @@ final class HistoryCopy implements AutoCloseable {
   }
 
   /** Copies this process' part; returns when all that there is is copied, by whomever. */
-  void run() throws ExecutionException, InterruptedException {
+  void run() throws InterruptedException {
     copied.accept(0);
     try {
       producer.initTransactions();
       place.subscribe(List.of(topic()));
-      while (!isDone(admin, partitions)) {
+      while (!isDone(topics, partitions)) {
         place.poll(POLL);
         follow();
         for (TopicPartition partition : List.copyOf(open.keySet())) {
@@ -129,14 +128,15 @@ final class HistoryCopy implements AutoCloseable {
   }
 
   /** Whether all that there is is copied. */
-  static boolean isDone(Admin admin, List<TopicPartition> partitions)
-      throws ExecutionException, InterruptedException {
+  static boolean isDone(Topics topics, List<TopicPartition> partitions) {
+    String group = partitions.get(0).topic();
     Map<TopicPartition, OffsetAndMetadata> committed =
-        admin
-            .listConsumerGroupOffsets(partitions.get(0).topic())
-            .partitionsToOffsetAndMetadata()
-            .get();
-    return partitions.stream().allMatch(partition -> Progress.of(committed.get(partition)).done());
+        Topics.get(
+            topics.admin().listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata(),
+            "read the offsets of group " + group);
+    return partitions.stream()
+        .map(committed::get)
+        .allMatch(at -> at != null && Progress.of(at).done());
   }
 
   /** Only decides who copies what: what lies in the partitions is read by the application. */
@@ -146,8 +146,37 @@ final class HistoryCopy implements AutoCloseable {
       open.clear();
       place
           .committed(place.assignment())
-          .forEach((partition, committed) -> open.put(partition, Progress.of(committed)));
+          .forEach(
+              (partition, committed) ->
+                  open.put(
+                      partition,
+                      committed == null ? lastCopied(partition) : Progress.of(committed)));
     }
+  }
+
+  /** Searches backwards, because a partition may end with aborted transactions. */
+  private Progress lastCopied(TopicPartition partition) {
+    var lastKey = new AtomicReference<byte[]>();
+    long end = topics.ends(List.of(partition)).get(partition);
+    try (var reader = kafka.consumer(topic() + ".position", Map.of())) {
+      for (; end > 0 && lastKey.get() == null; end -= EVENTS_AT_A_TIME) {
+        PartitionScan.scan(
+            reader,
+            partition,
+            Math.max(0, end - EVENTS_AT_A_TIME),
+            end,
+            record -> {
+              lastKey.set(record.key());
+              return true;
+            });
+      }
+    }
+    if (lastKey.get() == null) {
+      return Progress.NONE;
+    }
+    String key = new String(lastKey.get(), StandardCharsets.UTF_8);
+    int colon = key.lastIndexOf(':');
+    return new Progress(key.substring(0, colon), Long.parseLong(key.substring(colon + 1)), false);
   }
 
   /** Copies the next file, or marks that there is none. */
@@ -203,14 +232,9 @@ final class HistoryCopy implements AutoCloseable {
   private static KafkaConsumer<byte[], byte[]> place(KafkaClients kafka, String topic) {
     Map<String, Object> settings = new HashMap<>();
     settings.put(ConsumerConfig.GROUP_ID_CONFIG, topic);
-    settings.put(ConsumerConfig.ENABLE_AUTO_COMMIT_CONFIG, false);
     settings.put(ConsumerConfig.SESSION_TIMEOUT_MS_CONFIG, 10_000);
     settings.put(ConsumerConfig.HEARTBEAT_INTERVAL_MS_CONFIG, 2_500);
-    settings.put(ConsumerConfig.AUTO_OFFSET_RESET_CONFIG, "earliest");
-    // Waits for the end of a transaction that another process has begun.
-    settings.put(ConsumerConfig.ISOLATION_LEVEL_CONFIG, "read_committed");
-    var bytes = new ByteArrayDeserializer();
-    return new KafkaConsumer<>(kafka.with(settings), bytes, bytes);
+    return kafka.consumer(topic, settings);
   }
 
   private static KafkaProducer<byte[], byte[]> producer(KafkaClients kafka, String topic) {
@@ -220,8 +244,7 @@ final class HistoryCopy implements AutoCloseable {
     settings.put(ProducerConfig.LINGER_MS_CONFIG, 5);
     settings.put(ProducerConfig.COMPRESSION_TYPE_CONFIG, "lz4");
     settings.put(ProducerConfig.MAX_REQUEST_SIZE_CONFIG, 2 * HistoryFile.MOST_EVENT_BYTES);
-    var bytes = new ByteArraySerializer();
-    return new KafkaProducer<>(kafka.with(settings), bytes, bytes);
+    return kafka.producer(topic, settings);
   }
 
   /** Aborts what is not committed. */

@@ -5,7 +5,7 @@ import io.byssus.client.definitions.GenerationState;
 import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.yaml.Definitions;
-import io.byssus.replayer.streams.StreamsTopics;
+import io.byssus.runtime.kafka.Topics;
 import io.byssus.signals.spec.EventSource;
 import io.byssus.signals.spec.EventSpec;
 import io.byssus.signals.spec.SignalSpec;
@@ -15,8 +15,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ExecutionException;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.TopicPartition;
@@ -26,12 +24,12 @@ import org.apache.kafka.common.TopicPartition;
  * not in their topic any more.
  */
 final class LostEvents {
-  private final Admin admin;
+  private final Topics topics;
   private final ReplayerContext context;
   private final Clock clock;
 
-  LostEvents(Admin admin, ReplayerContext context, Clock clock) {
-    this.admin = admin;
+  LostEvents(Topics topics, ReplayerContext context, Clock clock) {
+    this.topics = topics;
     this.context = context;
     this.clock = clock;
   }
@@ -41,8 +39,7 @@ final class LostEvents {
    *
    * @param inputs the generations that it reads from
    */
-  Optional<String> find(SignalNames names, EventSpec spec, Map<DefinitionName, Integer> inputs)
-      throws ExecutionException, InterruptedException {
+  Optional<String> find(SignalNames names, EventSpec spec, Map<DefinitionName, Integer> inputs) {
     List<String> lost = new ArrayList<>();
     for (EventSource source : spec.sources()) {
       if (source.partial() || !source.history().isEmpty()) {
@@ -88,17 +85,14 @@ final class LostEvents {
   }
 
   /** Whether Kafka has removed what was deleted: some at the beginning is missing. */
-  private boolean isCompacted(String topic) throws ExecutionException, InterruptedException {
-    return offsets(new StreamsTopics(admin).find(topic), OffsetSpec.forTimestamp(0))
-        .values()
-        .stream()
+  private boolean isCompacted(String topic) {
+    return offsets(topics.partitions(topic), OffsetSpec.forTimestamp(0)).values().stream()
         .anyMatch(first -> first.offset() > 0);
   }
 
   /** Whether events are gone whose results would still be kept. */
-  private boolean isLost(String topic, EventSpec spec)
-      throws ExecutionException, InterruptedException {
-    List<TopicPartition> partitions = new StreamsTopics(admin).find(topic);
+  private boolean isLost(String topic, EventSpec spec) {
+    List<TopicPartition> partitions = topics.partitions(topic);
     boolean any =
         offsets(partitions, OffsetSpec.earliest()).values().stream()
             .anyMatch(first -> first.offset() > 0);
@@ -112,10 +106,9 @@ final class LostEvents {
   }
 
   private Map<TopicPartition, ListOffsetsResultInfo> offsets(
-      List<TopicPartition> partitions, OffsetSpec spec)
-      throws ExecutionException, InterruptedException {
+      List<TopicPartition> partitions, OffsetSpec spec) {
     Map<TopicPartition, OffsetSpec> question = new HashMap<>();
     partitions.forEach(partition -> question.put(partition, spec));
-    return admin.listOffsets(question).all().get();
+    return Topics.get(topics.admin().listOffsets(question).all(), "read offsets of " + partitions);
   }
 }

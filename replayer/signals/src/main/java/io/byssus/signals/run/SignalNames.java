@@ -4,6 +4,7 @@ import io.byssus.definitions.DefinitionName;
 import io.byssus.signals.spec.EventSource;
 import io.byssus.signals.spec.EventSpec;
 import io.byssus.signals.spec.SegmentSpec;
+import io.byssus.signals.topology.SignalTopology;
 import io.byssus.tables.ChangeTopics;
 import io.byssus.tables.TableName;
 import java.util.LinkedHashMap;
@@ -100,6 +101,11 @@ record SignalNames(String cluster, DefinitionName definition, int generation) {
       }
     }
     return histories;
+  }
+
+  /** The repartition topic, if the generation keeps events. */
+  String byUser() {
+    return application() + "-" + SignalTopology.BY_USER;
   }
 
   /** The events that could not be read, and the results that the store could not take. */

@@ -1,75 +1,234 @@
 package io.byssus.signals.run;
 
+import io.byssus.client.ByssusClientException;
+import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.family.GenerationRun;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.RunnableGeneration;
 import io.byssus.proto.definitions.v1.PartStatus;
 import io.byssus.proto.internal.v1.GenerationReport;
+import io.byssus.replayer.Meters;
+import io.byssus.replayer.OffsetBackup;
+import io.byssus.replayer.streams.BackupClients;
+import io.byssus.replayer.streams.StreamsLoop;
 import io.byssus.replayer.streams.StreamsRemoval;
+import io.byssus.runtime.kafka.Topics;
 import io.byssus.signals.events.EventPlugins;
 import io.byssus.signals.spec.EventSpec;
 import io.byssus.signals.topology.EventCounts;
 import io.byssus.signals.topology.SignalPlan;
+import io.byssus.signals.topology.SignalTopology;
 import io.byssus.sinks.ResultSink;
+import io.byssus.sinks.ResultTopics;
+import io.byssus.tables.TopicClock;
+import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.streams.KafkaStreams;
 
-/** This process' part of a generation: the application, and the sink that carries its results. */
-public final class SignalRun implements GenerationRun {
+/**
+ * This process' part of a generation: the Kafka Streams application, its clock, and the sink that
+ * carries its results into namespaces.
+ */
+public final class SignalRun implements GenerationRun, StreamsLoop.Application {
+  private static final Clock CLOCK = Clock.systemUTC();
+  private static final long RECHECK_NANOS = TimeUnit.SECONDS.toNanos(3);
+
   private final SignalNames names;
-  private final SignalLoop loop;
+  private final SignalPlan plan;
+  private final Map<DefinitionName, Integer> inputs;
+  private final ReplayerContext context;
+  private final EventCounts counts = new EventCounts();
+  private final StateCopies copies = new StateCopies();
+  private final OffsetBackup backup;
   private final ResultSink sink;
-  private final SignalMetrics metrics;
+  private final StreamsLoop loop;
+  private final Meters meters;
+  private volatile long lag;
 
-  private SignalRun(SignalNames names, SignalLoop loop, ResultSink sink, SignalMetrics metrics) {
-    this.names = names;
-    this.loop = loop;
-    this.sink = sink;
-    this.metrics = metrics;
-  }
+  /** The last time up to which all events were processed; initially the start of this run. */
+  private volatile long reachedMs = CLOCK.millis();
 
-  /** Starts it; returns at once. */
-  public static SignalRun start(RunnableGeneration generation, ReplayerContext context) {
-    SignalNames names = names(generation, context);
-    ResultSink sink =
+  /** Not empty while history files are copied. */
+  private volatile String progress = "";
+
+  /** Why the results must not be served although the application runs; empty if they may. */
+  private volatile String refusal = "";
+
+  /** Empty while the time is unknown, because an input is still being built. */
+  private volatile Optional<TopicClock> clock = Optional.empty();
+
+  // Only for the loop's thread, and set again for each start of the application.
+  private Topics topics;
+  private List<TopicPartition> results;
+  private boolean markedComplete;
+  private long recheckAt = System.nanoTime();
+
+  private SignalRun(RunnableGeneration generation, ReplayerContext context) {
+    EventSpec spec = (EventSpec) generation.spec();
+    this.context = context;
+    this.inputs = generation.inputs();
+    this.names = names(generation, context);
+    this.plan =
+        new SignalPlan(
+            spec,
+            spec.sources().stream().map(source -> names.events(source, inputs)).toList(),
+            names.histories(spec),
+            names.tables().stream().map(names.topics()::topic).toList(),
+            names.deadLetters(),
+            new EventPlugins(context.plugins()));
+    this.backup = new OffsetBackup(context.kafka(), context.clusterName(), names.application());
+    this.loop = new StreamsLoop(names.application(), this, context);
+    this.meters =
+        new Meters(
+            context.metrics(),
+            "kind",
+            names.definition().kind(),
+            "definition",
+            names.definition().name(),
+            "generation",
+            Integer.toUnsignedString(names.generation()));
+    this.sink =
         ResultSink.start(
             names.sinkGroup(), names.topics(), names.namespaces(), names.deadLetters(), context);
-    SignalLoop loop =
-        new SignalLoop(
-            names, plan(names, generation, context), generation.inputs(), context, sink::ready);
-    loop.start();
-    SignalMetrics metrics = new SignalMetrics(context.metrics(), names, loop);
-    sink.measure(metrics::readable);
-    return new SignalRun(names, loop, sink, metrics);
   }
 
-  private static SignalPlan plan(
-      SignalNames names, RunnableGeneration generation, ReplayerContext context) {
-    EventSpec spec = (EventSpec) generation.spec();
-    return new SignalPlan(
-        spec,
-        spec.sources().stream().map(source -> names.events(source, generation.inputs())).toList(),
-        names.histories(spec),
-        names.tables().stream().map(names.topics()::topic).toList(),
-        names.deadLetters(),
-        new EventPlugins(context.plugins()));
+  /** Starts the generation and returns at once. */
+  public static SignalRun start(RunnableGeneration generation, ReplayerContext context) {
+    SignalRun run = new SignalRun(generation, context);
+    run.measure();
+    run.loop.start();
+    return run;
   }
 
-  static SignalNames names(RunnableGeneration generation, ReplayerContext context) {
+  /** Removes the generation's topics, groups and namespaces. */
+  public static void remove(RunnableGeneration generation, ReplayerContext context) {
+    SignalNames names = names(generation, context);
+    List<String> groups = new ArrayList<>(List.of(names.application(), names.sinkGroup()));
+    groups.addAll(names.histories((EventSpec) generation.spec()).values());
+    StreamsRemoval.remove(
+        context,
+        names.application(),
+        groups,
+        names.namespaces().values(),
+        SignalTopology.internalTopics());
+  }
+
+  private static SignalNames names(RunnableGeneration generation, ReplayerContext context) {
     return new SignalNames(context.clusterName(), generation.definition(), generation.number());
+  }
+
+  private void measure() {
+    meters
+        .counter("byssus.signals.events", "Events read", counts::all)
+        .counter("byssus.signals.dead.letters", "Events kept as dead letters", counts::deadLetters)
+        .counter("byssus.signals.restored", "Changelog records restored", loop::restored)
+        .gauge("byssus.signals.state.parts", "Active and standby store partitions", copies::parts)
+        .gauge("byssus.signals.state.lag", "Changelog offsets that standbys lack", copies::lag)
+        .gauge("byssus.signals.running", "1 if it runs here", () -> problem().isEmpty() ? 1 : 0)
+        .gauge("byssus.signals.lag", "Unprocessed events, in all processes", () -> lag)
+        .seconds(
+            "byssus.signals.behind",
+            "Age of the last time up to which all events are processed",
+            () -> Math.max(0, CLOCK.millis() - reachedMs) / 1e3);
+    sink.measure(
+        meters.latency("byssus.signals.latency", "From writing an event to reading its result")
+            ::record);
+  }
+
+  @Override
+  public KafkaStreams prepare(Topics opened, Properties settings) throws InterruptedException {
+    var setup = new SignalSetup(names, plan, context, opened);
+    results = setup.createTopics();
+    setup.checkOffsets(backup, results);
+    try {
+      setup.copyHistory(events -> progress = "copies events from files: " + events + " so far");
+    } finally {
+      progress = "";
+    }
+    topics = opened;
+    markedComplete = false;
+    clock = Optional.empty();
+    return new KafkaStreams(
+        SignalTopology.of(plan, this::time, counts),
+        settings,
+        new BackupClients(context.kafka(), backup));
+  }
+
+  private long time(int partition) {
+    return clock.map(known -> known.time(partition)).orElse(Long.MIN_VALUE);
+  }
+
+  @Override
+  public void look(KafkaStreams streams) throws ExecutionException, InterruptedException {
+    copies.look(streams);
+    try {
+      if (clock.isEmpty()) {
+        clock =
+            new TopicFlow(topics, context.client().definitions())
+                .stages(names, plan.spec(), inputs)
+                .map(stages -> new TopicClock(topics.admin(), context.kafka(), CLOCK, stages));
+      }
+      if (clock.isPresent() && step(clock.get()) && !markedComplete && !sink.ready()) {
+        markComplete();
+      }
+    } catch (ExecutionException | KafkaException e) {
+      // For example while Kafka Streams creates its topics.
+      if (!(e.getCause() instanceof RetriableException)) {
+        throw e;
+      }
+    }
+  }
+
+  /** Returns whether all events that existed at the start are processed. */
+  private boolean step(TopicClock time) throws ExecutionException, InterruptedException {
+    time.step();
+    lag = time.lag();
+    reachedMs = Math.max(reachedMs, time.earliest());
+    return time.begun();
+  }
+
+  /** Lets the results be served, unless they lack some that the serving generation has. */
+  private void markComplete() throws ExecutionException, InterruptedException {
+    if (System.nanoTime() - recheckAt < 0) {
+      return;
+    }
+    recheckAt = System.nanoTime() + RECHECK_NANOS;
+    try {
+      refusal = new LostEvents(topics, context, CLOCK).find(names, plan.spec(), inputs).orElse("");
+    } catch (ByssusClientException e) {
+      refusal = "nobody says yet whether it can serve: " + e.getMessage();
+    }
+    if (refusal.isEmpty()) {
+      ResultTopics.endBeginning(context.kafka(), results);
+      markedComplete = true;
+    }
+  }
+
+  private String problem() {
+    return progress.isEmpty() ? loop.problem() : "";
   }
 
   @Override
   public GenerationReport report() {
-    EventCounts counts = loop.counts();
+    String problem = problem();
     PartStatus.Builder events =
         PartStatus.newBuilder()
             .setPart("events")
-            .setRunning(loop.problem().isEmpty())
-            .setError(loop.problem().isEmpty() ? loop.refusal() : loop.problem())
-            .setProgress(loop.progress())
+            .setRunning(problem.isEmpty())
+            .setError(problem.isEmpty() ? refusal : problem)
+            .setProgress(progress)
             .setRecords(counts.all())
-            .setLagRecords(loop.lag());
+            .setLagRecords(lag)
+            .addAllWarnings(backup.warnings());
     if (counts.deadLetters() > 0) {
       events.addWarnings(
           counts.deadLetters()
@@ -97,24 +256,8 @@ public final class SignalRun implements GenerationRun {
 
   @Override
   public void close() {
-    metrics.close();
+    meters.close();
     loop.close();
     sink.close();
-  }
-
-  private static List<String> groups(SignalNames names, EventSpec spec) {
-    List<String> groups = new ArrayList<>(List.of(names.application(), names.sinkGroup()));
-    groups.addAll(names.histories(spec).values());
-    return groups;
-  }
-
-  /** Removes the generation's topics, groups and namespaces. */
-  public static void remove(RunnableGeneration generation, ReplayerContext context) {
-    SignalNames names = names(generation, context);
-    StreamsRemoval.remove(
-        context,
-        names.application(),
-        groups(names, (EventSpec) generation.spec()),
-        names.namespaces().values());
   }
 }

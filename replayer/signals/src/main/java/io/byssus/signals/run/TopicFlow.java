@@ -6,7 +6,7 @@ import io.byssus.client.definitions.GenerationDescription;
 import io.byssus.client.definitions.GenerationState;
 import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.yaml.Definitions;
-import io.byssus.replayer.streams.StreamsTopics;
+import io.byssus.runtime.kafka.Topics;
 import io.byssus.signals.spec.EventSource;
 import io.byssus.signals.spec.EventSpec;
 import io.byssus.signals.spec.SignalSpec;
@@ -19,8 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ExecutionException;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -28,11 +26,11 @@ import org.apache.kafka.common.TopicPartition;
  * events: they may lie there for long before they are results.
  */
 final class TopicFlow {
-  private final StreamsTopics topics;
+  private final Topics topics;
   private final DefinitionsClient definitions;
 
-  TopicFlow(Admin admin, DefinitionsClient definitions) {
-    this.topics = new StreamsTopics(admin);
+  TopicFlow(Topics topics, DefinitionsClient definitions) {
+    this.topics = topics;
     this.definitions = definitions;
   }
 
@@ -43,30 +41,27 @@ final class TopicFlow {
    * @return empty while one of them is being built, or cannot be looked up
    */
   Optional<List<Stage>> stages(
-      SignalNames names, EventSpec spec, Map<DefinitionName, Integer> inputs)
-      throws ExecutionException, InterruptedException {
+      SignalNames names, EventSpec spec, Map<DefinitionName, Integer> inputs) {
     List<Stage> stages = new ArrayList<>();
     return add(stages, names, spec, inputs) ? Optional.of(stages) : Optional.empty();
   }
 
   private boolean add(
-      List<Stage> stages, SignalNames names, EventSpec spec, Map<DefinitionName, Integer> inputs)
-      throws ExecutionException, InterruptedException {
+      List<Stage> stages, SignalNames names, EventSpec spec, Map<DefinitionName, Integer> inputs) {
     Set<TopicPartition> partitions = new LinkedHashSet<>();
     for (EventSource source : spec.sources()) {
       if (source.input().isPresent() && !addInput(stages, names, source.input().get(), inputs)) {
         return false;
       }
-      partitions.addAll(topics.find(names.events(source, inputs)));
+      partitions.addAll(topics.partitions(names.events(source, inputs)));
     }
     for (String history : names.histories(spec).values()) {
-      partitions.addAll(topics.find(history));
+      partitions.addAll(topics.partitions(history));
     }
     stages.add(new Stage(names.application(), List.copyOf(partitions)));
     if (SignalTopology.keepsEvents(spec)) {
-      String byUser = names.application() + "-" + SignalTopology.BY_USER;
       stages.add(
-          new Stage(names.application(), StreamsTopics.partitions(byUser, spec.partitions())));
+          new Stage(names.application(), Topics.partitions(names.byUser(), spec.partitions())));
     }
     return true;
   }
@@ -84,8 +79,7 @@ final class TopicFlow {
       List<Stage> stages,
       SignalNames reader,
       DefinitionName input,
-      Map<DefinitionName, Integer> inputs)
-      throws ExecutionException, InterruptedException {
+      Map<DefinitionName, Integer> inputs) {
     int number = inputs.get(input);
     Optional<GenerationDescription> from;
     try {

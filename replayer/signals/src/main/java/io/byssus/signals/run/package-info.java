@@ -1,5 +1,4 @@
 /**
- * How replayers run the definitions of signals. Start with {@link
- * io.byssus.signals.run.SignalLoop}.
+ * How replayers run the definitions of signals. Start with {@link io.byssus.signals.run.SignalRun}.
  */
 package io.byssus.signals.run;

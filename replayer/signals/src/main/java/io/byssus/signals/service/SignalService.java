@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
 
 /** Reads what was computed from the events of users. */
 public final class SignalService extends SignalServiceImplBase implements AutoCloseable {
@@ -38,9 +39,13 @@ public final class SignalService extends SignalServiceImplBase implements AutoCl
   private final EventSender sender;
 
   /** A service on top of the store, and of Kafka for events. */
-  public SignalService(StoreReads reads, KafkaClients kafka, ControlPlaneClient controlPlane) {
+  public SignalService(
+      StoreReads reads,
+      KafkaClients kafka,
+      Supplier<String> clusterName,
+      ControlPlaneClient controlPlane) {
     this.reads = reads;
-    this.sender = new EventSender(kafka, new EventTopics(controlPlane));
+    this.sender = new EventSender(kafka, clusterName, new EventTopics(controlPlane));
   }
 
   @Override

@@ -36,6 +36,11 @@ public final class SignalTopology {
 
   private SignalTopology() {}
 
+  /** The topics that Kafka Streams may create, named as {@link #BY_USER} is. */
+  public static String[] internalTopics() {
+    return new String[] {BY_USER, UserStep.USERS + "-changelog", UserStep.TIMERS + "-changelog"};
+  }
+
   /** Whether events go through {@link #BY_USER}. */
   public static boolean keepsEvents(EventSpec spec) {
     return UserComputation.of(spec).isPresent();

@@ -122,7 +122,7 @@ final class SignalServiceTest {
   private final FakeReads reads = new FakeReads();
   private final ControlPlaneClient nobody = new ControlPlaneClient(List.of("127.0.0.1:1"));
   private final SignalService service =
-      new SignalService(reads, new KafkaClients("127.0.0.1:1"), nobody);
+      new SignalService(reads, new KafkaClients("127.0.0.1:1"), () -> "test", nobody);
 
   @AfterEach
   void close() {

@@ -1,0 +1,117 @@
+package io.byssus.replayer.streams;
+
+import io.byssus.replayer.OffsetBackup;
+import io.byssus.runtime.kafka.KafkaClients;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.util.Collection;
+import java.util.Map;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.consumer.Consumer;
+import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
+import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.Producer;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.streams.KafkaClientSupplier;
+
+/**
+ * Supplies Kafka Streams with clients that keep an {@link OffsetBackup} of its group. Streams has
+ * no hook for commits or assignments, so two methods of its clients are intercepted. The topology
+ * is not affected.
+ */
+public final class BackupClients implements KafkaClientSupplier {
+  private final KafkaClients kafka;
+  private final OffsetBackup backup;
+
+  /** Clients whose offsets are copied to {@code backup}. */
+  public BackupClients(KafkaClients kafka, OffsetBackup backup) {
+    this.kafka = kafka;
+    this.backup = backup;
+  }
+
+  @Override
+  @SuppressWarnings("unchecked") // The types are those of the intercepted method.
+  public Producer<byte[], byte[]> getProducer(Map<String, Object> config) {
+    Producer<byte[], byte[]> producer = kafka.producer(clientId(config), config);
+    return proxy(
+        Producer.class,
+        (proxy, method, args) -> {
+          if (!method.getName().equals("sendOffsetsToTransaction")) {
+            return invoke(producer, method, args);
+          }
+          var offsets = (Map<TopicPartition, OffsetAndMetadata>) args[0];
+          backup.sendOffsets(producer, offsets, (ConsumerGroupMetadata) args[1]);
+          return null;
+        });
+  }
+
+  @Override
+  @SuppressWarnings("unchecked") // The proxy forwards to a consumer of these types.
+  public Consumer<byte[], byte[]> getConsumer(Map<String, Object> config) {
+    Consumer<byte[], byte[]> consumer = kafka.consumer(clientId(config), config);
+    return proxy(
+        Consumer.class,
+        (proxy, method, args) -> {
+          if (method.getName().equals("subscribe")) {
+            args[1] = restoringFirst(consumer, (ConsumerRebalanceListener) args[1]);
+          }
+          return invoke(consumer, method, args);
+        });
+  }
+
+  /** If the restore fails, the poll throws and Streams replaces the thread and its consumer. */
+  private ConsumerRebalanceListener restoringFirst(
+      Consumer<?, ?> consumer, ConsumerRebalanceListener streams) {
+    return new ConsumerRebalanceListener() {
+      @Override
+      public void onPartitionsAssigned(Collection<TopicPartition> partitions) {
+        backup.restore(consumer, partitions);
+        streams.onPartitionsAssigned(partitions);
+      }
+
+      @Override
+      public void onPartitionsRevoked(Collection<TopicPartition> partitions) {
+        streams.onPartitionsRevoked(partitions);
+      }
+
+      @Override
+      public void onPartitionsLost(Collection<TopicPartition> partitions) {
+        streams.onPartitionsLost(partitions);
+      }
+    };
+  }
+
+  @Override
+  public Consumer<byte[], byte[]> getRestoreConsumer(Map<String, Object> config) {
+    return kafka.consumer(clientId(config), config);
+  }
+
+  @Override
+  public Consumer<byte[], byte[]> getGlobalConsumer(Map<String, Object> config) {
+    return getRestoreConsumer(config);
+  }
+
+  @Override
+  public Admin getAdmin(Map<String, Object> config) {
+    return kafka.admin(clientId(config), config);
+  }
+
+  private static String clientId(Map<String, Object> config) {
+    return (String) config.get("client.id");
+  }
+
+  private static <T> T proxy(Class<T> type, InvocationHandler handler) {
+    return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
+  }
+
+  private static Object invoke(Object client, Method method, Object[] args) throws Throwable {
+    try {
+      return method.invoke(client, args);
+    } catch (InvocationTargetException e) {
+      throw e.getCause();
+    }
+  }
+}

@@ -1,0 +1,107 @@
+package io.byssus.signals.run;
+
+import io.byssus.definitions.family.ReplayerContext;
+import io.byssus.replayer.OffsetBackup;
+import io.byssus.replayer.PartitionScan;
+import io.byssus.replayer.streams.StreamsSettings;
+import io.byssus.runtime.kafka.Topics;
+import io.byssus.signals.events.HistoryFolder;
+import io.byssus.signals.topology.SignalPlan;
+import io.byssus.sinks.ResultTopics;
+import io.byssus.tables.ControlRecords;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.LongConsumer;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+
+/** The steps before the application of a generation starts. Each may be repeated. */
+record SignalSetup(SignalNames names, SignalPlan plan, ReplayerContext context, Topics topics) {
+  /**
+   * Creates the topics of results and dead letters.
+   *
+   * @return the partitions of the result topics
+   * @throws UnknownTopicOrPartitionException if a source topic does not exist yet
+   */
+  List<TopicPartition> createTopics() {
+    for (String source : plan.events()) {
+      if (topics.describe(source).isEmpty()) {
+        throw new UnknownTopicOrPartitionException(
+            "there is no topic " + source + "; it goes on once there is one");
+      }
+    }
+    topics.create(names.deadLetters(), 1, StreamsSettings.KEPT);
+    Map<String, String> settings = ResultTopics.settings(plan.spec().age());
+    return plan.tables().stream()
+        .flatMap(table -> topics.create(table, plan.spec().partitions(), settings).stream())
+        .toList();
+  }
+
+  /**
+   * Refuses to start a generation that has processed events but has no offsets, which happens if
+   * they expired under a release without an {@link OffsetBackup}. Its position cannot be recovered.
+   */
+  void checkOffsets(OffsetBackup backup, List<TopicPartition> results) {
+    String group = names.application();
+    // The second check excludes a first commit by another replayer in between.
+    if (backup.isEmpty(group) && hasOutput(results) && backup.isEmpty(group)) {
+      throw new IllegalStateException(
+          "Kafka dropped the offsets of group "
+              + group
+              + " before this release could copy them, so this generation would process its events"
+              + " twice; it keeps its results but is stopped. Apply a changed definition to build a"
+              + " new generation");
+    }
+  }
+
+  private boolean hasOutput(List<TopicPartition> results) {
+    List<TopicPartition> byUser = topics.partitions(names.byUser());
+    // Streams deletes the records of a repartition topic once it has committed them.
+    if (topics.offsets(byUser, OffsetSpec.earliest()).values().stream().anyMatch(o -> o > 0)) {
+      return true;
+    }
+    List<TopicPartition> outputs = new ArrayList<>(results);
+    outputs.addAll(byUser);
+    outputs.add(new TopicPartition(names.deadLetters(), 0));
+    try (var reader = context.kafka().consumer(names.application() + ".check", Map.of())) {
+      return !topics.ends(outputs).entrySet().stream()
+          .allMatch(
+              end ->
+                  PartitionScan.scan(
+                      reader, end.getKey(), 0, end.getValue(), r -> ControlRecords.isKey(r.key())));
+    }
+  }
+
+  /**
+   * Copies the history files into their topics, together with the other replayers.
+   *
+   * @param copied receives the number of events that this process has copied
+   */
+  void copyHistory(LongConsumer copied) throws InterruptedException {
+    for (Map.Entry<String, String> history : plan.histories().entrySet()) {
+      List<TopicPartition> copies =
+          topics.create(history.getValue(), HistoryCopy.PARTITIONS, StreamsSettings.KEPT);
+      if (HistoryCopy.isDone(topics, copies) || isBuilt()) {
+        continue;
+      }
+      HistoryFolder folder = new HistoryFolder(context.history());
+      List<String> patterns =
+          plan.spec().sources().stream()
+              .filter(source -> source.topic().equals(history.getKey()))
+              .flatMap(source -> source.history().stream())
+              .toList();
+      try (HistoryCopy copy =
+          new HistoryCopy(topics, context.kafka(), copies, folder, folder.find(patterns), copied)) {
+        copy.run();
+      }
+    }
+  }
+
+  /** A built generation has all of its history, and its files may have been deleted since. */
+  private boolean isBuilt() {
+    return TopicFlow.built(context.client().definitions(), names.definition(), names.generation())
+        .isPresent();
+  }
+}
