@@ -74,6 +74,7 @@
     <gson.version>2.14.0</gson.version>
     <jna.version>5.18.1</jna.version>
     <commons-io.version>2.20.0</commons-io.version>
+    <errorprone-annotations.version>2.50.0</errorprone-annotations.version>
     <jspecify.version>1.0.1</jspecify.version>
     <micrometer.version>1.17.2</micrometer.version>
     <caffeine.version>3.3.1</caffeine.version>
@@ -89,7 +90,7 @@
     <parquet-floor.version>1.64</parquet-floor.version>
     <awaitility.version>4.3.0</awaitility.version>
     <jqwik.version>1.10.1</jqwik.version>
-    <lz4.version>1.10.2</lz4.version>
+    <lz4.version>1.11.4</lz4.version>
     <surefire.version>3.6.0</surefire.version>
     <debezium.version>3.5.0.Final</debezium.version>
     <mariadb.version>11.4.5</mariadb.version>
@@ -297,6 +298,11 @@
         <groupId>com.google.code.gson</groupId>
         <artifactId>gson</artifactId>
         <version>${gson.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.google.errorprone</groupId>
+        <artifactId>error_prone_annotations</artifactId>
+        <version>${errorprone-annotations.version}</version>
       </dependency>
       <dependency>
         <groupId>commons-io</groupId>
