@@ -1,5 +1,6 @@
 package io.byssus.dispatcher;
 
+import com.google.common.base.Suppliers;
 import com.google.protobuf.ByteString;
 import io.byssus.dispatcher.calls.TestHooks;
 import io.byssus.model.ByssusException;
@@ -48,6 +49,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Assertions;
@@ -60,7 +62,8 @@ import org.junit.jupiter.api.function.Executable;
 public final class TestCluster implements AutoCloseable {
   static final int SHARDS = 4;
   static final String NAMESPACE = "places";
-  private static final HttpClient HTTP = HttpClient.newHttpClient();
+  // Lazy, because creating it opens a socket and unit tests use the static methods of this class.
+  private static final Supplier<HttpClient> HTTP = Suppliers.memoize(HttpClient::newHttpClient);
 
   final AtomicLong clockAheadMillis = new AtomicLong();
   final AtomicLong logAheadMillis = new AtomicLong();
@@ -193,9 +196,10 @@ public final class TestCluster implements AutoCloseable {
 
   /** What the dispatcher's HTTP port answers. */
   static HttpResponse<String> http(NodeRuntime node, String path) throws Exception {
-    return HTTP.send(
-        HttpRequest.newBuilder(URI.create("http://" + node.metricsAddress() + path)).build(),
-        HttpResponse.BodyHandlers.ofString());
+    return HTTP.get()
+        .send(
+            HttpRequest.newBuilder(URI.create("http://" + node.metricsAddress() + path)).build(),
+            HttpResponse.BodyHandlers.ofString());
   }
 
   /** Waits for a condition. */

@@ -5,8 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("integration")
 class BrokerSettingsTest {
   @Test
   void clientsAreToldTheAdvertisedPortAndTheBrokerListensOnItsOwn() throws IOException {

@@ -11,9 +11,11 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** With producers that never reach Kafka. */
+@Tag("integration")
 class ProducerHostTest {
   private final AtomicInteger made = new AtomicInteger();
   private final ProducerHost host =

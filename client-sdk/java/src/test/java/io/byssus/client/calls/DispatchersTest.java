@@ -13,8 +13,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("integration")
 final class DispatchersTest {
   private static final CallFailure BROKEN =
       CallFailure.of(Status.UNAVAILABLE.asRuntimeException(), false);

@@ -28,6 +28,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
  * whose own turns find nothing to do: its times are hours.
  */
 @Timeout(60)
+@Tag("integration")
 final class LeaderLoopTest {
   private static final Duration LONG = Duration.ofHours(5);
   private static final Duration LEASE = Duration.ofSeconds(4);
