@@ -86,6 +86,7 @@
     <jackson.version>2.22.3</jackson.version>
     <snakeyaml-engine.version>2.10</snakeyaml-engine.version>
     <commons-csv.version>1.14.1</commons-csv.version>
+    <java-diff-utils.version>4.18</java-diff-utils.version>
     <junit.version>6.1.3</junit.version>
     <parquet-floor.version>1.64</parquet-floor.version>
     <awaitility.version>4.3.0</awaitility.version>
@@ -470,6 +471,11 @@
         <groupId>org.apache.commons</groupId>
         <artifactId>commons-csv</artifactId>
         <version>${commons-csv.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.github.java-diff-utils</groupId>
+        <artifactId>java-diff-utils</artifactId>
+        <version>${java-diff-utils.version}</version>
       </dependency>
       <!-- Apache's reader of Parquet with the few classes of Hadoop that it cannot do without. -->
       <dependency>

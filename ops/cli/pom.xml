@@ -19,7 +19,6 @@
     <!-- Outside of a git checkout these stay. -->
     <git.commit.id.describe>unknown</git.commit.id.describe>
     <git.commit.time>unknown</git.commit.time>
-    <java-diff-utils.version>4.18</java-diff-utils.version>
   </properties>
 
   <dependencies>
@@ -62,7 +61,6 @@
     <dependency>
       <groupId>io.github.java-diff-utils</groupId>
       <artifactId>java-diff-utils</artifactId>
-      <version>${java-diff-utils.version}</version>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
