@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.cli.core.Streams;
 import io.byssus.cluster.ChildProcess;
+import io.byssus.testkit.TestJvm;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -68,14 +69,7 @@ class LocalCommandIT {
   private ChildProcess local(String name, String... more) throws IOException {
     ChildProcess process = new ChildProcess(name, folder.resolve(name + ".log"));
     started.add(process);
-    List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(List.of("-Xmx384m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
-    command.add("-Dcom.google.protobuf.use_unsafe_pre22_gencode");
-    command.add("--enable-native-access=ALL-UNNAMED");
-    if (Runtime.version().feature() >= 24) {
-      command.add("--sun-misc-unsafe-memory-access=allow");
-    }
+    List<String> command = TestJvm.command(384);
     command.addAll(List.of(ByssusMain.class.getName(), "local", "--port", "0"));
     command.addAll(List.of("--data", folder.resolve("data").toString()));
     command.addAll(List.of(more));

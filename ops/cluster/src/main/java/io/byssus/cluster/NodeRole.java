@@ -27,7 +27,7 @@ public enum NodeRole {
   }
 
   /** The JVM of a node unless {@link ProcessesConfig#jvms} says otherwise. */
-  JvmShape jvm() {
+  public JvmShape jvm() {
     return jvm;
   }
 }

@@ -1,5 +1,6 @@
 package io.byssus.kafka;
 
+import io.byssus.testkit.TestJvm;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -31,24 +32,24 @@ class EmbeddedKafkaMainTest {
   }
 
   @Test
-  void acknowledgedRecordsSurviveSigkillAndARestartOnTheSamePort() throws Exception {
+  void acknowledgedRecordsSurviveSigkillAndTheNextBrokerEndsWithItsStandardInput()
+      throws Exception {
     var first = start("--data", dir.toString(), "--port", "0");
     String address = ready(first);
     Topic.create(address, "t", 1).append("kept".getBytes(UTF_8));
     first.destroyForcibly().waitFor();
 
     String port = address.substring(address.indexOf(':') + 1);
-    var second = start("--data", dir.toString(), "--port", port);
+    var second = start("--data", dir.toString(), "--port", port, "--exit-with-stdin");
     assertEquals(address, ready(second));
     var topic = new Topic(address, "t");
     topic.append("added".getBytes(UTF_8));
     var values = topic.read(2).stream().map(v -> new String(v, UTF_8)).toList();
     assertEquals(List.of("kept", "added"), values);
+    assertEndsWithItsStandardInput(second, address);
   }
 
-  @Test
-  void aSecondProcessOnTheSameDirectoryIsRefusedWithTheReason() throws Exception {
-    ready(start("--data", dir.toString(), "--port", "0"));
+  private void assertASecondProcessIsRefused() throws Exception {
     var second = start("--data", dir.toString(), "--port", "0");
     assertTrue(second.waitFor(30, TimeUnit.SECONDS));
     assertEquals(1, second.exitValue());
@@ -56,10 +57,8 @@ class EmbeddedKafkaMainTest {
     assertTrue(said.contains("another Kafka broker is using " + dir), said);
   }
 
-  @Test
-  void endsWithItsStandardInput() throws Exception {
-    var child = start("--data", dir.toString(), "--port", "0", "--exit-with-stdin");
-    String address = ready(child);
+  private static void assertEndsWithItsStandardInput(Process child, String address)
+      throws Exception {
     child.getOutputStream().close();
     assertTrue(child.waitFor(5, TimeUnit.SECONDS), "still running 5 s after its input ended");
     assertEquals(0, child.exitValue());
@@ -67,9 +66,10 @@ class EmbeddedKafkaMainTest {
   }
 
   @Test
-  void stopsInGoodOrderOnSigterm() throws Exception {
+  void refusesASecondProcessOnItsDirectoryAndStopsCleanlyOnSigterm() throws Exception {
     var child = start("--data", dir.toString(), "--port", "0");
     ready(child);
+    assertASecondProcessIsRefused();
     child.destroy();
     assertTrue(child.waitFor(10, TimeUnit.SECONDS), "still running 10 s after SIGTERM");
     // 128 + SIGTERM: the JVM's own code after its shutdown hooks have run.
@@ -97,6 +97,7 @@ class EmbeddedKafkaMainTest {
     var command = new ArrayList<String>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(EmbeddedKafka.JVM_FLAGS);
+    command.addAll(TestJvm.FLAGS);
     command.addAll(List.of("-cp", System.getProperty("java.class.path")));
     command.add(EmbeddedKafkaMain.class.getName());
     command.addAll(List.of(arguments));

@@ -2,11 +2,11 @@ package io.byssus.systemtests;
 
 import io.byssus.cli.ByssusMain;
 import io.byssus.cluster.ChildProcess;
+import io.byssus.testkit.TestJvm;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.awaitility.Awaitility;
@@ -29,10 +29,7 @@ final class CliProcess implements AutoCloseable {
 
   /** Runs a command; its output goes to a file named after it. */
   static CliProcess start(Path directory, String name, String... arguments) throws IOException {
-    List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(List.of("-Xmx160m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
-    command.add("-Dcom.google.protobuf.use_unsafe_pre22_gencode");
+    List<String> command = TestJvm.command(160);
     command.add(ByssusMain.class.getName());
     command.addAll(List.of(arguments));
     ChildProcess process = new ChildProcess(name, directory.resolve(name + ".log"));

@@ -11,6 +11,7 @@ import io.byssus.cluster.ChildProcess;
 import io.byssus.cluster.LocalCluster;
 import io.byssus.cluster.LocalClusterConfig;
 import io.byssus.cluster.NodeRole;
+import io.byssus.testkit.TestJvm;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -54,12 +55,9 @@ final class SparkJobIT {
           .put(Key.of("k0"), "own", WriteOptions.defaults().withVersion(Long.MAX_VALUE));
       String kafka = cluster.addresses(NodeRole.KAFKA).get(0);
       fill(kafka);
-      job.start(
+      List<String> command = TestJvm.command(512);
+      command.addAll(
           List.of(
-              Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-              "-Xmx512m",
-              "-XX:+UseSerialGC",
-              "-XX:TieredStopAtLevel=1",
               "--add-opens=java.base/java.nio=ALL-UNNAMED",
               "-Djava.io.tmpdir=" + data,
               "-Dspark.master=local[2]",
@@ -70,8 +68,8 @@ final class SparkJobIT {
               "io.byssus.example.spark.Tour",
               kafka,
               cluster.endpoint(),
-              data.toString()),
-          Map.of("CLASSPATH", classPath()));
+              data.toString()));
+      job.start(command, Map.of("CLASSPATH", classPath()));
       Awaitility.await().atMost(LIMIT).until(() -> !job.isAlive());
       assertEquals(0, job.exitCode().orElseThrow(), () -> job.logTail(60));
       String output = Files.readString(job.log());

@@ -4,6 +4,7 @@ import io.byssus.cli.ByssusMain;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.ByssusClientBuilder;
 import io.byssus.cluster.ClusterProcesses;
+import io.byssus.cluster.JvmShape;
 import io.byssus.cluster.NodeRole;
 import io.byssus.cluster.ProcessesConfig;
 import io.byssus.clustermap.ControlPlaneClient;
@@ -13,6 +14,7 @@ import io.byssus.proto.admin.v1.ListNodesRequest;
 import io.byssus.proto.admin.v1.ListShardsRequest;
 import io.byssus.proto.admin.v1.NodeDescription;
 import io.byssus.proto.admin.v1.ShardDescription;
+import io.byssus.testkit.TestJvm;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -82,8 +84,11 @@ public final class TestCluster implements AutoCloseable {
       throws IOException, InterruptedException {
     Path parent = Files.createDirectories(Path.of("target", "clusters").toAbsolutePath());
     Path directory = Files.createTempDirectory(parent, name + "-");
-    ProcessesConfig config =
-        shape.apply(ProcessesConfig.usual(directory, ByssusMain.class.getName()));
+    ProcessesConfig usual = ProcessesConfig.usual(directory, ByssusMain.class.getName());
+    for (NodeRole role : NodeRole.values()) {
+      usual = usual.withJvm(role, new JvmShape(role.jvm().heapMebibytes(), TestJvm.FLAGS));
+    }
+    ProcessesConfig config = shape.apply(usual);
     ClusterProcesses processes = new ClusterProcesses(config);
     NodeProxies proxies = config.advertisesOtherPorts() ? new NodeProxies(processes) : null;
     TestCluster cluster = new TestCluster(directory, processes, proxies, shards);

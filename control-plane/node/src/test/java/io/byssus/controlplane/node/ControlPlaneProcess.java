@@ -1,7 +1,9 @@
 package io.byssus.controlplane.node;
 
+import io.byssus.testkit.TestJvm;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 
 /** A member as a process of its own, for tests: the configuration file is the one argument. */
 final class ControlPlaneProcess {
@@ -13,15 +15,10 @@ final class ControlPlaneProcess {
 
   /** Starts the process; it ends with its standard input, and so with this JVM. */
   static Process start(Path config, Path output) throws IOException {
-    return new ProcessBuilder(
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "-Xmx128m",
-            "-XX:+UseSerialGC",
-            "-XX:TieredStopAtLevel=1",
-            "-cp",
-            System.getProperty("java.class.path"),
-            ControlPlaneProcess.class.getName(),
-            config.toString())
+    List<String> command = TestJvm.command(128);
+    command.addAll(List.of("-cp", System.getProperty("java.class.path")));
+    command.addAll(List.of(ControlPlaneProcess.class.getName(), config.toString()));
+    return new ProcessBuilder(command)
         .redirectErrorStream(true)
         .redirectOutput(output.toFile())
         .start();
