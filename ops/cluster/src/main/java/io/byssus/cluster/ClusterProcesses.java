@@ -3,6 +3,7 @@ package io.byssus.cluster;
 import io.byssus.clustermap.ControlPlaneClient;
 import io.byssus.proto.admin.v1.AdminServiceGrpc;
 import io.byssus.proto.admin.v1.InitClusterRequest;
+import io.byssus.runtime.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -234,15 +235,22 @@ public final class ClusterProcesses implements AutoCloseable {
     ChildProcess process = process(name);
     try (HealthProbe health = new HealthProbe(node.listenAddress())) {
       KafkaProbe kafka = new KafkaProbe(node.listenAddress());
-      while (!(node.role() == NodeRole.KAFKA ? kafka.serving() : health.serving())) {
-        if (!process.isAlive()) {
-          throw new ClusterFailure(name + " has ended by itself" + exit(process) + tail(process));
-        }
-        if (timeIsUp.getAsBoolean()) {
-          throw new ClusterFailure(name + " does not serve " + why + tail(process));
-        }
-        Thread.sleep(POLL.toMillis());
-      }
+      Await.until(
+          Await.FOREVER,
+          POLL,
+          () -> {
+            if (node.role() == NodeRole.KAFKA ? kafka.serving() : health.serving()) {
+              return true;
+            }
+            if (!process.isAlive()) {
+              throw new ClusterFailure(
+                  name + " has ended by itself" + exit(process) + tail(process));
+            }
+            if (timeIsUp.getAsBoolean()) {
+              throw new ClusterFailure(name + " does not serve " + why + tail(process));
+            }
+            return false;
+          });
     }
   }
 

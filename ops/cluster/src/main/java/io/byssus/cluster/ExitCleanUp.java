@@ -1,5 +1,6 @@
 package io.byssus.cluster;
 
+import io.byssus.clustermap.Threads;
 import java.io.IOException;
 
 /**
@@ -16,7 +17,7 @@ public final class ExitCleanUp implements AutoCloseable {
    * @param started what uses the folder
    */
   public ExitCleanUp(AutoCloseable started, ThrowAwayFolder folder) {
-    this.hook = new Thread(() -> cleanUp(started, folder), "clean-up");
+    this.hook = Threads.unstarted("clean-up", () -> cleanUp(started, folder));
     Runtime.getRuntime().addShutdownHook(hook);
   }
 

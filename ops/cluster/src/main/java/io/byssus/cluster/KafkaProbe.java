@@ -1,37 +1,35 @@
 package io.byssus.cluster;
 
-import io.byssus.kafka.KafkaAdmin;
-import java.util.Map;
+import io.byssus.runtime.kafka.KafkaClients;
+import java.time.Duration;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import org.apache.kafka.clients.admin.AdminClientConfig;
+import org.apache.kafka.clients.admin.Admin;
 
 /** Asks a broker whether it is there. */
 final class KafkaProbe {
-  private static final int ANSWER_MILLIS = 1_000;
+  private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
-  private final String address;
+  private final KafkaClients kafka;
 
   KafkaProbe(String address) {
-    this.address = address;
+    this.kafka = new KafkaClients(address);
   }
 
   /** Whether it answers within a second. */
   boolean serving() throws InterruptedException {
-    Map<String, Object> settings =
-        Map.of(
-            AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG, ANSWER_MILLIS,
-            AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, ANSWER_MILLIS);
-    try (KafkaAdmin admin = KafkaAdmin.connect(address, settings)) {
+    Admin admin = kafka.admin("byssus-probe", TIMEOUT);
+    try {
       return !admin
-          .client()
           .describeCluster()
           .nodes()
-          .get(ANSWER_MILLIS, TimeUnit.MILLISECONDS)
+          .get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
           .isEmpty();
     } catch (ExecutionException | TimeoutException e) {
       return false;
+    } finally {
+      admin.close(TIMEOUT);
     }
   }
 }

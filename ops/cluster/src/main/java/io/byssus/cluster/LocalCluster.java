@@ -13,6 +13,7 @@ import io.byssus.proto.admin.v1.InitClusterRequest;
 import io.byssus.proto.internal.v1.ShardAssignment;
 import io.byssus.replayer.ReplayerConfig;
 import io.byssus.replayer.ReplayerMain;
+import io.byssus.runtime.Await;
 import io.byssus.runtime.DataDirectory;
 import io.byssus.runtime.ProcessLifecycle;
 import io.byssus.runtime.Readiness;
@@ -30,7 +31,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
@@ -238,13 +238,9 @@ public final class LocalCluster implements AutoCloseable {
       }
     }
     progress.accept("the dispatcher to serve");
-    long end = System.nanoTime() + STEP_LIMIT.toNanos();
     try (HealthProbe dispatcher = new HealthProbe(endpoint)) {
-      while (!dispatcher.serving()) {
-        if (System.nanoTime() > end) {
-          throw new ClusterFailure("the dispatcher does not serve in time");
-        }
-        TimeUnit.NANOSECONDS.sleep(POLL.toNanos());
+      if (!Await.until(STEP_LIMIT, POLL, dispatcher::serving)) {
+        throw new ClusterFailure("the dispatcher does not serve in time");
       }
     }
   }
