@@ -1,5 +1,7 @@
 package io.byssus.systemtests;
 
+import io.byssus.client.Consistency;
+import io.byssus.client.ReadOptions;
 import static io.byssus.systemtests.RawClient.assertFails;
 import static io.byssus.systemtests.RawClient.key;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
@@ -32,12 +34,14 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What users can get wrong is refused by name and limit, and what is just allowed passes. */
 @Tag("integration")
+@Order(TestClusterExtension.SHARED)
 final class BadInputTest {
   private static final String NAMESPACE = "bad-input";
 
@@ -123,7 +127,7 @@ final class BadInputTest {
     }
     assertEquals(Limits.MAX_BATCH_BYTES, bytes);
     raw.kv().writeBatch(batch(largest));
-    List<StoredRecord> found = client.namespace(NAMESPACE).scan(Scan.of("b")).stream().toList();
+    List<StoredRecord> found = client.namespace(NAMESPACE).scan(Scan.of("b"), ReadOptions.defaults().withConsistency(Consistency.LINEARIZABLE)).stream().toList();
     assertEquals(Limits.MAX_BATCH_OPERATIONS, found.size());
     for (int i = 0; i < found.size(); i++) {
       assertEquals(largest.get(i).getSortKey().toStringUtf8(), found.get(i).key().sortKeyUtf8());
@@ -169,7 +173,7 @@ final class BadInputTest {
                 ScanRequest.newBuilder()
                     .setNamespace(NAMESPACE)
                     .setPartitionKey(ByteString.copyFromUtf8("pages"))
-                    .setLimit(2)
+                    .setLimit(2).setOptions(RawClient.LINEARIZABLE)
                     .build())
             .next();
     ByteString token = first.getNextPageToken();
@@ -224,7 +228,7 @@ final class BadInputTest {
             ScanRequest.newBuilder()
                 .setNamespace(namespace)
                 .setPartitionKey(ByteString.copyFromUtf8(partition))
-                .setPageToken(token)
+                .setPageToken(token).setOptions(RawClient.LINEARIZABLE)
                 .build());
   }
 

@@ -8,10 +8,12 @@ import io.byssus.client.Key;
 import io.byssus.client.Namespace;
 import io.byssus.client.WriteOptions;
 import io.byssus.model.Formats;
+import io.byssus.proto.admin.v1.ReplicaDescription;
 import io.byssus.proto.admin.v1.ShardDescription;
 import io.byssus.proto.log.v1.LogRecord;
 import io.byssus.testkit.Seed;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -19,22 +21,22 @@ import java.util.Set;
 import java.util.random.RandomGenerator;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Records in the log that no release of Byssus, or only a later one, has written. */
 @Tag("integration")
+@Order(TestClusterExtension.LAST)
 final class BadRecordsTest {
-  private static final int SHARDS = 4;
   private static final int UNDECODABLE_SHARD = 1;
   private static final int NEWER_SHARD = 3;
   private static final WriteOptions APPLIED =
       WriteOptions.defaults().withAcknowledgement(Acknowledgement.APPLIED);
 
   @RegisterExtension
-  static final TestClusterExtension EXTENSION =
-      new TestClusterExtension("bad-records", SHARDS, config -> config.withNodes(1, 2, 1));
+  static final TestClusterExtension EXTENSION = TestClusterExtension.sharedLast();
 
   @Test
   void undecodableRecordsAreAppliedAsNothingCountedAndCopiedAndTheShardGoesOn() throws Exception {
@@ -45,14 +47,14 @@ final class BadRecordsTest {
         Topics topics = new Topics(cluster.kafka())) {
       int id = client.admin().createNamespace("undecodable").id();
       Namespace namespace = client.namespace("undecodable");
-      String partition = Partitions.in(UNDECODABLE_SHARD, SHARDS, id, "p");
-      long before = Replicas.assertEqual(cluster, BadRecordsTest::takesJunk);
+      String partition = Partitions.in(UNDECODABLE_SHARD, cluster.shards(), id, "p");
+      long before = equalRecords(cluster);
       namespace.put(Key.of(partition, "before"), "1".getBytes(), APPLIED);
 
       topics.append(TestCluster.WAL_TOPIC, UNDECODABLE_SHARD, junk);
 
       namespace.put(Key.of(partition, "after"), "2".getBytes(), APPLIED);
-      for (String server : List.of("server-1", "server-2")) {
+      for (String server : serversOfJunk(cluster)) {
         Awaitility.await("the records are counted on " + server)
             .untilAsserted(
                 () ->
@@ -64,7 +66,7 @@ final class BadRecordsTest {
                             "fate=\"undecodable\"",
                             "shard=\"" + UNDECODABLE_SHARD + "\"")));
       }
-      assertEquals(before + 2, Replicas.assertEqual(cluster, BadRecordsTest::takesJunk));
+      assertEquals(before + 2, equalRecords(cluster));
 
       Set<ByteBuffer> copied = new HashSet<>();
       for (ConsumerRecord<byte[], byte[]> copy :
@@ -84,8 +86,8 @@ final class BadRecordsTest {
         Topics topics = new Topics(cluster.kafka())) {
       int id = client.admin().createNamespace("newer").id();
       Namespace namespace = client.namespace("newer");
-      for (int shard = 0; shard < SHARDS; shard++) {
-        Key key = Key.of(Partitions.in(shard, SHARDS, id, "p"), "before");
+      for (int shard = 0; shard < cluster.shards(); shard++) {
+        Key key = Key.of(Partitions.in(shard, cluster.shards(), id, "p"), "before");
         namespace.put(key, "1".getBytes(), APPLIED);
       }
 
@@ -93,8 +95,8 @@ final class BadRecordsTest {
       topics.append(TestCluster.WAL_TOPIC, NEWER_SHARD, List.of(newer.toByteArray()));
 
       Replicas.awaitHalted(cluster, shard -> shard.getShard() == NEWER_SHARD, "NEWER_FORMAT");
-      for (int shard = 0; shard < SHARDS; shard++) {
-        String partition = Partitions.in(shard, SHARDS, id, "p");
+      for (int shard = 0; shard < cluster.shards(); shard++) {
+        String partition = Partitions.in(shard, cluster.shards(), id, "p");
         if (shard != NEWER_SHARD) {
           namespace.put(Key.of(partition, "after"), "2".getBytes(), APPLIED);
         }
@@ -102,6 +104,25 @@ final class BadRecordsTest {
         assertEquals("1", namespace.get(Key.of(partition, "before")).orElseThrow().valueUtf8());
       }
     }
+  }
+
+  private static List<String> serversOfJunk(TestCluster cluster) {
+    List<String> servers =
+        cluster.describeShards().stream()
+            .filter(BadRecordsTest::takesJunk)
+            .flatMap(shard -> shard.getReplicasList().stream())
+            .map(ReplicaDescription::getNodeId)
+            .toList();
+    assertEquals(2, servers.size());
+    return servers;
+  }
+
+  /** Retries, because a tick for an earlier test's writer can arrive between the two dumps. */
+  private static long equalRecords(TestCluster cluster) {
+    return Awaitility.await("the replicas are equal")
+        .atMost(Duration.ofSeconds(60))
+        .ignoreExceptionsInstanceOf(AssertionError.class)
+        .until(() -> Replicas.assertEqual(cluster, BadRecordsTest::takesJunk), records -> true);
   }
 
   private static boolean takesJunk(ShardDescription shard) {

@@ -30,12 +30,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Namespaces are there for everyone at once; keys are bytes, whatever they mean. */
 @Tag("integration")
+@Order(TestClusterExtension.SHARED)
 final class KeysAndNamespacesTest {
   private static final ReadOptions SESSION =
       ReadOptions.defaults().withConsistency(Consistency.SESSION);

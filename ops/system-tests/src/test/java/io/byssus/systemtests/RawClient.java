@@ -1,5 +1,7 @@
 package io.byssus.systemtests;
 
+import io.byssus.proto.kv.v1.Consistency;
+import io.byssus.proto.kv.v1.ReadOptions;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
@@ -24,6 +26,10 @@ import org.junit.jupiter.api.function.Executable;
 /** A dispatcher's key-value API as it is on the wire: no retries, no checks. */
 final class RawClient implements AutoCloseable {
   static final Duration PATIENT = Duration.ofSeconds(10);
+
+  /** Raw writes belong to no session, so a weaker read may reach a replica that lacks them. */
+  static final ReadOptions LINEARIZABLE =
+      ReadOptions.newBuilder().setConsistency(Consistency.LINEARIZABLE).build();
 
   private final ManagedChannel channel;
 

@@ -40,12 +40,14 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A sink carries a table's topic into a namespace of a real cluster. */
 @Tag("integration")
+@Order(TestClusterExtension.SHARED)
 final class SinksTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final int PARTITIONS = 4;

@@ -40,6 +40,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -48,14 +49,18 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the parts promise together: each test needs every kind of process. */
 @Tag("integration")
+@Order(TestClusterExtension.SHARED)
 final class StoreSemanticsTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final int ROUNDS = 4;
   private static final int STREAMED = 2_000;
   private static final Duration GRACE = Duration.ofSeconds(2);
 
+  @RegisterExtension static final TestClusterExtension SHARED = TestClusterExtension.shared();
+
+  /** For the tests of the faults tier. */
   @RegisterExtension
-  static final TestClusterExtension EXTENSION =
+  static final TestClusterExtension OWN =
       new TestClusterExtension(
           "semantics",
           4,
@@ -64,10 +69,10 @@ final class StoreSemanticsTest {
                   .withNodes(1, 2, 2)
                   .withSetting(NodeRole.CONTROL_PLANE, "namespace-grace", GRACE.toSeconds() + "s"));
 
-  private final TestCluster cluster = EXTENSION.cluster();
-
   @Test
+  @Tag("faults")
   void aNamespaceIsChangedDeletedTakenBackAndDroppedForGoodWithAllItHeld() {
+    TestCluster cluster = OWN.cluster();
     try (ByssusClient client = cluster.client().build()) {
       NamespaceDescription created = client.admin().createNamespace(NamespaceSettings.of("life"));
       Namespace namespace = client.namespace("life");
@@ -123,6 +128,7 @@ final class StoreSemanticsTest {
 
   @Test
   void aRecordIsGoneSoonAfterItsTimeAlsoWhereNothingElseIsWritten() {
+    TestCluster cluster = SHARED.cluster();
     Duration ttl = Duration.ofMillis(1_500);
     // Two seconds are promised; the rest is for the clocks and timers of a busy machine.
     Duration promised = Duration.ofSeconds(2).plusSeconds(3);
@@ -146,7 +152,9 @@ final class StoreSemanticsTest {
   }
 
   @Test
+  @Tag("faults")
   void aStreamOfWritesKeepsItsOrderAndIsWrittenWholeAcrossTheDeathOfADispatcher() throws Exception {
+    TestCluster cluster = OWN.cluster();
     cluster.createNamespace("streamed");
     ClusterProcesses processes = cluster.processes();
     try (ByssusClient client = cluster.client().writeDeadline(LIMIT).build()) {
@@ -185,6 +193,7 @@ final class StoreSemanticsTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void aClientReadsWhatItWroteWithoutAskingForMore(boolean directReads) {
+    TestCluster cluster = SHARED.cluster();
     try (ByssusClient client = cluster.client().directReads(directReads).build()) {
       client.admin().createNamespace("own-" + directReads);
       Namespace namespace = client.namespace("own-" + directReads);
@@ -217,6 +226,7 @@ final class StoreSemanticsTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void manyScansInOneCallReadWhatSingleOnesDo(boolean directReads) {
+    TestCluster cluster = SHARED.cluster();
     String name = "many-" + directReads;
     cluster.createNamespace(name);
     try (ByssusClient client = cluster.client().directReads(directReads).build()) {
@@ -229,6 +239,7 @@ final class StoreSemanticsTest {
   @Test
   void aClientThatReadsFromTheServersPassesTheDispatchersAndReadsOnWhenAServerDies()
       throws Exception {
+    TestCluster cluster = SHARED.cluster();
     cluster.createNamespace("direct");
     ClusterProcesses processes = cluster.processes();
     try (ByssusClient client = cluster.client().directReads(true).readDeadline(LIMIT).build()) {
@@ -242,9 +253,9 @@ final class StoreSemanticsTest {
           .atMost(LIMIT)
           .until(
               () -> {
-                double before = readsThroughDispatchers();
+                double before = readsThroughDispatchers(cluster);
                 readAll(namespace, Consistency.SESSION);
-                return readsThroughDispatchers() == before;
+                return readsThroughDispatchers(cluster) == before;
               });
       processes.process("server-1").kill();
       for (Consistency level :
@@ -257,7 +268,7 @@ final class StoreSemanticsTest {
     }
   }
 
-  private double readsThroughDispatchers() throws Exception {
+  private static double readsThroughDispatchers(TestCluster cluster) throws Exception {
     double reads = 0;
     for (String dispatcher : cluster.processes().nodes(NodeRole.DISPATCHER)) {
       reads +=
@@ -280,7 +291,9 @@ final class StoreSemanticsTest {
   }
 
   @Test
+  @Tag("faults")
   void compareAndSetIsDoneOnceAcrossTheDeathOfAServerAndOfADispatcher() throws Exception {
+    TestCluster cluster = OWN.cluster();
     cluster.createNamespace("cas");
     ClusterProcesses processes = cluster.processes();
     try (ByssusClient client = cluster.client().writeDeadline(LIMIT).build()) {

@@ -18,6 +18,7 @@ import io.byssus.client.StoredRecord;
 import io.byssus.client.UnavailableException;
 import io.byssus.client.WriteOptions;
 import io.byssus.client.WriteResult;
+import io.byssus.cluster.NodeRole;
 import io.byssus.proto.kv.v1.KvServiceGrpc;
 import io.byssus.proto.kv.v1.ScanRequest;
 import io.byssus.proto.kv.v1.ScanResponse;
@@ -39,12 +40,14 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What stands still costs the others no memory, and whoever needs it is told so in time. */
 @Tag("integration")
+@Order(TestClusterExtension.SHARED)
 final class StuckPartsTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final Duration DEADLINE = Duration.ofSeconds(2);
@@ -65,21 +68,23 @@ final class StuckPartsTest {
   private static final int VALUES = 640;
   private static final int WRITES = 6_000;
 
-  @RegisterExtension
-  static final TestClusterExtension EXTENSION =
-      new TestClusterExtension("stuck", 2, config -> config.withNodes(1, 2, 1));
+  @RegisterExtension static final TestClusterExtension SHARED = TestClusterExtension.shared();
 
-  private final TestCluster cluster = EXTENSION.cluster();
+  /** For the tests of the faults tier. */
+  @RegisterExtension
+  static final TestClusterExtension OWN =
+      new TestClusterExtension("stuck", 2, config -> config.withNodes(1, 2, 1));
 
   @Test
   void readersThatNeverReadCostNoMemoryAndDelayNobody() throws Exception {
+    TestCluster cluster = SHARED.cluster();
     cluster.createNamespace("readers");
     ManagedChannel channel =
         ManagedChannelBuilder.forTarget("dns:///" + cluster.processes().address("dispatcher-1"))
             .usePlaintext()
             .maxInboundMessageSize(8 << 20)
             .build();
-    try (ByssusClient client = cluster.client().build()) {
+    try (ByssusClient client = cluster.clientOf("dispatcher-1")) {
       Namespace namespace = client.namespace("readers");
       byte[] value = new byte[VALUE_BYTES];
       for (int piece = 0; piece < VALUES; piece += 64) {
@@ -88,7 +93,7 @@ final class StuckPartsTest {
             .toList()
             .forEach(CompletableFuture::join);
       }
-      Map<String, Footprint> before = footprints();
+      Map<String, Footprint> before = footprints(cluster);
       List<ClientCall<ScanRequest, ScanResponse>> stuck = new ArrayList<>();
       CountDownLatch answered = new CountDownLatch(READERS);
       for (int i = 0; i < READERS; i++) {
@@ -101,7 +106,7 @@ final class StuckPartsTest {
             "value " + i,
             namespace.get(Key.of("small"), at(Consistency.SESSION)).orElseThrow().valueUtf8());
       }
-      assertFlat(before);
+      assertFlat(cluster, before);
       stuck.forEach(call -> call.cancel("seen enough", null));
     } finally {
       channel.shutdownNow();
@@ -110,11 +115,12 @@ final class StuckPartsTest {
 
   @Test
   void aReplicaThatStandsStillIsWorkedAroundAndWritesToItsShardsCostNoMemory() throws Exception {
+    TestCluster cluster = SHARED.cluster();
     cluster.createNamespace("replica");
-    try (ByssusClient client = cluster.client().build()) {
+    try (ByssusClient client = cluster.clientOf("dispatcher-1")) {
       Namespace namespace = client.namespace("replica");
       write(namespace, 200, applied());
-      Map<String, Footprint> before = footprints();
+      Map<String, Footprint> before = footprints(cluster);
       cluster.processes().process("server-2").suspend();
       try {
         Map<String, Integer> ends = write(namespace, WRITES, applied());
@@ -130,22 +136,24 @@ final class StuckPartsTest {
           assertEquals(VALUE_BYTES / 64, found.valueBytes());
         }
         before.remove("server-2");
-        assertFlat(before);
+        assertFlat(cluster, before);
       } finally {
         cluster.processes().process("server-2").resume();
       }
-      cluster.processes().awaitReady(LIMIT);
+      cluster.processes().awaitServing("server-2", LIMIT);
     }
   }
 
   @Test
+  @Tag("faults")
   void withALogThatStandsStillWritesAndLinearizableReadsEndByNameInTimeAndCostNoMemory()
       throws Exception {
+    TestCluster cluster = OWN.cluster();
     cluster.createNamespace("log");
-    try (ByssusClient client = cluster.client().build()) {
+    try (ByssusClient client = cluster.clientOf("dispatcher-1")) {
       Namespace namespace = client.namespace("log");
       write(namespace, 200, applied());
-      Map<String, Footprint> before = footprints();
+      Map<String, Footprint> before = footprints(cluster);
       cluster.processes().process("kafka").suspend();
       try {
         long began = System.nanoTime();
@@ -171,7 +179,7 @@ final class StuckPartsTest {
         assertInTime(asked);
         System.out.println("a linearizable read without the log: " + refused.getMessage());
         assertTrue(namespace.get(key(1), at(Consistency.EVENTUAL)).isPresent());
-        assertFlat(before);
+        assertFlat(cluster, before);
       } finally {
         cluster.processes().process("kafka").resume();
       }
@@ -242,15 +250,17 @@ final class StuckPartsTest {
     assertTrue(took.compareTo(DEADLINE.plus(LATE)) < 0, "took " + took);
   }
 
-  private Map<String, Footprint> footprints() throws Exception {
+  private static Map<String, Footprint> footprints(TestCluster cluster) throws Exception {
     Map<String, Footprint> footprints = new HashMap<>();
-    for (String node : List.of("server-1", "server-2", "dispatcher-1")) {
+    footprints.put("dispatcher-1", Footprint.of(cluster, "dispatcher-1"));
+    for (String node : cluster.processes().nodes(NodeRole.SERVER)) {
       footprints.put(node, Footprint.of(cluster, node));
     }
     return footprints;
   }
 
-  private void assertFlat(Map<String, Footprint> before) throws Exception {
+  private static void assertFlat(TestCluster cluster, Map<String, Footprint> before)
+      throws Exception {
     for (String node : new TreeSet<>(before.keySet())) {
       Footprint more = Footprint.of(cluster, node).since(before.get(node));
       System.out.println(node + " began with " + before.get(node) + ", and has more: " + more);

@@ -3,9 +3,9 @@ package io.byssus.systemtests.faults;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.byssus.cluster.ProcessesConfig;
 import io.byssus.systemtests.FaultSuite;
 import io.byssus.systemtests.TestCluster;
+import io.byssus.systemtests.TestClusterExtension;
 import io.byssus.testkit.Fate;
 import io.byssus.testkit.RandomRuns;
 import io.byssus.testkit.Seed;
@@ -14,10 +14,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * Nothing acknowledged is lost, nothing is applied twice and nothing goes back, whatever is killed.
@@ -27,17 +28,21 @@ import org.junit.jupiter.api.extension.ExtendWith;
  */
 @ExtendWith(FaultSuite.class)
 @Tag("integration")
+@Order(TestClusterExtension.FIRST)
 final class AcknowledgedWritesSurviveTest {
   private static final int SHARDS = 16;
   private static final Load.Size SIZE = new Load.Size(4, 24, 4, 16);
   private static final Duration LIMIT = Duration.ofMinutes(3);
+
+  @RegisterExtension
+  static final TestClusterExtension EXTENSION = TestClusterExtension.sharedFirst();
 
   @Test
   void nothingAcknowledgedIsLostAppliedTwiceOrGoesBackWhileProcessesAreKilled() throws Exception {
     Seed seed = Seed.of("AcknowledgedWritesSurviveTest");
     // One of each kind: a second of a kind would wait for the first to come back, under load.
     Map<Victim, Integer> kills = Map.of(Victim.SERVER, 1, Victim.DISPATCHER, 1, Victim.LEADER, 1);
-    run(UnaryOperator.identity(), seed, kills, 10_000, report -> {});
+    run(EXTENSION.cluster(), seed, kills, 10_000, report -> {});
   }
 
   @Test
@@ -61,41 +66,40 @@ final class AcknowledgedWritesSurviveTest {
         .run(
             seed -> {
               System.out.println("AcknowledgedWritesSurviveTest: seed " + seed.value());
-              run(
-                  ProcessesConfig::withThreeBrokers,
-                  seed,
-                  kills,
-                  50_000,
-                  report ->
-                      FaultSuite.ran(
-                          seed.value(),
-                          faults,
-                          report.operations(),
-                          report.findings().violations().total()));
+              TestCluster.with(
+                  "survival",
+                  SHARDS,
+                  config -> config.withNodes(3, 3, 2).withThreeBrokers(),
+                  cluster ->
+                      run(
+                          cluster,
+                          seed,
+                          kills,
+                          50_000,
+                          report ->
+                              FaultSuite.ran(
+                                  seed.value(),
+                                  faults,
+                                  report.operations(),
+                                  report.findings().violations().total())));
             });
   }
 
   private static void run(
-      UnaryOperator<ProcessesConfig> kafka,
+      TestCluster cluster,
       Seed seed,
       Map<Victim, Integer> kills,
       long least,
       Consumer<SurvivalRun.Report> counted)
       throws Exception {
     assertTrue(SIZE.writesInFlight() >= 100);
-    TestCluster.with(
-        "survival",
-        SHARDS,
-        config -> kafka.apply(config.withNodes(3, 3, 2)),
-        cluster -> {
-          SurvivalRun.Report report =
-              new SurvivalRun(cluster, "survival", SIZE, seed.part(0))
-                  .run(RandomKills.of(kills, seed.part(1)), least, LIMIT);
-          System.out.println(report);
-          counted.accept(report);
-          assertNothingIsWrong(report);
-          assertTrue(report.journal().ended(Fate.ACKNOWLEDGED) >= least);
-        });
+    SurvivalRun.Report report =
+        new SurvivalRun(cluster, "survival", SIZE, seed.part(0))
+            .run(RandomKills.of(kills, seed.part(1)), least, LIMIT);
+    System.out.println(report);
+    counted.accept(report);
+    assertNothingIsWrong(report);
+    assertTrue(report.journal().ended(Fate.ACKNOWLEDGED) >= least);
   }
 
   private static void assertNothingIsWrong(SurvivalRun.Report report) {

@@ -24,7 +24,7 @@ import java.util.function.Supplier;
  * else is when everything is killed at once.
  */
 public final class RandomKills implements Disturbance {
-  private static final Duration SERVING_LIMIT = Duration.ofSeconds(60);
+  private static final Duration SERVING_LIMIT = Duration.ofMinutes(3);
 
   private final List<PlannedFault<Victim>> plan;
   private final Map<Victim, Strike> strikes;

@@ -7,6 +7,7 @@ import io.byssus.cluster.ProcessesConfig;
 import io.byssus.systemtests.FaultSuite;
 import io.byssus.systemtests.Replicas;
 import io.byssus.systemtests.TestCluster;
+import io.byssus.systemtests.TestClusterExtension;
 import io.byssus.testkit.RandomRuns;
 import io.byssus.testkit.Seed;
 import java.time.Duration;
@@ -15,9 +16,11 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * Whatever happens to processes and connections, clients are told only what a correct store could
@@ -30,12 +33,27 @@ import org.junit.jupiter.api.extension.ExtendWith;
  */
 @ExtendWith(FaultSuite.class)
 @Tag("integration")
+@Order(TestClusterExtension.SHARED)
 final class HistoryTest {
   private static final int SHARDS = 8;
   private static final HistoryLoad.Size SIZE = new HistoryLoad.Size(6, 5, 40);
   private static final Duration LIMIT = Duration.ofMinutes(4);
 
+  @RegisterExtension static final TestClusterExtension EXTENSION = TestClusterExtension.shared();
+
   @Test
+  void aHistoryWithoutFaultsSatisfiesEveryConsistencyLevel() throws Exception {
+    TestCluster cluster = EXTENSION.cluster();
+    cluster.createNamespace("history");
+    HistoryRun.Report report =
+        new HistoryRun(cluster, "history", SIZE, Seed.of("HistoryTest"))
+            .run(history -> {}, 3_000, LIMIT);
+    System.out.println(report);
+    assertCorrect(report);
+  }
+
+  @Test
+  @Tag("faults")
   void clientsAreToldOnlyWhatACorrectStoreCouldTell() throws Exception {
     Seed seed = Seed.of("HistoryTest");
     List<NodeFault> faults = NodeFault.sample(9, seed.part(2));
@@ -94,9 +112,7 @@ final class HistoryTest {
             RecoveryTimes.FAULTS.forEach((kind, more) -> count.merge(kind, more, Integer::sum));
             FaultSuite.ran(seed.value(), count, report.operations(), report.violations().total());
           }
-          assertEquals(0, report.violations().total(), report.violations().toString());
-          assertEquals(List.of(), report.outcomes().unexpected());
-          assertEveryLevelWasRead(report.outcomes());
+          assertCorrect(report);
           if (suite) {
             RecoveryTimes.measure(cluster, "history");
           }
@@ -105,6 +121,12 @@ final class HistoryTest {
               .atMost(Duration.ofSeconds(60))
               .untilAsserted(() -> assertTrue(Replicas.assertEqual(cluster) > 0));
         });
+  }
+
+  private static void assertCorrect(HistoryRun.Report report) {
+    assertEquals(0, report.violations().total(), report.violations().toString());
+    assertEquals(List.of(), report.outcomes().unexpected());
+    assertEveryLevelWasRead(report.outcomes());
   }
 
   private static void assertEveryLevelWasRead(Outcomes outcomes) {
