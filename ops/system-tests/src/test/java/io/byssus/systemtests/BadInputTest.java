@@ -1,7 +1,5 @@
 package io.byssus.systemtests;
 
-import io.byssus.client.Consistency;
-import io.byssus.client.ReadOptions;
 import static io.byssus.systemtests.RawClient.assertFails;
 import static io.byssus.systemtests.RawClient.key;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
@@ -10,7 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.byssus.client.ByssusClient;
+import io.byssus.client.Consistency;
 import io.byssus.client.Key;
+import io.byssus.client.ReadOptions;
 import io.byssus.client.Scan;
 import io.byssus.client.StoredRecord;
 import io.byssus.model.ByssusException;
@@ -127,7 +127,12 @@ final class BadInputTest {
     }
     assertEquals(Limits.MAX_BATCH_BYTES, bytes);
     raw.kv().writeBatch(batch(largest));
-    List<StoredRecord> found = client.namespace(NAMESPACE).scan(Scan.of("b"), ReadOptions.defaults().withConsistency(Consistency.LINEARIZABLE)).stream().toList();
+    List<StoredRecord> found =
+        client
+            .namespace(NAMESPACE)
+            .scan(Scan.of("b"), ReadOptions.defaults().withConsistency(Consistency.LINEARIZABLE))
+            .stream()
+            .toList();
     assertEquals(Limits.MAX_BATCH_OPERATIONS, found.size());
     for (int i = 0; i < found.size(); i++) {
       assertEquals(largest.get(i).getSortKey().toStringUtf8(), found.get(i).key().sortKeyUtf8());
@@ -173,7 +178,8 @@ final class BadInputTest {
                 ScanRequest.newBuilder()
                     .setNamespace(NAMESPACE)
                     .setPartitionKey(ByteString.copyFromUtf8("pages"))
-                    .setLimit(2).setOptions(RawClient.LINEARIZABLE)
+                    .setLimit(2)
+                    .setOptions(RawClient.LINEARIZABLE)
                     .build())
             .next();
     ByteString token = first.getNextPageToken();
@@ -228,7 +234,8 @@ final class BadInputTest {
             ScanRequest.newBuilder()
                 .setNamespace(namespace)
                 .setPartitionKey(ByteString.copyFromUtf8(partition))
-                .setPageToken(token).setOptions(RawClient.LINEARIZABLE)
+                .setPageToken(token)
+                .setOptions(RawClient.LINEARIZABLE)
                 .build());
   }
 

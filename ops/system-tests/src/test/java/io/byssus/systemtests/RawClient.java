@@ -1,7 +1,5 @@
 package io.byssus.systemtests;
 
-import io.byssus.proto.kv.v1.Consistency;
-import io.byssus.proto.kv.v1.ReadOptions;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
@@ -9,11 +7,13 @@ import com.google.protobuf.ByteString;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.model.GrpcErrors;
+import io.byssus.proto.kv.v1.Consistency;
 import io.byssus.proto.kv.v1.GetRequest;
 import io.byssus.proto.kv.v1.GetResponse;
 import io.byssus.proto.kv.v1.Key;
 import io.byssus.proto.kv.v1.KvServiceGrpc;
 import io.byssus.proto.kv.v1.PutRequest;
+import io.byssus.proto.kv.v1.ReadOptions;
 import io.byssus.proto.kv.v1.WriteOptions;
 import io.byssus.proto.kv.v1.WriteResponse;
 import io.grpc.ManagedChannel;

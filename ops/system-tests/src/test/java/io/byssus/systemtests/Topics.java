@@ -35,13 +35,13 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.awaitility.Awaitility;
 
 /** What an outsider does to Kafka, and sees in it. */
-final class Topics implements AutoCloseable {
+public final class Topics implements AutoCloseable {
   private static final Duration LIMIT = Duration.ofSeconds(30);
 
   private final String kafka;
   private final Admin admin;
 
-  Topics(String kafka) {
+  public Topics(String kafka) {
     this.kafka = kafka;
     this.admin = Admin.create(Map.of("bootstrap.servers", kafka));
   }
@@ -56,7 +56,7 @@ final class Topics implements AutoCloseable {
   }
 
   /** Creates a topic; returns when every partition answers. */
-  void create(String topic, int partitions) {
+  public void create(String topic, int partitions) {
     // A topic that was just deleted may be in the way for a moment.
     Awaitility.await("topic " + topic + " is created")
         .atMost(LIMIT)
@@ -154,7 +154,7 @@ final class Topics implements AutoCloseable {
   }
 
   /** Appends records to one partition; returns when Kafka has them. */
-  void append(String topic, int partition, List<byte[]> values)
+  public void append(String topic, int partition, List<byte[]> values)
       throws InterruptedException, ExecutionException, TimeoutException {
     try (KafkaProducer<byte[], byte[]> producer =
         new KafkaProducer<>(

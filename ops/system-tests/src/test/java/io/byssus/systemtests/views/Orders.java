@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /** A database with orders, and what its views must contain. It can be killed. Thread-safe. */
-final class Orders implements AutoCloseable {
-  static final String DEFINITIONS =
+public final class Orders implements AutoCloseable {
+  private static final String SOURCE_AND_ORDERS_VIEW =
       """
       apiVersion: byssus/v1
       kind: ChangeSource
@@ -45,6 +45,10 @@ final class Orders implements AutoCloseable {
           customer: row.customer.name
           region: row.customer.region.name
           lines: "row.lines.map(l, {'number': l.number, 'product': l.product.name})"
+      """;
+
+  private static final String OTHER_VIEWS =
+      """
       ---
       apiVersion: byssus/v1
       kind: View
@@ -111,7 +115,7 @@ final class Orders implements AutoCloseable {
    *
    * @param orders how many there are; all else follows from it
    */
-  static Orders start(Path data, int orders) throws IOException {
+  public static Orders start(Path data, int orders) throws IOException {
     EmbeddedMariaDb server = EmbeddedMariaDb.start(data);
     String some = "FROM shop.seq_1_to_" + orders / 10;
     server.execute(
@@ -142,8 +146,17 @@ final class Orders implements AutoCloseable {
   }
 
   String definitions(int partitions) {
-    return DEFINITIONS.formatted(
-        port, EmbeddedMariaDb.CAPTURE_USER, partitions, partitions, partitions);
+    return sourceAndOrdersView(partitions) + OTHER_VIEWS.formatted(partitions, partitions);
+  }
+
+  /** The definitions of the change source {@code shop} and the view {@code orders}. */
+  public String sourceAndOrdersView(int partitions) {
+    return SOURCE_AND_ORDERS_VIEW.formatted(port, EmbeddedMariaDb.CAPTURE_USER, partitions);
+  }
+
+  /** Executes SQL statements. */
+  public void execute(String... statements) {
+    server.execute(statements);
   }
 
   Connection connect() throws SQLException {
@@ -163,7 +176,7 @@ final class Orders implements AutoCloseable {
   }
 
   /** The documents that a view must have, by their keys. */
-  Map<String, JsonNode> documents(String view) throws SQLException, IOException {
+  public Map<String, JsonNode> documents(String view) throws SQLException, IOException {
     Map<String, JsonNode> documents = new TreeMap<>();
     try (Connection connection = connect();
         Statement statement = connection.createStatement()) {
