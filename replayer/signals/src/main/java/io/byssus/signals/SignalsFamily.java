@@ -7,12 +7,14 @@ import io.byssus.definitions.family.GenerationRun;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.RunnableGeneration;
 import io.byssus.signals.run.SignalRun;
+import io.byssus.signals.service.EventTopics;
 import io.byssus.signals.service.SignalService;
 import io.byssus.signals.spec.SegmentSpec;
 import io.byssus.signals.spec.SessionSpec;
 import io.byssus.signals.spec.SignalSpec;
 import io.grpc.BindableService;
 import java.util.List;
+import java.util.Set;
 
 /** Registers signals, segments and sessions. */
 public final class SignalsFamily implements Family {
@@ -28,6 +30,11 @@ public final class SignalsFamily implements Family {
             "events",
             new SignalService(
                 context.reads(), context.kafka(), context::clusterName, context.controlPlane())));
+  }
+
+  @Override
+  public Set<String> eventTopics(DispatcherContext context) {
+    return new EventTopics(context.controlPlane()).find();
   }
 
   @Override

@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Set;
 
 /** Knows the topics from which definitions read events. */
-final class EventTopics {
+public final class EventTopics {
   private static final Duration CALL_LIMIT = Duration.ofSeconds(5);
   private static final List<DefinitionKind<? extends EventSpec>> KINDS =
       List.of(SignalSpec.KIND, SegmentSpec.KIND, SessionSpec.KIND);
@@ -28,7 +28,7 @@ final class EventTopics {
   private final ControlPlaneClient controlPlane;
 
   /** Asks the control plane. */
-  EventTopics(ControlPlaneClient controlPlane) {
+  public EventTopics(ControlPlaneClient controlPlane) {
     this.controlPlane = controlPlane;
   }
 
@@ -37,7 +37,7 @@ final class EventTopics {
    *
    * @throws io.byssus.model.ByssusException CONTROL_PLANE_UNAVAILABLE
    */
-  Set<String> find() {
+  public Set<String> find() {
     Set<String> topics = new HashSet<>();
     for (DefinitionKind<? extends EventSpec> kind : KINDS) {
       String token = "";
