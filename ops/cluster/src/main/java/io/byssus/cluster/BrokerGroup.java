@@ -6,6 +6,7 @@ import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
@@ -23,8 +24,9 @@ final class BrokerGroup {
   private final Path controllerSettings;
   private final ChildProcess controller;
 
-  /** Writes the settings of all; starts nothing. */
-  BrokerGroup(Path directory, List<ClusterNode> brokers) throws IOException {
+  /** Writes the settings of all, with {@code more} for each broker; starts nothing. */
+  BrokerGroup(Path directory, List<ClusterNode> brokers, Map<String, Object> more)
+      throws IOException {
     Path folder = Files.createDirectories(directory.resolve(CONTROLLER));
     controllerSettings = folder.resolve("kafka.properties");
     controller = new ChildProcess(CONTROLLER, directory.resolve(CONTROLLER + ".log"));
@@ -39,7 +41,9 @@ final class BrokerGroup {
               broker.raftPort(),
               broker.advertised().raftPort());
       all.add(settings);
-      write(broker.configuration(), KafkaNodeSettings.broker(logs(broker.data()), settings));
+      var properties = new HashMap<>(KafkaNodeSettings.broker(logs(broker.data()), settings));
+      more.forEach((name, value) -> properties.put(name, value.toString()));
+      write(broker.configuration(), properties);
     }
     write(controllerSettings, KafkaNodeSettings.controller(logs(folder.resolve("data")), all));
   }

@@ -76,7 +76,8 @@ public final class ClusterProcesses implements AutoCloseable {
             : Optional.of(
                 new BrokerGroup(
                     config.directory(),
-                    all.stream().filter(node -> node.role() == NodeRole.KAFKA).toList()));
+                    all.stream().filter(node -> node.role() == NodeRole.KAFKA).toList(),
+                    config.settings().getOrDefault(NodeRole.KAFKA, Map.of())));
   }
 
   /** The names of all nodes of a role. */
