@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
  * and commit the two files that it writes:
  *
  * <pre>
- * mvn verify -Pfaults -pl ops/system-tests -am -Dtest=PublicApiTest -DskipITs \
+ * mvn package -Pfaults -pl ops/system-tests -am -Dtest=PublicApiTest \
  *     -Dsurefire.failIfNoSpecifiedTests=false -Dbyssus.record=COMMIT
  * </pre>
  */
