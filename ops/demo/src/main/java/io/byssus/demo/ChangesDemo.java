@@ -17,8 +17,6 @@ public final class ChangesDemo {
   /** How many steps it has. */
   public static final int STEPS = 6;
 
-  private static final int SERVERS = 2;
-  private static final int REPLAYERS = 2;
   private static final String DEFINITIONS =
       """
       apiVersion: byssus/v1
@@ -40,44 +38,11 @@ public final class ChangesDemo {
         from: sakila
       """;
 
-  private final DemoScreen screen;
-  private final DemoCluster throwAway;
+  private ChangesDemo() {}
 
-  /**
-   * A demo.
-   *
-   * @param main the main class that runs the roles
-   * @param temporary where temporary files go
-   */
-  public ChangesDemo(DemoScreen screen, String main, Path temporary) {
-    this.screen = screen;
-    this.throwAway = new DemoCluster(screen, main, temporary);
-  }
-
-  /**
-   * Runs it. All processes have ended and all files are removed when this returns, and also when
-   * the JVM is told to end before.
-   *
-   * @throws CheckFailed where something that the demo shows is not so
-   */
-  public void run() throws IOException, InterruptedException {
-    try {
-      throwAway.run(usual -> usual.withNodes(1, SERVERS, 1).withReplayers(REPLAYERS), this::steps);
-    } catch (SQLException e) {
-      throw new CheckFailed("the database refused a statement: " + e.getMessage(), e);
-    }
-  }
-
-  private void steps(ClusterProcesses cluster, Path folder, Summary summary)
-      throws IOException, InterruptedException, SQLException {
-    screen.step("Start MariaDB with the Sakila sample database, and a cluster with 2 replayers");
-    try (EmbeddedMariaDb database = EmbeddedMariaDb.start(folder.resolve("mariadb"))) {
-      Sakila.load(database, folder);
-      new StartStep(screen, summary).start(cluster, SERVERS);
-      Files.writeString(
-          Files.createDirectories(folder.resolve("secrets")).resolve("sakila"),
-          EmbeddedMariaDb.CAPTURE_PASSWORD);
-      try (ByssusClient client = Patience.client(cluster.addresses(NodeRole.DISPATCHER))) {
+  /** Runs the demo; see {@link Sakila#demonstrate}. */
+  static void run(DemoScreen screen, String main, Path temporary) throws IOException, InterruptedException {
+    Sakila.demonstrate(screen, main, temporary, (cluster, database, client, summary) -> {
         MirrorStep mirror = new MirrorStep(screen, summary, client, database);
 
         screen.step("Apply one YAML file; every table becomes a namespace");
@@ -95,7 +60,6 @@ public final class ChangesDemo {
 
         screen.step("Find and repair rows that a foreign key changed, which MariaDB does not log");
         new VerifyStep(screen, summary, client, database).run();
-      }
-    }
+    });
   }
 }

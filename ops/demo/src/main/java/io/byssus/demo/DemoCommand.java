@@ -77,11 +77,11 @@ final class DemoCommand implements Callable<Integer> {
     try {
       switch (subject) {
         case store -> new Demo(screen(Demo.STEPS), main, temporary).run();
-        case changes -> new ChangesDemo(screen(ChangesDemo.STEPS), main, temporary).run();
+        case changes -> ChangesDemo.run(screen(ChangesDemo.STEPS), main, temporary);
         case ingestion -> new IngestionDemo(screen(IngestionDemo.STEPS), temporary).run();
         case signals -> new SignalsDemo(screen(SignalsDemo.STEPS), main, temporary).run();
         case MERGE_QUEUE -> new MergeQueueDemo(screen(MergeQueueDemo.STEPS), main, temporary).run();
-        case views -> new ViewsDemo(screen(ViewsDemo.STEPS), main, temporary).run();
+        case views -> ViewsDemo.run(screen(ViewsDemo.STEPS), main, temporary);
       }
     } catch (CheckFailed e) {
       streams.err().println("byssus: the demo failed: " + e.getMessage());

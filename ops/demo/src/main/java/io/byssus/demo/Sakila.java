@@ -1,5 +1,10 @@
 package io.byssus.demo;
 
+import io.byssus.client.ByssusClient;
+import io.byssus.cluster.ClusterProcesses;
+import io.byssus.cluster.NodeRole;
+import java.sql.SQLException;
+
 import io.byssus.mariadb.EmbeddedMariaDb;
 import java.io.IOException;
 import java.io.InputStream;
@@ -11,6 +16,9 @@ final class Sakila {
   /** How many tables it has. */
   static final int TABLES = 16;
 
+  private static final int SERVERS = 2;
+  private static final int REPLAYERS = 2;
+
   private Sakila() {}
 
   static void load(EmbeddedMariaDb database, Path folder) throws IOException {
@@ -20,6 +28,39 @@ final class Sakila {
         Files.copy(dump, file);
       }
       database.load(file);
+    }
+  }
+
+  /** The steps of a demo that follow the start. */
+  interface Steps {
+    void run(ClusterProcesses cluster, EmbeddedMariaDb database, ByssusClient client, Summary summary)
+        throws IOException, InterruptedException, SQLException;
+  }
+
+  /**
+   * Starts MariaDB with Sakila and a temporary cluster that can capture it, and runs the steps.
+   *
+   * @throws CheckFailed if a check of the steps fails
+   */
+  static void demonstrate(DemoScreen screen, String main, Path temporary, Steps steps) throws IOException, InterruptedException {
+    try {
+      new DemoCluster(screen, main, temporary).run(
+          usual -> usual.withNodes(1, SERVERS, 1).withReplayers(REPLAYERS),
+          (cluster, folder, summary) -> {
+            screen.step("Start MariaDB with the Sakila sample database, and a cluster with 2 replayers");
+            try (EmbeddedMariaDb database = EmbeddedMariaDb.start(folder.resolve("mariadb"))) {
+              load(database, folder);
+              new StartStep(screen, summary).start(cluster, SERVERS);
+              Files.writeString(
+                  Files.createDirectories(folder.resolve("secrets")).resolve("sakila"),
+                  EmbeddedMariaDb.CAPTURE_PASSWORD);
+              try (ByssusClient client = Patience.client(cluster.addresses(NodeRole.DISPATCHER))) {
+                steps.run(cluster, database, client, summary);
+              }
+            }
+          });
+    } catch (SQLException e) {
+      throw new CheckFailed("the database refused a statement: " + e.getMessage(), e);
     }
   }
 }

@@ -18,47 +18,12 @@ public final class ViewsDemo {
   /** How many steps it has. */
   public static final int STEPS = 5;
 
-  private static final int SERVERS = 2;
-  private static final int REPLAYERS = 2;
 
-  private final DemoScreen screen;
-  private final DemoCluster throwAway;
+  private ViewsDemo() {}
 
-  /**
-   * A demo.
-   *
-   * @param main the main class that runs the roles
-   * @param temporary where temporary files go
-   */
-  public ViewsDemo(DemoScreen screen, String main, Path temporary) {
-    this.screen = screen;
-    this.throwAway = new DemoCluster(screen, main, temporary);
-  }
-
-  /**
-   * Runs it. All processes have ended and all files are removed when this returns, and also when
-   * the JVM has been asked to end before.
-   *
-   * @throws CheckFailed where something that the demo shows is not so
-   */
-  public void run() throws IOException, InterruptedException {
-    try {
-      throwAway.run(usual -> usual.withNodes(1, SERVERS, 1).withReplayers(REPLAYERS), this::steps);
-    } catch (SQLException e) {
-      throw new CheckFailed("the database refused a statement: " + e.getMessage(), e);
-    }
-  }
-
-  private void steps(ClusterProcesses cluster, Path folder, Summary summary)
-      throws IOException, InterruptedException, SQLException {
-    screen.step("Start MariaDB with the Sakila sample database, and a cluster with 2 replayers");
-    try (EmbeddedMariaDb database = EmbeddedMariaDb.start(folder.resolve("mariadb"))) {
-      Sakila.load(database, folder);
-      new StartStep(screen, summary).start(cluster, SERVERS);
-      Files.writeString(
-          Files.createDirectories(folder.resolve("secrets")).resolve("sakila"),
-          EmbeddedMariaDb.CAPTURE_PASSWORD);
-      try (ByssusClient client = Patience.client(cluster.addresses(NodeRole.DISPATCHER))) {
+  /** Runs the demo; see {@link Sakila#demonstrate}. */
+  static void run(DemoScreen screen, String main, Path temporary) throws IOException, InterruptedException {
+    Sakila.demonstrate(screen, main, temporary, (cluster, database, client, summary) -> {
         DocumentsStep documents = new DocumentsStep(screen, summary, client, database);
 
         screen.step("Apply one YAML file: films with their actors, customers with their rentals");
@@ -72,7 +37,6 @@ public final class ViewsDemo {
 
         screen.step("Compare every document once more");
         documents.compare("the same after the changes");
-      }
-    }
+    });
   }
 }
