@@ -19,6 +19,8 @@
     <errorprone.plugin>-Xplugin:ErrorProne</errorprone.plugin>
     <!-- The launcher needs the folder only; packing takes most of its build's time. -->
     <byssus.tar.skip>false</byssus.tar.skip>
+    <!-- The verifier loads classes too, so DispatcherClassesTest needs it switched on. -->
+    <test.verifier/>
   </properties>
 
   <dependencies>

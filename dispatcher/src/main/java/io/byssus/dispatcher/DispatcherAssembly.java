@@ -9,6 +9,9 @@ import io.byssus.clustermap.replicas.ReplicaWatcher;
 import io.byssus.clustermap.replicas.ReplicaWatcherHost;
 import io.byssus.clustermap.replicas.ServerChannels;
 import io.byssus.clustermap.replicas.ShardRouter;
+import io.byssus.definitions.family.DispatcherContext;
+import io.byssus.definitions.family.Families;
+import io.byssus.definitions.family.Family;
 import io.byssus.dispatcher.calls.DispatcherMetrics;
 import io.byssus.dispatcher.calls.LeaderCalls;
 import io.byssus.dispatcher.calls.NamespaceResolver;
@@ -50,14 +53,18 @@ import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
 
 /** Creates and starts the parts of a dispatcher. */
 final class DispatcherAssembly implements NodeRuntime.Assembly {
@@ -221,18 +228,26 @@ final class DispatcherAssembly implements NodeRuntime.Assembly {
     metrics.gauge("byssus.dispatcher.map.watchers", watches, WatchHub::watchers);
     LeaderCalls leader = new LeaderCalls(controlPlane, System::nanoTime);
     OperationService operations = new OperationService(leader);
-    FamilyHost families =
-        new FamilyHost(
+    List<Family> families = Families.load();
+    DispatcherContext context =
+        new DispatcherContext(
             config.kafka(),
             controlPlane,
             map::current,
             new CollectedReads(reads, System::nanoTime),
             metrics,
-            node);
-    List<BindableService> rarelyCalled = new ArrayList<>(families.services());
+            node,
+            new LinkedHashMap<>());
+    Supplier<Set<String>> eventTopics =
+        () ->
+            families.stream()
+                .flatMap(family -> family.eventTopics(context).stream())
+                .collect(Collectors.toSet());
+    List<BindableService> rarelyCalled = new ArrayList<>();
+    families.forEach(family -> rarelyCalled.addAll(family.dispatcherServices(context)));
     rarelyCalled.addAll(
         List.of(
-            new AdminService(leader, sizer, families::eventTopics),
+            new AdminService(leader, sizer, eventTopics),
             new DefinitionService(leader),
             operations));
     GrpcListener listener = listen(node, kv, new MapService(watches), rarelyCalled, loops);
@@ -250,7 +265,7 @@ final class DispatcherAssembly implements NodeRuntime.Assembly {
       // Closed first: streams would never end by themselves.
       node.closeAtStop("streams of writes", streams);
       node.closeAtStop("streams of the map", watches::endStreams);
-      families.closeStreamsAtStop();
+      context.streamHosts().forEach((type, host) -> node.closeAtStop(type.getSimpleName(), host));
       node.closeAtStop("streams of operations", operations);
     }
     mapLoop.start();

@@ -1,13 +1,8 @@
 package io.byssus.demo;
 
-import io.byssus.client.ByssusClient;
-import io.byssus.cluster.ClusterProcesses;
-import io.byssus.cluster.NodeRole;
 import io.byssus.mariadb.EmbeddedMariaDb;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.sql.SQLException;
 
 /**
  * The demo of change data capture: a real MariaDB whose tables are mirrored, changed by SQL while a
@@ -41,25 +36,31 @@ public final class ChangesDemo {
   private ChangesDemo() {}
 
   /** Runs the demo; see {@link Sakila#demonstrate}. */
-  static void run(DemoScreen screen, String main, Path temporary) throws IOException, InterruptedException {
-    Sakila.demonstrate(screen, main, temporary, (cluster, database, client, summary) -> {
-        MirrorStep mirror = new MirrorStep(screen, summary, client, database);
+  static void run(DemoScreen screen, String main, Path temporary)
+      throws IOException, InterruptedException {
+    Sakila.demonstrate(
+        screen,
+        main,
+        temporary,
+        (cluster, database, client, summary) -> {
+          MirrorStep mirror = new MirrorStep(screen, summary, client, database);
 
-        screen.step("Apply one YAML file; every table becomes a namespace");
-        mirror.apply(
-            DEFINITIONS.formatted(database.port(), EmbeddedMariaDb.CAPTURE_USER), Sakila.TABLES);
+          screen.step("Apply one YAML file; every table becomes a namespace");
+          mirror.apply(
+              DEFINITIONS.formatted(database.port(), EmbeddedMariaDb.CAPTURE_USER), Sakila.TABLES);
 
-        screen.step("Compare every row of every table with its record");
-        mirror.compare("rows of the snapshot that equal their record");
+          screen.step("Compare every row of every table with its record");
+          mirror.compare("rows of the snapshot that equal their record");
 
-        screen.step("Change rows by SQL, and kill a replayer in between");
-        new RowChangesStep(screen, summary, client, database).run(cluster);
+          screen.step("Change rows by SQL, and kill a replayer in between");
+          new RowChangesStep(screen, summary, client, database).run(cluster);
 
-        screen.step("Compare every row of every table once more");
-        mirror.compare("rows after the changes that equal their record");
+          screen.step("Compare every row of every table once more");
+          mirror.compare("rows after the changes that equal their record");
 
-        screen.step("Find and repair rows that a foreign key changed, which MariaDB does not log");
-        new VerifyStep(screen, summary, client, database).run();
-    });
+          screen.step(
+              "Find and repair rows that a foreign key changed, which MariaDB does not log");
+          new VerifyStep(screen, summary, client, database).run();
+        });
   }
 }

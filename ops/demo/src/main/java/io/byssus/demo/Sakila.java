@@ -3,13 +3,12 @@ package io.byssus.demo;
 import io.byssus.client.ByssusClient;
 import io.byssus.cluster.ClusterProcesses;
 import io.byssus.cluster.NodeRole;
-import java.sql.SQLException;
-
 import io.byssus.mariadb.EmbeddedMariaDb;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.SQLException;
 
 /** The Sakila sample database, which README.md beside the files gives credit for. */
 final class Sakila {
@@ -33,7 +32,8 @@ final class Sakila {
 
   /** The steps of a demo that follow the start. */
   interface Steps {
-    void run(ClusterProcesses cluster, EmbeddedMariaDb database, ByssusClient client, Summary summary)
+    void run(
+        ClusterProcesses cluster, EmbeddedMariaDb database, ByssusClient client, Summary summary)
         throws IOException, InterruptedException, SQLException;
   }
 
@@ -42,23 +42,28 @@ final class Sakila {
    *
    * @throws CheckFailed if a check of the steps fails
    */
-  static void demonstrate(DemoScreen screen, String main, Path temporary, Steps steps) throws IOException, InterruptedException {
+  static void demonstrate(DemoScreen screen, String main, Path temporary, Steps steps)
+      throws IOException, InterruptedException {
     try {
-      new DemoCluster(screen, main, temporary).run(
-          usual -> usual.withNodes(1, SERVERS, 1).withReplayers(REPLAYERS),
-          (cluster, folder, summary) -> {
-            screen.step("Start MariaDB with the Sakila sample database, and a cluster with 2 replayers");
-            try (EmbeddedMariaDb database = EmbeddedMariaDb.start(folder.resolve("mariadb"))) {
-              load(database, folder);
-              new StartStep(screen, summary).start(cluster, SERVERS);
-              Files.writeString(
-                  Files.createDirectories(folder.resolve("secrets")).resolve("sakila"),
-                  EmbeddedMariaDb.CAPTURE_PASSWORD);
-              try (ByssusClient client = Patience.client(cluster.addresses(NodeRole.DISPATCHER))) {
-                steps.run(cluster, database, client, summary);
-              }
-            }
-          });
+      new DemoCluster(screen, main, temporary)
+          .run(
+              usual -> usual.withNodes(1, SERVERS, 1).withReplayers(REPLAYERS),
+              (cluster, folder, summary) -> {
+                screen.step(
+                    "Start MariaDB with the Sakila sample database, and a cluster with 2"
+                        + " replayers");
+                try (EmbeddedMariaDb database = EmbeddedMariaDb.start(folder.resolve("mariadb"))) {
+                  load(database, folder);
+                  new StartStep(screen, summary).start(cluster, SERVERS);
+                  Files.writeString(
+                      Files.createDirectories(folder.resolve("secrets")).resolve("sakila"),
+                      EmbeddedMariaDb.CAPTURE_PASSWORD);
+                  try (ByssusClient client =
+                      Patience.client(cluster.addresses(NodeRole.DISPATCHER))) {
+                    steps.run(cluster, database, client, summary);
+                  }
+                }
+              });
     } catch (SQLException e) {
       throw new CheckFailed("the database refused a statement: " + e.getMessage(), e);
     }

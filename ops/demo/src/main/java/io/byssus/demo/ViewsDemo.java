@@ -1,13 +1,7 @@
 package io.byssus.demo;
 
-import io.byssus.client.ByssusClient;
-import io.byssus.cluster.ClusterProcesses;
-import io.byssus.cluster.NodeRole;
-import io.byssus.mariadb.EmbeddedMariaDb;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.sql.SQLException;
 
 /**
  * The demo of materialised views: documents made of the rows of many tables of a real MariaDB,
@@ -18,25 +12,29 @@ public final class ViewsDemo {
   /** How many steps it has. */
   public static final int STEPS = 5;
 
-
   private ViewsDemo() {}
 
   /** Runs the demo; see {@link Sakila#demonstrate}. */
-  static void run(DemoScreen screen, String main, Path temporary) throws IOException, InterruptedException {
-    Sakila.demonstrate(screen, main, temporary, (cluster, database, client, summary) -> {
-        DocumentsStep documents = new DocumentsStep(screen, summary, client, database);
+  static void run(DemoScreen screen, String main, Path temporary)
+      throws IOException, InterruptedException {
+    Sakila.demonstrate(
+        screen,
+        main,
+        temporary,
+        (cluster, database, client, summary) -> {
+          DocumentsStep documents = new DocumentsStep(screen, summary, client, database);
 
-        screen.step("Apply one YAML file: films with their actors, customers with their rentals");
-        documents.apply();
+          screen.step("Apply one YAML file: films with their actors, customers with their rentals");
+          documents.apply();
 
-        screen.step("Compare every document with the answer of one SQL query");
-        documents.compare("documents that equal the database's own answer");
+          screen.step("Compare every document with the answer of one SQL query");
+          documents.compare("documents that equal the database's own answer");
 
-        screen.step("Change rows by SQL, and wait until documents show it");
-        new DocumentChangesStep(screen, summary, client, database).run();
+          screen.step("Change rows by SQL, and wait until documents show it");
+          new DocumentChangesStep(screen, summary, client, database).run();
 
-        screen.step("Compare every document once more");
-        documents.compare("the same after the changes");
-    });
+          screen.step("Compare every document once more");
+          documents.compare("the same after the changes");
+        });
   }
 }

@@ -29,8 +29,11 @@ public final class MergeQueueFamily implements Family {
   @Override
   public List<BindableService> dispatcherServices(DispatcherContext context) {
     return List.of(
-        context.closeAtStop(
-            "queues", new MergeQueueRouter(() -> context.map().nodes(), context.controlPlane())));
+        context
+            .node()
+            .closeAtStop(
+                "queues",
+                new MergeQueueRouter(() -> context.map().get().nodes(), context.controlPlane())));
   }
 
   @Override

@@ -26,10 +26,15 @@ public final class SignalsFamily implements Family {
   @Override
   public List<BindableService> dispatcherServices(DispatcherContext context) {
     return List.of(
-        context.closeAtStop(
-            "events",
-            new SignalService(
-                context.reads(), context.kafka(), context::clusterName, context.controlPlane())));
+        context
+            .node()
+            .closeAtStop(
+                "events",
+                new SignalService(
+                    context.reads(),
+                    context.kafka(),
+                    context::clusterName,
+                    context.controlPlane())));
   }
 
   @Override

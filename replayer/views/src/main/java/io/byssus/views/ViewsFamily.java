@@ -24,7 +24,7 @@ public final class ViewsFamily implements Family {
 
   @Override
   public List<BindableService> dispatcherServices(DispatcherContext context) {
-    return List.of(context.closeAtStop("views", new ViewService(context)));
+    return List.of(context.node().closeAtStop("views", new ViewService(context)));
   }
 
   @Override
