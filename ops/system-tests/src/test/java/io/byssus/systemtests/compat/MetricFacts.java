@@ -4,18 +4,18 @@ import io.byssus.systemtests.JavaSource;
 import java.util.regex.Pattern;
 
 /**
- * Metric names, read from the string literals of the sources that use metrics. {@link
+ * Metric names, read from the string literals of the sources that register meters. {@link
  * DefinitionsUpgradeTest} compares the exported names and labels on a running cluster.
  */
 final class MetricFacts {
-  private static final Pattern USES_METRICS = Pattern.compile("(?i)metrics|micrometer");
+  private static final Pattern REGISTERS_METERS = Pattern.compile("(?i)gauge|counter|timer");
   private static final Pattern NAME = Pattern.compile("\"(byssus(\\.[a-z0-9]+){2,})\"");
 
   private MetricFacts() {}
 
   static void collect(Build build, PublicApi api) {
     for (JavaSource source : build.tree().mainSources()) {
-      if (USES_METRICS.matcher(source.text()).find()) {
+      if (REGISTERS_METERS.matcher(source.text()).find()) {
         NAME.matcher(source.text())
             .results()
             .forEach(name -> api.add("metric " + name.group(1), "exists"));
