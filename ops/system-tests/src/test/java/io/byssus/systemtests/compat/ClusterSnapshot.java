@@ -79,11 +79,7 @@ final class ClusterSnapshot {
           .listings()
           .get()
           .forEach(topic -> lines.add("topic " + topic.name() + ": " + topic.topicId()));
-      admin.listGroups().all().get().stream()
-          .map(group -> "group " + group.groupId())
-          // Debezium creates this group at its first restart, to read its schema history.
-          .filter(group -> !group.endsWith("-schemahistory"))
-          .forEach(lines::add);
+      admin.listGroups().all().get().forEach(group -> lines.add("group " + group.groupId()));
     }
     return lines;
   }

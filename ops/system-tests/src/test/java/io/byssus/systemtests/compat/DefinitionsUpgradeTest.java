@@ -56,6 +56,12 @@ final class DefinitionsUpgradeTest {
    */
   private static final String CHANGED_RECORD = "\\S+ (1|10|20|40|ann|bob|counter)/.*";
 
+  /**
+   * Matches what may be new after the upgrade: the topics of {@code OffsetBackup}, and the group
+   * with which Debezium reads its schema history at a restart.
+   */
+  private static final String NEW_IDENTITY = "topic \\S+\\.offsets: .*|group \\S+-schemahistory";
+
   private TestCluster cluster;
   private ByssusClient client;
   private Workload workload;
@@ -161,7 +167,10 @@ final class DefinitionsUpgradeTest {
 
     // A result that is computed again gets a new version, so this also finds a replay of old input.
     Set<String> recordsNow = ClusterSnapshot.records(client, NAMESPACES);
-    Set<String> identitiesNow = ClusterSnapshot.identities(cluster, client);
+    Set<String> identitiesNow =
+        Sets.filter(
+            ClusterSnapshot.identities(cluster, client),
+            line -> identities.contains(line) || !line.matches(NEW_IDENTITY));
     Set<String> metricsNow = ClusterSnapshot.metrics(cluster);
     assertAll(
         () -> assertSameLines("untouched records", untouched(records), untouched(recordsNow)),
