@@ -1,5 +1,6 @@
 package io.byssus.sinks;
 
+import io.byssus.clustermap.Threads;
 import io.byssus.tables.KeyExpression;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,7 +26,7 @@ final class CacheInvalidation implements SinkTarget {
   private final Cache cache;
   private final KeyExpression name;
   private final Duration fillTime;
-  private final ScheduledExecutorService threads = SinkThreads.start("sink-cache");
+  private final ScheduledExecutorService threads = Threads.scheduler("sink-cache", THREADS);
 
   /** A cache that others fill. */
   interface Cache extends AutoCloseable {

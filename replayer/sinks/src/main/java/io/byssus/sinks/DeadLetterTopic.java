@@ -1,19 +1,12 @@
 package io.byssus.sinks;
 
-import io.byssus.runtime.kafka.KafkaClients;
+import io.byssus.clustermap.Threads;
+import io.byssus.definitions.family.ReplayerContext;
+import io.byssus.runtime.kafka.Topics;
 import io.byssus.wal.DeadLetterAppender;
-import java.time.Duration;
-import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.common.KafkaFuture;
-import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.TopicExistsException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,7 +14,12 @@ import org.slf4j.LoggerFactory;
 final class DeadLetterTopic implements DeadLetters {
   private static final Logger log = LoggerFactory.getLogger(DeadLetterTopic.class);
 
-  private final KafkaClients kafka;
+  /** Not compacted, because a replay deletes records from the beginning. */
+  private static final Map<String, String> SETTINGS =
+      Map.of(
+          "cleanup.policy", "delete", "retention.ms", "-1", "max.message.bytes", "" + (16 << 20));
+
+  private final ReplayerContext context;
   private final String topic;
   private final Runnable counted;
 
@@ -31,8 +29,8 @@ final class DeadLetterTopic implements DeadLetters {
   /**
    * @param counted called with each dead letter
    */
-  DeadLetterTopic(KafkaClients kafka, String topic, Runnable counted) {
-    this.kafka = kafka;
+  DeadLetterTopic(ReplayerContext context, String topic, Runnable counted) {
+    this.context = context;
     this.topic = topic;
     this.counted = counted;
   }
@@ -56,43 +54,16 @@ final class DeadLetterTopic implements DeadLetters {
   /** Shared by all; opened again where that failed. */
   private synchronized CompletableFuture<DeadLetterAppender> appender() {
     if (appender == null || appender.isCompletedExceptionally()) {
-      appender = create().thenApply(created -> new DeadLetterAppender(kafka, topic));
+      appender = CompletableFuture.supplyAsync(this::open, task -> Threads.start(topic, task));
     }
     return appender;
   }
 
-  private CompletableFuture<Void> create() {
-    Admin admin = Admin.create(kafka.with(Map.of("client.id", "byssus-dead-letters")));
-    NewTopic wanted =
-        new NewTopic(topic, Optional.of(1), Optional.empty())
-            .configs(
-                Map.of(
-                    // A replay deletes from the beginning on.
-                    "cleanup.policy",
-                    "delete",
-                    "retention.ms",
-                    "-1",
-                    "max.message.bytes",
-                    "" + (16 << 20)));
-    return future(admin.createTopics(List.of(wanted)).all())
-        .exceptionallyCompose(
-            e ->
-                e instanceof TopicExistsException
-                    ? CompletableFuture.completedFuture(null)
-                    : CompletableFuture.failedFuture(e))
-        .thenCompose(
-            // A producer that begins before the brokers hold the partition may lose records.
-            created ->
-                future(
-                    admin
-                        .listOffsets(Map.of(new TopicPartition(topic, 0), OffsetSpec.latest()))
-                        .all()))
-        .<Void>thenApply(known -> null)
-        .whenComplete((done, failure) -> admin.close(Duration.ZERO));
-  }
-
-  private static <T> CompletableFuture<T> future(KafkaFuture<T> kafkas) {
-    return kafkas.toCompletionStage().toCompletableFuture();
+  private DeadLetterAppender open() {
+    try (Topics topics = context.kafka().topics(context.clusterName())) {
+      topics.create(topic, 1, SETTINGS);
+    }
+    return new DeadLetterAppender(context.kafka(), topic);
   }
 
   @Override

@@ -5,6 +5,7 @@ import io.byssus.client.ByssusClient;
 import io.byssus.client.NamespaceNotFoundException;
 import io.byssus.client.admin.ConflictRule;
 import io.byssus.client.admin.NamespaceSettings;
+import io.byssus.clustermap.Threads;
 import io.byssus.tables.TableName;
 import java.time.Duration;
 import java.util.List;
@@ -16,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /** Mirrors each table in a namespace of its own, which it creates. */
-final class NamespaceTarget implements SinkTarget {
+public final class NamespaceTarget implements SinkTarget {
   /** Longer than a sink can pause: a repeated write must not bring a deleted row back. */
   private static final Duration REMEMBER_DELETES = Duration.ofDays(7);
 
@@ -39,7 +40,7 @@ final class NamespaceTarget implements SinkTarget {
   NamespaceTarget(ByssusClient client, Function<TableName, String> names) {
     this.client = client;
     this.names = names;
-    this.waiting = SinkThreads.start("sink-namespaces");
+    this.waiting = Threads.scheduler("sink-namespaces", THREADS);
     this.resting =
         waiting.scheduleWithFixedDelay(this::rest, REST_SECONDS, REST_SECONDS, TimeUnit.SECONDS);
   }
@@ -72,7 +73,7 @@ final class NamespaceTarget implements SinkTarget {
     if (from.begun()) {
       check(name);
     } else {
-      create(name);
+      create(client, name);
     }
     return new TableMirror(client.namespace(name));
   }
@@ -91,7 +92,8 @@ final class NamespaceTarget implements SinkTarget {
     }
   }
 
-  private void create(String name) {
+  /** Creates a namespace for rows whose versions are offsets, unless it exists. */
+  public static void create(ByssusClient client, String name) {
     try {
       client
           .admin()

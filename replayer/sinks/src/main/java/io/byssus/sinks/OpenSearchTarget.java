@@ -1,5 +1,6 @@
 package io.byssus.sinks;
 
+import io.byssus.clustermap.Threads;
 import io.byssus.tables.TableName;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -36,7 +37,7 @@ final class OpenSearchTarget implements SinkTarget {
   private final Duration rememberDeletes;
   private final Function<TableName, String> aliases;
   private final Map<TableName, CompletableFuture<SearchIndex>> indexes = new ConcurrentHashMap<>();
-  private final ScheduledExecutorService threads = SinkThreads.start("sink-search");
+  private final ScheduledExecutorService threads = Threads.scheduler("sink-search", THREADS);
   private long nextLook = System.nanoTime();
   private volatile String problem = "";
 

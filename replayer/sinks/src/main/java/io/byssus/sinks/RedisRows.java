@@ -1,5 +1,6 @@
 package io.byssus.sinks;
 
+import io.byssus.clustermap.Threads;
 import io.byssus.tables.KeyExpression;
 import io.byssus.tables.TableRecord;
 import java.util.ArrayList;
@@ -56,7 +57,7 @@ final class RedisRows implements SinkTarget {
   private final KeyExpression name;
   private final String sink;
   private final int source;
-  private final ScheduledExecutorService threads = SinkThreads.start("sink-redis");
+  private final ScheduledExecutorService threads = Threads.scheduler("sink-redis", THREADS);
 
   /**
    * @param sink the sink's name

@@ -27,22 +27,35 @@ public final class ResultSink implements AutoCloseable {
   /**
    * @param target makes the target, which may measure how late rows are
    */
-  private ResultSink(
+  ResultSink(
       String group,
       ChangeTopics topics,
       Predicate<TableName> tables,
       Function<Consumer<Duration>, SinkTarget> target,
       String deadLetters,
+      Runnable onDeadLetter,
       ReplayerContext context) {
     this.target = target.apply(this::measured);
-    this.deadLetters = new DeadLetterTopic(context.kafka(), deadLetters, buried::increment);
+    this.deadLetters =
+        new DeadLetterTopic(
+            context,
+            deadLetters,
+            () -> {
+              buried.increment();
+              onDeadLetter.run();
+            });
     this.loop =
         new SinkLoop(
+            context.kafka(),
             group,
-            () -> SinkRun.consumer(context.kafka(), group),
             topics,
             tables,
             new BatchCarrier(this.target, this.deadLetters));
+  }
+
+  ResultSink start() {
+    loop.start();
+    return this;
   }
 
   /**
@@ -66,10 +79,9 @@ public final class ResultSink implements AutoCloseable {
                 context.client(),
                 namespaces::get,
                 measured);
-    ResultSink sink =
-        new ResultSink(group, topics, namespaces::containsKey, target, deadLetters, context);
-    sink.loop.start();
-    return sink;
+    return new ResultSink(
+            group, topics, namespaces::containsKey, target, deadLetters, () -> {}, context)
+        .start();
   }
 
   /**
@@ -86,10 +98,8 @@ public final class ResultSink implements AutoCloseable {
       SinkTarget target,
       String deadLetters,
       ReplayerContext context) {
-    ResultSink sink =
-        new ResultSink(group, topics, tables, measured -> target, deadLetters, context);
-    sink.loop.start();
-    return sink;
+    return new ResultSink(group, topics, tables, measured -> target, deadLetters, () -> {}, context)
+        .start();
   }
 
   /**

@@ -2,6 +2,7 @@ package io.byssus.sinks;
 
 import io.byssus.replayer.streams.StreamsTopics;
 import io.byssus.runtime.kafka.KafkaClients;
+import io.byssus.runtime.kafka.Topics;
 import io.byssus.tables.ControlRecords;
 import java.time.Duration;
 import java.util.Collection;
@@ -9,14 +10,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /** The topics of results that a {@link ResultSink} carries. */
 public final class ResultTopics {
@@ -55,25 +51,14 @@ public final class ResultTopics {
    * Marks in every partition of results that what there was at the beginning is processed: from
    * then on they can be served. Saying it again does no harm.
    */
-  public static void endBeginning(KafkaClients kafka, Collection<TopicPartition> results)
-      throws ExecutionException, InterruptedException {
-    var bytes = new ByteArraySerializer();
-    Map<String, Object> settings = Map.of("acks", "all", "client.id", "byssus-results");
-    try (var producer = new KafkaProducer<>(kafka.with(settings), bytes, bytes)) {
-      List<Future<RecordMetadata>> sent =
-          results.stream()
-              .map(
-                  partition ->
-                      producer.send(
-                          new ProducerRecord<>(
-                              partition.topic(),
-                              partition.partition(),
-                              ControlRecords.endOfSnapshotKey(List.of()),
-                              ControlRecords.endOfSnapshot(0, List.of()))))
-              .toList();
-      for (Future<RecordMetadata> one : sent) {
-        one.get();
-      }
+  public static void endBeginning(KafkaClients kafka, Collection<TopicPartition> results) {
+    byte[] key = ControlRecords.endOfSnapshotKey(List.of());
+    byte[] value = ControlRecords.endOfSnapshot(0, List.of());
+    try (var producer = kafka.producer("byssus-results", Map.of())) {
+      results.stream()
+          .map(to -> producer.send(new ProducerRecord<>(to.topic(), to.partition(), key, value)))
+          .toList()
+          .forEach(sent -> Topics.get(sent, "mark the end of the first load"));
     }
   }
 }

@@ -5,6 +5,7 @@ import io.byssus.model.ErrorCode;
 import io.byssus.proto.changes.v1.DeadLetter;
 import io.byssus.proto.changes.v1.ListDeadLettersResponse;
 import io.byssus.runtime.kafka.KafkaClients;
+import io.byssus.runtime.kafka.Topics;
 import io.byssus.tables.ChangeTopics;
 import io.byssus.tables.DocumentNotifications;
 import io.byssus.tables.SnapshotRequest;
@@ -22,21 +23,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.Header;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
  * The dead letters of sinks: copies of records that they could not carry, in a topic of one
@@ -50,6 +44,7 @@ public final class SinkLetters {
   /** How many are replayed with one call. */
   static final int MOST_REPLAYED = 100_000;
 
+  private static final String CLIENT_ID = "byssus-dead-letters";
   private static final Duration LIMIT = Duration.ofSeconds(8);
 
   private final KafkaClients kafka;
@@ -129,31 +124,15 @@ public final class SinkLetters {
     return new ProducerRecord<>(topic, partition, letter.key(), DocumentNotifications.forced());
   }
 
-  private void send(List<ProducerRecord<byte[], byte[]>> notifications)
-      throws InterruptedException {
+  private void send(List<ProducerRecord<byte[], byte[]>> notifications) {
     if (notifications.isEmpty()) {
       return;
     }
-    Map<String, Object> settings =
-        Map.of(
-            "client.id",
-            "byssus-dead-letters",
-            "acks",
-            "all",
-            "max.block.ms",
-            LIMIT.toMillis(),
-            "request.timeout.ms",
-            (int) LIMIT.toMillis() / 2,
-            "delivery.timeout.ms",
-            (int) LIMIT.toMillis());
-    var bytes = new ByteArraySerializer();
-    try (var producer = new KafkaProducer<>(kafka.with(settings), bytes, bytes)) {
-      List<Future<RecordMetadata>> sent = notifications.stream().map(producer::send).toList();
-      for (Future<RecordMetadata> one : sent) {
-        one.get();
-      }
-    } catch (ExecutionException e) {
-      throw unavailable(e.getCause());
+    try (var producer = kafka.producer(CLIENT_ID, LIMIT, Map.of())) {
+      notifications.stream()
+          .map(producer::send)
+          .toList()
+          .forEach(sent -> Topics.get(sent, "notify documents"));
     } catch (KafkaException e) {
       throw unavailable(e);
     }
@@ -180,18 +159,8 @@ public final class SinkLetters {
   private Reached read(
       String topic, long from, int most, Consumer<ConsumerRecord<byte[], byte[]>> each) {
     Map<String, Object> settings =
-        kafka.with(
-            Map.of(
-                "client.id",
-                "byssus-dead-letters",
-                "auto.offset.reset",
-                "earliest",
-                "allow.auto.create.topics",
-                false,
-                "max.poll.records",
-                most));
-    var bytes = new ByteArrayDeserializer();
-    try (var consumer = new KafkaConsumer<>(settings, bytes, bytes)) {
+        Map.of("isolation.level", "read_uncommitted", "max.poll.records", most);
+    try (var consumer = kafka.consumer(CLIENT_ID, settings)) {
       if (consumer.partitionsFor(topic, LIMIT).isEmpty()) {
         return new Reached(from, true);
       }
@@ -220,14 +189,12 @@ public final class SinkLetters {
     }
   }
 
-  private void delete(String topic, long before) throws InterruptedException {
-    try (Admin admin = Admin.create(kafka.with(Map.of("client.id", "byssus-dead-letters")))) {
-      admin
-          .deleteRecords(Map.of(new TopicPartition(topic, 0), RecordsToDelete.beforeOffset(before)))
-          .all()
-          .get();
-    } catch (ExecutionException e) {
-      throw unavailable(e.getCause());
+  private void delete(String topic, long before) {
+    var letters = Map.of(new TopicPartition(topic, 0), RecordsToDelete.beforeOffset(before));
+    try (Admin admin = kafka.admin(CLIENT_ID)) {
+      Topics.get(admin.deleteRecords(letters).all(), "delete records of topic " + topic);
+    } catch (KafkaException e) {
+      throw unavailable(e);
     }
   }
 

@@ -1,7 +1,7 @@
 package io.byssus.sinks;
 
-import io.byssus.clustermap.Backoff;
-import io.byssus.proto.definitions.v1.PartStatus;
+import io.byssus.runtime.ServiceLoop;
+import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.tables.ChangeTopics;
 import io.byssus.tables.TableName;
 import java.time.Duration;
@@ -12,17 +12,15 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Random;
 import java.util.Set;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
+import org.apache.kafka.clients.consumer.CooperativeStickyAssignor;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
@@ -54,13 +52,12 @@ final class SinkLoop implements AutoCloseable {
   private static final int LONGEST_POLL_MILLIS = 200;
   private static final int LONGEST_WORKING_POLL_MILLIS = 20;
 
-  private final String name;
-  private final Supplier<? extends Consumer<byte[], byte[]>> consumers;
+  private final String group;
+  private final GroupMember member;
   private final ChangeTopics topics;
   private final Predicate<TableName> wanted;
   private final BatchCarrier carrier;
-  private final Thread thread;
-  private final CountDownLatch closed = new CountDownLatch(1);
+  private final ServiceLoop loop;
   private final Map<TopicPartition, SinkPartition> partitions = new HashMap<>();
 
   /** Partitions whose committed offsets are still to be read; paused until then. */
@@ -68,7 +65,7 @@ final class SinkLoop implements AutoCloseable {
 
   private final CommittedOffsets offsets = new CommittedOffsets();
   private volatile SinkReport report = SinkReport.NOTHING_YET;
-  private volatile Consumer<byte[], byte[]> consumer;
+  private Consumer<byte[], byte[]> consumer;
   private boolean committing;
   private long commitAt = System.nanoTime();
   private long lookAt = System.nanoTime();
@@ -77,28 +74,32 @@ final class SinkLoop implements AutoCloseable {
   /**
    * A loop that is to be started.
    *
-   * @param name for people
-   * @param consumers opens a consumer of the sink's group
    * @param topics of the generation that is read
    * @param wanted the tables that are carried
    */
   SinkLoop(
-      String name,
-      Supplier<? extends Consumer<byte[], byte[]>> consumers,
+      KafkaClients kafka,
+      String group,
       ChangeTopics topics,
       Predicate<TableName> wanted,
       BatchCarrier carrier) {
-    this.name = name;
-    this.consumers = consumers;
+    this.group = group;
+    // Partitions that stay where they are go on while others move.
+    this.member = new GroupMember(kafka, group, group, CooperativeStickyAssignor.class);
     this.topics = topics;
     this.wanted = wanted;
     this.carrier = carrier;
-    this.thread = new Thread(this::run, "sink-" + name);
-    thread.setDaemon(true);
+    this.loop =
+        ServiceLoop.named("sink-" + group)
+            .backoff(Duration.ofMillis(500), Duration.ofSeconds(30))
+            .onFailure(failure -> report = report.failed(failure))
+            .unblockWith(member::wakeup)
+            .closeTimeout(KAFKA_LIMIT.multipliedBy(3))
+            .build(this::consume);
   }
 
   void start() {
-    thread.start();
+    loop.start();
   }
 
   SinkReport report() {
@@ -108,55 +109,20 @@ final class SinkLoop implements AutoCloseable {
   /** Commits what is done, and ends the thread. */
   @Override
   public void close() {
-    closed.countDown();
-    Consumer<byte[], byte[]> open = consumer;
-    if (open != null) {
-      open.wakeup();
-    }
-    try {
-      thread.join(3 * KAFKA_LIMIT.toMillis());
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    loop.close();
   }
 
-  private void run() {
-    Backoff backoff = new Backoff(Duration.ofMillis(500), Duration.ofSeconds(30), new Random());
-    while (isOpen()) {
-      try (Consumer<byte[], byte[]> opened = consumers.get()) {
-        consumer = opened;
-        lookAt = System.nanoTime();
-        while (isOpen()) {
-          step();
-          backoff.reset();
-        }
-      } catch (WakeupException e) {
-        // It is being closed.
-      } catch (RuntimeException | LinkageError e) {
-        log.warn("sink {} lost its reader and opens another: {}", name, e.toString(), e);
-        report =
-            new SinkReport(
-                List.of(PartStatus.newBuilder().setPart("sink").setError(e.toString()).build()),
-                report.complete(),
-                report.ready());
-        await(backoff.nextNanos());
-      } finally {
-        partitions.clear();
-        assigned.clear();
-        committing = false;
+  private void consume() {
+    try (Consumer<byte[], byte[]> opened = member.open()) {
+      consumer = opened;
+      lookAt = System.nanoTime();
+      while (loop.isOpen()) {
+        step();
       }
-    }
-  }
-
-  private boolean isOpen() {
-    return closed.getCount() > 0;
-  }
-
-  private void await(long nanos) {
-    try {
-      closed.await(nanos, TimeUnit.NANOSECONDS);
-    } catch (InterruptedException e) {
-      closed.countDown();
+    } finally {
+      partitions.clear();
+      assigned.clear();
+      committing = false;
     }
   }
 
@@ -169,10 +135,10 @@ final class SinkLoop implements AutoCloseable {
       openAssigned();
     } catch (TimeoutException e) {
       // What is being carried goes on meanwhile.
-      log.info("sink {} asks Kafka again: {}", name, e.toString());
+      log.info("sink {} asks Kafka again: {}", group, e.toString());
     }
     if (consumer.subscription().isEmpty()) {
-      await(LOOK_NANOS);
+      loop.pause(Duration.ofNanos(LOOK_NANOS));
       return;
     }
     ConsumerRecords<byte[], byte[]> records = consumer.poll(Duration.ofMillis(pollMillis()));
@@ -214,6 +180,7 @@ final class SinkLoop implements AutoCloseable {
     }
     assigned.clear();
     pauseAndResume();
+    loop.succeeded();
   }
 
   private TablePartition partition(
@@ -245,7 +212,7 @@ final class SinkLoop implements AutoCloseable {
     if (again.isPresent()) {
       log.warn(
           "sink {} tries {} again from offset {}: {}",
-          name,
+          group,
           source,
           again.get(),
           partition.error());
@@ -285,7 +252,7 @@ final class SinkLoop implements AutoCloseable {
           if (failure == null) {
             note(committed);
           } else {
-            log.info("sink {} commits again: {}", name, failure.toString());
+            log.info("sink {} commits again: {}", group, failure.toString());
           }
         });
   }
@@ -368,7 +335,7 @@ final class SinkLoop implements AutoCloseable {
       try {
         commitNow(due(revoked));
       } catch (KafkaException e) {
-        log.info("sink {}: others carry a part of {} again: {}", name, revoked, e.toString());
+        log.info("sink {}: others carry a part of {} again: {}", group, revoked, e.toString());
       }
       onPartitionsLost(revoked);
     }

@@ -1,5 +1,7 @@
 package io.byssus.sinks;
 
+import io.byssus.definitions.family.ReplayerContext;
+import io.byssus.definitions.family.RunnableGeneration;
 import io.byssus.model.NamespaceNames;
 import io.byssus.model.XxHash64;
 import io.byssus.tables.TableName;
@@ -14,12 +16,18 @@ import java.util.regex.Pattern;
  * @param sink the sink's name
  * @param generation its number
  */
-record SinkNames(String cluster, String sink, int generation) {
+public record SinkNames(String cluster, String sink, int generation) {
   /** Of such names, no two are alike when their underscores are written as hyphens. */
   private static final Pattern PLAIN = Pattern.compile("[a-z0-9]+(_[a-z0-9]+)*");
 
+  /** The names of a generation. */
+  public static SinkNames of(RunnableGeneration generation, ReplayerContext context) {
+    return new SinkNames(
+        context.clusterName(), generation.definition().name(), generation.number());
+  }
+
   /** The group in which all replayers carry its records. */
-  String group() {
+  public String group() {
     return cluster + ".sink." + sink + "." + generation;
   }
 
@@ -37,7 +45,7 @@ record SinkNames(String cluster, String sink, int generation) {
   }
 
   /** The namespace of a table: another one for each. */
-  String namespace(TableName table) {
+  public String namespace(TableName table) {
     String name =
         namespacePrefix() + sink + "-" + plain(table.database()) + "--" + plain(table.table());
     boolean own =

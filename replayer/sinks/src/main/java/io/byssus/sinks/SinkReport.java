@@ -24,6 +24,12 @@ record SinkReport(List<PartStatus> parts, Set<TableName> complete, boolean ready
     complete = Set.copyOf(complete);
   }
 
+  /** This report after the consumer has failed. Complete tables stay complete. */
+  SinkReport failed(Throwable failure) {
+    PartStatus sink = PartStatus.newBuilder().setPart("sink").setError(failure.toString()).build();
+    return new SinkReport(List.of(sink), complete, ready);
+  }
+
   /**
    * What a process carries, a part for each table.
    *

@@ -7,60 +7,48 @@ import io.byssus.model.NamespaceNames;
 import io.byssus.proto.definitions.v1.GenerationState;
 import io.byssus.proto.definitions.v1.PartStatus;
 import io.byssus.proto.internal.v1.GenerationReport;
-import io.byssus.runtime.kafka.KafkaClients;
+import io.byssus.replayer.streams.StreamsRemoval;
 import io.byssus.tables.ChangeTopics;
 import io.byssus.tables.KeyExpression;
 import io.byssus.tables.TableName;
 import io.byssus.tables.ViewNames;
 import java.util.Comparator;
-import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.apache.kafka.clients.consumer.CooperativeStickyAssignor;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
 /** This process' part of a generation of a sink. */
 public final class SinkRun implements GenerationRun {
   private final SinkNames names;
   private final SinkSpec spec;
   private final SinkTarget target;
-  private final DeadLetters deadLetters;
-  private final SinkLoop loop;
+  private final ResultSink sink;
   private volatile String unserved = "";
 
-  private SinkRun(
-      SinkNames names, SinkSpec spec, SinkTarget target, DeadLetters deadLetters, SinkLoop loop) {
-    this.names = names;
-    this.spec = spec;
-    this.target = target;
-    this.deadLetters = deadLetters;
-    this.loop = loop;
-  }
-
-  /** Starts it; returns at once. */
-  public static SinkRun start(RunnableGeneration generation, ReplayerContext context) {
-    SinkSpec spec = (SinkSpec) generation.spec();
-    SinkNames names = names(generation, context);
+  private SinkRun(RunnableGeneration generation, ReplayerContext context) {
+    spec = (SinkSpec) generation.spec();
+    names = SinkNames.of(generation, context);
     int source = generation.inputs().get(spec.from());
     ViewNames view = new ViewNames(context.clusterName(), spec.from().name(), source);
-    SinkTarget target = target(spec, names, source, context);
-    DeadLetters deadLetters =
-        new DeadLetterTopic(
-            context.kafka(),
-            names.deadLetters(),
-            context.metrics().counter("byssus.sink.dead.letters", "sink", names.sink())::increment);
-    SinkLoop loop =
-        new SinkLoop(
-            names.sink() + "-" + names.generation(),
-            () -> consumer(context.kafka(), names.group()),
+    target = target(spec, names, source, context);
+    sink =
+        new ResultSink(
+            names.group(),
             spec.ofView()
                 ? view.topics()
                 : ChangeTopics.of(context.clusterName(), spec.from().name(), source),
             spec.ofView() ? view.documents()::equals : spec::carries,
-            new BatchCarrier(target, deadLetters));
-    loop.start();
-    return new SinkRun(names, spec, target, deadLetters, loop);
+            measured -> target,
+            names.deadLetters(),
+            context.metrics().counter("byssus.sink.dead.letters", "sink", names.sink())::increment,
+            context);
+  }
+
+  /** Starts it; returns at once. */
+  public static SinkRun start(RunnableGeneration generation, ReplayerContext context) {
+    SinkRun run = new SinkRun(generation, context);
+    run.sink.start();
+    return run;
   }
 
   private static SinkTarget target(
@@ -85,65 +73,40 @@ public final class SinkRun implements GenerationRun {
     return new NamespaceTarget(context.client(), names::namespace);
   }
 
-  /** Removes what a generation has left. */
+  /** Removes what a generation has left. May be repeated, and run by several replayers at once. */
   public static void remove(RunnableGeneration generation, ReplayerContext context) {
-    SinkNames names = names(generation, context);
+    SinkNames names = SinkNames.of(generation, context);
     SinkSpec spec = (SinkSpec) generation.spec();
     if (spec.target() instanceof SinkSpec.OpenSearch) {
       try (OpenSearchTarget target = OpenSearchTarget.of(spec, names, context.secrets())) {
         target.remove();
       }
     }
-    SinkRemoval.remove(names, context);
-  }
-
-  private static SinkNames names(RunnableGeneration generation, ReplayerContext context) {
-    return new SinkNames(
-        context.clusterName(), generation.definition().name(), generation.number());
-  }
-
-  /** Opens a consumer of a group, as all that carries topics of a generation has one. */
-  public static KafkaConsumer<byte[], byte[]> consumer(KafkaClients kafka, String group) {
-    return consumer(kafka, group, Map.of());
-  }
-
-  /** The same with some settings replaced. */
-  public static KafkaConsumer<byte[], byte[]> consumer(
-      KafkaClients kafka, String group, Map<String, Object> own) {
-    Map<String, Object> settings = new HashMap<>();
-    settings.put("group.id", group);
-    settings.put("client.id", group);
-    settings.put("isolation.level", "read_committed");
-    settings.put("enable.auto.commit", false);
-    settings.put("auto.offset.reset", "earliest");
-    settings.put("allow.auto.create.topics", false);
-    // Partitions that stay where they are go on while others move.
-    settings.put("partition.assignment.strategy", CooperativeStickyAssignor.class.getName());
-    settings.put("session.timeout.ms", 10_000);
-    settings.put("heartbeat.interval.ms", 2_000);
-    settings.put("max.poll.records", 2_000);
-    settings.put("max.partition.fetch.bytes", 512 * 1024);
-    settings.put("fetch.max.bytes", 16 * 1024 * 1024);
-    settings.putAll(own);
-    return new KafkaConsumer<>(
-        kafka.with(settings), new ByteArrayDeserializer(), new ByteArrayDeserializer());
+    List<String> namespaces =
+        context.client().admin().listNamespaces().stream()
+            .map(namespace -> namespace.settings().name())
+            .filter(name -> name.startsWith(names.namespacePrefix()))
+            .toList();
+    StreamsRemoval.remove(context, names.group(), List.of(names.group()), namespaces);
   }
 
   @Override
   public void follow(GenerationState state) {
-    unserved = state == GenerationState.SERVING ? target.serve(loop.report().complete()) : "";
+    unserved = state == GenerationState.SERVING ? target.serve(sink.complete()) : "";
   }
 
   @Override
   public GenerationReport report() {
-    SinkReport report = loop.report();
+
+    // Read first, so that a ready report names every table.
+    boolean ready = sink.ready();
     GenerationReport.Builder all =
-        GenerationReport.newBuilder().addAllParts(report.parts()).setReady(report.ready());
+        GenerationReport.newBuilder().addAllParts(sink.parts()).setReady(ready);
     if (!unserved.isEmpty()) {
       all.addParts(unserved("aliases", unserved));
     }
     if (spec.target() instanceof SinkSpec.Namespaces) {
-      report.complete().stream()
+      sink.complete().stream()
           .sorted(Comparator.comparing(TableName::toString))
           .forEach(table -> serve(table, spec.served(names.sink(), table), all));
     }
@@ -170,8 +133,6 @@ public final class SinkRun implements GenerationRun {
 
   @Override
   public void close() {
-    loop.close();
-    target.close();
-    deadLetters.close();
+    sink.close();
   }
 }

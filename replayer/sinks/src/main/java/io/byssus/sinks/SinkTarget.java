@@ -14,6 +14,9 @@ import java.util.concurrent.CompletableFuture;
  * later. Thread-safe.
  */
 public interface SinkTarget extends AutoCloseable {
+  /** The number of threads on which a target makes blocking calls. */
+  int THREADS = 4;
+
   /**
    * Brings rows up to date.
    *

@@ -181,8 +181,8 @@ class SinkLoopTest {
   private SinkLoop loop() {
     SinkLoop loop =
         new SinkLoop(
-            names.sink(),
-            () -> SinkRun.consumer(new KafkaClients(kafka.bootstrapServers()), names.group()),
+            new KafkaClients(kafka.bootstrapServers()),
+            names.group(),
             topics,
             table -> true,
             new BatchCarrier(mirror, buried));

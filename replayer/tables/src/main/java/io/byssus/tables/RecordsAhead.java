@@ -6,9 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
 /**
  * Finds out whether a group that rests before the end of a partition has records before it. A
@@ -66,16 +64,9 @@ final class RecordsAhead {
   }
 
   private void look(TopicPartition partition, Rest rest, long end) {
-    var bytes = new ByteArrayDeserializer();
-    Map<String, Object> settings =
-        Map.of(
-            "client.id", "byssus-progress",
-            "isolation.level", "read_committed",
-            // Where a group rests, Kafka may have deleted everything since.
-            "auto.offset.reset", "earliest",
-            "enable.auto.commit", false,
-            "max.poll.records", 1);
-    try (var consumer = new KafkaConsumer<>(kafka.with(settings), bytes, bytes)) {
+    // Where a group rests, Kafka may have deleted everything since: then this starts at the
+    // earliest.
+    try (var consumer = kafka.consumer("byssus-progress", Map.of("max.poll.records", 1))) {
       consumer.assign(List.of(partition));
       consumer.seek(partition, rest.emptyTo);
       long limit = System.nanoTime() + READ_LIMIT.toNanos();

@@ -1,16 +1,15 @@
 package io.byssus.tables;
 
 import io.byssus.runtime.kafka.KafkaClients;
+import io.byssus.runtime.kafka.Topics;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.OffsetSpec;
-import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -25,7 +24,7 @@ import org.apache.kafka.common.TopicPartition;
  * <p>{@link #step} is for one thread; the time may be read by all.
  */
 public final class TopicClock {
-  private final Admin admin;
+  private final Topics topics;
   private final RecordsAhead ahead;
   private final Clock clock;
   private final List<Stage> stages;
@@ -52,11 +51,11 @@ public final class TopicClock {
   /**
    * A clock that knows no time yet.
    *
-   * @param kafka how to reach what {@code admin} asks
+   * @param kafka how to reach what {@code topics} asks
    * @param stages in the order of the flow; the partitions of the last have the time
    */
-  public TopicClock(Admin admin, KafkaClients kafka, Clock clock, List<Stage> stages) {
-    this(admin, kafka, clock, stages, Map.of());
+  public TopicClock(Topics topics, KafkaClients kafka, Clock clock, List<Stage> stages) {
+    this(topics, kafka, clock, stages, Map.of());
   }
 
   /**
@@ -65,12 +64,12 @@ public final class TopicClock {
    * @param first what comes after them; empty: all that is there counts
    */
   public TopicClock(
-      Admin admin,
+      Topics topics,
       KafkaClients kafka,
       Clock clock,
       List<Stage> stages,
       Map<TopicPartition, Long> first) {
-    this.admin = admin;
+    this.topics = topics;
     this.ahead = new RecordsAhead(kafka);
     this.clock = clock;
     this.stages = List.copyOf(stages);
@@ -101,15 +100,20 @@ public final class TopicClock {
     return lag;
   }
 
-  /** Looks how far the application is; never waits for it. */
-  public void step() throws ExecutionException, InterruptedException {
+  /**
+   * Reads the application's progress, without waiting for it.
+   *
+   * @return {@link #begun}
+   * @throws KafkaException as {@link Topics} does; the step may be repeated
+   */
+  public boolean step() {
     do {
       if (left.isEmpty()) {
         if (stage == 0) {
           asked = clock.millis();
         }
         // What an open transaction has written counts, too.
-        left = offsets(stages.get(stage).partitions(), OffsetSpec.latest());
+        left = topics.ends(stages.get(stage).partitions());
       }
       List<TopicPartition> reached = reached();
       if (stage == stages.size() - 1) {
@@ -121,24 +125,16 @@ public final class TopicClock {
         stage = (stage + 1) % stages.size();
       }
     } while (left.isEmpty() && stage != 0);
+    return begun();
   }
 
-  private List<TopicPartition> reached() throws ExecutionException, InterruptedException {
-    Map<TopicPartition, OffsetAndMetadata> committed =
-        admin
-            .listConsumerGroupOffsets(stages.get(stage).group())
-            .partitionsToOffsetAndMetadata()
-            .get();
-    // Nothing is committed of a partition that never had a record.
-    List<TopicPartition> silent =
-        left.keySet().stream().filter(partition -> committed.get(partition) == null).toList();
-    Map<TopicPartition, Long> done = offsets(silent, OffsetSpec.earliest());
-    committed.forEach(
-        (partition, offset) -> {
-          if (offset != null) {
-            done.put(partition, offset.offset());
-          }
-        });
+  private List<TopicPartition> reached() {
+    Map<TopicPartition, Long> done = topics.committed(stages.get(stage).group());
+    // A partition without a committed offset counts as unread, also until an expired one is
+    // restored.
+    List<TopicPartition> unread =
+        left.keySet().stream().filter(partition -> !done.containsKey(partition)).toList();
+    done.putAll(topics.offsets(unread, OffsetSpec.earliest()));
     List<TopicPartition> reached = new ArrayList<>();
     long behind = 0;
     for (Map.Entry<TopicPartition, Long> end : left.entrySet()) {
@@ -151,20 +147,5 @@ public final class TopicClock {
     }
     lag = behind;
     return reached;
-  }
-
-  private Map<TopicPartition, Long> offsets(List<TopicPartition> partitions, OffsetSpec spec)
-      throws ExecutionException, InterruptedException {
-    Map<TopicPartition, Long> offsets = new HashMap<>();
-    if (!partitions.isEmpty()) {
-      Map<TopicPartition, OffsetSpec> question = new HashMap<>();
-      partitions.forEach(partition -> question.put(partition, spec));
-      admin
-          .listOffsets(question)
-          .all()
-          .get()
-          .forEach((partition, offset) -> offsets.put(partition, offset.offset()));
-    }
-    return offsets;
   }
 }

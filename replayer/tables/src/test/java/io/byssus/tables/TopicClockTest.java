@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.kafka.EmbeddedKafka;
 import io.byssus.runtime.kafka.KafkaClients;
+import io.byssus.runtime.kafka.Topics;
 import io.byssus.tables.TopicClock.Stage;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -114,7 +115,7 @@ class TopicClockTest {
 
   private static TopicClock clock(TopicPartition partition) {
     return new TopicClock(
-        admin,
+        new Topics(admin, "test"),
         config,
         Clock.systemUTC(),
         List.of(new Stage("readers-of-" + partition.topic(), List.of(partition))));

@@ -7,7 +7,7 @@ import io.byssus.definitions.family.RunnableGeneration;
 import io.byssus.proto.operations.v1.OperationProgress;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.runtime.kafka.Topics;
-import io.byssus.sinks.SinkPlaces;
+import io.byssus.sinks.SinkNames;
 import io.byssus.sinks.SinkSpec;
 import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.ChangeTopics;
@@ -37,7 +37,7 @@ public final class Verification {
   private final RunnableGeneration sink;
   private final ReplayerContext context;
   private final ChangeTopics topics;
-  private final SinkPlaces places;
+  private final SinkNames places;
   private final List<String> lines = new ArrayList<>();
   private long compared;
   private long differing;
@@ -48,7 +48,7 @@ public final class Verification {
     this.task = task;
     this.sink = sink;
     this.context = context;
-    this.places = new SinkPlaces(sink, context);
+    this.places = SinkNames.of(sink, context);
     this.topics = ChangeTopics.of(context.clusterName(), spec().from().name(), source());
   }
 

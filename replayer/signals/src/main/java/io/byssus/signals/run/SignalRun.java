@@ -175,7 +175,7 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
         clock =
             new TopicFlow(topics, context.client().definitions())
                 .stages(names, plan.spec(), inputs)
-                .map(stages -> new TopicClock(topics.admin(), context.kafka(), CLOCK, stages));
+                .map(stages -> new TopicClock(topics, context.kafka(), CLOCK, stages));
       }
       if (clock.isPresent() && step(clock.get()) && !markedComplete && !sink.ready()) {
         markComplete();

@@ -1,10 +1,10 @@
 package io.byssus.views.run;
 
 import io.byssus.client.ByssusClientException;
-import io.byssus.clustermap.Backoff;
 import io.byssus.replayer.streams.StreamsSettings;
+import io.byssus.runtime.ServiceLoop;
 import io.byssus.runtime.kafka.KafkaClients;
-import io.byssus.sinks.SinkRun;
+import io.byssus.sinks.GroupMember;
 import io.byssus.tables.RowKey;
 import io.byssus.tables.ViewNames;
 import io.byssus.views.pipeline.DocumentBuilder;
@@ -15,23 +15,15 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Random;
 import java.util.UUID;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.clients.consumer.CommitFailedException;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
 import org.apache.kafka.clients.consumer.RangeAssignor;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.WakeupException;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Computes the documents of some partitions of the notifications, and writes them together with the
@@ -39,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * one thread, one consumer and one producer.
  */
 final class DocumentLoop implements AutoCloseable {
-  private static final Logger log = LoggerFactory.getLogger(DocumentLoop.class);
+
   private static final Duration POLL = Duration.ofSeconds(1);
   private static final Duration MORE = Duration.ofMillis(100);
   private static final Duration REST = Duration.ofMillis(20);
@@ -51,7 +43,7 @@ final class DocumentLoop implements AutoCloseable {
   private static final int MOST_DOCUMENTS = 20_000;
 
   private static final long MOST_NOTIFICATIONS = 500_000;
-  private static final Duration CLOSE_LIMIT = Duration.ofSeconds(5);
+
   private static final int TRANSACTION_MILLIS = 8_000;
 
   private final KafkaClients kafka;
@@ -62,13 +54,9 @@ final class DocumentLoop implements AutoCloseable {
   /** What is worked off. */
   private NotifiedDocuments notified = new NotifiedDocuments();
 
-  private final CountDownLatch closed = new CountDownLatch(1);
-  private final Backoff pauses =
-      new Backoff(Duration.ofMillis(100), Duration.ofSeconds(10), new Random());
   private final RoundPace pace = new RoundPace();
-  private final Thread thread;
-  private volatile Consumer<byte[], byte[]> consumer;
-  private volatile String problem = "";
+  private final GroupMember member;
+  private final ServiceLoop loop;
   private volatile boolean leads;
   private final AtomicLong documents = new AtomicLong();
 
@@ -76,17 +64,26 @@ final class DocumentLoop implements AutoCloseable {
     this.kafka = kafka;
     this.names = names;
     this.builder = builder;
-    this.thread = new Thread(this::run, names.workers() + "-" + number);
-    thread.setDaemon(true);
+    String name = names.workers() + "-" + number;
+    // Rebalances eagerly, so that a worker has nothing to compute while it joins its group. A
+    // consumer sends no heartbeats during a join: one that computed meanwhile could be evicted, and
+    // its return would do the same to the others. Members are sorted by their names, so each
+    // replayer's first worker gets a partition before any second one.
+    this.member = new GroupMember(kafka, names.workers(), name, RangeAssignor.class);
+    this.loop =
+        ServiceLoop.named(name)
+            .backoff(Duration.ofMillis(100), Duration.ofSeconds(10))
+            .unblockWith(member::wakeup)
+            .build(this::consume);
   }
 
   void start() {
-    thread.start();
+    loop.start();
   }
 
   /** Why it makes no progress; empty: it does. */
   String problem() {
-    return problem;
+    return loop.lastError();
   }
 
   /** How many documents it has written. */
@@ -103,94 +100,35 @@ final class DocumentLoop implements AutoCloseable {
 
   @Override
   public void close() {
-    closed.countDown();
-    Consumer<byte[], byte[]> open = consumer;
-    if (open != null) {
-      open.wakeup();
-    }
-    try {
-      thread.join(CLOSE_LIMIT.toMillis());
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    loop.close();
   }
 
-  private boolean isOpen() {
-    return closed.getCount() > 0;
-  }
-
-  private void run() {
-    while (isOpen()) {
-      try (Consumer<byte[], byte[]> opened = consumer();
-          Producer<byte[], byte[]> producer = producer()) {
-        consumer = opened;
-        producer.initTransactions();
-        opened.subscribe(List.of(names.notifications()), new Rebalances());
-        while (isOpen()) {
-          step(opened, producer);
-        }
-      } catch (WakeupException e) {
-        // It is being closed.
-      } catch (RuntimeException e) {
-        failed(e);
-      } finally {
-        emitted.clear();
-        notified = new NotifiedDocuments();
-        leads = false;
+  private void consume() {
+    try (Consumer<byte[], byte[]> consumer = member.open();
+        Producer<byte[], byte[]> producer = producer()) {
+      producer.initTransactions();
+      consumer.subscribe(List.of(names.notifications()), new Rebalances());
+      while (loop.isOpen()) {
+        step(consumer, producer);
       }
+    } finally {
+      emitted.clear();
+      notified = new NotifiedDocuments();
+      leads = false;
     }
-  }
-
-  private void failed(RuntimeException e) {
-    if (isOpen()) {
-      problem = String.valueOf(e.getMessage());
-      log.warn("documents of {} are computed again: {}", names.prefix(), e.toString(), e);
-      try {
-        closed.await(pauses.nextNanos(), TimeUnit.NANOSECONDS);
-      } catch (InterruptedException interrupted) {
-        closed.countDown();
-      }
-    }
-  }
-
-  /**
-   * Rebalances eagerly, so that a worker has nothing to compute while it joins its group. A
-   * consumer sends no heartbeats during a join: one that computed meanwhile could be evicted, and
-   * its return would do the same to the others. Members are sorted by their names, so each
-   * replayer's first worker gets a partition before any second one.
-   */
-  private Consumer<byte[], byte[]> consumer() {
-    return SinkRun.consumer(
-        kafka,
-        names.workers(),
-        Map.of(
-            "client.id",
-            thread.getName(),
-            "partition.assignment.strategy",
-            RangeAssignor.class.getName()));
   }
 
   private Producer<byte[], byte[]> producer() {
-    var bytes = new ByteArraySerializer();
-    return new KafkaProducer<>(
-        kafka.with(
-            Map.of(
-                "client.id",
-                names.prefix() + "documents",
-                // No other has it: the group fences a worker that was replaced.
-                "transactional.id",
-                names.prefix() + UUID.randomUUID(),
-                "transaction.timeout.ms",
-                TRANSACTION_MILLIS,
-                "max.request.size",
-                StreamsSettings.MOST_RECORD_BYTES,
-                "batch.size",
-                1 << 16,
-                // The commit sends what lingers.
-                "linger.ms",
-                50)),
-        bytes,
-        bytes);
+    return kafka.producer(
+        names.prefix() + "documents",
+        Map.ofEntries(
+            // No other has it: the group fences a worker that was replaced.
+            Map.entry("transactional.id", names.prefix() + UUID.randomUUID()),
+            Map.entry("transaction.timeout.ms", TRANSACTION_MILLIS),
+            Map.entry("max.request.size", StreamsSettings.MOST_RECORD_BYTES),
+            Map.entry("batch.size", 1 << 16),
+            // The commit sends what lingers.
+            Map.entry("linger.ms", 50)));
   }
 
   private void step(Consumer<byte[], byte[]> from, Producer<byte[], byte[]> to) {
@@ -207,11 +145,10 @@ final class DocumentLoop implements AutoCloseable {
     }
     try {
       builder.build(notified.some(AT_ONCE), part -> commit(from, to, part));
-      problem = "";
-      pauses.reset();
+      loop.succeeded();
     } catch (ByssusClientException | CommitFailedException e) {
       // Such as a server that lags. What is left is tried again.
-      failed(e);
+      loop.failed(e);
     }
   }
 

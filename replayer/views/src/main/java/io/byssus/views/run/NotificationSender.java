@@ -2,6 +2,7 @@ package io.byssus.views.run;
 
 import io.byssus.expressions.JsonValues;
 import io.byssus.runtime.kafka.KafkaClients;
+import io.byssus.runtime.kafka.Topics;
 import io.byssus.tables.DocumentNotifications;
 import io.byssus.tables.RowKey;
 import io.byssus.tables.ViewNames;
@@ -15,13 +16,10 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /** Writes notifications, and references that are still to be followed, into their topics. */
 final class NotificationSender implements Notifications, AutoCloseable {
@@ -42,21 +40,9 @@ final class NotificationSender implements Notifications, AutoCloseable {
    * @param partitions of either topic
    */
   NotificationSender(KafkaClients kafka, ViewNames names, int partitions) {
-    var bytes = new ByteArraySerializer();
     this.producer =
-        new KafkaProducer<>(
-            kafka.with(
-                Map.of(
-                    "client.id",
-                    names.prefix() + "notifications",
-                    "acks",
-                    "all",
-                    "batch.size",
-                    1 << 16,
-                    "linger.ms",
-                    50)),
-            bytes,
-            bytes);
+        kafka.producer(
+            names.prefix() + "notifications", Map.of("batch.size", 1 << 16, "linger.ms", 50));
     this.notifications = names.notifications();
     this.pages = names.topics().topic(names.pages());
     this.partitions = partitions;
@@ -91,17 +77,7 @@ final class NotificationSender implements Notifications, AutoCloseable {
     if (!sent.isEmpty()) {
       producer.flush();
     }
-    try {
-      for (Future<RecordMetadata> one : sent) {
-        one.get();
-      }
-    } catch (ExecutionException e) {
-      throw new IllegalStateException(
-          "documents were not notified: " + e.getCause().getMessage(), e.getCause());
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IllegalStateException("interrupted while documents were notified", e);
-    }
+    sent.forEach(one -> Topics.get(one, "notify documents"));
   }
 
   private Future<RecordMetadata> send(String topic, RowKey row, byte[] key, byte[] value) {

@@ -1,14 +1,11 @@
 package io.byssus.views.run;
 
+import io.byssus.runtime.Await;
+import io.byssus.runtime.kafka.Topics;
 import io.byssus.tables.ViewNames;
-import java.util.HashMap;
+import java.time.Duration;
+import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
-import org.apache.kafka.clients.admin.OffsetSpec;
-import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -19,26 +16,24 @@ final class NotificationThrottle {
   /** Of a partition; worked off in a fraction of a second. */
   private static final long MOST_WAITING = 500;
 
-  private static final long POLL_MILLIS = 20;
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
   /** About so many notifications follow each wait. */
   static final int BATCH = 1_000;
 
   private static final long MOST_CREDIT = 20_000;
 
-  private final Admin admin;
+  private final Topics topics;
   private final String workers;
-  private final Map<TopicPartition, OffsetSpec> latest = new HashMap<>();
+  private final List<TopicPartition> partitions;
 
   /** Notifications that may pass without a wait. */
   private long credit;
 
-  NotificationThrottle(Admin admin, ViewNames names, int partitions) {
-    this.admin = admin;
+  NotificationThrottle(Topics topics, ViewNames names, int partitions) {
+    this.topics = topics;
     this.workers = names.workers();
-    for (int partition = 0; partition < partitions; partition++) {
-      latest.put(new TopicPartition(names.notifications(), partition), OffsetSpec.latest());
-    }
+    this.partitions = Topics.partitions(names.notifications(), partitions);
   }
 
   /**
@@ -47,30 +42,23 @@ final class NotificationThrottle {
    * waiting for ever. Where others have much waiting, the caller may add half as much before it
    * waits again.
    */
-  void sent(int notifications) throws ExecutionException, InterruptedException {
+  void sent(int notifications) throws InterruptedException {
     credit -= notifications;
     if (credit > 0) {
       return;
     }
-    Map<TopicPartition, ListOffsetsResultInfo> ends = admin.listOffsets(latest).all().get();
+    Map<TopicPartition, Long> ends = topics.ends(partitions);
     long found = excess(ends);
-    for (long left = found; left > 0; left = excess(ends)) {
-      TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+    if (found > 0) {
+      Await.until(Await.FOREVER, POLL_INTERVAL, () -> excess(ends) == 0);
     }
     credit = Math.max(BATCH, Math.min(MOST_CREDIT, found / 2));
   }
 
-  private long excess(Map<TopicPartition, ListOffsetsResultInfo> ends)
-      throws ExecutionException, InterruptedException {
-    Map<TopicPartition, OffsetAndMetadata> committed =
-        admin.listConsumerGroupOffsets(workers).partitionsToOffsetAndMetadata().get();
-    return ends.entrySet().stream()
-        .mapToLong(
-            end -> {
-              OffsetAndMetadata done = committed.get(end.getKey());
-              return Math.max(
-                  0, end.getValue().offset() - (done == null ? 0 : done.offset()) - MOST_WAITING);
-            })
+  private long excess(Map<TopicPartition, Long> ends) {
+    Map<TopicPartition, Long> committed = topics.committed(workers);
+    return partitions.stream()
+        .mapToLong(p -> Math.max(0, ends.get(p) - committed.getOrDefault(p, 0L) - MOST_WAITING))
         .sum();
   }
 }

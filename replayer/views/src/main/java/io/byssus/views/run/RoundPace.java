@@ -1,7 +1,7 @@
 package io.byssus.views.run;
 
+import io.byssus.runtime.Await;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 
 /**
  * Keeps rounds of work apart. However small, a round costs a barrier in each shard that it reads
@@ -20,6 +20,10 @@ final class RoundPace {
 
   /** Waits until the next round is due, so that it collects more work. A full round skips this. */
   void await() {
-    LockSupport.parkNanos(next - System.nanoTime());
+    try {
+      Await.pauseUntil(next);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
   }
 }

@@ -8,7 +8,9 @@ import io.byssus.tables.RowKey;
 import io.byssus.views.pipeline.DocumentBuilder;
 import io.byssus.views.pipeline.RowId;
 import io.byssus.views.pipeline.RowStore;
-import io.byssus.views.spec.ViewSpec;
+import io.byssus.views.pipeline.RowStore.Referring;
+import io.byssus.views.pipeline.RowStore.RowWrite;
+import io.byssus.views.pipeline.RowStore.StoredRow;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -47,13 +49,12 @@ public final class ViewExplanation {
 
   public static String run(
       OperationTask task, RunnableGeneration generation, ReplayerContext context) {
-    ViewInputs inputs =
-        ViewInputs.of(context.clusterName(), (ViewSpec) generation.spec(), generation.inputs());
+    ViewInputs inputs = ViewInputs.of(generation, context);
     RowKey id =
         new RowKey(
             task.arguments().getOrDefault("partition_key", ""),
             task.arguments().getOrDefault("sort_key", ""));
-    String rows = ViewRun.names(generation, context).rowNamespace();
+    String rows = inputs.names().rowNamespace();
     try (StoredRows stored = new StoredRows(context.client().namespace(rows), () -> false)) {
       var noting = new NotingStore(stored, new LinkedHashMap<>());
       var template = inputs.template(context);

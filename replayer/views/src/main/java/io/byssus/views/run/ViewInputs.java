@@ -1,10 +1,11 @@
 package io.byssus.views.run;
 
 import io.byssus.client.views.DocumentFunction;
-import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.family.ReplayerContext;
+import io.byssus.definitions.family.RunnableGeneration;
 import io.byssus.replayer.PluginClasses;
 import io.byssus.tables.TableName;
+import io.byssus.tables.ViewNames;
 import io.byssus.views.pipeline.DocumentTemplate;
 import io.byssus.views.pipeline.ViewPlan;
 import io.byssus.views.spec.ViewSource;
@@ -17,16 +18,21 @@ import java.util.Map;
 /**
  * What a generation of a view reads.
  *
+ * @param names of the generation
  * @param spec the definition's
  * @param plan made of it
  * @param sources the change sources
  */
-record ViewInputs(ViewSpec spec, ViewPlan plan, List<ViewSource> sources) {
-  /**
-   * @param generations of the change sources
-   */
-  static ViewInputs of(String cluster, ViewSpec spec, Map<DefinitionName, Integer> generations) {
-    return new ViewInputs(spec, new ViewPlan(spec), ViewSource.of(cluster, spec, generations::get));
+record ViewInputs(ViewNames names, ViewSpec spec, ViewPlan plan, List<ViewSource> sources) {
+  static ViewInputs of(RunnableGeneration generation, ReplayerContext context) {
+    ViewSpec spec = (ViewSpec) generation.spec();
+    List<ViewSource> sources = ViewSource.of(context.clusterName(), spec, generation.inputs()::get);
+    return new ViewInputs(names(generation, context), spec, new ViewPlan(spec), sources);
+  }
+
+  static ViewNames names(RunnableGeneration generation, ReplayerContext context) {
+    return new ViewNames(
+        context.clusterName(), generation.definition().name(), generation.number());
   }
 
   /** What makes its documents. */

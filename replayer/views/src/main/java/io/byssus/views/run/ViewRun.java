@@ -1,62 +1,152 @@
 package io.byssus.views.run;
 
+import io.byssus.client.ByssusClientException;
 import io.byssus.definitions.family.GenerationRun;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.RunnableGeneration;
+import io.byssus.proto.definitions.v1.GenerationState;
+import io.byssus.proto.definitions.v1.PartStatus;
 import io.byssus.proto.internal.v1.GenerationReport;
+import io.byssus.replayer.Meters;
 import io.byssus.replayer.streams.StreamsRemoval;
+import io.byssus.replayer.streams.StreamsTopics;
+import io.byssus.runtime.ServiceLoop;
+import io.byssus.runtime.config.ConfigException;
+import io.byssus.runtime.kafka.Topics;
 import io.byssus.sinks.ResultSink;
+import io.byssus.sinks.ResultTopics;
+import io.byssus.tables.TopicClock;
+import io.byssus.tables.TopicClock.Stage;
 import io.byssus.tables.ViewNames;
+import io.byssus.views.spec.ViewSource;
 import io.byssus.views.spec.ViewSpec;
 import io.byssus.views.spec.ViewTable;
+import java.sql.SQLException;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.RetriableException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** This process' part of a generation of a view. */
+/**
+ * Runs a generation of a view: creates its topics, starts its tasks, and has every document
+ * computed once its tables are mirrored. Owns one thread; the tasks and the sink have their own.
+ */
 public final class ViewRun implements GenerationRun {
+  private static final Logger log = LoggerFactory.getLogger(ViewRun.class);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
+  private static final Clock CLOCK = Clock.systemUTC();
+
+  private final RunnableGeneration generation;
   private final ViewNames names;
-  private final ViewLoop loop;
+  private final ViewInputs inputs;
+  private final ReplayerContext context;
   private final ResultSink sink;
-  private final ViewMetrics metrics;
+  private final Meters meters;
+  private final ServiceLoop loop;
+  private volatile String problem = "it has not begun yet";
+  private volatile Optional<ViewTasks> tasks = Optional.empty();
+  private volatile boolean refused;
+  private volatile List<String> warnings = List.of();
+  private volatile long lag;
+  private volatile long reachedMs = CLOCK.millis();
 
-  private ViewRun(ViewNames names, ViewLoop loop, ResultSink sink, ViewMetrics metrics) {
-    this.names = names;
-    this.loop = loop;
-    this.sink = sink;
-    this.metrics = metrics;
-  }
+  /** Used by the tasks, so it is closed after them; null between runs. */
+  private Topics topics;
 
-  /** Starts it; returns at once. */
-  public static ViewRun start(RunnableGeneration generation, ReplayerContext context) {
-    ViewNames names = names(generation, context);
-    ResultSink sink =
+  private ViewRun(RunnableGeneration generation, ReplayerContext context) {
+    this.generation = generation;
+    this.inputs = ViewInputs.of(generation, context);
+    this.names = inputs.names();
+    this.context = context;
+    this.sink =
         ResultSink.start(
             names.sink(),
             names.topics(),
             Map.of(names.documents(), names.documentNamespace()),
             names.deadLetters(),
             context);
-    ViewInputs inputs =
-        ViewInputs.of(context.clusterName(), (ViewSpec) generation.spec(), generation.inputs());
-    ViewLoop loop = new ViewLoop(generation, inputs, context, sink::ready);
-    loop.start();
-    ViewMetrics metrics = new ViewMetrics(context.metrics(), names, loop, sink);
-    sink.measure(metrics::readable);
-    return new ViewRun(names, loop, sink, metrics);
+    String number = Integer.toUnsignedString(names.generation());
+    this.meters = new Meters(context.metrics(), "definition", names.view(), "generation", number);
+    this.loop =
+        ServiceLoop.named(names.application())
+            .backoff(Duration.ofMillis(500), Duration.ofSeconds(5))
+            .onFailure(this::failed)
+            .onExit(this::stopTasks)
+            .closeTimeout(Duration.ofSeconds(15))
+            .build(this::run);
   }
 
-  static ViewNames names(RunnableGeneration generation, ReplayerContext context) {
-    return new ViewNames(
-        context.clusterName(), generation.definition().name(), generation.number());
+  /** Starts this process's part of a generation; returns at once. */
+  public static ViewRun start(RunnableGeneration generation, ReplayerContext context) {
+    ViewRun run = new ViewRun(generation, context);
+    run.registerMeters();
+    run.loop.start();
+    return run;
+  }
+
+  /** Removes the generation's topics, groups and namespaces. */
+  public static void remove(RunnableGeneration generation, ReplayerContext context) {
+    ViewNames names = ViewInputs.names(generation, context);
+    List<String> groups =
+        names.groups(((ViewSpec) generation.spec()).tables().map(ViewTable::source).distinct());
+    StreamsRemoval.remove(
+        context,
+        names.application(),
+        groups,
+        List.of(names.documentNamespace(), names.rowNamespace()));
+  }
+
+  private void registerMeters() {
+    String latency = "From when a document was found to be affected to when it could be read";
+    sink.measure(meters.latency("byssus.views.latency", latency)::record);
+    meters
+        .counter(
+            "byssus.views.documents",
+            "Documents that were written, as they had changed",
+            () -> tasks.map(ViewTasks::documents).orElse(0L))
+        .counter(
+            "byssus.views.failures",
+            "Fields and documents that could not be computed",
+            () -> tasks.map(ViewTasks::failures).orElse(0L))
+        .counter(
+            "byssus.views.dead.letters",
+            "Rows and documents that are too large or cannot be read",
+            () -> tasks.map(ViewTasks::deadLetters).orElse(0L) + sink.deadLetters())
+        .gauge("byssus.views.running", "Whether it runs here", () -> problem.isEmpty() ? 1 : 0)
+        .gauge(
+            "byssus.views.lag",
+            "Changes and notifications that lie before it, in all processes",
+            () -> (double) lag)
+        .seconds(
+            "byssus.views.behind",
+            "How long ago it showed every change that there was then",
+            () -> Math.max(0, CLOCK.millis() - reachedMs) / 1e3);
   }
 
   @Override
   public GenerationReport report() {
-    GenerationReport.Builder report =
-        GenerationReport.newBuilder()
-            .addAllParts(loop.parts())
-            .addAllParts(sink.parts())
-            .setReady(sink.ready());
+    PartStatus.Builder documents =
+        PartStatus.newBuilder()
+            .setPart("documents")
+            .setRunning(problem.isEmpty())
+            .setError(problem)
+            .setRefused(refused)
+            .addAllWarnings(warnings)
+            .setLagRecords(lag);
+    GenerationReport.Builder report = GenerationReport.newBuilder();
+    tasks.ifPresent(
+        running -> {
+          report.addAllParts(running.parts());
+          running.report(documents);
+        });
+    report.addParts(documents).addAllParts(sink.parts()).setReady(sink.ready());
     if (sink.complete().contains(names.documents())) {
       report.putNamespaces(names.view(), names.documentNamespace());
     }
@@ -65,20 +155,122 @@ public final class ViewRun implements GenerationRun {
 
   @Override
   public void close() {
-    metrics.close();
+    meters.close();
     loop.close();
     sink.close();
   }
 
-  /** Removes the generation's topics, groups and namespaces. */
-  public static void remove(RunnableGeneration generation, ReplayerContext context) {
-    ViewNames names = names(generation, context);
-    List<String> groups =
-        names.groups(((ViewSpec) generation.spec()).tables().map(ViewTable::source).distinct());
-    StreamsRemoval.remove(
-        context,
-        names.application(),
-        groups,
-        List.of(names.documentNamespace(), names.rowNamespace()));
+  private boolean isServed() {
+    return generation.state() != GenerationState.BUILDING || sink.ready();
+  }
+
+  private void run() {
+    if (!isServed()) {
+      checkTables();
+    }
+    refused = false;
+    topics = context.kafka().topics(context.clusterName());
+    int partitions = inputs.partitions();
+    topics.create(names.deadLetters(), 1, StreamsTopics.KEPT);
+    topics.create(names.topics().topic(names.pages()), partitions, ResultTopics.SETTINGS);
+    topics.create(names.notifications(), partitions, ResultTopics.SETTINGS);
+    List<TopicPartition> results =
+        topics.create(names.topics().topic(names.documents()), partitions, ResultTopics.SETTINGS);
+    ViewTasks running = new ViewTasks(inputs, topics, context, () -> !isServed());
+    tasks = Optional.of(running);
+    problem = "";
+    look(running, results);
+  }
+
+  private void failed(Throwable failure) {
+    problem = loop.lastError();
+    refused = failure instanceof ConfigException;
+    stopTasks();
+  }
+
+  private void stopTasks() {
+    tasks.ifPresent(ViewTasks::close);
+    tasks = Optional.empty();
+    if (topics != null) {
+      topics.close();
+      topics = null;
+    }
+  }
+
+  /** What was captured can be built from while its database is away. */
+  private void checkTables() {
+    try {
+      CatalogCheck.check(generation, context);
+      warnings = List.of();
+    } catch (SQLException e) {
+      warnings =
+          List.of(
+              "columns and keys were not checked, as the database did not answer: "
+                  + e.getMessage());
+    }
+  }
+
+  /** Once all tables are mirrored, one replayer notifies every document. */
+  private void look(ViewTasks running, List<TopicPartition> results) {
+    boolean notified = false;
+    boolean said = false;
+    Optional<TopicClock> clock = Optional.empty();
+    while (loop.isOpen()) {
+      if (running.mirrored()) {
+        boolean due = !notified && running.leads() && !isServed();
+        if (due || clock.isEmpty()) {
+          List<Stage> way = stages();
+          if (due) {
+            notified = backfill(running);
+          }
+          clock = Optional.of(new TopicClock(topics, context.kafka(), CLOCK, way));
+        }
+      }
+      if (clock.isPresent() && step(clock.get()) && notified && !said && !isServed()) {
+        ResultTopics.endBeginning(context.kafka(), results);
+        said = true;
+      }
+      loop.pause(POLL_INTERVAL);
+    }
+  }
+
+  /** Returns whether it is done. The tasks go on if it is not. */
+  private boolean backfill(ViewTasks running) {
+    try {
+      running.backfill();
+      problem = "";
+      return true;
+    } catch (ByssusClientException e) {
+      problem = "the backfill is tried again: " + e.getMessage();
+      log.warn("the view {} tries its backfill again: {}", names.application(), e.toString());
+      return false;
+    }
+  }
+
+  /** Returns whether all is processed that there was when the clock began. */
+  private boolean step(TopicClock clock) {
+    try {
+      clock.step();
+      lag = clock.lag();
+      reachedMs = Math.max(reachedMs, clock.earliest());
+      loop.succeeded();
+    } catch (KafkaException e) {
+      if (!(e.getCause() instanceof RetriableException)) {
+        throw e;
+      }
+    }
+    return clock.begun();
+  }
+
+  /** All but the last: documents are carried to where they are served after the beginning, too. */
+  private List<Stage> stages() {
+    List<Stage> stages = new ArrayList<>();
+    for (ViewSource source : inputs.sources()) {
+      List<Stage> way = source.stages(names, topics::partitions);
+      // What follows is the same for all of them.
+      stages.removeAll(way);
+      stages.addAll(way.subList(0, way.size() - 1));
+    }
+    return stages;
   }
 }

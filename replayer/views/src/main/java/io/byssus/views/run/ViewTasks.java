@@ -1,13 +1,13 @@
 package io.byssus.views.run;
 
-import io.byssus.client.AlreadyExistsException;
 import io.byssus.client.Key;
 import io.byssus.client.Namespace;
 import io.byssus.client.WriteOptions;
-import io.byssus.client.admin.ConflictRule;
-import io.byssus.client.admin.NamespaceSettings;
+import io.byssus.clustermap.Threads;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.proto.definitions.v1.PartStatus;
+import io.byssus.runtime.kafka.Topics;
+import io.byssus.sinks.NamespaceTarget;
 import io.byssus.sinks.ResultSink;
 import io.byssus.tables.ViewNames;
 import io.byssus.views.pipeline.Affected;
@@ -17,26 +17,20 @@ import io.byssus.views.pipeline.PageFollower;
 import io.byssus.views.pipeline.RowIndexer;
 import io.byssus.views.pipeline.ViewPlan;
 import io.byssus.views.spec.ViewSource;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.apache.kafka.clients.admin.Admin;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** This process' tasks for a generation of a view, which all replayers divide among themselves. */
 final class ViewTasks implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(ViewTasks.class);
-
-  /** Longer than a task can pause: a repeated write must not bring a deleted row back. */
-  private static final Duration REMEMBER_DELETES = Duration.ofDays(7);
 
   /** Of the rows that refer to a changed one, so many are followed at once. */
   private static final int PAGE_SIZE = NotificationThrottle.BATCH;
@@ -66,18 +60,16 @@ final class ViewTasks implements AutoCloseable {
    * @param building whether the generation is incomplete, so that {@link #backfill} is still to
    *     come or under way
    */
-  ViewTasks(
-      ViewNames names,
-      ViewInputs inputs,
-      Admin admin,
-      ReplayerContext context,
-      BooleanSupplier building) {
+  ViewTasks(ViewInputs inputs, Topics topics, ReplayerContext context, BooleanSupplier building) {
+    ViewNames names = inputs.names();
     // What can fail comes before what must be closed.
     for (int number = 0; number < Math.min(AT_A_TIME, inputs.partitions()); number++) {
       templates.add(inputs.template(context));
     }
-    rows = rows(names, context);
-    ExecutorService threads = closing(new TaskThreads("view-" + names.view())).executor();
+    NamespaceTarget.create(context.client(), names.rowNamespace());
+    rows = context.client().namespace(names.rowNamespace());
+    ExecutorService threads = Threads.perTask("view-" + names.view());
+    parts.push(threads::shutdownNow);
     StoredRows store = closing(new StoredRows(rows, building));
     sender = closing(new NotificationSender(context.kafka(), names, inputs.partitions()));
 
@@ -90,7 +82,7 @@ final class ViewTasks implements AutoCloseable {
     PageFollower follower = new PageFollower(inputs.plan(), store, sender, PAGE_SIZE);
     pages =
         new PageTarget(
-            names.pagers(), follower, new NotificationThrottle(admin, names, inputs.partitions()));
+            names.pagers(), follower, new NotificationThrottle(topics, names, inputs.partitions()));
     pager =
         closing(
             ResultSink.start(
@@ -116,21 +108,6 @@ final class ViewTasks implements AutoCloseable {
     }
     pages.start();
     workers.forEach(DocumentLoop::start);
-  }
-
-  private static Namespace rows(ViewNames names, ReplayerContext context) {
-    try {
-      context
-          .client()
-          .admin()
-          .createNamespace(
-              NamespaceSettings.of(names.rowNamespace())
-                  .withConflictRule(ConflictRule.VERSION)
-                  .withTombstoneRetention(REMEMBER_DELETES));
-    } catch (AlreadyExistsException e) {
-      // By this process earlier, or by another replayer.
-    }
-    return context.client().namespace(names.rowNamespace());
   }
 
   private <T extends AutoCloseable> T closing(T part) {
@@ -201,24 +178,6 @@ final class ViewTasks implements AutoCloseable {
       } catch (Exception e) {
         log.warn("a part of a view did not close; the others are closed", e);
       }
-    }
-  }
-
-  /** Threads that wait for the store, as many as there is work for. */
-  private record TaskThreads(ExecutorService executor) implements AutoCloseable {
-    TaskThreads(String name) {
-      this(
-          Executors.newCachedThreadPool(
-              task -> {
-                Thread thread = new Thread(task, name);
-                thread.setDaemon(true);
-                return thread;
-              }));
-    }
-
-    @Override
-    public void close() {
-      executor.shutdownNow();
     }
   }
 }

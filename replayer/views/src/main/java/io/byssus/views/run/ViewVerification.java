@@ -5,23 +5,21 @@ import io.byssus.definitions.family.OperationTask;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.RunnableGeneration;
 import io.byssus.proto.operations.v1.OperationProgress;
-import io.byssus.replayer.streams.StreamsTopics;
+import io.byssus.runtime.Await;
+import io.byssus.runtime.kafka.Topics;
 import io.byssus.tables.RowKey;
 import io.byssus.tables.TopicClock;
+import io.byssus.tables.TopicClock.Stage;
 import io.byssus.tables.ViewNames;
 import io.byssus.views.pipeline.DocumentBuilder;
 import io.byssus.views.spec.ViewSource;
-import io.byssus.views.spec.ViewSpec;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import org.apache.kafka.clients.admin.Admin;
 
 /** Computes documents anew, compares them with those that are served, and repairs them. */
 public final class ViewVerification {
@@ -35,13 +33,13 @@ public final class ViewVerification {
   private static final int MOST_SUSPECTS = 50_000;
 
   private static final int REPAIRED_AT_ONCE = NotificationThrottle.BATCH;
-  private static final long POLL_MILLIS = 100;
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
   private final OperationTask task;
   private final ReplayerContext context;
   private final ViewNames names;
   private final ViewInputs inputs;
-  private final Admin admin;
+  private final Topics topics;
   private final int sample;
   private final Set<RowKey> suspects = new LinkedHashSet<>();
   private final List<String> named = new ArrayList<>();
@@ -50,13 +48,13 @@ public final class ViewVerification {
   private long repaired;
 
   private ViewVerification(
-      OperationTask task, RunnableGeneration generation, ReplayerContext context, Admin admin) {
+      OperationTask task, RunnableGeneration generation, ReplayerContext context, Topics topics) {
     this.task = task;
     this.context = context;
-    this.names = ViewRun.names(generation, context);
-    this.inputs =
-        ViewInputs.of(context.clusterName(), (ViewSpec) generation.spec(), generation.inputs());
-    this.admin = admin;
+
+    this.inputs = ViewInputs.of(generation, context);
+    this.names = inputs.names();
+    this.topics = topics;
     String percent = task.arguments().getOrDefault("sample", "" + ALL);
     if (!percent.matches("[1-9][0-9]?|100")) {
       throw new IllegalArgumentException("sample: must be 1 to 100 percent");
@@ -68,8 +66,8 @@ public final class ViewVerification {
   public static String run(
       OperationTask task, RunnableGeneration generation, ReplayerContext context)
       throws InterruptedException {
-    try (Admin admin = Admin.create(context.kafka().with(Map.of("client.id", "byssus-verify")))) {
-      return new ViewVerification(task, generation, context, admin).run();
+    try (Topics topics = context.kafka().topics(context.clusterName())) {
+      return new ViewVerification(task, generation, context, topics).run();
     } catch (RuntimeException e) {
       if (Thread.interrupted()) {
         // Not a failure: another replayer begins it anew.
@@ -134,7 +132,7 @@ public final class ViewVerification {
   }
 
   private void repair(List<RowKey> wrong) {
-    var throttle = new NotificationThrottle(admin, names, inputs.partitions());
+    var throttle = new NotificationThrottle(topics, names, inputs.partitions());
     try (var sender = new NotificationSender(context.kafka(), names, inputs.partitions())) {
       for (int from = 0; from < wrong.size(); from += REPAIRED_AT_ONCE) {
 
@@ -144,29 +142,21 @@ public final class ViewVerification {
     }
   }
 
-  private void arrival() throws ExecutionException, InterruptedException {
-    StreamsTopics topics = new StreamsTopics(admin);
+  private void arrival() throws InterruptedException {
     for (ViewSource source : inputs.sources()) {
-      TopicClock time =
-          new TopicClock(
-              admin, context.kafka(), Clock.systemUTC(), source.stages(names, topics::find));
-      time.step();
-      while (!time.begun()) {
-        TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
-        time.step();
-      }
+      List<Stage> stages = source.stages(names, topics::partitions);
+      var time = new TopicClock(topics, context.kafka(), Clock.systemUTC(), stages);
+      Await.until(Await.FOREVER, POLL_INTERVAL, time::step);
     }
   }
 
   private interface KafkaWait {
-    void run() throws ExecutionException, InterruptedException;
+    void run() throws InterruptedException;
   }
 
   private static void await(KafkaWait wait) {
     try {
       wait.run();
-    } catch (ExecutionException e) {
-      throw new IllegalStateException("Kafka: " + e.getCause().getMessage(), e.getCause());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IllegalStateException("the verification was given up", e);

@@ -7,28 +7,28 @@ import io.byssus.model.ByssusException;
 import io.byssus.proto.definitions.v1.Generation;
 import io.byssus.proto.views.v1.SourceChange;
 import io.byssus.proto.views.v1.SourceFreshness;
+import io.byssus.runtime.Await;
 import io.byssus.runtime.kafka.KafkaClients;
+import io.byssus.runtime.kafka.Topics;
 import io.byssus.tables.TableName;
 import io.byssus.tables.TopicClock;
 import io.byssus.tables.ViewNames;
 import io.byssus.views.spec.ViewSource;
 import io.byssus.views.spec.ViewSpec;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 
 /** How far a view is with what its sources have captured, by the offsets that its tasks commit. */
 final class ViewProgress {
-  private static final long POLL_MILLIS = 50;
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
-  private final Admin admin;
+  private final Topics topics;
   private final KafkaClients kafka;
   private final Clock clock;
   private final ViewNames names;
@@ -40,7 +40,7 @@ final class ViewProgress {
    * @throws ByssusException DEFINITION_NOT_FOUND
    */
   ViewProgress(
-      Admin admin,
+      Topics topics,
       KafkaClients kafka,
       Clock clock,
       String cluster,
@@ -55,7 +55,7 @@ final class ViewProgress {
             input ->
                 inputs.put(
                     new DefinitionName(input.getKind(), input.getName()), input.getGeneration()));
-    this.admin = admin;
+    this.topics = topics;
     this.kafka = kafka;
     this.clock = clock;
     this.names = new ViewNames(cluster, view, generation.getNumber());
@@ -68,8 +68,7 @@ final class ViewProgress {
    * @param waits whether to wait on
    * @return whether they do
    */
-  boolean await(List<SourceChange> changes, BooleanSupplier waits)
-      throws ExecutionException, InterruptedException {
+  boolean await(List<SourceChange> changes, BooleanSupplier waits) throws InterruptedException {
     for (SourceChange change : changes) {
       if (sources.stream().noneMatch(source -> source.name().equals(change.getSource()))) {
         throw ByssusException.invalid(
@@ -114,8 +113,7 @@ final class ViewProgress {
   }
 
   /** How fresh the documents are, as far as that is found out while it may wait. */
-  SourceFreshness freshness(ViewSource source, BooleanSupplier waits)
-      throws ExecutionException, InterruptedException {
+  SourceFreshness freshness(ViewSource source, BooleanSupplier waits) throws InterruptedException {
     TopicClock time = clock(source, Map.of());
     SourceFreshness.Builder freshness = SourceFreshness.newBuilder().setSource(source.name());
     if (await(time, waits)) {
@@ -128,29 +126,19 @@ final class ViewProgress {
     return sources;
   }
 
-  private boolean await(TopicClock time, BooleanSupplier waits)
-      throws ExecutionException, InterruptedException {
-    time.step();
-    while (!time.begun()) {
-      if (!waits.getAsBoolean()) {
-        return false;
-      }
-      TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
-      time.step();
-    }
-    return true;
+  private boolean await(TopicClock time, BooleanSupplier waits) throws InterruptedException {
+    Await.until(Await.FOREVER, POLL_INTERVAL, () -> time.step() || !waits.getAsBoolean());
+    return time.begun();
   }
 
-  private TopicClock clock(ViewSource source, Map<TopicPartition, Long> first)
-      throws ExecutionException, InterruptedException {
-    return new TopicClock(admin, kafka, clock, source.stages(names, this::partitions), first);
+  private TopicClock clock(ViewSource source, Map<TopicPartition, Long> first) {
+    return new TopicClock(topics, kafka, clock, source.stages(names, this::partitions), first);
   }
 
-  private List<TopicPartition> partitions(String topic)
-      throws ExecutionException, InterruptedException {
-    TopicDescription found = admin.describeTopics(List.of(topic)).allTopicNames().get().get(topic);
-    return found.partitions().stream()
-        .map(partition -> new TopicPartition(topic, partition.partition()))
-        .toList();
+  private List<TopicPartition> partitions(String topic) {
+    return topics
+        .describe(topic)
+        .map(Topics::partitions)
+        .orElseThrow(() -> new KafkaException("topic " + topic + " does not exist yet"));
   }
 }

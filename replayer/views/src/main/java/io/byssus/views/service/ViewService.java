@@ -1,5 +1,6 @@
 package io.byssus.views.service;
 
+import io.byssus.clustermap.Threads;
 import io.byssus.definitions.family.DispatcherContext;
 import io.byssus.definitions.family.StoredGenerations;
 import io.byssus.model.ByssusException;
@@ -15,6 +16,7 @@ import io.byssus.proto.views.v1.GetFreshnessResponse;
 import io.byssus.proto.views.v1.ViewServiceGrpc.ViewServiceImplBase;
 import io.byssus.proto.views.v1.WatchDocumentsRequest;
 import io.byssus.runtime.kafka.KafkaClients;
+import io.byssus.runtime.kafka.Topics;
 import io.byssus.tables.TableName;
 import io.byssus.tables.ViewNames;
 import io.byssus.tables.subscriptions.SubscriptionHost;
@@ -24,15 +26,13 @@ import io.grpc.Context;
 import io.grpc.Deadline;
 import io.grpc.stub.StreamObserver;
 import java.time.Clock;
-import java.util.Map;
-import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.SynchronousQueue;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
-import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.InterruptException;
 
 /** Tells how far views are, and streams their documents. */
 public final class ViewService extends ViewServiceImplBase implements AutoCloseable {
@@ -48,11 +48,11 @@ public final class ViewService extends ViewServiceImplBase implements AutoClosea
   private final StoredGenerations views;
   private final Supplier<String> cluster;
   private final SubscriptionHost subscriptions;
-  private final ThreadPoolExecutor threads;
+  private final ExecutorService threads = Threads.pool("view-progress", MOST_CALLS, 0);
   private volatile boolean closed;
 
   // Guarded by this; most dispatchers are never asked.
-  private Admin admin;
+  private Topics topics;
 
   /** Creates the service of a dispatcher. */
   public ViewService(DispatcherContext context) {
@@ -60,24 +60,12 @@ public final class ViewService extends ViewServiceImplBase implements AutoClosea
     this.views = context.generations(ViewSpec.NAME);
     this.cluster = context::clusterName;
     this.subscriptions = SubscriptionHost.of(context);
-    this.threads =
-        new ThreadPoolExecutor(
-            0,
-            MOST_CALLS,
-            1,
-            TimeUnit.SECONDS,
-            new SynchronousQueue<>(),
-            task -> {
-              Thread thread = new Thread(task, "view-progress");
-              thread.setDaemon(true);
-              return thread;
-            });
   }
 
   /** What is done for a call, on a thread of its own. */
   @FunctionalInterface
   private interface Answer<T> {
-    T of(ViewProgress view, BooleanSupplier waits) throws ExecutionException, InterruptedException;
+    T of(ViewProgress view, BooleanSupplier waits) throws InterruptedException;
   }
 
   @Override
@@ -171,39 +159,39 @@ public final class ViewService extends ViewServiceImplBase implements AutoClosea
   private <T> void run(
       String view, StreamObserver<T> caller, BooleanSupplier waits, Answer<T> answer) {
     try {
-      var progress =
-          new ViewProgress(admin(), kafka, Clock.systemUTC(), cluster.get(), views, view);
+      String name = cluster.get();
+      var progress = new ViewProgress(topics(name), kafka, Clock.systemUTC(), name, views, view);
       caller.onNext(answer.of(progress, waits));
       caller.onCompleted();
-    } catch (ExecutionException e) {
+    } catch (InterruptedException | InterruptException e) {
+      caller.onError(
+          GrpcErrors.toGrpc(
+              new ByssusException(ErrorCode.SHUTTING_DOWN, "this dispatcher is stopping", e)));
+    } catch (KafkaException e) {
       caller.onError(
           GrpcErrors.toGrpc(
               new ByssusException(
                   ErrorCode.LOG_UNAVAILABLE,
-                  "the view's topics cannot be asked: " + e.getCause().getMessage(),
+                  "the view's topics cannot be asked: " + e.getMessage(),
                   e)));
-    } catch (InterruptedException e) {
-      caller.onError(
-          GrpcErrors.toGrpc(
-              new ByssusException(ErrorCode.SHUTTING_DOWN, "this dispatcher is stopping", e)));
     } catch (RuntimeException e) {
       caller.onError(GrpcErrors.toGrpc(GrpcErrors.fromGrpc(e, ErrorCode.INTERNAL_FAULT)));
     }
   }
 
-  private synchronized Admin admin() {
-    if (admin == null) {
-      admin = Admin.create(kafka.with(Map.of("client.id", "byssus-view-progress")));
+  private synchronized Topics topics(String clusterName) {
+    if (topics == null) {
+      topics = kafka.topics(clusterName);
     }
-    return admin;
+    return topics;
   }
 
   @Override
   public synchronized void close() {
     closed = true;
     threads.shutdownNow();
-    if (admin != null) {
-      admin.close();
+    if (topics != null) {
+      topics.close();
     }
   }
 }

@@ -11,7 +11,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
 import org.apache.kafka.common.TopicPartition;
 
@@ -26,12 +25,6 @@ import org.apache.kafka.common.TopicPartition;
 public record ViewSource(String name, int generation, ChangeTopics topics, Set<TableName> tables) {
   public ViewSource {
     tables = Set.copyOf(tables);
-  }
-
-  /** Finds the partitions of a topic; none where there is no such topic. */
-  @FunctionalInterface
-  public interface Partitions {
-    List<TopicPartition> of(String topic) throws ExecutionException, InterruptedException;
   }
 
   /**
@@ -58,11 +51,10 @@ public record ViewSource(String name, int generation, ChangeTopics topics, Set<T
   }
 
   /** The way of a change of this source through the topics of a view, until it is served. */
-  public List<Stage> stages(ViewNames view, Partitions find)
-      throws ExecutionException, InterruptedException {
+  public List<Stage> stages(ViewNames view, Function<String, List<TopicPartition>> find) {
     List<TopicPartition> changes = new ArrayList<>();
     for (TableName table : tables) {
-      List<TopicPartition> partitions = find.of(topics.topic(table));
+      List<TopicPartition> partitions = find.apply(topics.topic(table));
       if (partitions.isEmpty()) {
         throw new IllegalStateException(
             "ChangeSource " + name + " does not capture " + table + "; add it to its tables");
@@ -71,8 +63,8 @@ public record ViewSource(String name, int generation, ChangeTopics topics, Set<T
     }
     return List.of(
         new Stage(view.indexers(name), changes),
-        new Stage(view.pagers(), find.of(view.topics().topic(view.pages()))),
-        new Stage(view.workers(), find.of(view.notifications())),
-        new Stage(view.sink(), find.of(view.topics().topic(view.documents()))));
+        new Stage(view.pagers(), find.apply(view.topics().topic(view.pages()))),
+        new Stage(view.workers(), find.apply(view.notifications())),
+        new Stage(view.sink(), find.apply(view.topics().topic(view.documents()))));
   }
 }
