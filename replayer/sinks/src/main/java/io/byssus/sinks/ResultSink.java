@@ -2,6 +2,7 @@ package io.byssus.sinks;
 
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.proto.definitions.v1.PartStatus;
+import io.byssus.replayer.OffsetBackup;
 import io.byssus.tables.ChangeTopics;
 import io.byssus.tables.TableName;
 import java.time.Duration;
@@ -29,6 +30,7 @@ public final class ResultSink implements AutoCloseable {
    */
   ResultSink(
       String group,
+      OffsetBackup backup,
       ChangeTopics topics,
       Predicate<TableName> tables,
       Function<Consumer<Duration>, SinkTarget> target,
@@ -48,6 +50,7 @@ public final class ResultSink implements AutoCloseable {
         new SinkLoop(
             context.kafka(),
             group,
+            backup,
             topics,
             tables,
             new BatchCarrier(this.target, this.deadLetters));
@@ -62,7 +65,7 @@ public final class ResultSink implements AutoCloseable {
    * Keeps namespaces equal to results. Starts this process' part of it; returns at once.
    *
    * @param group the group of all replayers that carry these results
-   * @param topics of the generation
+   * @param topics of the generation, beside which the group's offsets are backed up
    * @param namespaces where each table's rows go; other tables are left alone
    * @param deadLetters the topic for what the store cannot take
    */
@@ -79,26 +82,31 @@ public final class ResultSink implements AutoCloseable {
                 context.client(),
                 namespaces::get,
                 measured);
+    String application = topics.prefix().substring(0, topics.prefix().length() - 1);
+    var backup = new OffsetBackup(context.kafka(), context.clusterName(), application);
     return new ResultSink(
-            group, topics, namespaces::containsKey, target, deadLetters, () -> {}, context)
+            group, backup, topics, namespaces::containsKey, target, deadLetters, () -> {}, context)
         .start();
   }
 
   /**
    * Starts this process' part of it; returns at once.
    *
+   * @param backup keeps the group's offsets
    * @param tables which are carried
    * @param target where to; closed with this
    * @param deadLetters the topic for what the target can never take
    */
   public static ResultSink start(
       String group,
+      OffsetBackup backup,
       ChangeTopics topics,
       Predicate<TableName> tables,
       SinkTarget target,
       String deadLetters,
       ReplayerContext context) {
-    return new ResultSink(group, topics, tables, measured -> target, deadLetters, () -> {}, context)
+    return new ResultSink(
+            group, backup, topics, tables, measured -> target, deadLetters, () -> {}, context)
         .start();
   }
 

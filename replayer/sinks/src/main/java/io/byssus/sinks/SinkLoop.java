@@ -1,5 +1,6 @@
 package io.byssus.sinks;
 
+import io.byssus.replayer.OffsetBackup;
 import io.byssus.runtime.ServiceLoop;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.tables.ChangeTopics;
@@ -14,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.Consumer;
@@ -22,6 +24,9 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.CooperativeStickyAssignor;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.Producer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TimeoutException;
@@ -40,6 +45,10 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A partition may be taken away while a batch of it is with the target. The batch goes on, and
  * its successor carries it once more: see what {@link SinkTarget} promises.
+ *
+ * <p>Every committed offset is copied to an {@link OffsetBackup}. Kafka drops a stopped group's
+ * offsets after a week, when targets also forget the versions of deleted rows: reading the topics
+ * again would bring those rows back for a while, and repeat every dead letter.
  */
 final class SinkLoop implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(SinkLoop.class);
@@ -52,7 +61,9 @@ final class SinkLoop implements AutoCloseable {
   private static final int LONGEST_POLL_MILLIS = 200;
   private static final int LONGEST_WORKING_POLL_MILLIS = 20;
 
+  private final KafkaClients kafka;
   private final String group;
+  private final OffsetBackup backup;
   private final GroupMember member;
   private final ChangeTopics topics;
   private final Predicate<TableName> wanted;
@@ -66,6 +77,8 @@ final class SinkLoop implements AutoCloseable {
   private final CommittedOffsets offsets = new CommittedOffsets();
   private volatile SinkReport report = SinkReport.NOTHING_YET;
   private Consumer<byte[], byte[]> consumer;
+  private Producer<byte[], byte[]> backupProducer;
+  private final AtomicBoolean backupFailed = new AtomicBoolean();
   private boolean committing;
   private long commitAt = System.nanoTime();
   private long lookAt = System.nanoTime();
@@ -80,10 +93,13 @@ final class SinkLoop implements AutoCloseable {
   SinkLoop(
       KafkaClients kafka,
       String group,
+      OffsetBackup backup,
       ChangeTopics topics,
       Predicate<TableName> wanted,
       BatchCarrier carrier) {
+    this.kafka = kafka;
     this.group = group;
+    this.backup = backup;
     // Partitions that stay where they are go on while others move.
     this.member = new GroupMember(kafka, group, group, CooperativeStickyAssignor.class);
     this.topics = topics;
@@ -113,7 +129,10 @@ final class SinkLoop implements AutoCloseable {
   }
 
   private void consume() {
-    try (Consumer<byte[], byte[]> opened = member.open()) {
+    // The consumer closes first: it commits once more, and the producer sends the copy.
+    try (Producer<byte[], byte[]> producer = kafka.producer(group, KAFKA_LIMIT, Map.of());
+        Consumer<byte[], byte[]> opened = member.open()) {
+      backupProducer = producer;
       consumer = opened;
       lookAt = System.nanoTime();
       while (loop.isOpen()) {
@@ -264,9 +283,13 @@ final class SinkLoop implements AutoCloseable {
       // The call that ends the loop came now, and is reported once.
       consumer.commitSync(due, KAFKA_LIMIT);
     }
+    note(due);
   }
 
   private Map<TopicPartition, OffsetAndMetadata> due(Collection<TopicPartition> of) {
+    if (backupFailed.getAndSet(false)) {
+      partitions.values().forEach(partition -> partition.committed(null));
+    }
     Map<TopicPartition, OffsetAndMetadata> due = new HashMap<>();
     for (TopicPartition source : of) {
       Optional.ofNullable(partitions.get(source))
@@ -276,7 +299,11 @@ final class SinkLoop implements AutoCloseable {
     return due;
   }
 
+  /** Copies offsets only once they are committed, so that a fenced member copies none. */
   private void note(Map<TopicPartition, OffsetAndMetadata> committed) {
+    for (ProducerRecord<byte[], byte[]> copy : backup.records(group, committed)) {
+      var unused = backupProducer.send(copy, this::copied);
+    }
     committed.forEach(
         (source, offset) -> {
           SinkPartition partition = partitions.get(source);
@@ -284,6 +311,14 @@ final class SinkLoop implements AutoCloseable {
             partition.committed(offset);
           }
         });
+  }
+
+  /** Runs on the producer's thread. After a failure all offsets are committed and copied again. */
+  private void copied(RecordMetadata written, Exception failure) {
+    if (failure != null && !backupFailed.getAndSet(true)) {
+      log.warn(
+          "Sink {} failed to back up its offsets and will retry: {}", group, failure.toString());
+    }
   }
 
   private void look() {
@@ -326,6 +361,7 @@ final class SinkLoop implements AutoCloseable {
   private final class Rebalances implements ConsumerRebalanceListener {
     @Override
     public void onPartitionsAssigned(Collection<TopicPartition> added) {
+      backup.restore(consumer, added);
       assigned.addAll(added);
       consumer.pause(added);
     }

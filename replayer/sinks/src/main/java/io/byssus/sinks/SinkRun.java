@@ -7,6 +7,7 @@ import io.byssus.model.NamespaceNames;
 import io.byssus.proto.definitions.v1.GenerationState;
 import io.byssus.proto.definitions.v1.PartStatus;
 import io.byssus.proto.internal.v1.GenerationReport;
+import io.byssus.replayer.OffsetBackup;
 import io.byssus.replayer.streams.StreamsRemoval;
 import io.byssus.tables.ChangeTopics;
 import io.byssus.tables.KeyExpression;
@@ -34,6 +35,7 @@ public final class SinkRun implements GenerationRun {
     sink =
         new ResultSink(
             names.group(),
+            new OffsetBackup(context.kafka(), context.clusterName(), names.group()),
             spec.ofView()
                 ? view.topics()
                 : ChangeTopics.of(context.clusterName(), spec.from().name(), source),

@@ -4,6 +4,7 @@ import io.byssus.tables.RowKey;
 import io.byssus.tables.TableName;
 import io.byssus.tables.TableRecord;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +15,7 @@ import java.util.function.Predicate;
 /** A target in memory: the higher version wins, and of equal ones a deletion. */
 final class InMemoryMirror implements SinkTarget {
   private final Map<TableName, Map<RowKey, Cell>> tables = new HashMap<>();
+  private final List<String> received = new ArrayList<>();
   private Predicate<TablePartition> refuses = partition -> false;
 
   /** A row, or that it is no more. */
@@ -22,6 +24,18 @@ final class InMemoryMirror implements SinkTarget {
   /** From now on these partitions are refused. */
   synchronized void refuse(Predicate<TablePartition> partitions) {
     refuses = partitions;
+  }
+
+  /** Forgets the versions of deleted rows, as real targets do after a week. */
+  synchronized void expireDeletions() {
+    tables.values().forEach(rows -> rows.values().removeIf(cell -> cell.row == null));
+  }
+
+  /** Returns the sorted keys of the changes, and "sweep" for each sweep, since the last call. */
+  synchronized List<String> drainReceived() {
+    List<String> sorted = received.stream().sorted().toList();
+    received.clear();
+    return sorted;
   }
 
   /** The rows of a table by partition key. */
@@ -48,6 +62,7 @@ final class InMemoryMirror implements SinkTarget {
       String text =
           row.state() instanceof TableRecord.Written written ? written.row().toStringUtf8() : null;
       put(from.table(), row.key(), new Cell(row.version(), text));
+      received.add(row.key().partitionKey());
     }
     return CompletableFuture.completedFuture(
         changes.latest().stream()
@@ -61,6 +76,7 @@ final class InMemoryMirror implements SinkTarget {
     if (refuses.test(from)) {
       return CompletableFuture.failedFuture(new IllegalStateException("the target is away"));
     }
+    received.add("sweep");
     List.copyOf(tables.getOrDefault(from.table(), Map.of()).keySet()).stream()
         .filter(key -> from.holds(key.partitionKey().getBytes(StandardCharsets.UTF_8)))
         .filter(

@@ -5,20 +5,26 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.kafka.EmbeddedKafka;
+import io.byssus.replayer.OffsetBackup;
 import io.byssus.runtime.kafka.KafkaClients;
+import io.byssus.runtime.kafka.Topics;
 import io.byssus.tables.ChangeTopics;
 import io.byssus.tables.TableName;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterAll;
@@ -28,11 +34,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("integration")
 class SinkLoopTest {
   private static final TableName ORDERS = new TableName("shop", "orders");
   private static final TableName ITEMS = new TableName("shop", "items");
+  private static final AtomicInteger TESTS = new AtomicInteger();
 
   @TempDir static Path folder;
   private static EmbeddedKafka kafka;
@@ -68,7 +77,9 @@ class SinkLoopTest {
 
   @BeforeEach
   void name(TestInfo test) {
-    String source = test.getTestMethod().orElseThrow().getName().toLowerCase(Locale.ROOT);
+    String source =
+        test.getTestMethod().orElseThrow().getName().toLowerCase(Locale.ROOT)
+            + TESTS.incrementAndGet();
     topics = ChangeTopics.of("test", source, 1);
     names = new SinkNames("test", source, 2);
   }
@@ -174,15 +185,139 @@ class SinkLoopTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {1, SourceTopic.PARTITIONS})
+  void lostOffsetsRepeatNoChangeSweepOrDeadLetter(int lostPartitions) throws Exception {
+    try (SourceTopic orders = source(ORDERS);
+        Topics admin = admin()) {
+      carryHistory(orders);
+      var lost = Set.copyOf(Topics.partitions(topics.topic(ORDERS), lostPartitions));
+      admin.admin().deleteConsumerGroupOffsets(names.group(), lost).all().get();
+      assertEquals(SourceTopic.PARTITIONS - lostPartitions, admin.committed(names.group()).size());
+      orders.delete(1);
+      orders.put(20);
+
+      catchUp(admin);
+
+      assertEquals(rows(2, 3, 4, 20), mirror.rows(ORDERS));
+      assertEquals(List.of("1", "20"), mirror.drainReceived());
+      assertEquals(1, buried.letters.size());
+    }
+  }
+
+  @Test
+  @Tag("faults")
+  void aTableStaysCompleteIfOffsetsAndTheEndOfItsSnapshotAreLost() throws Exception {
+    try (SourceTopic orders = source(ORDERS);
+        Topics admin = admin()) {
+      carryHistory(orders);
+      Map<TopicPartition, RecordsToDelete> expired = new HashMap<>();
+      admin
+          .committed(names.group())
+          .forEach((partition, next) -> expired.put(partition, RecordsToDelete.beforeOffset(next)));
+      admin.admin().deleteRecords(expired).all().get();
+      admin.deleteGroups(List.of(names.group()));
+
+      assertEquals(Set.of(ORDERS), catchUp(admin).complete());
+    }
+  }
+
+  @Test
+  @Tag("faults")
+  void offsetsOfAReleaseWithoutBackupAreBackedUpEvenIfNothingChanges() throws Exception {
+    try (SourceTopic orders = source(ORDERS);
+        Topics admin = admin()) {
+      carryHistory(orders);
+      deleteBackup(admin);
+      catchUp(admin);
+      admin.deleteGroups(List.of(names.group()));
+      orders.put(20);
+
+      catchUp(admin);
+
+      assertEquals(rows(1, 2, 3, 4, 20), mirror.rows(ORDERS));
+      assertEquals(List.of("20"), mirror.drainReceived());
+    }
+  }
+
+  /** There is no backup if the offsets expired under a release that kept none. */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  @Tag("faults")
+  void aTopicThatWasCompactedDuringTheStopLeavesTheRightRows(boolean backedUp) throws Exception {
+    try (SourceTopic orders = source(ORDERS);
+        Topics admin = admin()) {
+      carryHistory(orders);
+      if (!backedUp) {
+        deleteBackup(admin);
+      }
+      admin.deleteGroups(List.of(names.group()));
+      orders.enableCompaction();
+      orders.delete(1);
+      long[] begin = orders.ends();
+      orders.put(2, 3, 20);
+      orders.endSnapshot(begin);
+      orders.awaitCompactionOfFirstRecord(SourceTopic.partition(1));
+
+      catchUp(admin);
+
+      assertEquals(rows(2, 3, 20), mirror.rows(ORDERS));
+      assertEquals(!backedUp, mirror.drainReceived().contains("6"));
+      assertEquals(backedUp ? 1 : 2, buried.letters.size());
+    }
+  }
+
+  /**
+   * Carries a deletion (5), a dead letter (9) and a sweep (6 to 8), which leave the rows 1 to 4.
+   * Then stops, for so long that the target forgets its deletions.
+   */
+  private void carryHistory(SourceTopic orders) throws Exception {
+    orders.put(1, 2, 3, 4, 5, 6, 7, 8);
+    orders.delete(5);
+    orders.write(9, "no JSON");
+    long[] begin = orders.ends();
+    orders.put(1, 2, 3, 4);
+    orders.endSnapshot(begin);
+    try (Topics admin = admin()) {
+      catchUp(admin);
+    }
+    assertEquals(rows(1, 2, 3, 4), mirror.rows(ORDERS));
+    mirror.expireDeletions();
+    mirror.drainReceived();
+  }
+
+  /** Runs a loop until it is ready and its group has committed the whole topic. */
+  private SinkReport catchUp(Topics admin) {
+    List<TopicPartition> partitions = admin.partitions(topics.topic(ORDERS));
+    try (SinkLoop loop = loop()) {
+      await().until(() -> admin.committed(names.group()).equals(admin.ends(partitions)));
+      await().until(() -> loop.report().ready() && !loop.report().parts().isEmpty());
+      return loop.report();
+    }
+  }
+
+  private void deleteBackup(Topics admin) {
+    String backup = names.group() + ".offsets";
+    assertTrue(admin.names().contains(backup));
+    admin.delete(backup::equals);
+    await().until(() -> admin.describe(backup).isEmpty());
+  }
+
+  private static Topics admin() {
+    return new KafkaClients(kafka.bootstrapServers()).topics("test");
+  }
+
   private SourceTopic source(TableName table) throws Exception {
     return new SourceTopic(kafka.bootstrapServers(), topics, table);
   }
 
   private SinkLoop loop() {
+    var clients = new KafkaClients(kafka.bootstrapServers());
     SinkLoop loop =
         new SinkLoop(
-            new KafkaClients(kafka.bootstrapServers()),
+            clients,
             names.group(),
+            new OffsetBackup(clients, "test", names.group()),
             topics,
             table -> true,
             new BatchCarrier(mirror, buried));

@@ -2,11 +2,14 @@ package io.byssus.sinks;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.byssus.runtime.kafka.KafkaClients;
+import io.byssus.runtime.kafka.Topics;
 import io.byssus.tables.ChangeTopics;
 import io.byssus.tables.ControlRecords;
 import io.byssus.tables.RowKey;
 import io.byssus.tables.TableName;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -15,12 +18,15 @@ import java.util.concurrent.Future;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.awaitility.Awaitility;
@@ -30,11 +36,13 @@ final class SourceTopic implements AutoCloseable {
   static final int PARTITIONS = 3;
 
   private final String topic;
+  private final KafkaClients kafka;
   private final Admin admin;
   private final KafkaProducer<byte[], byte[]> producer;
 
   SourceTopic(String bootstrapServers, ChangeTopics topics, TableName table) throws Exception {
     this.topic = topics.topic(table);
+    this.kafka = new KafkaClients(bootstrapServers);
     this.admin = Admin.create(Map.of("bootstrap.servers", bootstrapServers));
     admin
         .createTopics(List.of(new NewTopic(topic, Optional.of(PARTITIONS), Optional.empty())))
@@ -101,6 +109,35 @@ final class SourceTopic implements AutoCloseable {
                     new ProducerRecord<>(
                         topic, p, ControlRecords.truncated(), ControlRecords.truncated()))
             .toList());
+  }
+
+  /** From now on every write closes a segment, which Kafka compacts at once. */
+  void enableCompaction() throws Exception {
+    try (Topics topics = kafka.topics("test")) {
+      topics.configure(
+          topic,
+          Map.of("cleanup.policy", "compact", "segment.ms", "1", "min.cleanable.dirty.ratio", "0"));
+      Awaitility.await().until(() -> topics.config(topic).get("segment.ms").value().equals("1"));
+    }
+    var brokers = new ConfigResource(ConfigResource.Type.BROKER, "");
+    var backoff = new ConfigEntry("log.cleaner.backoff.ms", "100");
+    var change = List.of(new AlterConfigOp(backoff, AlterConfigOp.OpType.SET));
+    admin.incrementalAlterConfigs(Map.of(brokers, change)).all().get();
+  }
+
+  void awaitCompactionOfFirstRecord(int partition) {
+    var only = List.of(new TopicPartition(topic, partition));
+    try (var consumer = kafka.consumer("compaction", Map.of("fetch.max.wait.ms", 10))) {
+      consumer.assign(only);
+      Awaitility.await()
+          .atMost(Duration.ofSeconds(30))
+          .until(
+              () -> {
+                consumer.seekToBeginning(only);
+                var records = consumer.poll(Duration.ofSeconds(1));
+                return !records.isEmpty() && records.iterator().next().offset() > 0;
+              });
+    }
   }
 
   static int partition(int id) {

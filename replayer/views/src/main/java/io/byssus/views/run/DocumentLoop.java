@@ -1,6 +1,7 @@
 package io.byssus.views.run;
 
 import io.byssus.client.ByssusClientException;
+import io.byssus.replayer.OffsetBackup;
 import io.byssus.replayer.streams.StreamsSettings;
 import io.byssus.runtime.ServiceLoop;
 import io.byssus.runtime.kafka.KafkaClients;
@@ -48,6 +49,7 @@ final class DocumentLoop implements AutoCloseable {
 
   private final KafkaClients kafka;
   private final ViewNames names;
+  private final OffsetBackup backup;
   private final DocumentBuilder builder;
   private final Map<TopicPartition, EmittedDocuments> emitted = new HashMap<>();
 
@@ -60,9 +62,15 @@ final class DocumentLoop implements AutoCloseable {
   private volatile boolean leads;
   private final AtomicLong documents = new AtomicLong();
 
-  DocumentLoop(KafkaClients kafka, ViewNames names, DocumentBuilder builder, int number) {
+  DocumentLoop(
+      KafkaClients kafka,
+      ViewNames names,
+      OffsetBackup backup,
+      DocumentBuilder builder,
+      int number) {
     this.kafka = kafka;
     this.names = names;
+    this.backup = backup;
     this.builder = builder;
     String name = names.workers() + "-" + number;
     // Rebalances eagerly, so that a worker has nothing to compute while it joins its group. A
@@ -107,7 +115,7 @@ final class DocumentLoop implements AutoCloseable {
     try (Consumer<byte[], byte[]> consumer = member.open();
         Producer<byte[], byte[]> producer = producer()) {
       producer.initTransactions();
-      consumer.subscribe(List.of(names.notifications()), new Rebalances());
+      consumer.subscribe(List.of(names.notifications()), new Rebalances(consumer));
       while (loop.isOpen()) {
         step(consumer, producer);
       }
@@ -207,7 +215,7 @@ final class DocumentLoop implements AutoCloseable {
                             DocumentRecords.value(document)))));
     try {
       // Also without progress: a worker that was replaced cannot commit even this.
-      to.sendOffsetsToTransaction(notified.offsetsAfter(built.keySet()), from.groupMetadata());
+      backup.sendOffsets(to, notified.offsetsAfter(built.keySet()), from.groupMetadata());
     } catch (CommitFailedException e) {
       to.abortTransaction();
       throw e;
@@ -227,8 +235,16 @@ final class DocumentLoop implements AutoCloseable {
   }
 
   private final class Rebalances implements ConsumerRebalanceListener {
+    private final Consumer<byte[], byte[]> consumer;
+
+    Rebalances(Consumer<byte[], byte[]> consumer) {
+      this.consumer = consumer;
+    }
+
     @Override
     public void onPartitionsAssigned(Collection<TopicPartition> added) {
+      // Without its offsets a worker would write every document again, ahead of new changes.
+      backup.restore(consumer, added);
       added.forEach(partition -> emitted.put(partition, new EmittedDocuments()));
       look();
     }

@@ -6,6 +6,7 @@ import io.byssus.client.WriteOptions;
 import io.byssus.clustermap.Threads;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.proto.definitions.v1.PartStatus;
+import io.byssus.replayer.OffsetBackup;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.sinks.NamespaceTarget;
 import io.byssus.sinks.ResultSink;
@@ -74,10 +75,11 @@ final class ViewTasks implements AutoCloseable {
     sender = closing(new NotificationSender(context.kafka(), names, inputs.partitions()));
 
     this.plan = inputs.plan();
+    var backup = new OffsetBackup(context.kafka(), context.clusterName(), names.application());
     for (int number = 0; number < templates.size(); number++) {
 
       DocumentBuilder builder = new DocumentBuilder(inputs.plan(), store, templates.get(number));
-      workers.add(closing(new DocumentLoop(context.kafka(), names, builder, number)));
+      workers.add(closing(new DocumentLoop(context.kafka(), names, backup, builder, number)));
     }
     PageFollower follower = new PageFollower(inputs.plan(), store, sender, PAGE_SIZE);
     pages =
@@ -87,6 +89,7 @@ final class ViewTasks implements AutoCloseable {
         closing(
             ResultSink.start(
                 names.pagers(),
+                backup,
                 names.topics(),
                 names.pages()::equals,
                 pages,
@@ -99,6 +102,7 @@ final class ViewTasks implements AutoCloseable {
           closing(
               ResultSink.start(
                   names.indexers(source.name()),
+                  backup,
                   source.topics(),
                   source.tables()::contains,
                   new RowTarget(
