@@ -93,6 +93,19 @@ final class LostOffsetsTest {
       // The pagers wait for the committed offsets of the workers.
       execute(database, "UPDATE shop.customer SET name = 'after the stop' WHERE id = 1");
       awaitEqual(client, database);
+
+      // Offsets that expired under a release without the backup: a replay ends in the same state.
+      assertTrue(cluster.processes().process(replayer).stop(Duration.ofMinutes(1)));
+      deleteGroups(topics);
+      topics.delete(topic -> isOfViewOrSink(topic) && topic.endsWith(".offsets"));
+      before = viewRecords(topics);
+      execute(
+          database,
+          "DELETE FROM shop.orders WHERE id = 12",
+          "DELETE FROM shop.account WHERE id = 12");
+      cluster.processes().start(replayer);
+      awaitEqual(client, database);
+      assertTrue(viewRecords(topics) - before > ORDERS);
     }
   }
 
