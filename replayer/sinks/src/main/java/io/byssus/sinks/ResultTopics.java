@@ -1,6 +1,6 @@
 package io.byssus.sinks;
 
-import io.byssus.replayer.streams.StreamsTopics;
+import io.byssus.replayer.streams.StreamsSettings;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.tables.ControlRecords;
@@ -39,7 +39,7 @@ public final class ResultTopics {
   }
 
   private static Map<String, String> results() {
-    Map<String, String> results = new HashMap<>(StreamsTopics.KEPT);
+    Map<String, String> results = new HashMap<>(StreamsSettings.KEPT);
     results.put("cleanup.policy", "compact");
     // A reader that is at most a week behind finds every result and every deletion.
     results.put("min.compaction.lag.ms", String.valueOf(WEEK_MILLIS));

@@ -9,7 +9,7 @@ import io.byssus.proto.definitions.v1.PartStatus;
 import io.byssus.proto.internal.v1.GenerationReport;
 import io.byssus.replayer.Meters;
 import io.byssus.replayer.streams.StreamsRemoval;
-import io.byssus.replayer.streams.StreamsTopics;
+import io.byssus.replayer.streams.StreamsSettings;
 import io.byssus.runtime.ServiceLoop;
 import io.byssus.runtime.config.ConfigException;
 import io.byssus.runtime.kafka.Topics;
@@ -171,7 +171,7 @@ public final class ViewRun implements GenerationRun {
     refused = false;
     topics = context.kafka().topics(context.clusterName());
     int partitions = inputs.partitions();
-    topics.create(names.deadLetters(), 1, StreamsTopics.KEPT);
+    topics.create(names.deadLetters(), 1, StreamsSettings.KEPT);
     topics.create(names.topics().topic(names.pages()), partitions, ResultTopics.SETTINGS);
     topics.create(names.notifications(), partitions, ResultTopics.SETTINGS);
     List<TopicPartition> results =
