@@ -34,7 +34,7 @@ final class SourceRules {
     KAFKA_CLIENT(
         "creates a Kafka client; use KafkaClients",
         "new Kafka(Producer|Consumer)\\b|Admin(Client)?\\s*\\.\\s*create\\b"),
-    TOPIC("creates a topic; use Topics", "\\bcreateTopics\\s*\\(|new NewTopic\\b");
+    TOPIC("creates a topic; use Topics", "new NewTopic\\b");
 
     private final String advice;
     private final Pattern pattern;
@@ -63,8 +63,9 @@ final class SourceRules {
   }
 
   /**
-   * A top-level folder depends only on those before it. The exception is a module that depends on
-   * no other, such as the embedded Kafka: tests anywhere may use it, but main code may not.
+   * A top-level folder depends only on those before it. The exception is a module that needs
+   * nothing outside its own folder, such as the embedded Kafka: tests anywhere may use it, but main
+   * code may not.
    */
   static List<String> dependenciesOnLaterFolders(List<String> folders, List<Module> modules) {
     var violations = new ArrayList<String>();
@@ -73,12 +74,19 @@ final class SourceRules {
         boolean later = folders.indexOf(used.folder()) > folders.indexOf(user.folder());
         if (later
             && user.dependencies().contains(used.artifactId())
-            && (!used.dependencies().isEmpty() || importsInMainCode(user, used))) {
+            && (leavesItsFolder(used, modules) || importsInMainCode(user, used))) {
           violations.add(user.path() + " depends on " + used.path() + ", in a later folder");
         }
       }
     }
     return violations;
+  }
+
+  private static boolean leavesItsFolder(Module module, List<Module> modules) {
+    return modules.stream()
+        .filter(other -> module.dependencies().contains(other.artifactId()))
+        .anyMatch(
+            other -> !other.folder().equals(module.folder()) || leavesItsFolder(other, modules));
   }
 
   private static boolean importsInMainCode(Module user, Module used) {

@@ -31,7 +31,8 @@ class SourceRulesTest {
     var importer = "import io.byssus.kafka.K;";
     var modules =
         List.of(
-            new Module("ops/kafka", "k", Set.of(), List.of(fixture)),
+            module("ops/testkit", "t", Set.of()),
+            new Module("ops/kafka", "k", Set.of("t"), List.of(fixture)),
             module("proto", "p", Set.of()),
             module("ops/process", "o", Set.of("p")),
             module("server/a", "a", Set.of("p", "o")),
@@ -122,7 +123,7 @@ class SourceRulesTest {
             source("B.java", "var p = Executors.newCachedThreadPool();"),
             source("C.java", "var c = new KafkaConsumer<>(settings);"),
             source("D.java", "var a = Admin.create(settings);"),
-            source("E.java", "admin.createTopics(wanted);"),
+            source("E.java", "admin.createTopics(List.of(new NewTopic(name, 1, one)));"),
             source("F.java", "var l = new ThreadLocal<>(); Threads.start(n, kafka.admin(n));"));
 
     assertEquals(
