@@ -89,8 +89,15 @@ class NamespaceGateTest {
   @Test
   void noMoreThanTheBoundMayWait() {
     List<CompletableFuture<Void>> reads = new ArrayList<>();
-    for (int i = 0; i <= NamespaceGate.MOST_WAITING; i++) {
-      reads.add(gate.pass(5));
+    // Blocks the timer, so that no read times out and frees its place while the others are added.
+    CompletableFuture<Void> added = new CompletableFuture<>();
+    waits.timer().execute(added::join);
+    try {
+      for (int i = 0; i <= NamespaceGate.MOST_WAITING; i++) {
+        reads.add(gate.pass(5));
+      }
+    } finally {
+      added.complete(null);
     }
     assertEquals(ErrorCode.OVERLOADED, failure(reads.get(NamespaceGate.MOST_WAITING)));
     assertEquals(ErrorCode.NAMESPACE_NOT_FOUND, failure(reads.get(0)));
