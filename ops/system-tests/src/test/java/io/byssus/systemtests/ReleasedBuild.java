@@ -2,6 +2,7 @@ package io.byssus.systemtests;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.byssus.testkit.Program;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
@@ -43,6 +44,7 @@ public final class ReleasedBuild {
 
   /** The built source tree of a release. */
   public static Path root(String commit) throws Exception {
+    Program.GIT.require();
     String existing = System.getProperty("byssus.released." + commit);
     if (existing != null) {
       Path checkout = Path.of(existing).toAbsolutePath();
