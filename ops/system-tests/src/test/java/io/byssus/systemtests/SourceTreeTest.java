@@ -43,7 +43,10 @@ class SourceTreeTest {
           Mechanism.SLEEP, List.of(MAP + "Backoff.java", RUNTIME + "Await.java"),
           Mechanism.WALL_CLOCK, List.of(),
           // Spark's jar cannot contain the runtime, and takes its settings from Spark's options.
-          Mechanism.KAFKA_CLIENT, List.of(RUNTIME + "kafka/KafkaClients.java", "client-sdk/spark/"),
+          Mechanism.KAFKA_CLIENT,
+              List.of(
+                  RUNTIME + "kafka/KafkaClients.java",
+                  "client-sdk/spark/src/main/java/io/byssus/spark/kafka/KafkaClients.java"),
           Mechanism.TOPIC, List.of(RUNTIME + "kafka/Topics.java"));
 
   private static SourceTree tree;
