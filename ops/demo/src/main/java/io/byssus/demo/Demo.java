@@ -93,7 +93,7 @@ public final class Demo {
       restart.restart(VICTIM, client.admin(), client.session());
       journalStep.check(journal, visits, "with the server back");
 
-      long others = places.inFileOrder().size() + RaceStep.RECORDS + VersionStep.RECORDS;
+      long others = (long) places.inFileOrder().size() + RaceStep.RECORDS + VersionStep.RECORDS;
       screen.step("Compare the replicas of every shard with each other");
       restart.compareReplicas(
           client.admin(),
