@@ -251,8 +251,7 @@ final class MergeQueueTest {
     int with = runsOfFolders("with", folders, true);
     int without = runsOfFolders("without", folders, false);
     System.out.printf(
-        "%d folders with a check each, a change in each, one fails: %d runs of checks with declared"
-            + " paths, %d without%n",
+        "%d checks and changes, one fails: %d runs with declared paths, %d without%n",
         folders, with, without);
     assertTrue(with < without / 2, with + " runs with declared paths, " + without + " without");
   }
@@ -263,14 +262,13 @@ final class MergeQueueTest {
     MergeQueueProject project = project(name, kinds.toArray(Kind[]::new));
     StringBuilder checks = new StringBuilder();
     for (int i = 0; i < folders; i++) {
+      // A pass is kept only if every declared path exists.
+      boolean fails = kinds.get(i) == Kind.BROKEN;
+      String path = fails ? "src/" : "src/library-" + i + ".txt";
+      String command = fails ? "! test -f src/broken-" + i + ".txt" : "test -s " + path;
       checks.append(
-          "    - {name: f%d, command: '! test -f src/broken-%d.txt'%s}%n"
-              .formatted(
-                  i,
-                  i,
-                  declared
-                      ? ", paths: [src/function-%d.txt, src/broken-%d.txt]".formatted(i, i)
-                      : ""));
+          "    - {name: f%d, command: '%s'%s}%n"
+              .formatted(i, command, declared ? ", paths: [" + path + "]" : ""));
     }
     client
         .definitions()
