@@ -22,6 +22,7 @@ import io.byssus.replayer.PartitionScan;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.tables.ControlRecords;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -185,6 +186,20 @@ final class ExpiredOffsetsTest {
   }
 
   private long count(String topic) {
+    return keys(topic).stream().filter(key -> !ControlRecords.isKey(key)).count();
+  }
+
+  /** Whether the copy has each offset of an application and of its sink. */
+  private boolean isCopied(String application) {
+    try (Topics topics = kafka().topics("local")) {
+      int offsets =
+          topics.committed(application).size() + topics.committed(application + ".sink").size();
+      return keys(application + ".offsets").stream().map(ByteBuffer::wrap).distinct().count()
+          == offsets;
+    }
+  }
+
+  private List<byte[]> keys(String topic) {
     KafkaClients kafka = kafka();
     List<byte[]> keys = new ArrayList<>();
     try (Topics topics = kafka.topics("local");
@@ -193,7 +208,7 @@ final class ExpiredOffsetsTest {
           .ends(topics.partitions(topic))
           .forEach((p, end) -> PartitionScan.scan(reader, p, 0, end, r -> keys.add(r.key())));
     }
-    return keys.stream().filter(key -> !ControlRecords.isKey(key)).count();
+    return keys;
   }
 
   @Test
@@ -205,11 +220,12 @@ final class ExpiredOffsetsTest {
     awaitResults(10);
     String pages = group("Signal", "pages");
     String visits = group("Session", "visits");
+    String[] groups = {pages, pages + ".sink", visits, visits + ".sink"};
     await().until(() -> count(pages + ".dead-letters") + count(visits + ".dead-letters") == 2);
 
     restartAfter(
         (kafka, topics) -> {
-          expire(topics, pages, visits);
+          expire(topics, groups);
           sendEvents(kafka, events(10, 15));
         });
     awaitResults(15);
@@ -225,10 +241,10 @@ final class ExpiredOffsetsTest {
 
     // An upgrade from a release that kept no copy, and no event before the offsets expire.
     restartAfter((kafka, topics) -> topics.delete(ExpiredOffsetsTest::isCopy));
-    await().until(() -> count(pages + ".offsets") > 0 && count(visits + ".offsets") > 0);
+    await().until(() -> isCopied(pages) && isCopied(visits));
     restartAfter(
         (kafka, topics) -> {
-          expire(topics, pages, visits);
+          expire(topics, groups);
           sendEvents(kafka, events(15, 20));
         });
     awaitResults(20);
@@ -238,7 +254,7 @@ final class ExpiredOffsetsTest {
     restartAfter(
         (kafka, topics) -> {
           topics.delete(ExpiredOffsetsTest::isCopy);
-          expire(topics, pages, visits);
+          expire(topics, groups);
           sendEvents(kafka, events(20, 25));
         });
     await().until(() -> eventsPart("Signal", "pages").error().contains("dropped the offsets"));

@@ -147,7 +147,7 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
   @Override
   public KafkaStreams prepare(Topics opened, Properties settings) throws InterruptedException {
     var setup = new SignalSetup(names, plan, context, opened);
-    results = setup.createTopics();
+    results = setup.prepareTopics();
     setup.checkOffsets(backup, results);
     try {
       setup.copyHistory(events -> progress = "copies events from files: " + events + " so far");

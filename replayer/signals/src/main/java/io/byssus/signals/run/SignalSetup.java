@@ -25,7 +25,7 @@ record SignalSetup(SignalNames names, SignalPlan plan, ReplayerContext context, 
    * @return the partitions of the result topics
    * @throws UnknownTopicOrPartitionException if a source topic does not exist yet
    */
-  List<TopicPartition> createTopics() {
+  List<TopicPartition> prepareTopics() {
     for (String source : plan.events()) {
       if (topics.describe(source).isEmpty()) {
         throw new UnknownTopicOrPartitionException(
