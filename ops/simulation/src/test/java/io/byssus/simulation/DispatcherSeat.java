@@ -1,7 +1,6 @@
 package io.byssus.simulation;
 
 import io.byssus.clustermap.ClusterImage;
-import io.byssus.clustermap.replicas.EventLoops;
 import io.byssus.clustermap.replicas.ReplicaBoard;
 import io.byssus.clustermap.replicas.ServerCalls;
 import io.byssus.clustermap.replicas.ServerChannels;
@@ -43,9 +42,8 @@ import java.util.random.RandomGenerator;
 final class DispatcherSeat {
   private static final long HOT_BYTES = 1L << 20;
 
-  /** Nothing simulated streams: all questions go through what surrounds the seat. */
-  private static final ServerChannels NO_CHANNELS =
-      new ServerChannels(new EventLoops("unused", 1), () -> "");
+  /** Never used: the simulation has no network, and therefore no event loops. */
+  private static final ServerChannels NO_CHANNELS = new ServerChannels(null, () -> "");
 
   private static final long BUDGET_BYTES = 1L << 30;
   private static final Duration LAG_LIMIT = Duration.ofSeconds(30);
