@@ -24,6 +24,7 @@ final class Flight {
   }
 
   /** Makes a call as soon as there is a place for it. */
+  @SuppressWarnings("FutureReturnValueIgnored") // settle records the failure.
   <T> void launch(Supplier<CompletableFuture<T>> call, Consumer<T> onAnswer)
       throws InterruptedException {
     places.acquire();

@@ -80,6 +80,7 @@ final class ReadBackStep {
   }
 
   /** Every country from its first record to its last: nothing missing, nothing more, in order. */
+  @SuppressWarnings("StreamToIterable") // The comparison iterates once.
   void scanAll(Map<String, List<Row>> byCountry, Namespace namespace) {
     Latencies latencies = new Latencies();
     long records = 0;

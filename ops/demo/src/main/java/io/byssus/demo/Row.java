@@ -12,6 +12,7 @@ import java.util.Arrays;
  * @param key the key
  * @param value the value; not to be changed
  */
+@SuppressWarnings("ArrayRecordComponent") // equals compares the contents.
 record Row(Key key, byte[] value) {
   static Row of(City city) {
     return new Row(Key.of(city.partitionKey(), city.sortKey()), city.value());

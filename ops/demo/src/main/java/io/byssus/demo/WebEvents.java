@@ -36,6 +36,7 @@ final class WebEvents {
    * @param hour in which it happened
    * @param large whether it carries a log
    */
+  @SuppressWarnings("ArrayRecordComponent") // Events are only sent, never compared.
   record Event(String hour, boolean large, byte[] json) {}
 
   /**
