@@ -4,6 +4,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import kafka.server.FaultHandlerFactory;
+import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.utils.Exit;
 import org.apache.kafka.server.fault.FaultHandler;
 import org.apache.kafka.server.fault.FaultHandlerException;
@@ -18,6 +19,7 @@ import org.slf4j.LoggerFactory;
  */
 final class BrokerFaults implements FaultHandlerFactory, AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(BrokerFaults.class);
+  private static final String CANNOT_WRITE = "Kafka cannot write to its directory any more";
   private static final Set<BrokerFaults> OPEN = ConcurrentHashMap.newKeySet();
 
   static {
@@ -31,9 +33,7 @@ final class BrokerFaults implements FaultHandlerFactory, AutoCloseable {
   }
 
   private void halted(String message) {
-    var fault =
-        new FaultHandlerException(
-            message == null ? "Kafka cannot write to its directory any more" : "Kafka: " + message);
+    var fault = new FaultHandlerException(message == null ? CANNOT_WRITE : "Kafka: " + message);
     log.error("embedded Kafka halted", fault);
     first.complete(fault);
   }
@@ -50,7 +50,7 @@ final class BrokerFaults implements FaultHandlerFactory, AutoCloseable {
   @Override
   public FaultHandler build(String part, boolean fatal, Runnable action) {
     return (message, cause) -> {
-      var fault = new FaultHandlerException(part + ": " + message, cause);
+      var fault = new FaultHandlerException(describe(part, message, cause), cause);
       if (fatal) {
         log.error("embedded Kafka fault part={}", part, fault);
         first.complete(fault);
@@ -60,5 +60,14 @@ final class BrokerFaults implements FaultHandlerFactory, AutoCloseable {
       action.run();
       return fault;
     };
+  }
+
+  private static String describe(String part, String message, Throwable cause) {
+    for (Throwable link = cause; link != null; link = link.getCause()) {
+      if (link instanceof KafkaStorageException) {
+        return CANNOT_WRITE + ": " + link.getMessage();
+      }
+    }
+    return part + ": " + message;
   }
 }

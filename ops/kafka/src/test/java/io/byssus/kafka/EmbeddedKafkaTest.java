@@ -51,9 +51,20 @@ class EmbeddedKafkaTest {
   void aBrokerThatCannotWriteAnyMoreTellsItAndLeavesTheJvmAlone() throws Exception {
     try (var kafka = EmbeddedKafka.start(dir);
         var admin = KafkaAdmin.connect(kafka.bootstrapServers())) {
+      // A file in the place of the partition's folder makes the broker halt.
+      Files.createFile(dir.resolve("logs/t-0"));
+      admin.client().createTopics(List.of(new NewTopic("t", 1, (short) 1))).all().get();
+      Throwable fault = kafka.fault().get(30, TimeUnit.SECONDS);
+      assertTrue(fault.getMessage().contains("cannot write to its directory"), fault::toString);
+    }
+  }
+
+  @Test
+  void aControllerThatCannotWriteItsLogReportsTheSameFault() throws Exception {
+    try (var kafka = EmbeddedKafka.start(dir)) {
+      // The controller appends to its log twice a second, even if it is idle.
       Files.move(dir.resolve("logs"), dir.resolve("gone"));
       Files.createFile(dir.resolve("logs"));
-      admin.client().createTopics(List.of(new NewTopic("t", 1, (short) 1))).all().get();
       Throwable fault = kafka.fault().get(30, TimeUnit.SECONDS);
       assertTrue(fault.getMessage().contains("cannot write to its directory"), fault::toString);
     }
