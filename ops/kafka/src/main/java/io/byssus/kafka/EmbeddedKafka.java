@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -153,7 +154,12 @@ public final class EmbeddedKafka implements AutoCloseable {
       if (kafka != null) {
         // The broker says goodbye to the controller, so it goes first.
         try {
-          kafka.broker.shutdown();
+          if (faults.first().isDone()) {
+            // A failed controller does not answer, and the broker would wait five minutes for it.
+            kafka.broker.shutdown(Duration.ofSeconds(1));
+          } else {
+            kafka.broker.shutdown();
+          }
         } finally {
           kafka.controller.shutdown();
         }

@@ -20,6 +20,7 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("integration")
@@ -60,7 +61,8 @@ class EmbeddedKafkaTest {
   }
 
   @Test
-  void aControllerThatCannotWriteItsLogReportsTheSameFault() throws Exception {
+  @Timeout(60)
+  void aControllerThatCannotWriteItsLogReportsTheSameFaultAndStopsPromptly() throws Exception {
     try (var kafka = EmbeddedKafka.start(dir)) {
       // The controller appends to its log twice a second, even if it is idle.
       Files.move(dir.resolve("logs"), dir.resolve("gone"));
