@@ -102,8 +102,10 @@
     <errorprone.version>2.42.0</errorprone.version>
     <google-java-format.version>1.28.0</google-java-format.version>
 
-    <!-- A module whose pom sets this to -Xplugin:ErrorProne is checked by Error Prone, tests too. Every new one does. -->
-    <errorprone.plugin>-XDcompilePolicy=simple</errorprone.plugin>
+    <!-- A module that sets this to javac-with-errorprone is checked by Error Prone, tests too. Every new one does. -->
+    <maven.compiler.compilerId>javac</maven.compiler.compilerId>
+    <!-- classfile: libraries refer to annotations that they do not ship. -->
+    <compiler.lint>-Xlint:all,-processing,-serial,-classfile,-try</compiler.lint>
 
     <!-- Every test JVM. The protobuf flag silences JRaft's old generated code; RocksDB and netty load native code.
          Most of them live for seconds: one quick compiler takes half of the processor's time that both take.
@@ -638,20 +640,26 @@
             <parameters>true</parameters>
             <showWarnings>true</showWarnings>
             <compilerArgs>
-              <!-- classfile: libraries refer to annotations that they do not ship. -->
-              <arg>-Xlint:all,-processing,-serial,-classfile,-try</arg>
+              <arg>${compiler.lint}</arg>
               <arg>-XDcompilePolicy=simple</arg>
               <arg>--should-stop=ifError=FLOW</arg>
-              <arg>${errorprone.plugin}</arg>
+              <arg>-proc:none</arg>
             </compilerArgs>
-            <annotationProcessorPaths>
-              <path>
-                <groupId>com.google.errorprone</groupId>
-                <artifactId>error_prone_core</artifactId>
-                <version>${errorprone.version}</version>
-              </path>
-            </annotationProcessorPaths>
           </configuration>
+          <!-- Here Error Prone is loaded once per build. As a javac plug-in it is loaded again for every compilation. -->
+          <dependencies>
+            <dependency>
+              <groupId>org.codehaus.plexus</groupId>
+              <artifactId>plexus-compiler-javac-errorprone</artifactId>
+              <!-- Maven 3.8 cannot read the class files of later versions. -->
+              <version>2.15.0</version>
+            </dependency>
+            <dependency>
+              <groupId>com.google.errorprone</groupId>
+              <artifactId>error_prone_core</artifactId>
+              <version>${errorprone.version}</version>
+            </dependency>
+          </dependencies>
         </plugin>
         <plugin>
           <artifactId>maven-surefire-plugin</artifactId>

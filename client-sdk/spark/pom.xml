@@ -16,7 +16,7 @@
   <description>Spark data sources for Kafka topics and namespaces, and events in hourly tables</description>
 
   <properties>
-    <errorprone.plugin>-Xplugin:ErrorProne</errorprone.plugin>
+    <maven.compiler.compilerId>javac-with-errorprone</maven.compiler.compilerId>
     <!-- Iceberg has a runtime for each minor version of Spark; the two are raised together. -->
     <spark.version>4.1.4</spark.version>
     <iceberg.version>1.12.0</iceberg.version>

@@ -129,6 +129,10 @@
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
+          <!-- Without -proc:none, because JMH is an annotation processor. -->
+          <compilerArgs combine.self="override">
+            <arg>${compiler.lint}</arg>
+          </compilerArgs>
           <annotationProcessorPaths>
             <path>
               <groupId>org.openjdk.jmh</groupId>

@@ -16,7 +16,7 @@
   <description>Packs the byssus command with its plug-ins</description>
 
   <properties>
-    <errorprone.plugin>-Xplugin:ErrorProne</errorprone.plugin>
+    <maven.compiler.compilerId>javac-with-errorprone</maven.compiler.compilerId>
     <!-- The launcher needs the folder only; packing takes most of its build's time. -->
     <byssus.tar.skip>false</byssus.tar.skip>
     <!-- The verifier loads classes too, so DispatcherClassesTest needs it switched on. -->

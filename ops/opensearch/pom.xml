@@ -16,7 +16,7 @@
   <description>A single real OpenSearch node on loopback, for tests</description>
 
   <properties>
-    <errorprone.plugin>-Xplugin:ErrorProne</errorprone.plugin>
+    <maven.compiler.compilerId>javac-with-errorprone</maven.compiler.compilerId>
     <!-- The last that runs on Java 17. -->
     <opensearch.version>2.19.6</opensearch.version>
   </properties>

@@ -16,7 +16,7 @@
   <description>A plug-in for anyone's own Kafka Connect that carries topics into namespaces</description>
 
   <properties>
-    <errorprone.plugin>-Xplugin:ErrorProne</errorprone.plugin>
+    <maven.compiler.compilerId>javac-with-errorprone</maven.compiler.compilerId>
     <shaded>io.byssus.connect.shaded</shaded>
   </properties>
 

@@ -16,7 +16,7 @@
   <description>Definitions in YAML, expressions in CEL, and the plug-in interface of feature families</description>
 
   <properties>
-    <errorprone.plugin>-Xplugin:ErrorProne</errorprone.plugin>
+    <maven.compiler.compilerId>javac-with-errorprone</maven.compiler.compilerId>
   </properties>
 
   <dependencies>

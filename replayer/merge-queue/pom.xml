@@ -16,7 +16,7 @@
   <description>Merge queues: changes land on a branch one after another, each checked on what it lands on</description>
 
   <properties>
-    <errorprone.plugin>-Xplugin:ErrorProne</errorprone.plugin>
+    <maven.compiler.compilerId>javac-with-errorprone</maven.compiler.compilerId>
   </properties>
 
   <dependencies>

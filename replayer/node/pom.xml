@@ -16,7 +16,7 @@
   <description>The replayer process, which runs definitions</description>
 
   <properties>
-    <errorprone.plugin>-Xplugin:ErrorProne</errorprone.plugin>
+    <maven.compiler.compilerId>javac-with-errorprone</maven.compiler.compilerId>
   </properties>
 
   <dependencies>

@@ -16,7 +16,7 @@
   <description>The contract of change topics: names, keys, records and subscriptions</description>
 
   <properties>
-    <errorprone.plugin>-Xplugin:ErrorProne</errorprone.plugin>
+    <maven.compiler.compilerId>javac-with-errorprone</maven.compiler.compilerId>
   </properties>
 
   <dependencies>

@@ -16,7 +16,7 @@
   <description>Materialised views: documents made of the rows of many tables</description>
 
   <properties>
-    <errorprone.plugin>-Xplugin:ErrorProne</errorprone.plugin>
+    <maven.compiler.compilerId>javac-with-errorprone</maven.compiler.compilerId>
   </properties>
 
   <dependencies>
