@@ -206,7 +206,8 @@ public final class ServiceLoop implements AutoCloseable {
     message = message.isEmpty() ? failure.toString() : message;
     if (message.equals(lastError)) {
       log.debug("{} failed again and will retry", settings.name, failure);
-    } else if (failure instanceof RetriableException) {
+    } else if (failure instanceof RetriableException
+        || failure.getCause() instanceof RetriableException) {
       log.info("{} will retry a Kafka request: {}", settings.name, failure.toString());
     } else {
       log.warn("{} failed and will retry: {}", settings.name, failure.toString(), failure);

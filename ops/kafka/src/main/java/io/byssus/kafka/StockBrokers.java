@@ -1,4 +1,4 @@
-package io.byssus.controlplane.node;
+package io.byssus.kafka;
 
 import java.io.IOException;
 import java.io.OutputStream;
@@ -21,14 +21,15 @@ import org.apache.kafka.server.common.MetadataVersion;
  * Three brokers in this JVM with Kafka's defaults for topics: one copy, and creation on first use.
  * Broker 1 is also the controller.
  */
-final class StockBrokers implements AutoCloseable {
+public final class StockBrokers implements AutoCloseable {
   private static final int BROKERS = 3;
 
   private final List<KafkaRaftServer> servers = new ArrayList<>();
   // The controller's, then one for each broker.
   private final List<Integer> ports = freePorts(BROKERS + 1);
 
-  StockBrokers(Path directory) throws Exception {
+  /** Starts the brokers on free loopback ports, with their data below {@code directory}. */
+  public StockBrokers(Path directory) throws Exception {
     String clusterId = Uuid.randomUuid().toString();
     for (int id = 1; id <= BROKERS; id++) {
       String logs = directory.resolve("broker-" + id).toString();
@@ -79,12 +80,13 @@ final class StockBrokers implements AutoCloseable {
     return "127.0.0.1:" + ports.get(index);
   }
 
-  String bootstrapServers() {
+  /** The address of broker 1. */
+  public String bootstrapServers() {
     return address(1);
   }
 
   /** Stops the running broker with the highest id. */
-  void stopLast() {
+  public void stopLast() {
     KafkaRaftServer server = servers.remove(servers.size() - 1);
     server.shutdown();
     server.awaitShutdown();

@@ -14,6 +14,9 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.ListOffsetsOptions;
+import org.apache.kafka.clients.admin.ListOffsetsResult;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.consumer.Consumer;
@@ -24,6 +27,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.InterruptException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -54,6 +58,7 @@ public final class OffsetBackup {
   /** Closing a consumer waits for its last fetch, which finds no records. */
   private static final Map<String, Integer> SCAN_SETTINGS = Map.of("fetch.max.wait.ms", 10);
 
+  private static final int RETENTION_CHECK_TIMEOUT_MILLIS = 2_000;
   private static final int TRANSACTION_TIMEOUT_MILLIS = 8_000;
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
@@ -92,7 +97,12 @@ public final class OffsetBackup {
     try (Topics topics = kafka.topics(clusterName)) {
       assigned.stream().map(TopicPartition::topic).distinct().forEach(t -> identify(topics, t));
       Map<String, OffsetAndMetadata> saved = read(topics);
-      Map<TopicPartition, Long> earliest = topics.offsets(assigned, OffsetSpec.earliest());
+      ListOffsetsResult earliest =
+          topics
+              .admin()
+              .listOffsets(
+                  assigned.stream().collect(Collectors.toMap(p -> p, p -> OffsetSpec.earliest())),
+                  new ListOffsetsOptions().timeoutMs(RETENTION_CHECK_TIMEOUT_MILLIS));
       for (TopicPartition partition : assigned) {
         OffsetAndMetadata inGroup = committed.get(partition);
         OffsetAndMetadata inCopy = saved.get(key(group.groupId(), partition));
@@ -110,7 +120,7 @@ public final class OffsetBackup {
         if (inGroup == null || inCopy == null || !value(inGroup).equals(value(inCopy))) {
           differing.put(partition, offset);
         }
-        checkRetained(group.groupId(), partition, offset.offset(), earliest.get(partition));
+        checkRetained(group.groupId(), partition, offset.offset(), earliest);
       }
     }
     if (!differing.isEmpty()) {
@@ -126,7 +136,19 @@ public final class OffsetBackup {
     topicIds.put(topic, found.topicId());
   }
 
-  private void checkRetained(String group, TopicPartition partition, long next, long earliest) {
+  /** Skips a partition without a leader, which must not delay the other assigned partitions. */
+  private void checkRetained(
+      String group, TopicPartition partition, long next, ListOffsetsResult starts) {
+    long earliest;
+    try {
+      earliest =
+          Topics.get(starts.partitionResult(partition), "find the start of " + partition).offset();
+    } catch (InterruptException e) {
+      throw e;
+    } catch (KafkaException e) {
+      log.warn("Cannot check whether group {} has missed records: {}", group, e.getMessage());
+      return;
+    }
     if (next < earliest) {
       String warning =
           ("Kafka deleted offsets %d to %d of %s before group %s read them, so results may be"

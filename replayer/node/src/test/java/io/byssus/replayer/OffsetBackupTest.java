@@ -6,12 +6,15 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.kafka.EmbeddedKafka;
+import io.byssus.kafka.StockBrokers;
 import io.byssus.runtime.kafka.KafkaClients;
+import io.byssus.runtime.kafka.Replication;
 import io.byssus.runtime.kafka.Topics;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -176,6 +179,38 @@ final class OffsetBackupTest {
     try (var member = new Member("trimmed")) {
       String warnings = member.backup.warnings().toString();
       assertTrue(warnings.contains("offsets 2 to 5 of trimmed-0"), warnings);
+    }
+  }
+
+  @Test
+  @Tag("faults")
+  void anOfflinePartitionDoesNotBlockTheOthers(@TempDir Path data) throws Exception {
+    try (var brokers = new StockBrokers(data)) {
+      var clients = new KafkaClients(brokers.bootstrapServers());
+      var backup = new OffsetBackup(clients, "test", "offline");
+      try (Topics all = clients.topics("test");
+          var consumer = clients.consumer("offline", Map.of("group.id", "offline"))) {
+        // Kafka spreads the three partitions over the three brokers.
+        List<TopicPartition> partitions =
+            Topics.partitions(all.create("events", 3, Map.of(), new Replication(1, 1)));
+        Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
+        partitions.forEach(partition -> offsets.put(partition, new OffsetAndMetadata(7)));
+        consumer.commitSync(offsets);
+        backup.restore(consumer, partitions);
+        all.deleteGroups(List.of("offline"));
+        brokers.stopLast();
+        Awaitility.await()
+            .atMost(Duration.ofMinutes(1))
+            .until(
+                () ->
+                    all.describe("events").orElseThrow().partitions().stream()
+                        .anyMatch(partition -> partition.leader() == null));
+
+        assertEquals(partitions, all.create("events", 3, Map.of()));
+        backup.restore(consumer, partitions);
+
+        assertEquals(offsets, consumer.committed(offsets.keySet()));
+      }
     }
   }
 }

@@ -23,6 +23,7 @@ public final class SinkRun implements GenerationRun {
   private final SinkNames names;
   private final SinkSpec spec;
   private final SinkTarget target;
+  private final OffsetBackup backup;
   private final ResultSink sink;
   private volatile String unserved = "";
 
@@ -32,10 +33,11 @@ public final class SinkRun implements GenerationRun {
     int source = generation.inputs().get(spec.from());
     ViewNames view = new ViewNames(context.clusterName(), spec.from().name(), source);
     target = target(spec, names, source, context);
+    backup = new OffsetBackup(context.kafka(), context.clusterName(), names.group());
     sink =
         new ResultSink(
             names.group(),
-            new OffsetBackup(context.kafka(), context.clusterName(), names.group()),
+            backup,
             spec.ofView()
                 ? view.topics()
                 : ChangeTopics.of(context.clusterName(), spec.from().name(), source),
@@ -104,6 +106,11 @@ public final class SinkRun implements GenerationRun {
     boolean ready = sink.ready();
     GenerationReport.Builder all =
         GenerationReport.newBuilder().addAllParts(sink.parts()).setReady(ready);
+    List<String> missed = backup.warnings();
+    if (!missed.isEmpty()) {
+      all.addParts(
+          PartStatus.newBuilder().setPart("offsets").setRunning(true).addAllWarnings(missed));
+    }
     if (!unserved.isEmpty()) {
       all.addParts(unserved("aliases", unserved));
     }

@@ -79,7 +79,8 @@ final class TopicRepair {
     this.kafka = kafka;
     Set<String> existing = kafka.names();
     for (String name : selection.getTopicsList()) {
-      if (!existing.contains(name)) {
+      // Kafka's internal topics are not listed, but may be named.
+      if (!existing.contains(name) && kafka.describe(name).isEmpty()) {
         throw ByssusException.invalid("topics", "'" + name + "' does not exist in Kafka");
       }
     }
@@ -219,18 +220,8 @@ final class TopicRepair {
         .toList();
   }
 
-  /** The fewest copies of any partition, without those that a reassignment is still filling. */
   private int copies(Topic topic) {
-    int fewest = Integer.MAX_VALUE;
-    for (TopicPartitionInfo partition : topic.description().partitions()) {
-      PartitionReassignment moving = reassignments.get(topic.id(partition));
-      int copies =
-          moving == null
-              ? partition.replicas().size()
-              : moving.replicas().size() - moving.addingReplicas().size();
-      fewest = Math.min(fewest, copies);
-    }
-    return fewest;
+    return Topics.factor(topic.description(), reassignments);
   }
 
   private boolean isCopying(Topic topic) {

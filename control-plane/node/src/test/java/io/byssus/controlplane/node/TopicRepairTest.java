@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.byssus.kafka.StockBrokers;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.proto.admin.v1.TopicReplication;
@@ -16,9 +17,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.Node;
@@ -193,6 +196,33 @@ final class TopicRepairTest {
       repair(topics, "slow", OWN);
       awaitReplication(topics, "slow.a", SAFE);
       assertEquals(Map.of(partition, 13L), topics.ends(List.of(partition)));
+    }
+  }
+
+  @Test
+  @Order(3)
+  void aLogThatIsMovingKeepsItsReplicationFactor() {
+    try (Topics topics = kafka.topics("moving");
+        var producer = kafka.producer("moving", Map.of())) {
+      var log =
+          topics.create(
+              "moving.wal", 1, Map.of("leader.replication.throttled.replicas", "*"), SINGLE);
+      var partition = new TopicPartition(log.name(), 0);
+      for (int i = 0; i < 10; i++) {
+        write(producer, partition, 900_000);
+      }
+      throttle(topics, 1);
+      var target =
+          new NewPartitionReassignment(List.of(log.partitions().get(0).leader().id() % 3 + 1));
+      Topics.get(
+          topics.admin().alterPartitionReassignments(Map.of(partition, Optional.of(target))).all(),
+          "move");
+      awaitReplication(topics, log.name(), new Replication(2, 1));
+
+      assertEquals(SINGLE, topics.replication());
+
+      throttle(topics, Long.MAX_VALUE);
+      awaitReplication(topics, log.name(), SINGLE);
     }
   }
 

@@ -42,7 +42,7 @@ public record KafkaClients(String bootstrapServers, Map<String, String> properti
     for (String name : properties.keySet()) {
       if (ALLOWED.stream().noneMatch(name::startsWith)) {
         throw new IllegalArgumentException(
-            "kafka.properties: " + name + " is not Byssus' to pass on; allowed are " + ALLOWED);
+            "kafka.properties: " + name + " is not an allowed property; allowed are " + ALLOWED);
       }
     }
   }

@@ -12,6 +12,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
@@ -21,13 +22,16 @@ import org.apache.kafka.clients.admin.CreateTopicsOptions;
 import org.apache.kafka.clients.admin.DescribeClusterOptions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.admin.PartitionReassignment;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.errors.TopicExistsException;
@@ -74,14 +78,51 @@ public final class Topics implements AutoCloseable {
   public Replication replication() {
     String log = log(clusterName);
     return describe(log)
-        .map(found -> replication(found, config(log)))
+        .map(
+            found ->
+                new Replication(settledFactor(found), replication(found, config(log)).minInSync()))
         .orElseGet(() -> Replication.of(Math.min(DEFAULT_LOG_COPIES, brokers().size())));
+  }
+
+  /** While a partition moves, Kafka lists its old and its new brokers as replicas. */
+  private int settledFactor(TopicDescription topic) {
+    // Only a partition with a replica outside the in-sync set can be moving.
+    Set<TopicPartition> lagging =
+        topic.partitions().stream()
+            .filter(p -> p.isr().size() < p.replicas().size())
+            .map(p -> new TopicPartition(topic.name(), p.partition()))
+            .collect(Collectors.toSet());
+    Map<TopicPartition, PartitionReassignment> moves =
+        lagging.isEmpty()
+            ? Map.of()
+            : getUnless(
+                    ClusterAuthorizationException.class,
+                    admin.listPartitionReassignments(lagging).reassignments(),
+                    "list reassignments")
+                .orElse(Map.of());
+    return factor(topic, moves);
+  }
+
+  /** The fewest replicas of any partition, without those that a reassignment is still adding. */
+  public static int factor(
+      TopicDescription topic, Map<TopicPartition, PartitionReassignment> moves) {
+    int fewest = Integer.MAX_VALUE;
+    for (TopicPartitionInfo partition : topic.partitions()) {
+      PartitionReassignment move =
+          moves.get(new TopicPartition(topic.name(), partition.partition()));
+      int replicas =
+          move == null
+              ? partition.replicas().size()
+              : move.replicas().size() - move.addingReplicas().size();
+      fewest = Math.min(fewest, replicas);
+    }
+    return fewest;
   }
 
   /** The replication of a topic; the factor is that of the partition with the fewest copies. */
   public static Replication replication(TopicDescription topic, Config config) {
     return new Replication(
-        topic.partitions().stream().mapToInt(p -> p.replicas().size()).min().orElseThrow(),
+        factor(topic, Map.of()),
         Integer.parseInt(config.get(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG).value()));
   }
 
@@ -145,8 +186,14 @@ public final class Topics implements AutoCloseable {
     }
   }
 
+  /** Ignores offline partitions: those of a new topic have leaders, and the others stay usable. */
   private boolean isHosted(TopicDescription topic) {
-    var ends = admin.listOffsets(specs(partitions(topic), OffsetSpec.latest())).all();
+    List<TopicPartition> online =
+        topic.partitions().stream()
+            .filter(partition -> partition.leader() != null && !partition.leader().isEmpty())
+            .map(partition -> new TopicPartition(topic.name(), partition.partition()))
+            .toList();
+    var ends = admin.listOffsets(specs(online, OffsetSpec.latest())).all();
     return getUnless(UnknownTopicOrPartitionException.class, ends, "reach topic " + topic.name())
         .isPresent();
   }

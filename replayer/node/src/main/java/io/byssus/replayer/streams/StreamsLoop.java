@@ -102,6 +102,10 @@ public final class StreamsLoop implements AutoCloseable {
         }
         application.look(streams);
       } while (loop.pause(INTERVAL) && !streams.state().hasCompletedShutdown());
+      if (loop.isOpen()) {
+        // A failure, so that the next start backs off.
+        throw new IllegalStateException(problem.isEmpty() ? "Kafka Streams has stopped" : problem);
+      }
     } finally {
       // Otherwise the group waits for this member's session to time out.
       streams.close(

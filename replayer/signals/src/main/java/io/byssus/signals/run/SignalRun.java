@@ -205,7 +205,7 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
     try {
       refusal = new LostEvents(topics, context, CLOCK).find(names, plan.spec(), inputs).orElse("");
     } catch (ByssusClientException e) {
-      refusal = "nobody says yet whether it can serve: " + e.getMessage();
+      refusal = "failed to check whether it can serve: " + e.getMessage();
     }
     if (refusal.isEmpty()) {
       ResultTopics.endBeginning(context.kafka(), results);

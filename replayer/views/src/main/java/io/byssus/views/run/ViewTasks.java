@@ -49,6 +49,7 @@ final class ViewTasks implements AutoCloseable {
   private final List<DocumentLoop> workers = new ArrayList<>();
   private final List<DocumentTemplate> templates = new ArrayList<>();
   private final Namespace rows;
+  private final OffsetBackup backup;
   private final ViewPlan plan;
   private final NotificationSender sender;
 
@@ -75,7 +76,7 @@ final class ViewTasks implements AutoCloseable {
     sender = closing(new NotificationSender(context.kafka(), names, inputs.partitions()));
 
     this.plan = inputs.plan();
-    var backup = new OffsetBackup(context.kafka(), context.clusterName(), names.application());
+    backup = new OffsetBackup(context.kafka(), context.clusterName(), names.application());
     for (int number = 0; number < templates.size(); number++) {
 
       DocumentBuilder builder = new DocumentBuilder(inputs.plan(), store, templates.get(number));
@@ -155,7 +156,7 @@ final class ViewTasks implements AutoCloseable {
 
   /** Adds how the computation of documents goes. */
   void report(PartStatus.Builder documents) {
-    documents.setRecords(documents());
+    documents.setRecords(documents()).addAllWarnings(backup.warnings());
     String problems =
         Stream.concat(workers.stream().map(DocumentLoop::problem), Stream.of(pages.problem()))
             .filter(problem -> !problem.isEmpty())
