@@ -207,7 +207,9 @@ class DefinitionCommandTest {
     run(2, "apply");
     run(2, "delete sink");
     run(2, "get t k");
-    assertTrue(command.errors().contains("there are ChangeSource, Sink"), command::errors);
+    assertTrue(
+        command.errors().contains("there are ChangeSource, Connector, MergeQueue"),
+        command::errors);
   }
 
   @Test

@@ -25,8 +25,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "repair-topics",
     description = {
-      "Raises the cluster's Kafka topics to the replication factor and min.insync.replicas of its"
-          + " log.",
+      "Gives the cluster's Kafka topics the replication of its log.",
       "Adds copies first and raises the minimum when they are in sync, so writers continue. Waits"
           + " until all topics are done. If it is interrupted, run it again."
     },
