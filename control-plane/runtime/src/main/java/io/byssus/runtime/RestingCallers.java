@@ -54,7 +54,7 @@ final class RestingCallers implements ServerInterceptor {
     return new SimpleForwardingServerCallListener<>(next.startCall(caller, headers)) {
       @Override
       public void onReady() {
-        caller.goesOn();
+        caller.releaseIfReady();
         super.onReady();
       }
 
@@ -86,6 +86,7 @@ final class RestingCallers implements ServerInterceptor {
 
     @Override
     public void sendMessage(R message) {
+      releaseIfReady();
       super.sendMessage(message);
       if (!isReady() && message instanceof MessageLite sent) {
         held.addAndGet(sent.getSerializedSize());
@@ -94,6 +95,15 @@ final class RestingCallers implements ServerInterceptor {
           // That was said before it was counted.
           goesOn();
         }
+      }
+    }
+
+    /**
+     * A ready signal can be stale: the handler may have filled the stream again before it arrives.
+     */
+    void releaseIfReady() {
+      if (isReady()) {
+        goesOn();
       }
     }
 

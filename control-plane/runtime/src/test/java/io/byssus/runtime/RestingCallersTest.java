@@ -13,6 +13,8 @@ import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthGrpc;
@@ -22,6 +24,7 @@ import io.grpc.stub.StreamObserver;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -113,7 +116,7 @@ class RestingCallersTest {
         Awaitility.await().until(() -> sent.get() == 2);
         readers.add(reader);
       }
-      Status refusal = new Reader(channel).end.join();
+      Status refusal = new Reader(channel).end.get();
       assertEquals(Status.Code.RESOURCE_EXHAUSTED, refusal.getCode());
       assertTrue(refusal.getDescription().contains("do not take"), refusal::toString);
       HealthGrpc.newBlockingStub(channel).check(HealthCheckRequest.getDefaultInstance());
@@ -124,15 +127,72 @@ class RestingCallersTest {
 
       for (Reader reader : readers) {
         reader.call.request(PIECES);
-        assertEquals(Status.Code.OK, reader.end.join().getCode());
+        assertEquals(Status.Code.OK, reader.end.get().getCode());
         assertEquals(PIECES, reader.pieces.get());
       }
       Reader next = new Reader(channel);
       next.call.request(PIECES);
-      assertEquals(Status.Code.OK, next.end.join().getCode());
+      assertEquals(Status.Code.OK, next.end.get().getCode());
     } finally {
       channel.shutdownNow();
       listener.close();
     }
+  }
+
+  /** A call that is not ready after each message, until the test says so. */
+  private static final class FullCall extends ServerCall<ShardScanRequest, ShardScanResponse> {
+    boolean ready = true;
+
+    @Override
+    public void sendMessage(ShardScanResponse message) {
+      ready = false;
+    }
+
+    @Override
+    public boolean isReady() {
+      return ready;
+    }
+
+    @Override
+    public MethodDescriptor<ShardScanRequest, ShardScanResponse> getMethodDescriptor() {
+      return ShardServiceGrpc.getScanMethod();
+    }
+
+    @Override
+    public boolean isCancelled() {
+      return false;
+    }
+
+    @Override
+    public void request(int messages) {}
+
+    @Override
+    public void sendHeaders(Metadata headers) {}
+
+    @Override
+    public void close(Status status, Metadata trailers) {}
+  }
+
+  @Test
+  void aStaleReadySignalDoesNotReleaseWhatWasSentAfterIt() {
+    var limiter = new RestingCallers(PIECE_BYTES, Set.of());
+    var call = new FullCall();
+    ServerCall.Listener<ShardScanRequest> listener =
+        limiter.interceptCall(
+            call,
+            new Metadata(),
+            (limited, headers) -> {
+              limited.sendMessage(Scans.piece());
+              call.ready = true;
+              limited.sendMessage(Scans.piece());
+              return new ServerCall.Listener<>() {};
+            });
+
+    listener.onReady();
+    assertEquals(Scans.piece().getSerializedSize(), limiter.bytes());
+
+    call.ready = true;
+    listener.onReady();
+    assertEquals(0, limiter.bytes());
   }
 }
