@@ -155,13 +155,15 @@ final class TopicRepair {
    * Starts the missing copies, and raises the minimum of each topic whose copies are in sync. A
    * minimum that is raised earlier would stop the topic's writers until a copy has caught up.
    *
-   * @throws ByssusException INVALID_REQUEST, before any change, if too few brokers run
+   * @throws ByssusException INVALID_REQUEST, before any change, if too few brokers run or a
+   *     partition is offline
    */
   void step() {
     List<Topic> unsafe = unsafe();
     if (unsafe.isEmpty()) {
       return;
     }
+    unsafe.forEach(TopicRepair::requireOnline);
     BrokerPlanner planner = planner();
     Map<TopicPartition, Optional<NewPartitionReassignment>> plan = new HashMap<>();
     for (Topic topic : unsafe) {
@@ -175,6 +177,18 @@ final class TopicRepair {
     if (!plan.isEmpty()) {
       log.info("Adding copies: partitions={} to={}", plan.keySet(), wanted.factor());
       Topics.get(kafka.admin().alterPartitionReassignments(plan).all(), "reassign partitions");
+    }
+  }
+
+  /** An offline partition cannot be copied, so its reassignment would never end. */
+  private static void requireOnline(Topic topic) {
+    for (TopicPartitionInfo partition : topic.description().partitions()) {
+      if (partition.leader() == null || partition.leader().isEmpty()) {
+        throw new ByssusException(
+            ErrorCode.INVALID_REQUEST,
+            "partition %s is offline; start its Kafka brokers %s and repeat the command"
+                .formatted(topic.id(partition), brokers(partition)));
+      }
     }
   }
 

@@ -238,7 +238,10 @@ final class TopicRepairTest {
   @Test
   @Order(4)
   void withAStoppedBrokerNewTopicsAreSafeAndTheRepairIsRefused() {
-    try (Topics topics = cluster("short", SAFE)) {
+    try (Topics topics = cluster("short", SAFE);
+        Topics offline = cluster("offline", new Replication(2, 1))) {
+      // One of its partitions is on each broker.
+      offline.create("offline.a", 3, Map.of(), SINGLE);
       brokers.stopLast();
       await("it is fenced", () -> topics.brokers().stream().anyMatch(Node::isFenced));
       topics.create("short.new", 1, Map.of());
@@ -252,6 +255,10 @@ final class TopicRepairTest {
       assertTrue(
           error.getMessage().contains("3 copies like the log, but only 2"), error.getMessage());
       assertFalse(new TopicRepair(topics, "short", OWN).report().getTopics(0).getCopying());
+
+      error = assertThrows(ByssusException.class, new TopicRepair(offline, "offline", OWN)::step);
+      assertTrue(
+          error.getMessage().contains("offline; start its Kafka brokers [3]"), error.getMessage());
     }
   }
 }
