@@ -43,6 +43,8 @@ final class TopicRepair {
   /** Bounds the number of partitions that brokers copy at once. */
   private static final int MAX_REASSIGNMENTS = 100;
 
+  private static final Set<String> INTERNAL = Set.of("__consumer_offsets", "__transaction_state");
+
   private final Topics kafka;
   private final List<Topic> topics = new ArrayList<>();
   private final Map<TopicPartition, PartitionReassignment> reassignments;
@@ -80,7 +82,8 @@ final class TopicRepair {
     Set<String> existing = kafka.names();
     for (String name : selection.getTopicsList()) {
       // Kafka's internal topics are not listed, but may be named.
-      if (!existing.contains(name) && kafka.describe(name).isEmpty()) {
+      if (!existing.contains(name)
+          && !(INTERNAL.contains(name) && kafka.describe(name).isPresent())) {
         throw ByssusException.invalid("topics", "'" + name + "' does not exist in Kafka");
       }
     }

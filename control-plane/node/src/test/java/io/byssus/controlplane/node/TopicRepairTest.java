@@ -158,6 +158,10 @@ final class TopicRepairTest {
       ByssusException error =
           assertThrows(ByssusException.class, () -> unsafe(topics, "old", missing));
       assertTrue(error.getMessage().contains("'missing' does not exist"), error.getMessage());
+      TopicSelection illegal = TopicSelection.newBuilder().addTopics("my topic").build();
+      assertEquals(
+          ErrorCode.INVALID_REQUEST,
+          assertThrows(ByssusException.class, () -> unsafe(topics, "old", illegal)).code());
     }
   }
 
