@@ -28,7 +28,7 @@ public final class Formats {
   public static final int FIRST = 1;
 
   /** The highest format that this release reads, and writes once the cluster has reached it. */
-  public static final int HIGHEST = 2;
+  public static final int HIGHEST = 3;
 
   private Formats() {}
 
