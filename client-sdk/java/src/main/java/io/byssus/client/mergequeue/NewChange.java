@@ -5,7 +5,8 @@ package io.byssus.client.mergequeue;
  *
  * @param commit the full id of the commit that is to land with all before it; the queue's
  *     repository has to have it
- * @param title what it is about, up to 200 characters; the first line of the commit on the branch
+ * @param title what it is about, up to 200 characters; the subject of a squashed commit, and part
+ *     of that of a merge commit
  * @param author who wants it to land, up to 200 characters
  * @param needs the number of the change whose commits this one stands on; 0: none
  * @param priority how many steps ahead of its arrival it is, -100 to 100; a step is 20 places

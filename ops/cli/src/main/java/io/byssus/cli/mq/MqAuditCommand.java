@@ -25,8 +25,9 @@ import picocli.CommandLine.Parameters;
     name = "audit",
     description = {
       "Shows for every commit of the branch which checks have passed on exactly that commit.",
-      "It names each commit for which that is not so, and what was pushed by hand. It compares"
-          + " parents and contents by git itself, so it needs git and the repository. Exit code 8"
+      "It names each commit for which that is not so, and what was pushed by hand. It also"
+          + " repeats each landing with git merge, merge --squash or rebase in an ordinary clone"
+          + " and compares the trees, so it needs git and the repository. Exit code 8"
           + " where something is not as it should be."
     },
     footer = {"", "Examples:", "  byssus mq audit shop", "  byssus mq audit shop --problems"})

@@ -26,12 +26,16 @@ import java.util.Set;
  * Compares a branch with the history of its queue, commit by commit: what landed must have passed
  * every check that was asked for at the time, on exactly that commit, on the parent that it has. It
  * believes git about commits, parents and contents, and the history about nothing but the checks.
+ * The tree of each landing must also equal what git gives in an ordinary clone.
  */
 public final class BranchAudit {
   private final QueueStateMachine machine = new QueueStateMachine(new MergeQueueState());
 
   /** The last passed run of each commit. */
   private final Map<String, Checked> passed = new HashMap<>();
+
+  /** The head of every change, by its number. */
+  private final Map<Long, String> changeHeads = new HashMap<>();
 
   /** All settings that held, by their versions. */
   private final Map<Integer, QueueSettings> settings = new HashMap<>();
@@ -53,6 +57,10 @@ public final class BranchAudit {
     settings.putIfAbsent(state.queue().getVersion(), state.queue().getSettings());
     if (state.queue().hasTip() && (begins.isEmpty() || rewrites(event.getEvent(), before))) {
       begins.add(state.queue().getTip().getCommit());
+    }
+    Change newest = state.change(state.queue().getLastChange());
+    if (newest != null) {
+      changeHeads.put(newest.getNumber(), newest.getCommit());
     }
     Checked report = event.getEvent().getChecked();
     // A line of one commit is the branch itself, which is checked again where it is in doubt.
@@ -101,6 +109,7 @@ public final class BranchAudit {
       List<Change> changes = landed.getOrDefault(commit.id(), List.of());
       List<String> problems = new ArrayList<>();
       Checked report = passed.get(commit.id());
+      String notRecomputed = "";
       if (report == null) {
         if (!commit.candidate().isEmpty()) {
           problems.add("it was made by the queue, and no passed check of it is known");
@@ -108,6 +117,7 @@ public final class BranchAudit {
       } else {
         compare(commit, report, problems);
         keptPasses(repository, commit, report, problems);
+        notRecomputed = recompute(repository, commit, report, problems);
       }
       for (Change change : changes) {
         if (!heads.add(change.getCommit())) {
@@ -124,6 +134,7 @@ public final class BranchAudit {
               report == null ? List.of() : report.getChecksList(),
               ours ? "" : commit.committer(),
               false,
+              notRecomputed,
               problems));
     }
     return landings;
@@ -144,7 +155,7 @@ public final class BranchAudit {
                     .map(now -> "the queue still shows #" + now.getNumber() + " as landed")
                     .toList();
             List<Long> numbers = changes.stream().map(Change::getNumber).toList();
-            landings.add(new Landing(commit, "", "", numbers, List.of(), "", true, problems));
+            landings.add(new Landing(commit, "", "", numbers, List.of(), "", true, "", problems));
           }
         });
     return landings;
@@ -168,6 +179,27 @@ public final class BranchAudit {
         problems.add("check '" + check.getName() + "' has not passed");
       }
     }
+  }
+
+  /** Returns why the tree could not be recomputed, or an empty string if it was. */
+  private String recompute(
+      AuditedRepository repository,
+      AuditedRepository.Commit commit,
+      Checked report,
+      List<String> problems)
+      throws GitException, InterruptedException {
+    List<Long> numbers = Lines.last(report.getLineList()).getChangesList();
+    String head = numbers.isEmpty() ? null : changeHeads.get(numbers.get(0));
+    if (head == null) {
+      return "the history does not name its change";
+    }
+    if (!repository.fetch(head)) {
+      return "the repository no longer has the change's commit " + EventText.brief(head);
+    }
+    repository
+        .recompute(commit, head, settings.get(report.getVersion()).getMethod())
+        .ifPresent(problems::add);
+    return "";
   }
 
   private void keptPasses(

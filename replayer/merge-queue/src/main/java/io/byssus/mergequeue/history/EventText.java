@@ -54,7 +54,7 @@ public final class EventText {
         + settings.getMethod().name().toLowerCase(Locale.ROOT)
         + ", "
         + settings.getChecksCount()
-        + " checks";
+        + (settings.getChecksCount() == 1 ? " check" : " checks");
   }
 
   private static String enqueued(Enqueued change) {

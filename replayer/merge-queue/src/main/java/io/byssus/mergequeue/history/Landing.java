@@ -13,6 +13,8 @@ import java.util.List;
  * @param checks what has passed on exactly this commit; empty where it was pushed by hand
  * @param byHand who pushed it past the queue, as far as the commit says; empty: the queue did
  * @param dropped whether it has landed, and the branch was rewritten without it
+ * @param notRecomputed why the tree of a landing was not compared with git's result; empty if it
+ *     was
  * @param problems what should not be
  */
 public record Landing(
@@ -23,6 +25,7 @@ public record Landing(
     List<CheckResult> checks,
     String byHand,
     boolean dropped,
+    String notRecomputed,
     List<String> problems) {
   public Landing {
     changes = List.copyOf(changes);

@@ -36,6 +36,9 @@ public final class LandingText {
             + EventText.brief(landing.tree())
             + ": "
             + how);
+    if (!landing.notRecomputed().isEmpty()) {
+      lines.add("  not recomputed: " + landing.notRecomputed());
+    }
     landing.problems().forEach(problem -> lines.add("  PROBLEM: " + problem));
     return lines;
   }
@@ -65,15 +68,23 @@ public final class LandingText {
             .count();
     long problems = landings.stream().mapToLong(landing -> landing.problems().size()).sum();
     long commits = landings.size() - dropped;
-    return commits
-        + " commits: "
+    long skipped = landings.stream().filter(landing -> !landing.notRecomputed().isEmpty()).count();
+    return count(commits, "commit", "commits")
+        + ": "
         + (commits - byHand)
         + " landed by the queue, "
         + byHand
         + " pushed by hand; "
-        + (dropped == 0 ? "" : dropped + " have landed and were dropped; ")
-        + kept
-        + " checks were taken over from the same content; "
-        + (problems == 0 ? "no problem" : problems + " PROBLEMS");
+        + (dropped == 0
+            ? ""
+            : count(dropped, "has landed and was", "have landed and were") + " dropped; ")
+        + (skipped == 0 ? "" : count(skipped, "tree was", "trees were") + " not recomputed; ")
+        + count(kept, "check was", "checks were")
+        + " taken over from the same content; "
+        + (problems == 0 ? "no problem" : count(problems, "PROBLEM", "PROBLEMS"));
+  }
+
+  private static String count(long number, String singular, String plural) {
+    return number + " " + (number == 1 ? singular : plural);
   }
 }

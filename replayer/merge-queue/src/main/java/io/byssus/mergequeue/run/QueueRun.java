@@ -123,8 +123,9 @@ public final class QueueRun implements GenerationRun, StreamsLoop.Application {
             .setError(problem)
             .setProgress("ready to take over");
     if (queue != null) {
+      int waiting = queue.view().state().waiting().size();
       part.setRecords(queue.view().nextOffset())
-          .setProgress(queue.view().state().waiting().size() + " changes wait");
+          .setProgress(waiting + (waiting == 1 ? " change waits" : " changes wait"));
     }
     return GenerationReport.newBuilder().addParts(part).setReady(problem.isEmpty()).build();
   }

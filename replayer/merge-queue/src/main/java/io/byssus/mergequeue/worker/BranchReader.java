@@ -131,9 +131,10 @@ final class BranchReader {
     if (!added.succeeded()) {
       throw Git.failure("rev-list", added);
     }
-    String printed = repository.git().get("log", "-1", "--format=" + Trailers.FORMAT, commit);
+    String printed = repository.git().log(Trailers.FORMAT, List.of(commit), "-1").get(0);
     return Stream.concat(
-            added.lines().stream(), Trailers.read(printed).map(Trailers::commit).stream())
+            added.lines().stream(),
+            Trailers.read(printed).map(Trailers::commits).orElse(List.of()).stream())
         .distinct()
         .filter(heads::containsKey)
         .map(heads::get)

@@ -1,20 +1,25 @@
 package io.byssus.mergequeue.worker;
 
 import io.byssus.mergequeue.worker.Git.Result;
+import io.byssus.mergequeue.worker.LandingMessage.Source;
 import io.byssus.proto.mergequeue.v1.Change;
 import io.byssus.proto.mergequeue.v1.MergeMethod;
 import io.byssus.proto.mergequeue.v1.Step;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
-/** Makes the commit that adds a change to another commit, without a worktree. */
+/**
+ * Makes the commit that adds a change to another commit, without checking out either. Its tree
+ * equals that of {@link OrdinaryClone}.
+ */
 final class CandidateMaker {
-  private static final String COMMITTER = "Byssus merge queue";
+  private static final String COMMITTER = "Byssus merge queue <" + Trailers.COMMITTER_EMAIL + ">";
+  private static final String NO_CHANGE =
+      "it changes nothing: the branch has the same content already";
 
   private final Git git;
   private final String queue;
@@ -39,86 +44,87 @@ final class CandidateMaker {
   String make(String parent, Step step, Change change)
       throws ConflictException, GitException, InterruptedException {
     String head = change.getCommit();
-    if (git.run("merge-base", "--is-ancestor", head, parent).succeeded()) {
+    ChangeCommits commits = ChangeCommits.of(git, parent, head);
+    if (commits.own().isEmpty()) {
       throw new ConflictException("the branch has this commit already");
     }
-    String base = method == MergeMethod.REBASE ? onlyParent(parent, head) : below(parent, head);
-    String tree = merge(onto(parent, base), head);
     String[] below = git.get("log", "-1", "--format=%T %ct", parent).split(" ", -1);
-    if (tree.equals(below[0])) {
-      throw new ConflictException("it changes nothing: the branch has the same content already");
-    }
     // Not the present time: made once more, it is to be the same commit.
     long seconds =
         Math.max(Long.parseLong(below[1]), TimeUnit.MILLISECONDS.toSeconds(change.getEnqueuedMs()));
-    return commit(tree, parent, step, change, "@" + seconds + " +0000");
+    String date = seconds + " +0000";
+
+    List<String> bases = new ArrayList<>();
+    List<String> sources = method == MergeMethod.SQUASH ? commits.own() : List.of(head);
+    if (method == MergeMethod.REBASE) {
+      List<String> picked = pick(parent, head, commits.own());
+      sources = picked.subList(0, 1);
+      bases.add(picked.get(1));
+    } else if (!commits.bases().isEmpty()) {
+      bases.add(parent);
+      bases.addAll(commits.bases());
+    }
+    // Before git 2.40, merge-tree takes no merge base. A commit with the parent's tree sets it.
+    String ours =
+        bases.isEmpty() ? parent : commit(below[0], bases, COMMITTER + " " + date, date, "base\n");
+    String tree = merge(ours, sources.get(sources.size() - 1));
+    if (tree.equals(below[0])) {
+      throw new ConflictException(NO_CHANGE);
+    }
+
+    List<Source> read =
+        git.log(Source.FORMAT, sources, "--no-walk=unsorted").stream().map(Source::parse).toList();
+    Source first = read.get(0);
+    String title = change.getTitle().isEmpty() ? first.subject() : change.getTitle();
+    String name = queue + "/" + change.getNumber();
+    List<String> trailers =
+        new Trailers(step.getName(), method == MergeMethod.MERGE ? sources : commits.own())
+            .lines(name);
+    String message =
+        switch (method) {
+          case MERGE -> LandingMessage.withTrailers("Merge " + name + ": " + title, trailers);
+          case REBASE -> LandingMessage.withTrailers(first.message(), trailers);
+          default -> LandingMessage.squash(title, read, trailers);
+        };
+    List<String> parents = method == MergeMethod.MERGE ? List.of(parent, head) : List.of(parent);
+    return commit(tree, parents, first.author() + " " + first.date(), date, message);
   }
 
   /**
-   * The nearest commit under the head of a change that has landed as another one, squashed or
-   * rebased: git does not see that the parent has its content. Empty: there is none.
+   * Returns the only commit to rebase, and its parent. Like {@code git rebase}, it skips a commit
+   * whose patch the branch has already.
    */
-  private String below(String parent, String head) throws GitException, InterruptedException {
-    List<String> own = list("rev-list", "--topo-order", head, "^" + parent);
-    if (own.size() < 2) {
-      return "";
-    }
-    Set<String> landed = new HashSet<>();
-    for (String line :
-        list("log", "--first-parent", "--format=" + Trailers.FORMAT, parent, "^" + head)) {
-      Trailers.read(line).map(Trailers::commit).ifPresent(landed::add);
-    }
-    return own.stream().filter(landed::contains).findFirst().orElse("");
-  }
-
-  private List<String> list(String... command) throws GitException, InterruptedException {
-    Result listed = git.run(command);
-    if (!listed.succeeded()) {
-      throw Git.failure(command[0], listed);
-    }
-    return listed.lines();
-  }
-
-  /**
-   * The parent's content as a commit that stands on another one. Merged with, that one is the base:
-   * what it brought along counts as known.
-   */
-  private String onto(String parent, String base) throws GitException, InterruptedException {
-    if (base.isEmpty()) {
-      return parent;
-    }
-    return commitTree(
-        List.of("commit-tree", parent + "^{tree}", "-p", base, "-m", "base"), Map.of(), "");
-  }
-
-  private String onlyParent(String parent, String head)
+  private List<String> pick(String parent, String head, List<String> own)
       throws ConflictException, GitException, InterruptedException {
-    String below = below(parent, head);
-    List<String> commits =
-        below.isEmpty()
-            ? list("rev-list", "--parents", head, "^" + parent)
-            : list("rev-list", "--parents", head, "^" + parent, "^" + below);
-    String[] ids = commits.isEmpty() ? new String[0] : commits.get(0).split(" ", -1);
-    if (commits.size() != 1 || ids.length != 2) {
-      throw new ConflictException(
-          "it is not one commit but "
-              + commits.size()
-              + ", and the queue rebases: squash them, or set method: squash");
+    List<List<String>> commits =
+        git
+            .lines("rev-list", "--parents", "--cherry-pick", "--right-only", parent + "..." + head)
+            .stream()
+            .map(line -> List.of(line.split(" ", -1)))
+            .filter(ids -> own.contains(ids.get(0)))
+            .toList();
+    if (commits.isEmpty()) {
+      throw new ConflictException(NO_CHANGE);
     }
-    return ids[1];
+    if (commits.size() > 1 || commits.get(0).size() != 2) {
+      throw new ConflictException(
+          (commits.size() > 1
+                  ? "it is not one commit but " + commits.size()
+                  : "it is a merge or root commit")
+              + ", and the queue rebases: make it one commit on the branch, or set method: squash");
+    }
+    return commits.get(0);
   }
 
   /** Returns the merged tree. */
   private String merge(String ours, String theirs)
       throws ConflictException, GitException, InterruptedException {
-    Result merged =
-        git.run("merge-tree", "--write-tree", "--name-only", "--no-messages", ours, theirs);
+    Result merged = mergeWithAttributes(ours, theirs);
     if (merged.exit() == 1) {
       List<String> files = merged.lines().stream().skip(1).filter(f -> !f.isEmpty()).toList();
       throw new ConflictException(
-          "it conflicts with what lands before it, in "
-              + String.join(", ", files.subList(0, Math.min(5, files.size())))
-              + (files.size() > 5 ? " and " + (files.size() - 5) + " more" : ""));
+          "it conflicts with what lands before it"
+              + (files.isEmpty() ? "" : ", in " + Git.firstOf(files)));
     }
     if (merged.errors().contains("unrelated histories")) {
       throw new ConflictException("it has no commit in common with the branch");
@@ -129,54 +135,54 @@ final class CandidateMaker {
     return merged.lines().get(0);
   }
 
-  private String commit(String tree, String parent, Step step, Change change, String date)
+  /** Git reads merge attributes from the working tree, so it gets one with only those files. */
+  private Result mergeWithAttributes(String ours, String theirs)
       throws GitException, InterruptedException {
-    String head = change.getCommit();
-    String[] author = git.get("log", "-1", "--format=%an%n%ae%n%aI", head).split("\n", -1);
-    String text =
-        method == MergeMethod.REBASE || change.getTitle().isEmpty()
-            ? git.get(
-                "log", "-1", method == MergeMethod.REBASE ? "--format=%B" : "--format=%s", head)
-            : change.getTitle();
-    // At the end, whatever the text and the user's settings have.
-    List<String> trailers =
-        new ArrayList<>(List.of("interpret-trailers", "--where=end", "--if-exists=add"));
-    for (String line : new Trailers(step.getName(), head).lines(queue + "/" + change.getNumber())) {
-      trailers.addAll(List.of("--trailer", line));
+    Path folder;
+    try {
+      folder = WorkerFolder.worktree(git.directory());
+    } catch (IOException e) {
+      throw new GitException("Failed to create a folder in " + git.directory() + ": " + e, e);
     }
-    Result message = git.run(trailers, Map.of(), text + "\n");
-    if (!message.succeeded()) {
-      throw Git.failure("interpret-trailers", message);
+    try {
+      Git worktree = new Git(folder);
+      Map<String, String> environment =
+          Map.of(
+              "GIT_DIR", git.directory().toString(),
+              "GIT_WORK_TREE", folder.toString(),
+              "GIT_INDEX_FILE", folder.resolve(".git").toString());
+      Result attributes =
+          worktree.run(
+              List.of("checkout", "--quiet", ours, "--", ":(glob)**/.gitattributes"),
+              environment,
+              "");
+      if (!attributes.succeeded() && !attributes.errors().contains("did not match any")) {
+        throw Git.failure("checkout", attributes);
+      }
+      return worktree.run(
+          List.of("merge-tree", "--write-tree", "--name-only", "--no-messages", ours, theirs),
+          environment,
+          "");
+    } finally {
+      WorkerFolder.remove(folder);
     }
-    List<String> command =
-        method == MergeMethod.MERGE
-            ? List.of("commit-tree", tree, "-p", parent, "-p", head, "-F", "-")
-            : List.of("commit-tree", tree, "-p", parent, "-F", "-");
-    return commitTree(
-        command,
-        Map.of(
-            "GIT_AUTHOR_NAME",
-            author[0].isBlank() ? "unknown" : author[0],
-            "GIT_AUTHOR_EMAIL",
-            author[1],
-            "GIT_AUTHOR_DATE",
-            author[2],
-            "GIT_COMMITTER_DATE",
-            date),
-        message.output());
   }
 
-  private String commitTree(List<String> command, Map<String, String> author, String message)
+  /**
+   * Writes the object directly. {@code git commit-tree} takes the author from the environment,
+   * which Java encodes by the worker's locale.
+   */
+  private String commit(
+      String tree, List<String> parents, String author, String date, String message)
       throws GitException, InterruptedException {
-    Map<String, String> environment = new HashMap<>();
-    environment.put("GIT_AUTHOR_NAME", COMMITTER);
-    environment.put("GIT_AUTHOR_EMAIL", Trailers.COMMITTER_EMAIL);
-    environment.put("GIT_COMMITTER_NAME", COMMITTER);
-    environment.put("GIT_COMMITTER_EMAIL", Trailers.COMMITTER_EMAIL);
-    environment.putAll(author);
-    Result made = git.run(command, environment, message);
+    StringBuilder object = new StringBuilder("tree " + tree + "\n");
+    parents.forEach(parent -> object.append("parent ").append(parent).append('\n'));
+    object.append("author " + author + "\ncommitter " + COMMITTER + " " + date + "\n\n" + message);
+    Result made =
+        git.run(
+            List.of("hash-object", "-t", "commit", "-w", "--stdin"), Map.of(), object.toString());
     if (!made.succeeded()) {
-      throw Git.failure("commit-tree", made);
+      throw Git.failure("hash-object", made);
     }
     return made.output().strip();
   }

@@ -1,5 +1,6 @@
 package io.byssus.mergequeue.worker;
 
+import com.google.common.base.Splitter;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -26,6 +27,15 @@ final class Git {
 
   private static final Pattern PROGRESS = Pattern.compile("(?m)^.*\\d+% \\(\\d+/\\d+\\).*\\R?");
   private static final int MOST_MESSAGE = 500;
+  private static final int MAX_NAMED_FILES = 5;
+
+  /** Overrides personal settings that run hooks or change the output. */
+  private static final List<String> SETTINGS =
+      List.of(
+          "core.hooksPath=/dev/null",
+          "core.quotePath=false",
+          "i18n.logOutputEncoding=UTF-8",
+          "log.showSignature=false");
 
   private final Path directory;
   private final Duration limit;
@@ -61,8 +71,12 @@ final class Git {
   }
 
   Git(Path directory, Duration limit) {
-    this.directory = directory;
+    this.directory = directory.toAbsolutePath();
     this.limit = limit;
+  }
+
+  Path directory() {
+    return directory;
   }
 
   /**
@@ -92,6 +106,49 @@ final class Git {
     return result.output().strip();
   }
 
+  /** Returns the output lines of a command that has to succeed. */
+  List<String> lines(String... arguments) throws GitException, InterruptedException {
+    return get(arguments).lines().toList();
+  }
+
+  /** Returns one string for each commit that {@code git log} lists. Dates are in raw format. */
+  List<String> log(String format, List<String> revisions, String... options)
+      throws GitException, InterruptedException {
+    List<String> command =
+        new ArrayList<>(List.of("log", "-z", "--date=raw", "--format=" + format, "--stdin"));
+    command.addAll(List.of(options));
+    Result listed = run(command, Map.of(), String.join("\n", revisions) + "\n");
+    if (!listed.succeeded()) {
+      throw failure("log", listed);
+    }
+    return Splitter.on('\0').omitEmptyStrings().splitToList(listed.output());
+  }
+
+  /**
+   * Clones this repository, with its unreferenced objects and without a checkout.
+   *
+   * @param objects {@code --shared} to borrow the objects, {@code --no-hardlinks} to copy them
+   */
+  Git cloneTo(Path folder, String objects) throws GitException, InterruptedException {
+    Git clone = new Git(folder);
+    get(
+        "clone",
+        "--quiet",
+        "--no-checkout",
+        "--origin=origin",
+        objects,
+        ".",
+        clone.directory.toString());
+    return clone;
+  }
+
+  /** Joins the first file names of a list for a message. */
+  static String firstOf(List<String> files) {
+    int shown = Math.min(MAX_NAMED_FILES, files.size());
+    return String.join(", ", files.subList(0, shown))
+        + (files.size() > shown ? " and " + (files.size() - shown) + " more" : "");
+  }
+
   static GitException failure(String command, Result result) {
     return new GitException("git " + command + " failed: " + result.message());
   }
@@ -103,7 +160,8 @@ final class Git {
   /** Runs a command to its end. Its files are temporary ones, so that no full pipe can stop it. */
   Result run(List<String> arguments, Map<String, String> environment, String input)
       throws GitException, InterruptedException {
-    List<String> command = new ArrayList<>(List.of("git", "-c", "core.hooksPath=/dev/null"));
+    List<String> command = new ArrayList<>(List.of("git"));
+    SETTINGS.forEach(setting -> command.addAll(List.of("-c", setting)));
     command.addAll(arguments);
     Process process = null;
     try (OutputFile output = new OutputFile();
@@ -140,7 +198,9 @@ final class Git {
       throw new GitException("git cannot be run: " + e.getMessage() + "; is it installed?", e);
     } finally {
       if (process != null && process.isAlive()) {
-        CheckProcess.stop(process);
+        List<ProcessHandle> descendants = process.descendants().toList();
+        process.destroyForcibly();
+        descendants.forEach(ProcessHandle::destroyForcibly);
       }
     }
   }

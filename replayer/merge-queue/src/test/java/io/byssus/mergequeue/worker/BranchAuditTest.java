@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.mergequeue.history.BranchAudit;
 import io.byssus.mergequeue.history.Landing;
+import io.byssus.mergequeue.history.LandingText;
 import io.byssus.mergequeue.state.QueueStateMachine;
 import io.byssus.proto.mergequeue.v1.BranchSeen;
 import io.byssus.proto.mergequeue.v1.CheckResult;
@@ -116,6 +117,31 @@ final class BranchAuditTest {
                     .addLine(Step.newBuilder().setCommit(begin))));
     assertEquals(List.of(), run().get(0).problems());
     assertEquals(1, run().size());
+  }
+
+  @Test
+  void aLandingWithOtherContentThanGitGivesIsAProblemThoughItPassed() throws Exception {
+    String begin = line.get(0).getCommit();
+    String wrong = shared.commit("main", begin, "One", "one.txt=1\n", "a.txt=reverted\n");
+    pass(List.of(line.get(0), line.get(1).toBuilder().setCommit(wrong).build()));
+    List<Landing> landings = run();
+    assertEquals(List.of("git lands other content in a.txt"), landings.get(0).problems());
+    assertEquals(
+        "1 commit: 1 landed by the queue, 0 pushed by hand; 0 checks were taken over from the same"
+            + " content; 1 PROBLEM",
+        LandingText.summary(landings));
+  }
+
+  @Test
+  void aSquashedChangeWhoseCommitIsGoneIsNamedAndIsNoProblem() throws Exception {
+    String squashed = shared.commit("main", line.get(0).getCommit(), "Squashed", "one.txt=1\n");
+    pass(List.of(line.get(0), line.get(1).toBuilder().setCommit(squashed).build()));
+    shared.git.get("update-ref", "-d", "refs/heads/one");
+    shared.git.get("update-ref", "-d", "refs/byssus/shop/" + line.get(1).getName());
+    shared.git.get("gc", "--quiet", "--prune=now");
+    Landing landing = run().get(0);
+    assertEquals(List.of(), landing.problems());
+    assertTrue(landing.notRecomputed().contains("no longer has"), landing::toString);
   }
 
   @Test

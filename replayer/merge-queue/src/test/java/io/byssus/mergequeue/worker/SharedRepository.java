@@ -32,17 +32,24 @@ final class SharedRepository {
     git.get("init", "--quiet", "--bare", "--initial-branch=main", ".");
   }
 
-  /** Sets a branch to a new commit with these files beside those of its parent; its id. */
+  /**
+   * Sets a branch to a new commit with these files beside those of its parent; its id. Two parents
+   * are separated by a space. The content {@code commit ID} makes a submodule.
+   */
   String commit(String branch, String parent, String message, String... files) throws Exception {
     StringBuilder stream = new StringBuilder("commit refs/heads/" + branch + "\n");
     stream.append("author Ada <ada@example.com> 1790000000 +0000\n");
     stream.append("committer Ada <ada@example.com> 1790000000 +0000\n");
     stream.append("data ").append(message.length()).append('\n').append(message).append('\n');
     if (!parent.isEmpty()) {
-      stream.append("from ").append(parent).append('\n');
+      stream.append("from ").append(parent.replace(" ", "\nmerge ")).append('\n');
     }
     for (String file : files) {
       String[] parts = file.split("=", 2);
+      if (parts[1].startsWith("commit ")) {
+        stream.append(parts[1].replace("commit", "M 160000") + " " + parts[0] + "\n");
+        continue;
+      }
       stream.append("M 100644 inline ").append(parts[0]).append("\ndata ");
       stream.append(parts[1].length()).append('\n').append(parts[1]).append('\n');
     }
