@@ -6,6 +6,7 @@ import io.byssus.cli.core.DefinitionFiles.BadDefinitions;
 import io.byssus.client.ByssusClientException;
 import io.byssus.client.IndeterminateException;
 import io.byssus.cluster.ClusterFailure;
+import io.byssus.mergequeue.worker.GitException;
 import io.byssus.model.ByssusException;
 import io.byssus.runtime.config.ConfigException;
 import java.io.IOException;
@@ -67,7 +68,9 @@ public final class Failures implements IExecutionExceptionHandler {
       tell(arguments, "USAGE", "there is no file " + missing.getFile());
       return ExitCodes.USAGE;
     }
-    if (failure instanceof ClusterFailure || failure instanceof IOException) {
+    if (failure instanceof ClusterFailure
+        || failure instanceof IOException
+        || failure instanceof GitException) {
       tell(arguments, "FAILED", failure.getMessage());
       return ExitCodes.FAILED;
     }

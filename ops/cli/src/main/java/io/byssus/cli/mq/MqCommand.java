@@ -19,6 +19,7 @@ public final class MqCommand {
     return new CommandLine(new MqCommand())
         .addSubcommand(new MqEnqueueCommand(streams))
         .addSubcommand(new MqStatusCommand(streams))
+        .addSubcommand(new MqLogCommand(streams))
         .addSubcommand(new MqCancelCommand(streams))
         .addSubcommand(new MqPrioritiseCommand(streams))
         .addSubcommand(new MqPauseCommand(streams))

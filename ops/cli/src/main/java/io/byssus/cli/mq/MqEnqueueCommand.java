@@ -1,5 +1,6 @@
 package io.byssus.cli.mq;
 
+import com.google.common.base.Ascii;
 import io.byssus.cli.core.Connection;
 import io.byssus.cli.core.DurationText;
 import io.byssus.cli.core.ExitCodes;
@@ -7,17 +8,24 @@ import io.byssus.cli.core.Output;
 import io.byssus.cli.core.Streams;
 import io.byssus.cli.text.MergeQueueText;
 import io.byssus.client.ByssusClient;
+import io.byssus.client.ByssusClientException;
 import io.byssus.client.MergeQueueClient;
 import io.byssus.client.mergequeue.ChangeState;
 import io.byssus.client.mergequeue.NewChange;
+import io.byssus.client.mergequeue.QueueStatus;
 import io.byssus.client.mergequeue.QueuedChange;
 import io.byssus.mergequeue.state.ChangeFields;
+import io.byssus.mergequeue.worker.CheckLogs;
 import io.byssus.mergequeue.worker.GitException;
 import io.byssus.mergequeue.worker.LocalCommit;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -29,8 +37,10 @@ import picocli.CommandLine.Parameters;
     description = {
       "Adds a change to a merge queue: a commit, with all before it that the branch lacks.",
       "The commit has to be in the queue's repository, so push it first. Where it stands on another"
-          + " change that waits, it lands after that one.",
-      "With --wait: exit code 0 once it has landed, 1 if it did not, 4 if it still waits then."
+          + " change that waits, it lands after that one. An amended or rebased branch replaces its"
+          + " earlier version.",
+      "With --wait: exit code 0 once it has landed, 1 if it did not, 4 if it still waits then. The"
+          + " end of a failed check's output goes to standard error."
     },
     footer = {
       "",
@@ -39,6 +49,10 @@ import picocli.CommandLine.Parameters;
       "  byssus mq enqueue shop my-change --priority 2 --wait 2h"
     })
 final class MqEnqueueCommand implements Callable<Integer> {
+  private static final String BRANCH = "branch ";
+  private static final int TAIL_LINES = 40;
+  private static final int TAIL_COLUMNS = 500;
+
   private final Streams streams;
 
   @Mixin private Connection connection;
@@ -60,7 +74,7 @@ final class MqEnqueueCommand implements Callable<Integer> {
   @Option(
       names = "--title",
       paramLabel = "TEXT",
-      description = "What it is about. Default: the first line of the commit's message")
+      description = "What it is about. Default: the subject of the change's first commit")
   private String title;
 
   @Option(
@@ -102,35 +116,108 @@ final class MqEnqueueCommand implements Callable<Integer> {
     LocalCommit commit = LocalCommit.of(here, revision);
     try (ByssusClient client = connection.open()) {
       MergeQueueClient target = client.mergeQueue(queue);
+      QueueStatus status = target.status();
+      List<String> ancestors = commit.ancestors(here);
       QueuedChange change =
           target.enqueue(
               new NewChange(
                   commit.id(),
-                  ChangeFields.cut(title == null ? commit.subject() : title),
+                  ChangeFields.cut(
+                      title == null ? defaultTitle(commit, status, ancestors, here) : title),
                   ChangeFields.cut(author == null ? commit.author() : author),
-                  needs == null ? needed(target, commit, here) : needs,
+                  needs == null ? needed(status, ancestors) : needs,
                   priority,
-                  ""));
-      if (wait == null || change.state() != ChangeState.WAITING) {
-        return print(change, wait != null);
+                  source(commit, status, here)));
+      if (change.state() == ChangeState.WAITING) {
+        replaceEarlierVersions(target, change, ancestors);
       }
-      streams.err().println("#" + change.number() + " waits in " + queue);
-      return print(target.awaitEnd(change.number(), wait), true);
+      if (wait != null && change.state() == ChangeState.WAITING) {
+        streams.err().println("#" + change.number() + " waits in " + queue);
+        change = target.awaitEnd(change.number(), wait);
+      }
+      if (wait != null && change.state() == ChangeState.EVICTED) {
+        printFailure(new CheckLogs(client, queue), change);
+      }
+      return print(change, wait != null);
     }
   }
 
-  private static long needed(MergeQueueClient target, LocalCommit commit, Path here)
+  private static String defaultTitle(
+      LocalCommit commit, QueueStatus status, List<String> ancestors, Path here)
       throws GitException, InterruptedException {
-    List<QueuedChange> waiting =
-        target.status().waiting().stream()
-            .filter(change -> !change.commit().equals(commit.id()))
+    List<String> others =
+        Stream.concat(
+                status.waiting().stream().filter(change -> ancestors.contains(change.commit())),
+                status.ended().stream().filter(change -> change.state() == ChangeState.LANDED))
+            .map(QueuedChange::commit)
             .toList();
-    return commit
-        .standsOn(here, waiting.stream().map(QueuedChange::commit).toList())
-        .flatMap(
-            other -> waiting.stream().filter(change -> change.commit().equals(other)).findFirst())
-        .map(QueuedChange::number)
-        .orElse(0L);
+    return commit.title(here, status.branch(), status.tip(), others);
+  }
+
+  /** Returns the nearest waiting change that is an ancestor, or 0. */
+  private static long needed(QueueStatus status, List<String> ancestors) {
+    Map<String, Long> waiting = new HashMap<>();
+    status.waiting().forEach(change -> waiting.put(change.commit(), change.number()));
+    return ancestors.stream().filter(waiting::containsKey).findFirst().map(waiting::get).orElse(0L);
+  }
+
+  /** Identifies the branch of a change across its versions; empty if it is on no branch. */
+  private String source(LocalCommit commit, QueueStatus status, Path here)
+      throws GitException, InterruptedException {
+    Optional<String> pushed = commit.pushedBranch(here, revision, status.branch());
+    String source =
+        pushed.isPresent()
+            ? BRANCH + pushed.get()
+            : LocalCommit.localBranch(here, revision)
+                .filter(name -> !name.equals(status.branch()))
+                .map(name -> BRANCH + name + " of " + commit.author())
+                .orElse("");
+    // A shortened name could equal that of another branch.
+    return source.length() <= ChangeFields.MOST_TEXT ? source : "";
+  }
+
+  /** A version that the new one is built on stays: the two form a stack. */
+  private void replaceEarlierVersions(
+      MergeQueueClient target, QueuedChange change, List<String> ancestors) {
+    if (!change.source().startsWith(BRANCH)) {
+      return;
+    }
+    for (QueuedChange other : target.status().waiting()) {
+      if (other.source().equals(change.source())
+          && other.number() < change.number()
+          && other.number() != change.needs()
+          && !ancestors.contains(other.commit())) {
+        boolean withdrawn = target.cancel(other.number()).state() == ChangeState.WITHDRAWN;
+        streams
+            .err()
+            .printf(
+                withdrawn
+                    ? "#%d replaces #%d, an earlier version of %s%n"
+                    : "#%d is too late to replace #%d, an earlier version of %s that is landing%n",
+                change.number(),
+                other.number(),
+                change.source());
+      }
+    }
+  }
+
+  private void printFailure(CheckLogs logs, QueuedChange change) {
+    Optional<CheckLogs.Log> log;
+    try {
+      log = logs.failure(change.number(), change.reason());
+    } catch (ByssusClientException e) {
+      // The exit code must still report the eviction.
+      streams.err().println("Failed to read the check's log: " + e.getMessage());
+      return;
+    }
+    if (log.isPresent()) {
+      List<String> lines = log.get().output().stripTrailing().lines().toList();
+      streams.err().println("== " + log.get().heading());
+      for (String line : lines.subList(Math.max(0, lines.size() - TAIL_LINES), lines.size())) {
+        streams.err().println(Ascii.truncate(line, TAIL_COLUMNS, "..."));
+      }
+      streams.err().println("== full log: byssus mq log " + queue + " " + change.number());
+    }
   }
 
   private int print(QueuedChange change, boolean waited) {

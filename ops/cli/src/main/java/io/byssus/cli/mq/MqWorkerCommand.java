@@ -5,6 +5,7 @@ import io.byssus.cli.core.ExitCodes;
 import io.byssus.cli.core.Streams;
 import io.byssus.client.ByssusClient;
 import io.byssus.cluster.ThrowAwayFolder;
+import io.byssus.mergequeue.worker.CheckIsolation;
 import io.byssus.mergequeue.worker.GitException;
 import io.byssus.mergequeue.worker.QueueWorker;
 import io.byssus.runtime.DataDirectory;
@@ -14,7 +15,10 @@ import io.byssus.runtime.Readiness;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -29,15 +33,16 @@ import picocli.CommandLine.Spec;
     description = {
       "Works for a merge queue, until Ctrl-C.",
       "It makes candidates, runs their checks and pushes what has passed. It needs git 2.38 or"
-          + " newer, and a user of git who may push to the repository. Checks run as that user:"
-          + " give workers a machine, or a container, of their own. Run several for one queue;"
-          + " where one dies, others go on."
+          + " newer, and a user of git who may push to the repository. Run several for one queue;"
+          + " if one dies, the others continue.",
+      "Without --check-prefix, checks run as the same user, so a check can push too."
     },
     footer = {
       "",
       "Examples:",
       "  byssus mq worker shop",
-      "  byssus mq worker shop --checks 4 --data /var/lib/mq-worker"
+      "  byssus mq worker shop --checks 4 --data /var/lib/mq-worker",
+      "  byssus mq worker shop --check-prefix 'runuser -u checks --' --check-env LANG,JAVA_HOME"
     })
 final class MqWorkerCommand implements Callable<Integer> {
   private static final int MOST_CHECKS = 100;
@@ -72,6 +77,23 @@ final class MqWorkerCommand implements Callable<Integer> {
   private Path data;
 
   @Option(
+      names = "--check-prefix",
+      paramLabel = "COMMAND",
+      defaultValue = "",
+      description =
+          "A shell command that runs each check as another user or in a container. It must keep the"
+              + " working directory and forward standard input.")
+  private String checkPrefix;
+
+  @Option(
+      names = "--check-env",
+      paramLabel = "NAME[=VALUE]",
+      description =
+          "Pass only PATH and these variables to checks. Repeat it, or separate names by commas."
+              + " Default: the worker's whole environment")
+  private List<String> checkEnv = new ArrayList<>();
+
+  @Option(
       names = "--exit-with-stdin",
       hidden = true,
       description = "End when standard input does, and so with the process that holds it.")
@@ -86,6 +108,7 @@ final class MqWorkerCommand implements Callable<Integer> {
     if (checks < 1 || checks > MOST_CHECKS) {
       throw new ParameterException(spec.commandLine(), "--checks must be 1 to " + MOST_CHECKS);
     }
+    CheckIsolation isolation = isolation();
     ProcessLifecycle lifecycle = new ProcessLifecycle(new Readiness());
     lifecycle.stopOnSignals();
     if (exitWithStdin) {
@@ -105,12 +128,25 @@ final class MqWorkerCommand implements Callable<Integer> {
             ? InetAddress.getLocalHost().getHostName() + "-" + ProcessHandle.current().pid()
             : name;
     QueueWorker worker =
-        new QueueWorker(client, queue, called, checks, data, streams.err()::println);
+        new QueueWorker(client, queue, called, checks, data, isolation, streams.err()::println);
     lifecycle.closeAtStop("worker", worker);
     client.mergeQueue(queue).status();
     worker.start();
     streams.out().println(called + " works for " + queue);
     lifecycle.awaitStopped();
     return ExitCodes.OK;
+  }
+
+  private CheckIsolation isolation() {
+    List<String> variables =
+        checkEnv.stream()
+            .map(each -> each.isEmpty() ? "PATH" : each)
+            .flatMap(each -> each.contains("=") ? Stream.of(each) : Stream.of(each.split(",", -1)))
+            .toList();
+    try {
+      return new CheckIsolation(checkPrefix, variables);
+    } catch (IllegalArgumentException e) {
+      throw new ParameterException(spec.commandLine(), e.getMessage(), e);
+    }
   }
 }

@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
  * One check of a queue.
  *
  * @param name unique within the queue
- * @param command what a worker runs by the shell, in a clean worktree; empty: the result is
+ * @param command what a worker runs by the shell, in a clone of its own; empty: the result is
  *     reported from outside
  * @param timeout how long it may take once it has begun
  * @param paths what it reads of the repository; empty: everything
@@ -36,8 +36,8 @@ public record QueueCheck(String name, String command, Duration timeout, List<Str
             .required(),
         r.string("command")
             .about(
-                "what a worker runs by sh, in a clean worktree; without one, the result is reported"
-                    + " by byssus mq report")
+                "what a worker runs by sh, in a clone of its own; without one, the result is"
+                    + " reported by byssus mq report")
             .orElse(""),
         r.duration("timeout", Duration.ofSeconds(1), LONGEST_TIMEOUT)
             .about("how long it may take once it has begun")

@@ -1,7 +1,9 @@
 package io.byssus.mergequeue.worker;
 
+import io.byssus.client.ByssusClientException;
 import io.byssus.mergequeue.state.Lines;
 import io.byssus.mergequeue.worker.CandidateMaker.ConflictException;
+import io.byssus.mergequeue.worker.CheckLogs.Log;
 import io.byssus.mergequeue.worker.CheckMemory.Outside;
 import io.byssus.proto.mergequeue.v1.Action;
 import io.byssus.proto.mergequeue.v1.CheckResult;
@@ -11,27 +13,29 @@ import io.byssus.proto.mergequeue.v1.Step;
 import io.byssus.proto.mergequeue.v1.Verdict;
 import io.byssus.runtime.Await;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * One run of the checks of a candidate. First the commands, in a clean worktree; then it waits for
- * what is reported from outside, which takes nobody's time.
+ * One run of the checks of a candidate. First the commands, each in a clone of its own; then it
+ * waits for what is reported from outside, which takes nobody's time.
  */
 final class CandidateCheck {
+  private static final Logger log = LoggerFactory.getLogger(CandidateCheck.class);
   private static final long ASK_SECONDS = 1;
 
   private final QueueRepository repository;
   private final CheckMemory memory;
-  private final Path folder;
+  private final Context context;
   private final Action action;
   private final Checked.Builder report;
   private volatile boolean stopped;
@@ -42,13 +46,18 @@ final class CandidateCheck {
   private final Map<CheckSettings, Long> outside = new LinkedHashMap<>();
 
   /**
-   * @param folder for worktrees and logs
+   * What all checks of a worker share.
+   *
+   * @param worker the worker's name
+   * @param folder for clones and log files
    */
-  CandidateCheck(
-      QueueRepository repository, CheckMemory memory, Path folder, Action action, String worker) {
+  record Context(
+      String worker, Path folder, CheckIsolation isolation, CheckMemory memory, CheckLogs logs) {}
+
+  CandidateCheck(QueueRepository repository, Action action, Context context) {
     this.repository = repository;
-    this.memory = memory;
-    this.folder = folder;
+    this.memory = context.memory();
+    this.context = context;
     this.action = action;
     this.report =
         Checked.newBuilder()
@@ -56,7 +65,7 @@ final class CandidateCheck {
             .setAttempt(action.getAttempt())
             .setVersion(action.getVersion())
             .setVerdict(Verdict.PASSED)
-            .setWorker(worker);
+            .setWorker(context.worker());
   }
 
   Action action() {
@@ -90,14 +99,11 @@ final class CandidateCheck {
     }
     report.setTree(repository.copy().git().get("rev-parse", commit + "^{tree}"));
     askOutside();
-    List<CheckSettings> left = new ArrayList<>();
     for (CheckSettings check : repository.settings().getChecksList()) {
-      if (!check.getCommand().isEmpty() && !wasKept(check)) {
-        left.add(check);
+      boolean due = !isStopped() && report.getVerdict() == Verdict.PASSED;
+      if (due && !check.getCommand().isEmpty() && !wasKept(check)) {
+        run(check);
       }
-    }
-    if (!left.isEmpty()) {
-      run(left);
     }
     return report.getVerdict() == Verdict.PASSED && !outside.isEmpty();
   }
@@ -145,58 +151,81 @@ final class CandidateCheck {
     return kept.isPresent();
   }
 
-  private void run(List<CheckSettings> checks)
-      throws GitException, InterruptedException, IOException {
+  private void run(CheckSettings check) throws GitException, InterruptedException, IOException {
     String run = Lines.last(action.getLineList()).getName() + "-" + action.getAttempt();
-    Path worktree = WorkerFolder.worktree(folder);
-    try {
-      repository
-          .copy()
-          .git()
-          .get("worktree", "add", "--quiet", "--force", "--detach", worktree.toString(), commit);
-      for (CheckSettings check : checks) {
-        if (isStopped() || report.getVerdict() != Verdict.PASSED) {
-          return;
-        }
-        String name = run + "-" + check.getName().replaceAll("[^A-Za-z0-9._-]", "_") + ".log";
-        run(check, worktree, folder.resolve(name));
-      }
-    } finally {
-      // Also where this thread was interrupted, and so cannot wait for git.
-      WorkerFolder.remove(worktree);
-      repository.copy().git().run("worktree", "prune");
+    Path file =
+        context
+            .folder()
+            .resolve(run + "-" + check.getName().replaceAll("[^A-Za-z0-9._-]", "_") + ".log");
+    long begin = System.nanoTime();
+    String problem;
+    CheckOutput output;
+    try (OutputStream copy = Files.newOutputStream(file);
+        var clone =
+            new CheckRepository(WorkerFolder.worktree(context.folder()), context.isolation())) {
+      output = new CheckOutput(copy);
+      Optional<String> unusable =
+          clone.checkOut(repository.copy().git(), repository.settings(), commit, base());
+      unusable.ifPresent(output::append);
+      problem = unusable.isPresent() ? unusable.get() : execute(check, clone.folder(), output);
+    }
+    if (problem.isEmpty() || isStopped()) {
+      Files.deleteIfExists(file);
+    }
+    if (isStopped()) {
+      return;
+    }
+    add(check, problem, System.nanoTime() - begin, "");
+    store(check, problem, output);
+    if (problem.isEmpty() && check.getPathsCount() > 0) {
+      CheckMemory.content(repository.copy().git(), commit, check)
+          .ifPresent(content -> memory.keepPass(content, check.getName(), commit));
     }
   }
 
-  private void run(CheckSettings check, Path worktree, Path log)
-      throws GitException, InterruptedException, IOException {
-    Map<String, String> environment = new HashMap<>();
-    environment.put("BYSSUS_QUEUE", repository.queue());
-    environment.put("BYSSUS_COMMIT", commit);
-    environment.put("BYSSUS_BASE", action.getLine(0).getCommit());
-    environment.put("BYSSUS_BRANCH", repository.settings().getBranch());
-    environment.put("BYSSUS_ATTEMPT", Integer.toString(action.getAttempt()));
-    long begin = System.nanoTime();
-    CheckProcess started = CheckProcess.start(check.getCommand(), worktree, log, environment);
+  private String base() {
+    return action.getLine(0).getCommit();
+  }
+
+  private String execute(CheckSettings check, Path folder, CheckOutput output)
+      throws InterruptedException, IOException {
+    Map<String, String> variables =
+        Map.of(
+            "BYSSUS_QUEUE", repository.queue(),
+            "BYSSUS_COMMIT", commit,
+            "BYSSUS_BASE", base(),
+            "BYSSUS_BRANCH", repository.settings().getBranch(),
+            "BYSSUS_ATTEMPT", Integer.toString(action.getAttempt()));
+    CheckProcess started =
+        CheckProcess.start(check.getCommand(), folder, variables, context.isolation(), output);
     process = Optional.of(started);
     if (isStopped()) {
       started.stop();
     }
-    String problem;
+    return started.await(Duration.ofMillis(check.getTimeoutMs()));
+  }
+
+  /** Stores the log before the result is reported. A store outage does not change the result. */
+  private void store(CheckSettings check, String problem, CheckOutput output) {
+    List<Step> line = action.getLineList();
+    String heading =
+        "check '%s' %s on %.10s%s, attempt %d, worker %s"
+            .formatted(
+                check.getName(),
+                problem.isEmpty() ? "passed" : "failed (" + problem.split(":", 2)[0] + ")",
+                commit,
+                line.size() > 2
+                    ? " after " + WorkerLines.changes(line.subList(0, line.size() - 1))
+                    : "",
+                action.getAttempt(),
+                context.worker());
+    long change = isTip() ? CheckLogs.BRANCH : Lines.last(line).getChanges(0);
     try {
-      problem = started.await(Duration.ofMillis(check.getTimeoutMs()));
-    } catch (InterruptedException e) {
-      started.stop();
-      throw e;
-    }
-    process = Optional.empty();
-    add(check, problem, System.nanoTime() - begin, "");
-    if (problem.isEmpty()) {
-      Files.deleteIfExists(log);
-      if (check.getPathsCount() > 0) {
-        CheckMemory.content(repository.copy().git(), commit, check)
-            .ifPresent(content -> memory.keepPass(content, check.getName(), commit));
-      }
+      context
+          .logs()
+          .put(change, new Log(check.getName(), problem.isEmpty(), heading, output.text()));
+    } catch (ByssusClientException e) {
+      log.warn("Failed to store the log of {}: {}", heading, e.getMessage());
     }
   }
 

@@ -1,73 +1,148 @@
 package io.byssus.mergequeue.worker;
 
+import io.byssus.clustermap.Threads;
 import java.io.IOException;
-import java.io.RandomAccessFile;
-import java.nio.charset.StandardCharsets;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** A check's command while it runs, with all processes that it starts. */
+/**
+ * A running check and all processes that it starts.
+ *
+ * <p>The worker cannot signal processes of another user or in a container, and cannot signal
+ * anything after it is killed. A supervisor script behind the prefix therefore ends the processes,
+ * when the command exits or when the worker's end of standard input closes.
+ */
 final class CheckProcess {
-  private static final int TAIL_BYTES = 4_096;
-  private static final int MOST_WORDS = 200;
+  private static final Logger log = LoggerFactory.getLogger(CheckProcess.class);
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
+
+  /**
+   * Takes an id and the command. The command runs in the foreground, because a shell makes
+   * background commands ignore SIGINT. The first line of input shows that the prefix forwards it.
+   * Daemons that have left the session are found by the id in their environment.
+   */
+  private static final String SUPERVISOR =
+      """
+      trap : INT TERM HUP
+      exec 3<&0 4>&1 </dev/null
+      session=$($(command -v setsid) sh -c '
+        echo $$
+        exec >&4 4>&-
+        ( (trap "" INT TERM HUP
+           read -r line && { read -r line; kill -s KILL -- -$$ $$; }) <&3 >/dev/null 2>&1 & )
+        export BYSSUS_CHECK_ID="$1" GIT_CONFIG_GLOBAL="$PWD/%s"
+        exec sh -c "$2" 3<&-' sh "$1" "$2")
+      status=$?
+      exec 2>/dev/null
+      kill -s KILL -- "-$session"
+      round=0
+      while [ $((round += 1)) -le 100 ]; do
+        left=$({ grep -lF "BYSSUS_CHECK_ID=$1" /proc/[0-9]*/environ
+                 grep -lE "[)] [^Z] [0-9]+ [0-9]+ $session " /proc/[0-9]*/stat; } | cut -d/ -f3)
+        [ -n "$left" ] || break
+        kill -s KILL $left
+      done
+      exit $status
+      """
+          .formatted(CheckRepository.GLOBAL_CONFIG);
 
   private final Process process;
-  private final Path log;
+  private final CheckOutput output;
+  private final Thread reader;
+  private final CountDownLatch ended = new CountDownLatch(1);
 
-  private CheckProcess(Process process, Path log) {
+  private CheckProcess(Process process, CheckOutput output) {
     this.process = process;
-    this.log = log;
+    this.output = output;
+    this.reader = Threads.unstarted("check-output", this::read);
   }
 
+  /** Starts a shell command. The caller must call {@link #await}. */
   static CheckProcess start(
-      String command, Path worktree, Path log, Map<String, String> environment) throws IOException {
-    ProcessBuilder builder =
-        new ProcessBuilder("sh", "-c", command)
-            .directory(worktree.toFile())
-            .redirectErrorStream(true)
-            .redirectOutput(log.toFile())
-            .redirectInput(ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()));
-    builder.environment().putAll(environment);
-    return new CheckProcess(builder.start(), log);
-  }
-
-  /** Waits for its end; empty: it has passed, else why not. */
-  String await(Duration limit) throws InterruptedException, IOException {
-    if (!process.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS)) {
-      stop();
-      return "it did not end within "
-          + limit.toString().substring(2).toLowerCase(java.util.Locale.ROOT);
+      String command,
+      Path folder,
+      Map<String, String> variables,
+      CheckIsolation isolation,
+      CheckOutput output)
+      throws IOException {
+    // As arguments, because sudo and container runtimes drop the environment.
+    List<String> arguments = new ArrayList<>(List.of("env"));
+    variables.forEach((name, value) -> arguments.add(name + "=" + value));
+    arguments.addAll(List.of("sh", "-c", SUPERVISOR, "sh", UUID.randomUUID().toString(), command));
+    CheckProcess check = new CheckProcess(isolation.command(folder, arguments).start(), output);
+    check.reader.start();
+    var unused = check.process.onExit().thenRun(check.ended::countDown);
+    try {
+      OutputStream input = check.process.getOutputStream();
+      input.write('\n');
+      input.flush();
+    } catch (IOException e) {
+      log.debug("The check has exited or closed its input; its exit code is reported", e);
     }
-    int exit = process.exitValue();
-    return exit == 0 ? "" : "exit code " + exit + lastLine();
+    return check;
   }
 
-  private String lastLine() throws IOException {
-    try (var file = new RandomAccessFile(log.toFile(), "r")) {
-      file.seek(Math.max(0, file.length() - TAIL_BYTES));
-      byte[] tail = new byte[(int) Math.min(TAIL_BYTES, file.length())];
-      file.readFully(tail);
-      List<String> lines =
-          new String(tail, StandardCharsets.UTF_8).lines().filter(l -> !l.isBlank()).toList();
-      if (lines.isEmpty()) {
-        return "";
+  private void read() {
+    byte[] chunk = new byte[8192];
+    try (InputStream in = process.getInputStream()) {
+      for (int length = in.read(chunk); length >= 0; length = in.read(chunk)) {
+        output.append(chunk, length);
       }
-      String last = lines.get(lines.size() - 1).strip().replaceAll("\\p{Cntrl}", "");
-      return ": " + (last.length() <= MOST_WORDS ? last : last.substring(0, MOST_WORDS) + "…");
+    } catch (IOException e) {
+      output.append("\n[the remaining output could not be read: " + e.getMessage() + "]\n");
     }
   }
 
-  /** Ends it at once, with all that it has started. */
-  void stop() {
-    stop(process);
+  /** Waits until all of its processes have ended. Returns why it failed, or an empty string. */
+  String await(Duration timeout) throws InterruptedException {
+    boolean inTime;
+    try {
+      inTime = ended.await(timeout.toMillis(), TimeUnit.MILLISECONDS);
+    } finally {
+      terminate();
+    }
+    Threads.join(reader, STOP_TIMEOUT);
+    if (!inTime) {
+      return "it did not end within " + timeout.toString().substring(2).toLowerCase(Locale.ROOT);
+    }
+    int exit = process.waitFor();
+    String lastLine = output.lastLine();
+    return exit == 0 ? "" : "exit code " + exit + (lastLine.isEmpty() ? "" : ": " + lastLine);
   }
 
-  static void stop(Process process) {
-    List<ProcessHandle> children = process.descendants().toList();
-    process.destroyForcibly();
-    children.forEach(ProcessHandle::destroyForcibly);
+  /** Makes {@link #await} end the processes. Does not block. */
+  void stop() {
+    ended.countDown();
+  }
+
+  private void terminate() {
+    List<ProcessHandle> descendants = process.descendants().toList();
+    try {
+      process.getOutputStream().close();
+    } catch (IOException e) {
+      log.debug("The check has closed its input", e);
+    }
+    CompletableFuture<Process> exit = process.onExit();
+    exit.completeOnTimeout(process, STOP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS).join();
+    if (process.isAlive()) {
+      log.warn(
+          "A check did not stop within {} s and may leave processes behind; make --check-prefix"
+              + " forward standard input",
+          STOP_TIMEOUT.toSeconds());
+      process.toHandle().destroyForcibly();
+    }
+    descendants.forEach(ProcessHandle::destroyForcibly);
   }
 }

@@ -2,6 +2,7 @@ package io.byssus.mergequeue.worker;
 
 import io.byssus.mergequeue.state.ChangeFields;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -13,6 +14,9 @@ import java.util.Optional;
  * @param author who made it
  */
 public record LocalCommit(String id, String subject, String author) {
+  private static final String LOCAL = "refs/heads/";
+  private static final String REMOTE = "refs/remotes/";
+
   /**
    * The commit that a person means by a branch, a tag or a part of an id.
    *
@@ -34,18 +38,76 @@ public record LocalCommit(String id, String subject, String author) {
         "'" + revision + "' is no commit here; call this in a clone, or name the full id");
   }
 
+  /** Returns the ids of its nearest ancestors, nearest first; none outside a clone. */
+  public List<String> ancestors(Path folder) throws GitException, InterruptedException {
+    return new Git(folder).run("rev-list", "--topo-order", "--max-count=10000", id + "^@").lines();
+  }
+
   /**
-   * The nearest of several commits on which this one stands.
+   * Returns the subject of the first commit of the change that this commit ends. The last commit is
+   * often a fix or a merge. Returns this commit's subject if the clone lacks the queue's branch.
    *
-   * @param others full ids
+   * @param others the heads of other changes
    */
-  public Optional<String> standsOn(Path folder, List<String> others)
+  public String title(Path folder, String branch, String tip, List<String> others)
       throws GitException, InterruptedException {
-    if (others.isEmpty()) {
-      return Optional.empty();
+    Git git = new Git(folder);
+    List<String> base =
+        new ArrayList<>(git.run("rev-list", "--no-walk", "--ignore-missing", tip).lines());
+    if (base.isEmpty()) {
+      base.addAll(
+          git.run("for-each-ref", "--format=%(objectname)", REMOTE + "*/" + branch).lines());
     }
-    Git.Result before =
-        new Git(folder).run("rev-list", "--topo-order", "--max-count=10000", id + "^@");
-    return before.lines().stream().filter(others::contains).findFirst();
+    if (base.isEmpty()) {
+      return subject;
+    }
+    base.addAll(others);
+    List<String> revisions = new ArrayList<>(List.of(id));
+    base.forEach(commit -> revisions.add("^" + commit));
+    return git
+        .log("%s", revisions, "--ignore-missing", "--topo-order", "--reverse", "--no-merges")
+        .stream()
+        .findFirst()
+        .orElse(subject);
+  }
+
+  /**
+   * Returns the branch to which the commit was pushed, judged by the remote-tracking branches that
+   * point at it. The local name alone is not used: two authors may both work on {@code fix}.
+   *
+   * @param revision how the user named the commit
+   * @param target the queue's branch, which is never a change's branch
+   */
+  public Optional<String> pushedBranch(Path folder, String revision, String target)
+      throws GitException, InterruptedException {
+    Git git = new Git(folder);
+    List<String> pushed =
+        git
+            .run("for-each-ref", "--format=%(refname:lstrip=3)", "--points-at=" + id, REMOTE)
+            .lines()
+            .stream()
+            .filter(name -> !name.equals("HEAD") && !name.equals(target))
+            .distinct()
+            .toList();
+    if (pushed.size() < 2) {
+      return pushed.stream().findFirst();
+    }
+    String named = fullName(git, revision).replaceFirst(LOCAL + "|" + REMOTE + "[^/]+/", "");
+    return Optional.of(named).filter(pushed::contains);
+  }
+
+  /** Returns the local branch that a revision names, if it names one. */
+  public static Optional<String> localBranch(Path folder, String revision)
+      throws GitException, InterruptedException {
+    return Optional.of(fullName(new Git(folder), revision))
+        .filter(name -> name.startsWith(LOCAL))
+        .map(name -> name.substring(LOCAL.length()));
+  }
+
+  private static String fullName(Git git, String revision)
+      throws GitException, InterruptedException {
+    return git.run("rev-parse", "--verify", "--symbolic-full-name", "--end-of-options", revision)
+        .output()
+        .strip();
   }
 }

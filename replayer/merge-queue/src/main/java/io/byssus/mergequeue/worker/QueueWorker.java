@@ -57,7 +57,7 @@ public final class QueueWorker implements AutoCloseable {
   private static final long CLEAN_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private final MergeQueueClient queue;
-  private final CheckMemory memory;
+  private final CandidateCheck.Context context;
   private final String name;
   private final Path folder;
   private final Consumer<String> log;
@@ -88,12 +88,30 @@ public final class QueueWorker implements AutoCloseable {
       int checks,
       Path folder,
       Consumer<String> log) {
+    this(client, queue, name, checks, folder, CheckIsolation.NONE, log);
+  }
+
+  /** A worker that isolates its checks. */
+  public QueueWorker(
+      ByssusClient client,
+      String queue,
+      String name,
+      int checks,
+      Path folder,
+      CheckIsolation isolation,
+      Consumer<String> log) {
     this.queue = client.mergeQueue(queue);
-    this.memory = new CheckMemory(client, queue);
     this.name = name;
     this.checks = checks;
     this.folder = folder.toAbsolutePath();
     this.log = log;
+    this.context =
+        new CandidateCheck.Context(
+            name,
+            this.folder,
+            isolation,
+            new CheckMemory(client, queue),
+            new CheckLogs(client, queue));
   }
 
   /**
@@ -103,7 +121,9 @@ public final class QueueWorker implements AutoCloseable {
    */
   public void start() throws GitException, IOException, InterruptedException {
     Git.requireVersion();
-    WorkerFolder.clean(folder);
+    WorkerFolder.clean(folder, context.isolation());
+    CheckRepository.requireUsablePrefix(folder, context.isolation());
+    context.isolation().warning().ifPresent(log);
     loops.add(
         ServiceLoop.named("leases")
             .interval(RENEW_INTERVAL)
@@ -201,9 +221,7 @@ public final class QueueWorker implements AutoCloseable {
     }
     CandidateCheck check = null;
     try {
-      check =
-          new CandidateCheck(
-              repository(lease.getSettings()), memory, folder, lease.getAction(), name);
+      check = new CandidateCheck(repository(lease.getSettings()), lease.getAction(), context);
       running.add(check);
       renew(check);
       if (check.runCommands()) {

@@ -7,6 +7,7 @@ import io.byssus.proto.mergequeue.v1.QueueSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -52,6 +53,8 @@ final class RepositoryCopy {
         Files.createDirectories(folder);
         prepare(git, settings);
       }
+      // Its configuration can hold credentials, and checks may run as another user.
+      Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwx------"));
     } catch (IOException e) {
       throw new GitException("the folder " + folder + " cannot be made: " + e.getMessage(), e);
     }

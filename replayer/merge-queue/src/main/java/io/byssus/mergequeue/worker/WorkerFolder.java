@@ -33,10 +33,18 @@ final class WorkerFolder {
 
   /** Removes a worktree. What a check still writes into it stays until the worker starts again. */
   static void remove(Path worktree) {
+    if (!tryRemove(worktree)) {
+      log.warn("Failed to remove {}; check its owner and permissions", worktree);
+    }
+  }
+
+  /** Removes a worktree, and returns false if the worker's user cannot. */
+  static boolean tryRemove(Path worktree) {
     try {
       MoreFiles.deleteRecursively(worktree, RecursiveDeleteOption.ALLOW_INSECURE);
+      return true;
     } catch (IOException e) {
-      log.warn("a worktree was not removed folder={} cause={}", worktree, e.getMessage());
+      return Files.notExists(worktree);
     }
   }
 
@@ -56,20 +64,25 @@ final class WorkerFolder {
    * Removes what a worker could not that was killed: worktrees, and locks of git, with which its
    * commands would fail for ever.
    */
-  static void clean(Path folder) throws IOException {
+  static void clean(Path folder, CheckIsolation isolation) throws IOException {
     Files.createDirectories(folder);
-    try (DirectoryStream<Path> worktrees = Files.newDirectoryStream(folder, WORKTREE + "*")) {
-      for (Path worktree : worktrees) {
-        remove(worktree);
-      }
-    }
+    removeWorktrees(folder, isolation);
     if (Files.exists(repository(folder))) {
+      removeWorktrees(repository(folder), CheckIsolation.NONE);
       List<Path> locks;
       try (Stream<Path> files = Files.walk(repository(folder))) {
         locks = files.filter(file -> file.toString().endsWith(".lock")).toList();
       }
       for (Path lock : locks) {
         Files.deleteIfExists(lock);
+      }
+    }
+  }
+
+  private static void removeWorktrees(Path folder, CheckIsolation isolation) throws IOException {
+    try (DirectoryStream<Path> worktrees = Files.newDirectoryStream(folder, WORKTREE + "*")) {
+      for (Path worktree : worktrees) {
+        new CheckRepository(worktree, isolation).close();
       }
     }
   }

@@ -185,7 +185,7 @@ final class RepositoryFaultsTest {
     Files.writeString(own.resolve("repository/refs/origin/main.lock"), "");
     String next = shared.commit("main", main, "Next", "next.txt=1\n");
     assertThrows(GitException.class, () -> worker.copy().fetch(next));
-    WorkerFolder.clean(own);
+    WorkerFolder.clean(own, CheckIsolation.NONE);
     assertFalse(Files.exists(worktree));
     shared.worker(WorkerFolder.repository(own), MergeMethod.MERGE).copy().fetch(next);
     assertEquals(1, worker.copy().git().get("worktree", "list").lines().count());

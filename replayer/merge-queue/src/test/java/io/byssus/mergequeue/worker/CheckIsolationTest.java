@@ -1,0 +1,251 @@
+package io.byssus.mergequeue.worker;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.byssus.proto.mergequeue.v1.MergeMethod;
+import io.byssus.proto.mergequeue.v1.QueueSettings;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+@Tag("integration")
+@EnabledOnOs(OS.LINUX)
+final class CheckIsolationTest {
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+  /** Starts four processes that each evade another way of finding them. All hold a lock. */
+  private static final String DAEMONS =
+      """
+      exec 9> ../lock; flock 9
+      (sleep 300 &); (setsid sleep 300 &); (env -i sleep 300 &); (env -i timeout 300 sleep 300 &)
+      echo started
+      """;
+
+  @TempDir private Path folder;
+  private SharedRepository shared;
+  private QueueRepository worker;
+  private QueueSettings settings;
+  private String main;
+  private CheckOutput output;
+
+  @BeforeEach
+  void begin() throws Exception {
+    shared = new SharedRepository(folder.resolve("shared"));
+    main = shared.commit("main", "", "Begin", "a.txt=a\n");
+    worker = shared.worker(WorkerFolder.repository(folder), MergeMethod.MERGE);
+    settings = worker.settings();
+  }
+
+  private CheckProcess start(String command, Path directory, CheckIsolation isolation)
+      throws IOException {
+    output = new CheckOutput(OutputStream.nullOutputStream());
+    return CheckProcess.start(
+        command, directory, Map.of("BYSSUS_QUEUE", "shop"), isolation, output);
+  }
+
+  /** Runs a check that must pass on the branch, and returns its output. */
+  private String check(String command, CheckIsolation isolation) throws Exception {
+    worker.copy().fetch(main);
+    CheckRepository.requireUsablePrefix(folder, isolation);
+    Path directory = WorkerFolder.worktree(folder);
+    try (var clone = new CheckRepository(directory, isolation)) {
+      assertEquals(Optional.empty(), clone.checkOut(worker.copy().git(), settings, main, main));
+      assertEquals("", start(command, directory, isolation).await(TIMEOUT), output::text);
+    }
+    assertFalse(Files.exists(directory));
+    return output.text().strip();
+  }
+
+  private boolean isLockFree() throws Exception {
+    return new ProcessBuilder("flock", "-n", folder + "/lock", "true").start().waitFor() == 0;
+  }
+
+  private void awaitStart() {
+    Awaitility.await().atMost(TIMEOUT).until(() -> output.text().contains("started"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 3})
+  void processesEndWhenTheCommandExits(int code) throws Exception {
+    CheckProcess check =
+        start(DAEMONS + "exit " + code, WorkerFolder.worktree(folder), CheckIsolation.NONE);
+    assertEquals(code == 0 ? "" : "exit code 3: started", check.await(TIMEOUT));
+    assertTrue(isLockFree());
+  }
+
+  @Test
+  void processesEndAtTheTimeout() throws Exception {
+    CheckProcess check =
+        start(DAEMONS + "sleep 300", WorkerFolder.worktree(folder), CheckIsolation.NONE);
+    awaitStart();
+    assertEquals("it did not end within 0.1s", check.await(Duration.ofMillis(100)));
+    assertTrue(isLockFree());
+  }
+
+  @Test
+  void processesEndWhenTheCheckIsStoppedOrItsThreadIsInterrupted() throws Exception {
+    Path directory = WorkerFolder.worktree(folder);
+    CheckProcess stopped =
+        start(DAEMONS + "sleep 300", directory, new CheckIsolation("nice", List.of()));
+    awaitStart();
+    stopped.stop();
+    assertFalse(stopped.await(TIMEOUT).isEmpty());
+    assertTrue(isLockFree());
+
+    CheckProcess interrupted = start(DAEMONS + "sleep 300", directory, CheckIsolation.NONE);
+    awaitStart();
+    Thread.currentThread().interrupt();
+    assertThrows(InterruptedException.class, () -> interrupted.await(TIMEOUT));
+    assertTrue(isLockFree());
+  }
+
+  @Test
+  void aCheckHasEmptyInputAndCanTrapSignals() throws Exception {
+    String command = "cat; echo one; echo two > /dev/stderr; trap 'echo three' INT; kill -INT 0";
+    assertEquals("one\ntwo\nthree", check(command, CheckIsolation.NONE));
+  }
+
+  @Test
+  void aPrefixThatDropsStandardInputDoesNotEndTheCheck() throws Exception {
+    assertEquals(
+        "done", check("sleep 0.3; echo done", new CheckIsolation("</dev/null env", List.of())));
+  }
+
+  @Test
+  void nothingThatACheckDoesWithGitOutlastsIt() throws Exception {
+    String before = worker.copy().git().get("config", "--list");
+    check(
+        """
+        set -e
+        git config --global byssus.test changed; git config remote.origin.fetch changed
+        git config user.name Check; git config user.email check@example.com
+        echo b > a.txt; git stash -q; git tag left; git commit -q --allow-empty -m left
+        if git push origin HEAD:main; then exit 1; fi
+        git gc -q --prune=now
+        mkdir -p cache/module; chmod -R a-w cache
+        """,
+        CheckIsolation.NONE);
+    assertEquals(before, worker.copy().git().get("config", "--list"));
+    assertEquals(main, worker.copy().head());
+    String state = "git for-each-ref --format='%(refname)'; git config byssus.test; git fsck; ls";
+    assertEquals("refs/remotes/origin/main\na.txt", check(state, CheckIsolation.NONE));
+  }
+
+  @Test
+  void submodulesAreCheckedOutAndAMissingCommitFailsTheCheck() throws Exception {
+    String library =
+        new SharedRepository(folder.resolve("library")).commit("main", "", "One", "lib.txt=one\n");
+    String modules = "[submodule \"lib\"]\npath = lib\nurl = ../library\n";
+    main = shared.commit("main", main, "Add", ".gitmodules=" + modules, "lib=commit " + library);
+    assertEquals("one", check("cat lib/lib.txt", CheckIsolation.NONE));
+
+    String missing = shared.commit("main", main, "Unpushed", "lib=commit " + "1".repeat(40));
+    assertTrue(unusable(missing).startsWith("git submodule update failed"));
+  }
+
+  @Test
+  void aCommitThatCannotBeCheckedOutFailsTheCheck() throws Exception {
+    assertTrue(unusable(shared.commit("a", main, "A", ".Git/config=x")).contains("invalid path"));
+    assertTrue(
+        unusable(shared.commit("b", main, "B", "n".repeat(300) + "=x")).contains("too long"));
+  }
+
+  private String unusable(String commit) throws Exception {
+    worker.copy().fetch(commit);
+    try (var clone = new CheckRepository(WorkerFolder.worktree(folder), CheckIsolation.NONE)) {
+      return clone.checkOut(worker.copy().git(), settings, commit, main).orElseThrow();
+    }
+  }
+
+  @Test
+  void aLimitedEnvironmentHasOnlyTheNamedVariablesAndNoPassword() throws Exception {
+    settings = settings.toBuilder().setRepository("https://bot:secret@git.invalid/shop").build();
+    String printed =
+        check(
+            "echo \"$MODE\"; git remote get-url origin; env | cut -d= -f1 | grep -vxE '_|PWD|SHLVL'"
+                + " | sort",
+            new CheckIsolation("", List.of("MODE=a b, $c", "NOT_SET_ANYWHERE")));
+    assertEquals(
+        """
+        a b, $c
+        https://git.invalid/shop
+        BYSSUS_CHECK_ID
+        BYSSUS_QUEUE
+        GIT_CONFIG_GLOBAL
+        MODE
+        PATH\
+        """,
+        printed);
+    assertThrows(IllegalArgumentException.class, () -> new CheckIsolation("", List.of("A B")));
+  }
+
+  @Test
+  void aCheckOfAnotherUserCanUseItsCloneButNotTheWorkersCopy() throws Exception {
+    assumeTrue(System.getProperty("user.name").equals("root"), "only root can change the user");
+    Files.setPosixFilePermissions(
+        Files.createFile(folder.resolve("lock")), PosixFilePermissions.fromString("rw-rw-rw-"));
+    var isolation =
+        new CheckIsolation(
+            "setpriv --reuid=65534 --regid=65534 --clear-groups env -i PATH=$PATH", List.of());
+    String printed =
+        check(
+            DAEMONS
+                + "id -u; echo $BYSSUS_QUEUE; git show HEAD:a.txt; touch built; test ! -r"
+                + " ../repository/config",
+            isolation);
+    assertEquals("started\n65534\nshop\na", printed);
+    assertTrue(isLockFree());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"no-such-program", "true", "echo 'unbalanced"})
+  void aPrefixThatDoesNotRunTheCommandIsRefused(String prefix) {
+    IOException refused =
+        assertThrows(
+            IOException.class,
+            () ->
+                CheckRepository.requireUsablePrefix(folder, new CheckIsolation(prefix, List.of())));
+    assertTrue(refused.getMessage().startsWith("--check-prefix must"), refused::getMessage);
+  }
+
+  @Test
+  void theWarningStaysUntilBothOptionsAreSet() {
+    assertTrue(CheckIsolation.NONE.warning().orElseThrow().contains("can push"));
+    assertTrue(
+        new CheckIsolation("", List.of("LANG")).warning().orElseThrow().contains("can push"));
+    assertTrue(new CheckIsolation("nice", List.of()).warning().isPresent());
+    assertEquals(Optional.empty(), new CheckIsolation("nice", List.of("LANG")).warning());
+  }
+
+  @Test
+  void longOutputKeepsItsBeginningAndEndAsPlainText() throws Exception {
+    String command =
+        "printf '\\033[31mfirst\\033[0m\\r"
+            + "\\n"
+            + "'; head -c 5000000 /dev/zero | tr '\\0' '\\377'; echo last";
+    String text = check(command, CheckIsolation.NONE);
+    int kept = CheckOutput.HEAD_BYTES + CheckOutput.TAIL_BYTES;
+    assertTrue(text.startsWith("first\n???") && text.endsWith("???last"));
+    assertTrue(text.contains("[" + (5_000_021 - kept) + " bytes omitted]"));
+    assertTrue(text.length() < kept + 100);
+  }
+}
