@@ -13,6 +13,8 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -27,12 +29,13 @@ import picocli.CommandLine.Spec;
     name = "github",
     description = {
       "Lands pull requests of GitHub through a merge queue, until Ctrl-C.",
-      "A label enqueues the commit that the pull request has then. New commits, a removed label and"
-          + " a closed pull request take it out again. It gets a status while it waits, and a"
-          + " comment in the end.",
-      "At GitHub, add a webhook for the event 'Pull requests', content type application/json, with"
-          + " a secret. The token needs the right to write commit statuses, issues and pull"
-          + " requests."
+      "A label from a user with write permission enqueues the current head of an open pull request"
+          + " that is not a draft. The pull request is withdrawn when any of this changes. It gets"
+          + " a status while it waits and a comment when it ends. A check run provides the result"
+          + " of the check without a command that has the same name.",
+      "At GitHub, add a webhook with a secret for the events 'Pull requests' and 'Check runs'. The"
+          + " token must be allowed to write commit statuses, issues and pull requests, and to read"
+          + " checks and contents."
     },
     footer = {
       "",
@@ -64,6 +67,13 @@ final class MqGithubCommand implements Callable<Integer> {
   private String label;
 
   @Option(
+      names = "--trust-labeller",
+      paramLabel = "LOGIN",
+      description =
+          "An account whose label counts without write permission, such as a bot. Repeatable.")
+  private List<String> trustedLabellers = new ArrayList<>();
+
+  @Option(
       names = "--listen",
       paramLabel = "HOST:PORT",
       converter = EndpointText.class,
@@ -75,7 +85,7 @@ final class MqGithubCommand implements Callable<Integer> {
       names = "--token-file",
       paramLabel = "FILE",
       required = true,
-      description = "A file with a token for GitHub's API.")
+      description = "A file with a token for GitHub's API. It is read for every request.")
   private Path token;
 
   @Option(
@@ -102,6 +112,11 @@ final class MqGithubCommand implements Callable<Integer> {
     if (!repository.matches("[A-Za-z0-9._-]+/[A-Za-z0-9._-]+")) {
       throw new ParameterException(spec.commandLine(), "--repository must be OWNER/NAME");
     }
+    if (api.getHost() == null
+        || !List.of("http", "https").contains(String.valueOf(api.getScheme()))) {
+      throw new ParameterException(spec.commandLine(), "--api must be an http or https URL");
+    }
+    read("--token-file", token);
     ProcessLifecycle lifecycle = new ProcessLifecycle(new Readiness());
     lifecycle.stopOnSignals();
     ByssusClient client = lifecycle.closeAtStop("client", connection.open());
@@ -113,9 +128,11 @@ final class MqGithubCommand implements Callable<Integer> {
                 queue,
                 repository,
                 label,
+                trustedLabellers,
                 api,
-                read("--token-file", token),
-                read("--secret-file", secret)),
+                token,
+                read("--secret-file", secret),
+                PullRequestBridge.Timing.DEFAULT),
             streams.err()::println);
     lifecycle.closeAtStop("bridge", bridge);
     int port = bridge.start(listen);

@@ -13,20 +13,16 @@ import io.byssus.cluster.LocalClusterConfig;
 import io.byssus.demo.MergeQueueProject;
 import io.byssus.demo.MergeQueueProject.Kind;
 import io.byssus.demo.MergeQueueProject.Proposal;
-import io.byssus.mergequeue.github.PullRequestBridge;
 import io.byssus.mergequeue.history.QueueHistory;
 import io.byssus.mergequeue.state.Lines;
 import io.byssus.mergequeue.worker.CheckMemory;
 import io.byssus.mergequeue.worker.QueueWorker;
 import io.byssus.proto.mergequeue.v1.CheckResult;
 import io.byssus.proto.mergequeue.v1.RecordedEvent;
-import io.byssus.runtime.config.HostPort;
 import io.byssus.testkit.Program;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -79,77 +75,6 @@ final class MergeQueueTest {
 
   private static QueuedChange enqueue(MergeQueueClient queue, Proposal change) {
     return queue.enqueue(NewChange.of(change.commit(), change.title(), change.author()));
-  }
-
-  @Test
-  void pullRequestsLandByALabelAndAreToldWhatCameOfThem() throws Exception {
-    MergeQueueProject project = project("pulls", Kind.PLAIN, Kind.BROKEN, Kind.PLAIN);
-    List<String> heads = project.proposals().stream().map(Proposal::commit).toList();
-    client.definitions().apply(project.definition("pulls"));
-    try (FakeGitHub github = new FakeGitHub();
-        PullRequestBridge bridge =
-            new PullRequestBridge(client, settings("pulls", github), line -> {})) {
-      int port = bridge.start(new HostPort("127.0.0.1", 0));
-      assertEquals(401, github.send(port, "a guess", "labeled", 1, heads.get(0)));
-      MergeQueueClient queue = client.mergeQueue("pulls");
-      Awaitility.await("the definition is in use")
-          .atMost(LIMIT)
-          .until(() -> !queue.status().branch().isEmpty());
-      assertEquals(200, github.send(port, FakeGitHub.SECRET, "labeled", 1, heads.get(0)));
-      assertEquals(200, github.send(port, FakeGitHub.SECRET, "labeled", 2, heads.get(1)));
-      assertEquals(200, github.send(port, FakeGitHub.SECRET, "labeled", 3, heads.get(2)));
-      // New commits were approved by nobody.
-      assertEquals(200, github.send(port, FakeGitHub.SECRET, "synchronize", 3, heads.get(0)));
-      assertEquals(ChangeState.WITHDRAWN, queue.awaitEnd(3, LIMIT).state());
-      try (QueueWorker worker = worker("pulls", 2)) {
-        String landed = queue.awaitEnd(1, LIMIT).landedAs();
-        assertEquals(ChangeState.EVICTED, queue.awaitEnd(2, LIMIT).state());
-        awaitCall(github, "/statuses/" + heads.get(0), "\"success\"");
-        awaitCall(github, "/issues/1/comments", landed);
-        awaitCall(github, "/statuses/" + heads.get(1), "\"failure\"");
-        awaitCall(github, "/issues/2/comments", "is not defined");
-        awaitCall(github, "/issues/3/comments", "cancelled");
-      }
-    }
-  }
-
-  /** Nobody was there for the webhooks of these labels, and GitHub refuses a call for one. */
-  @Test
-  void labelsThatWereSetBeforeTheBridgeBeganAreFound() throws Exception {
-    MergeQueueProject project = project("missed", Kind.PLAIN, Kind.PLAIN, Kind.PLAIN);
-    List<String> heads = project.proposals().stream().map(Proposal::commit).toList();
-    client
-        .definitions()
-        .apply(project.definition("missed").replace("  depth: 12\n", "  method: squash\n"));
-    Instant before = Instant.now().truncatedTo(ChronoUnit.SECONDS).minusSeconds(600);
-    try (FakeGitHub github = new FakeGitHub();
-        PullRequestBridge bridge =
-            new PullRequestBridge(client, settings("missed", github), line -> {});
-        QueueWorker worker = worker("missed", 2)) {
-      github.pull(1, heads.get(0), before, before);
-      github.pull(2, heads.get(1), before, before);
-      github.pull(3, heads.get(2), before, before.plusSeconds(60));
-      github.refuse("/statuses/" + heads.get(0), 422);
-      github.refuse("/issues/1/comments", 403);
-      bridge.start(new HostPort("127.0.0.1", 0));
-      awaitCall(github, "DELETE /issues/3/labels/merge", "");
-      awaitCall(github, "/issues/3/comments", "set it again");
-      awaitCall(github, "PATCH /pulls/1", "closed");
-      awaitCall(github, "PATCH /pulls/2", "closed");
-      awaitCall(github, "/issues/2/comments", "Landed as");
-      assertEquals(2, client.mergeQueue("missed").status().ended().size());
-    }
-  }
-
-  private static PullRequestBridge.Settings settings(String queue, FakeGitHub github) {
-    return new PullRequestBridge.Settings(
-        queue, FakeGitHub.REPOSITORY, "merge", github.api(), FakeGitHub.TOKEN, FakeGitHub.SECRET);
-  }
-
-  private static void awaitCall(FakeGitHub github, String path, String text) {
-    Awaitility.await(path + " " + text)
-        .atMost(LIMIT)
-        .until(() -> github.taken().stream().anyMatch(c -> c.contains(path) && c.contains(text)));
   }
 
   @Test

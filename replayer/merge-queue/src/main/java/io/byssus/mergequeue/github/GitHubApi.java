@@ -1,171 +1,168 @@
 package io.byssus.mergequeue.github;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import java.io.IOException;
-import java.net.URI;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.byssus.mergequeue.github.GitHubException.Kind;
 import java.net.URLEncoder;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 
-/** Those calls of GitHub's REST API that a queue needs, for one repository. */
+/** The operations of GitHub's REST API that a queue needs, for one repository. */
 final class GitHubApi {
-  private static final Duration LIMIT = Duration.ofSeconds(20);
-  private static final int MOST_DESCRIPTION = 140;
-  private static final int PAGE = 100;
-  private static final int MOST_PAGES = 50;
+  private static final int MAX_DESCRIPTION = 140;
 
-  /** Not found, gone, or not possible. All others may be answered otherwise at another time. */
-  private static final Set<Integer> LASTING = Set.of(404, 410, 422);
+  /** GitHub reports the role Maintain as write, and the role Triage as read. */
+  private static final Set<String> WRITE_PERMISSIONS = Set.of("admin", "write");
 
-  private static final JsonMapper JSON = new JsonMapper();
+  private final GitHubConnection connection;
 
-  private final HttpClient http = HttpClient.newBuilder().connectTimeout(LIMIT).build();
-  private final String base;
-  private final String token;
-
-  /**
-   * @param api where the API is, such as {@code https://api.github.com}
-   * @param repository as in {@code owner/name}
-   * @param token of somebody who may write statuses and comments
-   */
-  GitHubApi(URI api, String repository, String token) {
-    this.base = api.toString().replaceAll("/+$", "") + "/repos/" + repository;
-    this.token = token;
+  GitHubApi(GitHubConnection connection) {
+    this.connection = connection;
   }
 
-  /** How a commit stands with the queue. */
+  /** The state of a commit status. */
   enum State {
     PENDING,
     SUCCESS,
     FAILURE
   }
 
-  /** Shows a state at a commit, in place of an earlier one of the same context. */
+  /** The event in which a user added a label to a pull request. */
+  record LabelEvent(long id, String actor, Instant time) {}
+
+  /**
+   * A check run.
+   *
+   * @param conclusion empty while the run is not complete
+   */
+  record CheckRun(long id, String conclusion, String url) {}
+
+  /** The current {@code owner/name} of the repository, which may have been renamed. */
+  String repositoryName() throws GitHubException, InterruptedException {
+    return connection.call("GET", "", "").path("full_name").asText();
+  }
+
+  /** Replaces the status of a commit in one context. */
   void setStatus(String commit, String context, State state, String description)
       throws GitHubException, InterruptedException {
-    post(
+    // GitHub rejects descriptions with characters outside the Basic Multilingual Plane.
+    String text = description.replaceAll("[^\\x{0}-\\x{FFFF}]", "");
+    if (text.length() > MAX_DESCRIPTION) {
+      text = text.substring(0, MAX_DESCRIPTION - 1) + "…";
+    }
+    write(
+        "POST",
         "/statuses/" + commit,
-        JsonNodeFactory.instance
-            .objectNode()
-            .put("state", state.name().toLowerCase(java.util.Locale.ROOT))
+        object()
+            .put("state", state.name().toLowerCase(Locale.ROOT))
             .put("context", context)
-            .put(
-                "description",
-                description.length() <= MOST_DESCRIPTION
-                    ? description
-                    : description.substring(0, MOST_DESCRIPTION - 1) + "…"));
+            .put("description", text));
   }
 
-  /** Adds a comment to a pull request. */
   void comment(long pullRequest, String text) throws GitHubException, InterruptedException {
-    post(
-        "/issues/" + pullRequest + "/comments",
-        JsonNodeFactory.instance.objectNode().put("body", text));
+    write("POST", "/issues/" + pullRequest + "/comments", object().put("body", text));
   }
 
-  /** Closes a pull request that has landed as another commit, which GitHub does not see. */
   void close(long pullRequest) throws GitHubException, InterruptedException {
-    call(
-        "PATCH",
-        "/pulls/" + pullRequest,
-        JsonNodeFactory.instance.objectNode().put("state", "closed").toString());
+    write("PATCH", "/pulls/" + pullRequest, object().put("state", "closed"));
   }
 
-  /** Takes a label off a pull request. */
   void removeLabel(long pullRequest, String label) throws GitHubException, InterruptedException {
-    String name = URLEncoder.encode(label, StandardCharsets.UTF_8).replace("+", "%20");
-    call("DELETE", "/issues/" + pullRequest + "/labels/" + name, "");
+    connection.call("DELETE", "/issues/" + pullRequest + "/labels/" + encode(label), "");
   }
 
-  /** All pull requests that are open. */
+  /** All open pull requests, oldest first. */
   List<PullRequest> open() throws GitHubException, InterruptedException {
-    return list("/pulls?state=open").stream().map(PullRequest::read).toList();
+    return connection.list("/pulls?state=open&direction=asc", "").stream()
+        .map(PullRequest::read)
+        .toList();
   }
 
-  /** When a pull request got a label the last time; empty: it never did. */
-  Optional<Instant> labelled(long pullRequest, String label)
+  /** Empty if the repository is visible and the pull request is not, as after its deletion. */
+  Optional<PullRequest> pullRequest(long number) throws GitHubException, InterruptedException {
+    return find("/pulls/" + number).map(PullRequest::read);
+  }
+
+  boolean mayWrite(String user) throws GitHubException, InterruptedException {
+    return !user.isEmpty()
+        && find("/collaborators/" + encode(user) + "/permission")
+            .filter(found -> WRITE_PERMISSIONS.contains(found.path("permission").asText()))
+            .isPresent();
+  }
+
+  /** The latest event that added the label to a pull request. */
+  Optional<LabelEvent> labelEvent(long pullRequest, String label)
       throws GitHubException, InterruptedException {
-    return list("/issues/" + pullRequest + "/events?").stream()
+    return connection.list("/issues/" + pullRequest + "/events", "").stream()
         .filter(event -> event.path("event").asText().equals("labeled"))
-        .filter(event -> event.path("label").path("name").asText().equals(label))
-        .map(event -> Instant.parse(event.path("created_at").asText()))
-        .max(Comparator.naturalOrder());
+        .filter(event -> event.path("label").path("name").asText().equalsIgnoreCase(label))
+        .map(
+            event ->
+                new LabelEvent(
+                    event.path("id").asLong(),
+                    event.path("actor").path("login").asText(""),
+                    Instant.parse(event.path("created_at").asText())))
+        .max(Comparator.comparing(LabelEvent::time).thenComparingLong(LabelEvent::id));
   }
 
-  /** The commits that a pull request adds to its base, the oldest first. */
+  /** The commits that a pull request adds to its base, oldest first; at most 250. */
   List<String> commits(long pullRequest) throws GitHubException, InterruptedException {
-    return list("/pulls/" + pullRequest + "/commits?").stream()
+    return connection.list("/pulls/" + pullRequest + "/commits", "").stream()
         .map(commit -> commit.path("sha").asText())
         .toList();
   }
 
-  private List<JsonNode> list(String path) throws GitHubException, InterruptedException {
-    List<JsonNode> all = new ArrayList<>();
-    for (int page = 1; page <= MOST_PAGES; page++) {
-      JsonNode some = call("GET", path + "&per_page=" + PAGE + "&page=" + page, "");
-      if (!some.isArray()) {
-        throw new GitHubException("GitHub answers to GET " + base + path + " with no list", false);
-      }
-      some.forEach(all::add);
-      if (some.size() < PAGE) {
-        break;
-      }
-    }
-    return all;
+  /** The heads of the branches whose names start with a prefix. */
+  List<String> branchHeads(String prefix) throws GitHubException, InterruptedException {
+    return connection.list("/git/matching-refs/heads/" + prefix, "").stream()
+        .map(ref -> ref.path("object").path("sha").asText())
+        .toList();
   }
 
-  private void post(String path, JsonNode body) throws GitHubException, InterruptedException {
-    call("POST", path, body.toString());
-  }
-
-  private JsonNode call(String method, String path, String body)
+  /** The check runs of a commit with one name, without those that were run again. */
+  List<CheckRun> checkRuns(String commit, String name)
       throws GitHubException, InterruptedException {
-    HttpRequest request =
-        HttpRequest.newBuilder(URI.create(base + path))
-            .timeout(LIMIT)
-            .header("Accept", "application/vnd.github+json")
-            .header("Authorization", "Bearer " + token)
-            .header("Content-Type", "application/json")
-            .header("User-Agent", "byssus")
-            .method(method, HttpRequest.BodyPublishers.ofString(body))
-            .build();
+    return connection
+        .list("/commits/" + commit + "/check-runs?check_name=" + encode(name), "/check_runs")
+        .stream()
+        .map(
+            run ->
+                new CheckRun(
+                    run.path("id").asLong(),
+                    run.path("conclusion").asText(""),
+                    run.path("html_url").asText("")))
+        .toList();
+  }
+
+  private Optional<JsonNode> find(String path) throws GitHubException, InterruptedException {
     try {
-      HttpResponse<String> answer = http.send(request, BodyHandlers.ofString());
-      if (answer.statusCode() / 100 != 2) {
-        throw new GitHubException(
-            "GitHub answers "
-                + answer.statusCode()
-                + " to "
-                + method
-                + " "
-                + request.uri().getPath()
-                + ": "
-                + message(answer.body()),
-            LASTING.contains(answer.statusCode()));
+      return Optional.of(connection.call("GET", path, ""));
+    } catch (GitHubException e) {
+      if (e.kind() != Kind.NOT_FOUND) {
+        throw e;
       }
-      return JSON.readTree(answer.body());
-    } catch (IOException e) {
-      throw new GitHubException("GitHub cannot be reached at " + base + ": " + e.getMessage(), e);
+      // Fails if the 404 means that the token has no access to the repository.
+      repositoryName();
+      return Optional.empty();
     }
   }
 
-  private static String message(String body) {
-    try {
-      return JSON.readTree(body).path("message").asText("no reason is given");
-    } catch (IOException e) {
-      return "no reason is given";
-    }
+  private void write(String method, String path, JsonNode body)
+      throws GitHubException, InterruptedException {
+    connection.call(method, path, body.toString());
+  }
+
+  private static ObjectNode object() {
+    return JsonNodeFactory.instance.objectNode();
+  }
+
+  private static String encode(String text) {
+    return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
   }
 }

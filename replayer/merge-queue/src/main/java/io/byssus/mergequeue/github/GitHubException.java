@@ -1,25 +1,34 @@
 package io.byssus.mergequeue.github;
 
-/** GitHub did not do what it was asked for. */
+/** A request to GitHub failed, or was not sent because of a rate limit. */
 final class GitHubException extends Exception {
   private static final long serialVersionUID = 1L;
 
-  private final boolean lasting;
+  /** What a retry of the request can achieve. */
+  enum Kind {
+    /** The request may succeed later. */
+    TEMPORARY,
+    /** The resource does not exist, or the token has no access to it; GitHub does not say which. */
+    NOT_FOUND,
+    /** GitHub will never accept the request. */
+    REJECTED,
+    /** The request must wait for a rate limit. */
+    RATE_LIMITED
+  }
 
-  /**
-   * @param lasting whether the same call will never succeed: what it is about is gone, or locked
-   */
-  GitHubException(String message, boolean lasting) {
+  private final Kind kind;
+
+  GitHubException(Kind kind, String message) {
     super(message);
-    this.lasting = lasting;
+    this.kind = kind;
   }
 
   GitHubException(String message, Throwable cause) {
-    super(message, cause);
-    this.lasting = false;
+    super(message + ": " + cause, cause);
+    this.kind = Kind.TEMPORARY;
   }
 
-  boolean isLasting() {
-    return lasting;
+  Kind kind() {
+    return kind;
   }
 }

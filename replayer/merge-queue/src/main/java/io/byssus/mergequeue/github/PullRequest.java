@@ -4,20 +4,19 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
- * A pull request, as GitHub describes it.
+ * A pull request at one moment, from the API or from a webhook.
  *
- * @param number its number
  * @param commit its head
  * @param base the branch into which it is to be merged
- * @param title its title
- * @param author who has made it
- * @param labels the names of its labels
- * @param updated when something happened to it the last time: new commits, labels, comments
+ * @param updated the time of the latest activity, such as a push, a label or a comment
  */
 record PullRequest(
     long number,
+    boolean open,
+    boolean draft,
     String commit,
     String base,
     String title,
@@ -28,17 +27,37 @@ record PullRequest(
     labels = List.copyOf(labels);
   }
 
-  /** Reads what webhooks and the API have in common. */
   static PullRequest read(JsonNode request) {
     List<String> labels = new ArrayList<>();
     request.path("labels").forEach(label -> labels.add(label.path("name").asText()));
     return new PullRequest(
         request.path("number").asLong(),
+        request.path("state").asText().equals("open"),
+        request.path("draft").asBoolean(),
         request.path("head").path("sha").asText(),
         request.path("base").path("ref").asText(),
         request.path("title").asText(),
         request.path("user").path("login").asText(),
         labels,
         Instant.parse(request.path("updated_at").asText("1970-01-01T00:00:00Z")));
+  }
+
+  /** GitHub compares the names of labels without regard to case. */
+  boolean hasLabel(String label) {
+    return labels.stream().anyMatch(label::equalsIgnoreCase);
+  }
+
+  /** Why this pull request must not be in the queue of a branch; empty if it may. */
+  Optional<String> objection(String label, String branch) {
+    if (!open) {
+      return Optional.of("the pull request was closed");
+    } else if (!hasLabel(label)) {
+      return Optional.of("the label '" + label + "' was removed");
+    } else if (draft) {
+      return Optional.of("the pull request is a draft");
+    } else if (!base.equals(branch)) {
+      return Optional.of("the base branch is " + base + ", and the queue lands on " + branch);
+    }
+    return Optional.empty();
   }
 }

@@ -1,169 +1,198 @@
 package io.byssus.mergequeue.github;
 
-import io.byssus.client.ByssusClient;
-import io.byssus.client.Key;
+import io.byssus.client.ByssusClientException;
 import io.byssus.client.MergeQueueClient;
-import io.byssus.client.Namespace;
-import io.byssus.client.WriteOptions;
 import io.byssus.client.mergequeue.ChangeState;
 import io.byssus.client.mergequeue.QueueStatus;
 import io.byssus.client.mergequeue.QueuedChange;
-import io.byssus.clustermap.Backoff;
 import io.byssus.mergequeue.github.GitHubApi.State;
-import io.byssus.mergequeue.worker.CheckMemory;
-import io.byssus.proto.mergequeue.v1.GetQueueRequest;
+import io.byssus.mergequeue.github.GitHubException.Kind;
 import io.byssus.proto.mergequeue.v1.MergeMethod;
-import io.byssus.proto.mergequeue.v1.MergeQueueServiceGrpc;
-import java.time.Duration;
+import io.byssus.runtime.ServiceLoop;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Shows on pull requests how their changes stand. Where GitHub does not take one report, the others
- * go on, and that one is tried again later. That an end was reported is kept in the store.
+ * Reports changes on their pull requests: a pending status when a change is enqueued, and a final
+ * status and a comment when it ends. The status omits the position in the queue, because GitHub
+ * allows only 500 writes an hour.
  */
-final class PullRequestReports {
-  private static final long AGAIN_NANOS = TimeUnit.SECONDS.toNanos(30);
-  private static final Duration FIRST_REST = Duration.ofSeconds(10);
-  private static final Duration LONGEST_REST = Duration.ofMinutes(30);
-
+final class PullRequestReports implements AutoCloseable {
   private final MergeQueueClient queue;
-  private final Namespace reported;
   private final GitHubApi github;
-  private final String source;
+  private final BridgeStore store;
+  private final PullRequestBridge.Settings settings;
+  private final Retries<Report> retries;
   private final Consumer<String> log;
-  private final Map<Long, Shown> shown = new HashMap<>();
-  private final Map<Long, Rest> resting = new HashMap<>();
+  private final ServiceLoop loop = ServiceLoop.named("github-reports").build(this::follow);
 
-  private record Shown(String text, long at) {}
+  /** The finished steps of each report, which a retry does not repeat. */
+  private final Map<Report, Set<Step>> finished = new HashMap<>();
 
-  private record Rest(Backoff backoff, long until) {}
-
-  private interface Call {
-    void run() throws GitHubException, InterruptedException;
+  private record Report(long change, ChangeState state) {
+    static Report of(QueuedChange change) {
+      return new Report(change.number(), change.state());
+    }
   }
 
-  /**
-   * @param source how the sources of the pull requests' changes begin; their numbers follow
-   */
+  private enum Step {
+    STATUS,
+    CLOSE,
+    COMMENT,
+    ALL
+  }
+
   PullRequestReports(
-      ByssusClient client, String queue, GitHubApi github, String source, Consumer<String> log) {
-    this.queue = client.mergeQueue(queue);
-    this.reported = client.namespace(CheckMemory.namespace(queue));
+      MergeQueueClient queue,
+      GitHubApi github,
+      BridgeStore store,
+      PullRequestBridge.Settings settings,
+      Consumer<String> log) {
+    this.queue = queue;
     this.github = github;
-    this.source = source;
+    this.store = store;
+    this.settings = settings;
+    this.retries = new Retries<>(settings.timing().retryDelay(), log);
     this.log = log;
   }
 
-  /** Reports what has changed. */
-  void report(QueueStatus status) throws InterruptedException {
-    List<QueuedChange> changes =
-        Stream.concat(status.waiting().stream(), status.ended().stream())
-            .filter(change -> change.source().startsWith(source))
-            .toList();
-    Set<Long> numbers = new HashSet<>();
-    for (QueuedChange change : changes) {
-      numbers.add(change.number());
-      Rest rest = resting.get(change.number());
-      if (rest == null || System.nanoTime() - rest.until() > 0) {
-        report(change);
-      }
-    }
-    shown.keySet().retainAll(numbers);
-    resting.keySet().retainAll(numbers);
+  void start() {
+    loop.start();
   }
 
-  private void report(QueuedChange change) throws InterruptedException {
+  private void follow() throws InterruptedException {
     try {
-      if (change.state() == ChangeState.WAITING) {
-        show(change);
-      } else {
-        end(change);
+      for (QueueStatus status = queue.status(); loop.isOpen(); status = queue.await(status)) {
+        report(status);
       }
-      resting.remove(change.number());
-    } catch (GitHubException e) {
+    } catch (ByssusClientException e) {
       log.accept(e.getMessage());
-      Rest before = resting.get(change.number());
-      Backoff backoff = before == null ? new Backoff(FIRST_REST, LONGEST_REST) : before.backoff();
-      resting.put(change.number(), new Rest(backoff, System.nanoTime() + backoff.nextNanos()));
+      loop.pause(settings.timing().retryDelay());
     }
   }
 
-  /** What GitHub will never take is left out: the pull request may be gone, or locked. */
-  private void attempt(Call call) throws GitHubException, InterruptedException {
+  /** Reports ended changes first, in case the writes run out. */
+  private void report(QueueStatus status) throws InterruptedException {
+    List<QueuedChange> changes =
+        Stream.concat(status.ended().stream(), status.waiting().stream())
+            .filter(change -> settings.pullRequestOf(change).isPresent())
+            .toList();
+    Set<Report> listed = changes.stream().map(Report::of).collect(Collectors.toSet());
+    finished.keySet().retainAll(listed);
+    retries.retain(listed);
+    Map<String, Long> latest =
+        changes.stream()
+            .collect(Collectors.toMap(QueuedChange::commit, QueuedChange::number, Math::max));
+    for (QueuedChange change : changes) {
+      boolean ownsStatus = latest.get(change.commit()) == change.number();
+      if (loop.isOpen() && !steps(change).contains(Step.ALL)) {
+        retries.attempt(Report.of(change), () -> report(change, ownsStatus));
+      }
+    }
+  }
+
+  /**
+   * @param ownsStatus false if the commit was enqueued again, so that its status is a later
+   *     change's
+   */
+  private void report(QueuedChange change, boolean ownsStatus)
+      throws GitHubException, InterruptedException {
+    if (change.state() == ChangeState.WAITING) {
+      setStatus(change, State.PENDING, "in the queue as change #" + change.number());
+    } else if (!store.isReported(change)) {
+      long pullRequest = settings.pullRequestOf(change).orElseThrow();
+      boolean landed = change.state() == ChangeState.LANDED;
+      String reason =
+          change.state() == ChangeState.WITHDRAWN
+              ? store.withdrawalReason(change).orElse(change.reason())
+              : change.reason();
+      String text = landed ? "landed as " + change.landedAs() : "not landed: " + reason;
+      if (ownsStatus) {
+        setStatus(change, landed ? State.SUCCESS : State.FAILURE, text);
+      }
+      if (landed) {
+        once(change, Step.CLOSE, () -> closeIfRewritten(pullRequest, change));
+      }
+      once(change, Step.COMMENT, () -> github.comment(pullRequest, comment(change, reason)));
+      store.markReported(change, text);
+    }
+    steps(change).add(Step.ALL);
+  }
+
+  private void setStatus(QueuedChange change, State state, String text)
+      throws GitHubException, InterruptedException {
+    once(
+        change,
+        Step.STATUS,
+        () -> github.setStatus(change.commit(), "merge queue " + queue.name(), state, text));
+  }
+
+  /**
+   * GitHub closes a pull request by itself only if its head is on the branch. One that has commits
+   * which did not land stays open.
+   */
+  private void closeIfRewritten(long pullRequest, QueuedChange change)
+      throws GitHubException, InterruptedException {
+    if (PullRequestBridge.queueSettings(queue).getMethod() != MergeMethod.MERGE
+        && github
+            .pullRequest(pullRequest)
+            .filter(request -> request.open() && request.commit().equals(change.commit()))
+            .isPresent()) {
+      github.close(pullRequest);
+    }
+  }
+
+  private void once(QueuedChange change, Step step, Retries.Task task)
+      throws GitHubException, InterruptedException {
+    if (steps(change).contains(step)) {
+      return;
+    }
     try {
-      call.run();
+      task.run();
     } catch (GitHubException e) {
-      if (!e.isLasting()) {
+      long pullRequest = settings.pullRequestOf(change).orElseThrow();
+      boolean deleted = e.kind() == Kind.NOT_FOUND && github.pullRequest(pullRequest).isEmpty();
+      if (e.kind() != Kind.REJECTED && !deleted) {
         throw e;
       }
       log.accept(e.getMessage());
     }
+    steps(change).add(step);
   }
 
-  private void show(QueuedChange change) throws GitHubException, InterruptedException {
-    String text = "waits for " + change.reason();
-    Shown last = shown.get(change.number());
-    if (last == null
-        || (!last.text().equals(text) && System.nanoTime() - last.at() > AGAIN_NANOS)) {
-      attempt(() -> github.setStatus(change.commit(), context(), State.PENDING, text));
-      shown.put(change.number(), new Shown(text, System.nanoTime()));
-    }
+  private Set<Step> steps(QueuedChange change) {
+    return finished.computeIfAbsent(Report.of(change), report -> new HashSet<>());
   }
 
-  private String context() {
-    return "merge queue " + queue.name();
-  }
-
-  /** Once for each end: a change that has landed may be dropped later. */
-  private void end(QueuedChange change) throws GitHubException, InterruptedException {
-    String end = change.state().name();
-    Key key = Key.of("github/" + change.number(), end);
-    if (shown.getOrDefault(change.number(), new Shown("", 0)).text().equals(end)) {
-      return;
-    }
-    if (reported.get(key).isEmpty()) {
-      long pullRequest = Long.parseLong(change.source().substring(source.length()));
-      boolean landed = change.state() == ChangeState.LANDED;
-      String text = landed ? "landed as " + change.landedAs() : "not landed: " + change.reason();
-      State state = landed ? State.SUCCESS : State.FAILURE;
-      attempt(() -> github.setStatus(change.commit(), context(), state, text));
-      if (landed && !isMerged()) {
-        attempt(() -> github.close(pullRequest));
-      }
-      attempt(() -> github.comment(pullRequest, comment(change)));
-      // For as long as the queue: it may list the change for years.
-      reported.put(key, text, WriteOptions.defaults().withoutExpiry());
-    }
-    shown.put(change.number(), new Shown(end, 0));
-  }
-
-  /** GitHub itself sees that the commits of a pull request are on the branch, and closes it. */
-  private boolean isMerged() {
-    return queue
-            .call(
-                MergeQueueServiceGrpc.getGetQueueMethod(),
-                GetQueueRequest.newBuilder().setQueue(queue.name()).build())
-            .getSettings()
-            .getMethod()
-        == MergeMethod.MERGE;
-  }
-
-  private static String comment(QueuedChange change) {
+  private static String comment(QueuedChange change, String reason) {
     if (change.state() == ChangeState.LANDED) {
       return "Landed as " + change.landedAs() + ".";
     }
-    return (change.state() == ChangeState.DROPPED
-            ? "This had landed, and is gone."
-            : "This did not land.")
-        + " The reason:\n\n```\n"
-        + change.reason().replace("```", "'''")
-        + "\n```\n\nRemove the label and add it again to try once more.";
+    return """
+    Change `#%d` %s:
+
+    ```
+    %s
+    ```
+
+    To try again, remove the label and add it again.\
+    """
+        .formatted(
+            change.number(),
+            change.state() == ChangeState.DROPPED
+                ? "had landed, but is no longer on the branch"
+                : "did not land",
+            reason.replace("```", "'''"));
+  }
+
+  @Override
+  public void close() {
+    loop.close();
   }
 }

@@ -2,7 +2,9 @@ package io.byssus.mergequeue.github;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.byssus.mergequeue.state.ChangeFields;
 import java.io.IOException;
+import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
@@ -11,17 +13,23 @@ import java.util.Optional;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
-/**
- * What GitHub reports of a pull request.
- *
- * @param action what happened, such as {@code labeled}
- * @param label the label that it is about; empty: none
- * @param repository as in {@code owner/name}
- * @param request the pull request when that happened
- */
-record Webhook(String action, String label, String repository, PullRequest request) {
-  private static final JsonMapper JSON = new JsonMapper();
-  private static final String ALGORITHM = "HmacSHA256";
+/** A webhook delivery that may concern the queue. */
+sealed interface Webhook {
+  /** The repository, as {@code owner/name}. */
+  String repository();
+
+  /**
+   * A change to a pull request.
+   *
+   * @param sender the user who made the change
+   * @param addedLabel the label that was added; empty for other changes
+   * @param request the pull request after the change
+   */
+  record OfPullRequest(String repository, String sender, String addedLabel, PullRequest request)
+      implements Webhook {}
+
+  /** A completed check run. */
+  record OfCheckRun(String repository, String commit, String name) implements Webhook {}
 
   /**
    * Whether a body was sent by somebody who knows the secret.
@@ -30,8 +38,8 @@ record Webhook(String action, String label, String repository, PullRequest reque
    */
   static boolean isSigned(byte[] body, String signature, String secret) {
     try {
-      Mac mac = Mac.getInstance(ALGORITHM);
-      mac.init(new SecretKeySpec(secret.getBytes(StandardCharsets.UTF_8), ALGORITHM));
+      Mac mac = Mac.getInstance("HmacSHA256");
+      mac.init(new SecretKeySpec(secret.getBytes(StandardCharsets.UTF_8), "HmacSHA256"));
       String expected = "sha256=" + HexFormat.of().formatHex(mac.doFinal(body));
       // Takes as long for every wrong one.
       return signature != null
@@ -39,26 +47,37 @@ record Webhook(String action, String label, String repository, PullRequest reque
               expected.getBytes(StandardCharsets.UTF_8),
               signature.getBytes(StandardCharsets.UTF_8));
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every Java has " + ALGORITHM, e);
+      throw new IllegalStateException("every Java has HmacSHA256", e);
     }
   }
 
-  /** Reads the body of an event {@code pull_request}; empty: it is none. */
-  static Optional<Webhook> read(byte[] body) {
-    try {
-      JsonNode event = JSON.readTree(body);
-      JsonNode request = event.path("pull_request");
-      if (!request.path("head").path("sha").isTextual()) {
-        return Optional.empty();
-      }
-      return Optional.of(
-          new Webhook(
-              event.path("action").asText(),
-              event.path("label").path("name").asText(),
-              event.path("repository").path("full_name").asText(),
-              PullRequest.read(request)));
-    } catch (IOException e) {
-      return Optional.empty();
+  /**
+   * Reads a delivery in either of GitHub's content types; empty if it is of no interest.
+   *
+   * @param type the header {@code X-GitHub-Event}
+   * @throws IOException if the body is not JSON
+   */
+  static Optional<Webhook> read(String type, byte[] body) throws IOException {
+    String text = new String(body, StandardCharsets.UTF_8);
+    if (text.startsWith("payload=")) {
+      text = URLDecoder.decode(text.substring("payload=".length()), StandardCharsets.UTF_8);
     }
+    JsonNode event = JsonMapper.builder().build().readTree(text);
+    String repository = event.path("repository").path("full_name").asText();
+    String action = event.path("action").asText();
+    if ("pull_request".equals(type) && event.has("pull_request")) {
+      return Optional.of(
+          new OfPullRequest(
+              repository,
+              event.path("sender").path("login").asText(),
+              action.equals("labeled") ? event.path("label").path("name").asText() : "",
+              PullRequest.read(event.path("pull_request"))));
+    }
+    JsonNode run = event.path("check_run");
+    String commit = run.path("head_sha").asText();
+    if ("check_run".equals(type) && action.equals("completed") && ChangeFields.isCommit(commit)) {
+      return Optional.of(new OfCheckRun(repository, commit, run.path("name").asText()));
+    }
+    return Optional.empty();
   }
 }

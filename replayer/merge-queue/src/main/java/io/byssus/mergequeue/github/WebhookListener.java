@@ -6,8 +6,10 @@ import io.byssus.clustermap.Threads;
 import io.byssus.runtime.config.HostPort;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.time.DateTimeException;
+import java.util.Optional;
 import java.util.concurrent.ExecutorService;
-import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /** Takes webhooks over HTTP. Whose signature is wrong is refused before anything is read of it. */
 final class WebhookListener implements AutoCloseable {
@@ -17,27 +19,26 @@ final class WebhookListener implements AutoCloseable {
   private final HttpServer server;
   private final ExecutorService threads = Threads.pool("webhooks", THREADS);
   private final String secret;
-  private final Consumer<Webhook> pullRequests;
+  private final Predicate<Webhook> receiver;
 
-  private WebhookListener(HttpServer server, String secret, Consumer<Webhook> pullRequests) {
+  private WebhookListener(HttpServer server, String secret, Predicate<Webhook> receiver) {
     this.server = server;
     this.secret = secret;
-    this.pullRequests = pullRequests;
+    this.receiver = receiver;
   }
 
   /**
    * Listens.
    *
    * @param secret with which GitHub signs
-   * @param pullRequests is given every event of a pull request. Where it throws, GitHub shows the
-   *     delivery as failed, and it can be sent again there
+   * @param receiver returns false if it cannot accept a webhook now
    */
-  static WebhookListener start(HostPort listen, String secret, Consumer<Webhook> pullRequests)
+  static WebhookListener start(HostPort listen, String secret, Predicate<Webhook> receiver)
       throws IOException {
     // A slow sender must not keep a thread for ever.
     System.setProperty("sun.net.httpserver.maxReqTime", "30");
     HttpServer server = HttpServer.create(listen.toSocketAddress(), 0);
-    var listener = new WebhookListener(server, secret, pullRequests);
+    var listener = new WebhookListener(server, secret, receiver);
     server.setExecutor(listener.threads);
     server.createContext("/", listener::handle);
     server.start();
@@ -64,15 +65,18 @@ final class WebhookListener implements AutoCloseable {
         answer(exchange, 401, "the signature is missing or wrong: compare the secrets");
         return;
       }
-      if ("pull_request".equals(exchange.getRequestHeaders().getFirst("X-GitHub-Event"))) {
-        try {
-          Webhook.read(body).ifPresent(pullRequests);
-        } catch (RuntimeException e) {
-          answer(exchange, 503, String.valueOf(e.getMessage()));
-          return;
-        }
+      Optional<Webhook> webhook;
+      try {
+        webhook = Webhook.read(exchange.getRequestHeaders().getFirst("X-GitHub-Event"), body);
+      } catch (IOException | IllegalArgumentException | DateTimeException e) {
+        answer(exchange, 400, "the body is not a GitHub webhook in JSON");
+        return;
       }
-      answer(exchange, 200, "ok");
+      if (webhook.isEmpty() || receiver.test(webhook.get())) {
+        answer(exchange, 200, "ok");
+      } else {
+        answer(exchange, 503, "too many webhooks are pending; the next poll will find this event");
+      }
     }
   }
 
