@@ -1,25 +1,36 @@
 package io.byssus.expressions;
 
+import com.google.protobuf.NullValue;
 import dev.cel.bundle.Cel;
 import dev.cel.bundle.CelBuilder;
 import dev.cel.bundle.CelFactory;
 import dev.cel.common.CelAbstractSyntaxTree;
+import dev.cel.common.CelErrorCode;
+import dev.cel.common.CelOptions;
 import dev.cel.common.CelValidationException;
+import dev.cel.common.ast.CelExpr;
+import dev.cel.common.ast.CelExpr.ExprKind.Kind;
 import dev.cel.common.types.CelType;
 import dev.cel.common.types.ListType;
 import dev.cel.common.types.MapType;
 import dev.cel.common.types.SimpleType;
+import dev.cel.extensions.CelExtensions;
 import dev.cel.parser.CelStandardMacro;
 import dev.cel.runtime.CelEvaluationException;
-import dev.cel.runtime.Program;
+import dev.cel.runtime.CelRuntime;
+import dev.cel.runtime.CelVariableResolver;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 
 /**
- * An expression in CEL, such as {@code event.response == 200}. Beside what CEL has, {@code sum}
- * adds the numbers of a list; see {@link ExactSum}. Thread-safe.
+ * An expression in CEL, such as {@code event.response == 200}, with CEL's string and optional
+ * extensions, {@link ExactSum}, one kind of number ({@link JsonNumbers}) and a cost limit ({@link
+ * CostModel}). Thread-safe.
  */
 public final class CelExpression {
   /** The variable that holds the event, where an expression is about one. */
@@ -27,6 +38,21 @@ public final class CelExpression {
 
   /** The variable that holds a list of events, where others are joined to it. */
   public static final String JOINED = "joined";
+
+  /** The variable that holds the key, headers, timestamp and position of an event's record. */
+  public static final String KAFKA = "kafka";
+
+  /** The variable that holds the name of the topic or signal that an event comes from. */
+  public static final String SOURCE = "source";
+
+  /** The variables of an expression over an event that has just been read. */
+  public static final List<String> EVENT_VARIABLES = List.of(EVENT, KAFKA, SOURCE);
+
+  /** The cost limit of one evaluation. */
+  private static final long MAX_STEPS = 2_000_000;
+
+  /** By their variables, of which the product has a few combinations. */
+  private static final Map<List<String>, Cel> ENVIRONMENTS = new ConcurrentHashMap<>();
 
   /** An equals sign alone, outside of texts. */
   private static final Pattern ASSIGNMENT =
@@ -37,37 +63,83 @@ public final class CelExpression {
 
   private final String text;
   private final CelAbstractSyntaxTree syntax;
-  private final Program program;
+  private final CelRuntime.Program program;
+  private final CostModel cost;
+
+  /** The variable and its fields, if the expression is only that, as in {@code event.user}. */
+  private final List<String> path;
 
   /**
-   * Compiles an expression.
+   * Compiles an expression. Fields of an event have no declared type, so their quotient keeps its
+   * fraction; the quotient of a row's integer columns is truncated.
    *
    * @param variables what it may name
-   * @throws IllegalArgumentException where it is none; says why
+   * @throws IllegalArgumentException if it is invalid; says why
    */
   public CelExpression(String text, List<String> variables) {
+    this(text, variables, !variables.contains(EVENT));
+  }
+
+  /** An expression over {@link #EVENT_VARIABLES}. */
+  public CelExpression(String text) {
+    this(text, EVENT_VARIABLES);
+  }
+
+  private CelExpression(String text, List<String> variables, boolean truncates) {
     this.text = text;
-    CelBuilder cel =
-        CelFactory.legacyCelBuilder()
-            .setStandardMacros(CelStandardMacro.STANDARD_MACROS)
-            .addFunctionDeclarations(ExactSum.DECLARATION)
-            .addFunctionBindings(ExactSum.BINDING);
-    variables.forEach(
-        variable ->
-            cel.addVar(variable, variable.equals(JOINED) ? ListType.create(FIELDS) : FIELDS));
-    Cel built = cel.build();
+    Cel cel = ENVIRONMENTS.computeIfAbsent(variables, CelExpression::environment);
     try {
-      syntax = built.compile(text).getAst();
-      program = built.createProgram(syntax);
+      syntax = NumberOverloads.rewrite(cel.compile(text).getAst(), truncates);
+      program = cel.createProgram(syntax);
     } catch (CelValidationException | CelEvaluationException e) {
       String hint = ASSIGNMENT.matcher(text).find() ? "; two values are compared by ==" : "";
       throw new IllegalArgumentException(reason(e) + hint, e);
     }
+    cost = new CostModel(syntax);
+    path = path(syntax.getExpr());
   }
 
-  /** An expression over the event alone. */
-  public CelExpression(String text) {
-    this(text, List.of(EVENT));
+  /**
+   * An expression over {@link #EVENT_VARIABLES} for a part of a key, such as a user or a time. Keys
+   * hold no fractions, so the quotient of integers is truncated.
+   */
+  public static CelExpression forKey(String text) {
+    return new CelExpression(text, EVENT_VARIABLES, true);
+  }
+
+  private static Cel environment(List<String> variables) {
+    CelBuilder cel =
+        NumberOverloads.addTo(CelFactory.legacyCelBuilder())
+            .setOptions(CelOptions.current().enableHeterogeneousNumericComparisons(true).build())
+            .setStandardMacros(CelStandardMacro.STANDARD_MACROS)
+            .addCompilerLibraries(CelExtensions.strings(), CelExtensions.optional())
+            .addRuntimeLibraries(CelExtensions.strings(), CelExtensions.optional())
+            .addFunctionDeclarations(ExactSum.DECLARATION)
+            .addFunctionBindings(ExactSum.BINDING);
+    for (String variable : variables) {
+      cel.addVar(
+          variable,
+          switch (variable) {
+            case JOINED -> ListType.create(FIELDS);
+            case SOURCE -> SimpleType.STRING;
+            default -> FIELDS;
+          });
+    }
+    return cel.build();
+  }
+
+  /** Empty unless the expression only selects fields of a variable. */
+  private static List<String> path(CelExpr expression) {
+    Deque<String> names = new ArrayDeque<>();
+    CelExpr at = expression;
+    for (; at.getKind() == Kind.SELECT && !at.select().testOnly(); at = at.select().operand()) {
+      names.addFirst(at.select().field());
+    }
+    if (at.getKind() != Kind.IDENT) {
+      return List.of();
+    }
+    names.addFirst(at.ident().name());
+    return List.copyOf(names);
   }
 
   /** What is wrong with a text; empty: it is an expression. */
@@ -90,25 +162,73 @@ public final class CelExpression {
   }
 
   /**
-   * What it comes to.
+   * Evaluates it. An optional result is unwrapped; an empty one is null.
    *
-   * @throws IllegalArgumentException where it comes to nothing, such as where a field is missing
+   * @throws MissingFieldException if it reads a field that is absent
+   * @throws CostLimitException if it takes more than two million steps
+   * @throws IllegalArgumentException if it fails otherwise
    */
   public Object evaluate(Map<String, ?> variables) {
+    Object selected = select(variables);
+    return selected != null ? selected : interpret(variables, new CostBudget(MAX_STEPS));
+  }
+
+  /** As {@link #evaluate}, but empty if it reads a field that is absent. */
+  public Optional<Object> evaluateIfPresent(Map<String, ?> variables) {
     try {
-      return program.eval(variables);
+      return Optional.of(evaluate(variables));
+    } catch (MissingFieldException absent) {
+      return Optional.empty();
+    }
+  }
+
+  /** The common case without the interpreter; null if the interpreter must decide. */
+  private Object select(Map<String, ?> variables) {
+    Object value = path.isEmpty() ? null : variables;
+    for (int i = 0; i < path.size(); i++) {
+      value = value instanceof Map<?, ?> fields ? fields.get(path.get(i)) : null;
+    }
+    return value;
+  }
+
+  private Object interpret(Map<String, ?> variables, CostBudget budget) {
+    CelVariableResolver resolver = name -> Optional.ofNullable(variables.get(name));
+    try {
+      Object value;
+      try {
+        value =
+            cost.isLinear() ? program.eval(resolver) : program.trace(resolver, cost.charge(budget));
+      } finally {
+        // The interpreter wraps the budget's exception, and "|| true" discards it.
+        budget.spend(0);
+      }
+      return value instanceof Optional<?> optional
+          ? optional.map(Object.class::cast).orElse(NullValue.NULL_VALUE)
+          : value;
+    } catch (CostLimitException e) {
+      throw new CostLimitException(text + ": " + e.getMessage());
     } catch (CelEvaluationException e) {
-      throw new IllegalArgumentException(text + ": " + reason(e), e);
+      throw e.getErrorCode() == CelErrorCode.ATTRIBUTE_NOT_FOUND
+          ? new MissingFieldException(text + ": " + reason(e), e)
+          : new IllegalArgumentException(text + ": " + reason(e), e);
     }
   }
 
   /**
    * Whether it holds.
    *
-   * @throws IllegalArgumentException where it comes to something else than true or false
+   * @throws IllegalArgumentException as {@link #evaluate}, or if the result is not a boolean
    */
   public boolean holds(Map<String, ?> variables) {
-    Object value = evaluate(variables);
+    return condition(evaluate(variables));
+  }
+
+  /** As {@link #holds(Map)}, with a cost limit that many evaluations share. */
+  public boolean holds(Map<String, ?> variables, CostBudget budget) {
+    return condition(interpret(variables, budget));
+  }
+
+  private boolean condition(Object value) {
     if (value instanceof Boolean holds) {
       return holds;
     }
@@ -118,6 +238,13 @@ public final class CelExpression {
   /** Without the drawing of the place, which has lines of its own. */
   private static String reason(Exception e) {
     String first = String.valueOf(e.getMessage()).lines().findFirst().orElse("");
-    return first.replaceFirst("^(ERROR: <input>:1:|evaluation error at <input>:)", "character ");
+    if (first.contains("Function '") && e.getCause() instanceof IllegalArgumentException cause) {
+      return cause.getMessage();
+    }
+    return first
+        .replaceFirst("^(ERROR: <input>:1:|evaluation error at <input>:)", "character ")
+        .replaceFirst(
+            "No matching overload for function '_?@?(.+?)_?'.*",
+            "the operands of $1 have types that it does not take");
   }
 }

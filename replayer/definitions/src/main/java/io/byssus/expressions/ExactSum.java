@@ -14,6 +14,7 @@ import java.util.List;
  */
 final class ExactSum {
   private static final String OVERLOAD = "sum_list";
+  private static final int MAX_SCALE = 1_000;
 
   static final CelFunctionDecl DECLARATION =
       CelFunctionDecl.newFunctionDeclaration(
@@ -32,7 +33,11 @@ final class ExactSum {
     boolean floating = false;
     for (Object number : numbers) {
       if (number instanceof Number || number instanceof String) {
-        sum = sum.add(new BigDecimal(number.toString()));
+        var term = new BigDecimal(number.toString());
+        if (Math.abs((long) term.scale()) > MAX_SCALE) {
+          throw new IllegalArgumentException("sum: the exponent of " + number + " exceeds 1000");
+        }
+        sum = sum.add(term);
         exact |= number instanceof String;
         floating |= number instanceof Double;
       }
@@ -40,6 +45,6 @@ final class ExactSum {
     if (floating) {
       return sum.doubleValue();
     }
-    return exact ? (Object) sum.toPlainString() : (Object) sum.longValueExact();
+    return exact ? (Object) sum.toPlainString() : JsonNumbers.narrow(sum.toBigIntegerExact());
   }
 }

@@ -89,6 +89,10 @@ final class FieldCheck {
           text(call.args().get(1))
               .map(name -> field(arguments.get(0), name, problems))
               .orElse(item(arguments.get(0)));
+      case "_?._", "_[?_]" -> {
+        text(call.args().get(1)).ifPresent(name -> field(arguments.get(0), name, expected));
+        yield ValueShape.ANY;
+      }
       case "@in" -> {
         text(call.args().get(0)).ifPresent(name -> field(arguments.get(1), name, expected));
         operands(call, List.of(arguments.get(0), item(arguments.get(1))));
@@ -117,7 +121,8 @@ final class FieldCheck {
   private ValueShape operands(CelCall call, List<ValueShape> both) {
     if (both.get(0) instanceof Scalar left
         && both.get(1) instanceof Scalar right
-        && left != right) {
+        && left != right
+        && !(left.isNumber() && right.isNumber())) {
       problems.add(
           left
               + " "

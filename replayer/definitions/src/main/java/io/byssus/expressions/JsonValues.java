@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import com.google.common.primitives.UnsignedLong;
 import com.google.protobuf.NullValue;
 import com.google.protobuf.Timestamp;
 import java.io.ByteArrayOutputStream;
@@ -18,10 +19,11 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
- * JSON as the values that CEL computes with: maps, lists, texts, {@code Long}, {@code Double},
- * {@code Boolean} and {@link NullValue}.
+ * JSON as the values that CEL computes with: maps, lists, texts, {@link JsonNumbers}, {@code
+ * Boolean} and {@link NullValue}.
  */
 public final class JsonValues {
   private static final JsonFactory JSON = new JsonFactory();
@@ -59,6 +61,27 @@ public final class JsonValues {
     return readObject(json, 0);
   }
 
+  /**
+   * Reads any JSON value.
+   *
+   * @throws IllegalArgumentException if it is none
+   */
+  public static Object read(byte[] json) {
+    try (JsonParser parser = JSON.createParser(json)) {
+      if (parser.nextToken() == null) {
+        throw new IllegalArgumentException("it is no JSON: it is empty");
+      }
+      return value(parser, 0);
+    } catch (IOException e) {
+      throw invalid(e);
+    }
+  }
+
+  private static IllegalArgumentException invalid(IOException e) {
+    String message = String.valueOf(e.getMessage());
+    return new IllegalArgumentException("it is no JSON: " + message.lines().findFirst().get(), e);
+  }
+
   private static Map<String, Object> readObject(byte[] json, int depth) {
     try (JsonParser parser = JSON.createParser(json)) {
       JsonToken first = parser.nextToken();
@@ -75,8 +98,7 @@ public final class JsonValues {
       }
       return object;
     } catch (IOException e) {
-      String message = String.valueOf(e.getMessage());
-      throw new IllegalArgumentException("it is no JSON: " + message.lines().findFirst().get(), e);
+      throw invalid(e);
     }
   }
 
@@ -104,9 +126,8 @@ public final class JsonValues {
         yield list;
       }
       case VALUE_NUMBER_INT ->
-          // CEL has no longer numbers.
-          parser.getNumberValue() instanceof BigInteger large
-              ? (Object) large.doubleValue()
+          parser.getNumberType() == JsonParser.NumberType.BIG_INTEGER
+              ? (Object) parser.getBigIntegerValue()
               : (Object) parser.getLongValue();
       case VALUE_NUMBER_FLOAT -> parser.getDoubleValue();
       case VALUE_TRUE -> true;
@@ -151,6 +172,14 @@ public final class JsonValues {
       json.writeEndArray();
     } else if (value instanceof String text) {
       json.writeString(text);
+    } else if (value instanceof Long number) {
+      json.writeNumber(number);
+    } else if (value instanceof BigInteger || value instanceof UnsignedLong) {
+      json.writeNumber(value.toString());
+    } else if (value instanceof BigDecimal whole && whole.scale() == 0) {
+      json.writeNumber(whole);
+    } else if (value instanceof Optional<?> optional) {
+      write(json, optional.orElse(null));
     } else if (value instanceof Double || value instanceof Float || value instanceof BigDecimal) {
       double number = ((Number) value).doubleValue();
       if (!Double.isFinite(number)) {
@@ -161,8 +190,7 @@ public final class JsonValues {
       json.writeNumber(number.longValue());
     } else if (value instanceof Boolean flag) {
       json.writeBoolean(flag);
-    } else if (value == null || value.toString().equals("NULL_VALUE")) {
-      // CEL has a null of its own beside protobuf's.
+    } else if (JsonNumbers.isNull(value)) {
       json.writeNull();
     } else if (value instanceof Instant || value instanceof Duration) {
       json.writeString(value.toString());

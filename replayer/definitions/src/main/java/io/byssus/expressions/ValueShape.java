@@ -32,12 +32,16 @@ public sealed interface ValueShape {
     }
   }
 
-  /** What a column or a constant is to CEL, which never converts by itself. */
+  /** What a column or a constant is to CEL. */
   enum Scalar implements ValueShape {
     STRING,
     INT,
     DOUBLE,
     BOOL;
+
+    boolean isNumber() {
+      return this == INT || this == DOUBLE;
+    }
 
     @Override
     public String toString() {

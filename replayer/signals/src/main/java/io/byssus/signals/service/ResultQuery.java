@@ -2,6 +2,7 @@ package io.byssus.signals.service;
 
 import io.byssus.definitions.family.StoreReads;
 import io.byssus.expressions.CelExpression;
+import io.byssus.expressions.CostBudget;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.proto.kv.v1.KeyError;
@@ -23,11 +24,13 @@ import java.util.concurrent.CompletableFuture;
  */
 final class ResultQuery {
   private static final int MOST_BYTES = 3 << 20;
+  private static final long MAX_FILTER_STEPS = 5_000_000;
 
   private final StoreReads reads;
   private final QueryRequest request;
   private final Context context = Context.current();
   private final List<List<UserQuery>> users = new ArrayList<>();
+  private final CostBudget budget = new CostBudget(MAX_FILTER_STEPS);
   private int bytes;
 
   ResultQuery(StoreReads reads, QueryRequest request, Optional<CelExpression> filter) {
@@ -80,7 +83,7 @@ final class ResultQuery {
       if (result.hasError()) {
         throw failure(result.getError());
       }
-      bytes += open.get(i).add(result.getPage(), MOST_BYTES - bytes);
+      bytes += open.get(i).add(result.getPage(), MOST_BYTES - bytes, budget);
     }
   }
 

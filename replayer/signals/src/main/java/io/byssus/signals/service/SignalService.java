@@ -136,7 +136,7 @@ public final class SignalService extends SignalServiceImplBase implements AutoCl
     Optional<CelExpression> filter = Optional.empty();
     if (!request.getFilter().isEmpty()) {
       try {
-        filter = Optional.of(new CelExpression(request.getFilter()));
+        filter = Optional.of(new CelExpression(request.getFilter(), List.of(CelExpression.EVENT)));
       } catch (IllegalArgumentException e) {
         fields.problem("filter", "is no expression in CEL over event: " + e.getMessage());
       }

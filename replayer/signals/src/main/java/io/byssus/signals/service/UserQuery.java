@@ -2,7 +2,10 @@ package io.byssus.signals.service;
 
 import com.google.protobuf.ByteString;
 import io.byssus.expressions.CelExpression;
+import io.byssus.expressions.CostBudget;
+import io.byssus.expressions.CostLimitException;
 import io.byssus.expressions.JsonValues;
+import io.byssus.model.ByssusException;
 import io.byssus.proto.kv.v1.ScanRecord;
 import io.byssus.proto.kv.v1.ScanRequest;
 import io.byssus.proto.kv.v1.ScanResponse;
@@ -62,13 +65,14 @@ final class UserQuery {
    * Adds the page that it asked for.
    *
    * @param room for so many bytes of results
+   * @param budget the cost that the filter may still have, for all users of the query
    * @return how much of the room it has taken; all, where a result had none
    */
-  int add(ScanResponse page, int room) {
+  int add(ScanResponse page, int room, CostBudget budget) {
     int bytes = 0;
     for (ScanRecord record : page.getRecordsList()) {
       Result.Builder result = result(record);
-      if (filter.isPresent() && !matches(filter.get(), result, record)) {
+      if (filter.isPresent() && !matches(filter.get(), result, record, budget)) {
         continue;
       }
       if (answer.getResultsCount() == wanted) {
@@ -101,13 +105,16 @@ final class UserQuery {
   }
 
   /** Results that lack a field which the filter names do not match. */
-  private boolean matches(CelExpression wanted, Result.Builder result, ScanRecord record) {
+  private boolean matches(
+      CelExpression wanted, Result.Builder result, ScanRecord record, CostBudget budget) {
     Map<String, Object> event = JsonValues.readObject(record.getValue().toByteArray());
     event.put("user", user);
     event.put("time", result.getTimeMs());
     event.put("id", result.getId());
     try {
-      return wanted.holds(Map.of(CelExpression.EVENT, event));
+      return wanted.holds(Map.of(CelExpression.EVENT, event), budget);
+    } catch (CostLimitException e) {
+      throw ByssusException.invalid("filter", e.getMessage() + ", or query fewer results");
     } catch (IllegalArgumentException e) {
       return false;
     }

@@ -145,7 +145,7 @@ class CatalogCheckTest {
     "row.code > 100, string > int mixes types",
     "row.code in [1], string in int mixes types",
     "row.id == true, int == bool mixes types",
-    "row.id * 1.5 > 2.0, int * double mixes types",
+    "row.code * 1.5 > 2.0, string * double mixes types",
     "row.id, a condition is of type int",
     "true && !row.id, a condition is of type int"
   })

@@ -1,0 +1,191 @@
+package io.byssus.expressions;
+
+import com.google.common.primitives.UnsignedLong;
+import com.google.protobuf.NullValue;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.math.MathContext;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.BinaryOperator;
+import java.util.function.DoubleBinaryOperator;
+import java.util.function.LongBinaryOperator;
+
+/**
+ * JSON's one kind of number, held as a {@code Long}, a {@code BigInteger} beyond that range, or a
+ * {@code Double}. Comparisons are exact. Arithmetic is exact on integers, and floating-point if an
+ * operand is a {@code Double}.
+ */
+public final class JsonNumbers {
+  /** Integers up to this magnitude convert to doubles without rounding. */
+  private static final long MAX_EXACT_DOUBLE = 1L << 53;
+
+  /** About 1,000 digits, the longest number that {@link JsonValues} reads. */
+  private static final int MAX_BITS = 3_318;
+
+  private JsonNumbers() {}
+
+  /**
+   * Returns a value in which equal numbers are equal objects: 5.0 becomes 5, also inside lists and
+   * maps.
+   */
+  public static Object canonical(Object value) {
+    if (value instanceof Double number && Double.isFinite(number) && number == Math.rint(number)) {
+      return narrow(exact(number).toBigInteger());
+    }
+    if (value instanceof UnsignedLong number) {
+      return narrow(number.bigIntegerValue());
+    }
+    if (value instanceof List<?> items) {
+      List<Object> copy = new ArrayList<>(items.size());
+      items.forEach(item -> copy.add(canonical(item)));
+      return copy;
+    }
+    if (value instanceof Map<?, ?> fields && !fields.isEmpty()) {
+      Map<Object, Object> copy = new LinkedHashMap<>();
+      fields.forEach((name, field) -> copy.put(name, canonical(field)));
+      return copy;
+    }
+    return value;
+  }
+
+  /**
+   * Returns the decimal value; that of a double is its shortest decimal form, so 0.1 is 0.1.
+   *
+   * @throws NumberFormatException if the number is not finite
+   */
+  public static BigDecimal exact(Number number) {
+    return number instanceof Long whole
+        ? BigDecimal.valueOf(whole)
+        : new BigDecimal(number.toString());
+  }
+
+  /** Returns a {@code Long} if the number fits one. */
+  static Number narrow(BigInteger number) {
+    if (number.bitLength() > MAX_BITS) {
+      throw new IllegalArgumentException("an integer has more than 1000 digits");
+    }
+    return number.bitLength() < Long.SIZE ? (Number) number.longValue() : number;
+  }
+
+  /** Returns a negative number, zero or a positive number; NaN if an operand is NaN. */
+  static double compare(Number left, Number right) {
+    if (left instanceof Long a && right instanceof Long b) {
+      return Long.compare(a, b);
+    }
+    double a = left.doubleValue();
+    double b = right.doubleValue();
+    if (a != b) {
+      return a - b;
+    }
+    if (Math.abs(a) < MAX_EXACT_DOUBLE || isInfinite(left) || isInfinite(right)) {
+      return 0;
+    }
+    return exact(left).compareTo(exact(right));
+  }
+
+  private static boolean isInfinite(Number number) {
+    return number instanceof Double value && value.isInfinite();
+  }
+
+  /** CEL's equality, with numbers compared by value at any depth. */
+  static boolean equal(Object left, Object right) {
+    if (left instanceof Number a && right instanceof Number b) {
+      return compare(a, b) == 0;
+    }
+    if (left instanceof String) {
+      return left.equals(right);
+    }
+    if (left instanceof List<?> a && right instanceof List<?> b) {
+      var others = b.iterator();
+      return a.size() == b.size() && a.stream().allMatch(item -> equal(item, others.next()));
+    }
+    if (left instanceof Map<?, ?> a && right instanceof Map<?, ?> b) {
+      return a.size() == b.size()
+          && a.entrySet().stream()
+              .allMatch(e -> b.containsKey(e.getKey()) && equal(e.getValue(), b.get(e.getKey())));
+    }
+    if (left instanceof Optional<?> a && right instanceof Optional<?> b) {
+      return a.isPresent() && b.isPresent() ? equal(a.get(), b.get()) : a.equals(b);
+    }
+    return isNull(left) ? isNull(right) : Objects.equals(left, right);
+  }
+
+  /** CEL has a null of its own beside Protobuf's. */
+  static boolean isNull(Object value) {
+    return value == null
+        || value instanceof NullValue
+        || value instanceof dev.cel.common.values.NullValue;
+  }
+
+  static Number add(Number a, Number b) {
+    return apply(a, b, Math::addExact, BigInteger::add, Double::sum);
+  }
+
+  static Number subtract(Number a, Number b) {
+    return apply(a, b, Math::subtractExact, BigInteger::subtract, (x, y) -> x - y);
+  }
+
+  static Number multiply(Number a, Number b) {
+    return apply(a, b, Math::multiplyExact, BigInteger::multiply, (x, y) -> x * y);
+  }
+
+  static Number remainder(Number a, Number b) {
+    requireDivisor(b);
+    return apply(a, b, (x, y) -> x % y, BigInteger::remainder, (x, y) -> x % y);
+  }
+
+  /** True division: 7 / 2 is 3.5, and 6 / 2 is 3. */
+  static Number divide(Number a, Number b) {
+    if (a instanceof Double || b instanceof Double || remainder(a, b).doubleValue() == 0) {
+      return divideByType(a, b);
+    }
+    return exact(a).divide(exact(b), MathContext.DECIMAL128).doubleValue();
+  }
+
+  /** CEL's division: the quotient of two integers is truncated. */
+  static Number divideByType(Number a, Number b) {
+    if (!(a instanceof Double && b instanceof Double)) {
+      requireDivisor(b);
+    }
+    return apply(
+        a, b, (x, y) -> y == -1 ? Math.negateExact(x) : x / y, BigInteger::divide, (x, y) -> x / y);
+  }
+
+  /** The quotient without its fraction, whatever the operands are. */
+  static Number divideTruncating(Number a, Number b) {
+    requireDivisor(b);
+    return a instanceof Double || b instanceof Double
+        ? narrow(exact(a).divideToIntegralValue(exact(b)).toBigInteger())
+        : divideByType(a, b);
+  }
+
+  private static void requireDivisor(Number divisor) {
+    if (divisor.doubleValue() == 0) {
+      throw new IllegalArgumentException("division by zero");
+    }
+  }
+
+  private static Number apply(
+      Number a,
+      Number b,
+      LongBinaryOperator longs,
+      BinaryOperator<BigInteger> integers,
+      DoubleBinaryOperator doubles) {
+    if (a instanceof Double || b instanceof Double) {
+      return doubles.applyAsDouble(a.doubleValue(), b.doubleValue());
+    }
+    if (a instanceof Long x && b instanceof Long y) {
+      try {
+        return longs.applyAsLong(x, y);
+      } catch (ArithmeticException overflow) {
+        return narrow(integers.apply(BigInteger.valueOf(x), BigInteger.valueOf(y)));
+      }
+    }
+    return narrow(integers.apply(exact(a).toBigInteger(), exact(b).toBigInteger()));
+  }
+}

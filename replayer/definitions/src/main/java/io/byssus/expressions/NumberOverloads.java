@@ -1,0 +1,189 @@
+package io.byssus.expressions;
+
+import dev.cel.bundle.CelBuilder;
+import dev.cel.checker.CelStandardDeclarations;
+import dev.cel.checker.CelStandardDeclarations.StandardFunction;
+import dev.cel.common.CelAbstractSyntaxTree;
+import dev.cel.common.CelFunctionDecl;
+import dev.cel.common.CelOverloadDecl;
+import dev.cel.common.ast.CelExpr;
+import dev.cel.common.ast.CelExpr.ExprKind.Kind;
+import dev.cel.common.ast.CelReference;
+import dev.cel.common.navigation.CelNavigableAst;
+import dev.cel.common.navigation.CelNavigableExpr;
+import dev.cel.common.types.CelType;
+import dev.cel.common.types.ListType;
+import dev.cel.common.types.SimpleType;
+import dev.cel.runtime.CelFunctionBinding;
+import dev.cel.runtime.CelStandardFunctions;
+import java.math.BigInteger;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BiFunction;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Makes CEL's operators compute with {@link JsonNumbers}. The type checker gets overloads for mixed
+ * operands. In the checked expression, all numeric overloads of an operator are then replaced by
+ * one that takes any two numbers.
+ */
+final class NumberOverloads {
+  private static final Pattern NUMERIC = Pattern.compile("([a-z_]+?)(_(u?int64|double)){1,2}");
+
+  private static final Map<String, BiFunction<Number, Number, Object>> OPERATORS =
+      Map.ofEntries(
+          Map.entry("add", JsonNumbers::add),
+          Map.entry("subtract", JsonNumbers::subtract),
+          Map.entry("multiply", JsonNumbers::multiply),
+          Map.entry("divide", JsonNumbers::divide),
+          Map.entry("divide_by_type", JsonNumbers::divideByType),
+          Map.entry("divide_truncating", JsonNumbers::divideTruncating),
+          Map.entry("modulo", JsonNumbers::remainder),
+          Map.entry("less", (a, b) -> JsonNumbers.compare(a, b) < 0),
+          Map.entry("less_equals", (a, b) -> JsonNumbers.compare(a, b) <= 0),
+          Map.entry("greater", (a, b) -> JsonNumbers.compare(a, b) > 0),
+          Map.entry("greater_equals", (a, b) -> JsonNumbers.compare(a, b) >= 0));
+
+  private static final Map<String, String> ARITHMETIC =
+      Map.of("_+_", "add", "_-_", "subtract", "_*_", "multiply", "_/_", "divide", "_%_", "modulo");
+
+  /** CEL wants operands of one type here, which would refuse {@code vip ? 0.8 : 1}. */
+  private static final Set<String> REDECLARED =
+      Set.of("equals", "not_equals", "in_list", "conditional");
+
+  /** Standard overloads for an int that need a companion for integers beyond 64 bits. */
+  private static final Set<String> UNARY =
+      Set.of("negate_int64", "int64_to_string", "int64_to_double");
+
+  private static final String ANY = "any_";
+
+  private NumberOverloads() {}
+
+  /** Sets up CEL's standard functions with these overloads. */
+  static CelBuilder addTo(CelBuilder cel) {
+    CelType dyn = SimpleType.DYN;
+    CelType bool = SimpleType.BOOL;
+    CelType real = SimpleType.DOUBLE;
+    cel.setStandardEnvironmentEnabled(false)
+        .setStandardFunctions(CelStandardFunctions.newBuilder().build())
+        .setStandardDeclarations(
+            CelStandardDeclarations.newBuilder()
+                .filterFunctions(
+                    (function, overload) ->
+                        function == StandardFunction.OLD_IN
+                            || !REDECLARED.contains(overload.celOverloadDecl().overloadId()))
+                .build())
+        .addFunctionDeclarations(
+            declare("_==_", "any_equals", bool, dyn, dyn),
+            declare("_!=_", "any_not_equals", bool, dyn, dyn),
+            declare("@in", "any_in_list", bool, dyn, ListType.create(dyn)),
+            declare("_?_:_", "conditional", dyn, bool, dyn, dyn),
+            declare("_%_", "modulo_double", real, real, real));
+    ARITHMETIC.forEach(
+        (function, name) ->
+            cel.addFunctionDeclarations(
+                declare(function, name + "_int64_double", real, SimpleType.INT, real),
+                declare(function, name + "_double_int64", real, real, SimpleType.INT)));
+    OPERATORS.forEach(
+        (name, operator) ->
+            cel.addFunctionBindings(
+                CelFunctionBinding.from(ANY + name, Number.class, Number.class, operator::apply)));
+    return cel.addFunctionBindings(
+        CelFunctionBinding.from("any_equals", Object.class, Object.class, JsonNumbers::equal),
+        CelFunctionBinding.from(
+            "any_not_equals", Object.class, Object.class, (a, b) -> !JsonNumbers.equal(a, b)),
+        CelFunctionBinding.from("any_in_list", Object.class, List.class, NumberOverloads::contains),
+        CelFunctionBinding.from(
+            "any_negate_int64", BigInteger.class, number -> JsonNumbers.narrow(number.negate())),
+        CelFunctionBinding.from("any_int64_to_string", BigInteger.class, BigInteger::toString),
+        CelFunctionBinding.from("any_int64_to_double", BigInteger.class, BigInteger::doubleValue));
+  }
+
+  private static boolean contains(Object wanted, List<?> items) {
+    return items.stream().anyMatch(item -> JsonNumbers.equal(wanted, item));
+  }
+
+  private static CelFunctionDecl declare(
+      String function, String overload, CelType result, CelType... operands) {
+    return CelFunctionDecl.newFunctionDeclaration(
+        function, CelOverloadDecl.newGlobalOverload(overload, result, operands));
+  }
+
+  /**
+   * Replaces the numeric overloads of a checked expression.
+   *
+   * @param typed whether integers are integers by a schema, so that their quotient is truncated
+   */
+  static CelAbstractSyntaxTree rewrite(CelAbstractSyntaxTree checked, boolean typed) {
+    Map<Long, CelReference> references = new HashMap<>(checked.getReferenceMap());
+    CelNavigableAst.fromAst(checked)
+        .getRoot()
+        .allNodes()
+        .filter(node -> node.getKind() == Kind.CALL)
+        .forEach(
+            call -> {
+              CelReference.Builder reference = CelReference.newBuilder();
+              checked.getReferenceOrThrow(call.id()).overloadIds().stream()
+                  .flatMap(id -> replace(id, call, checked, typed).stream())
+                  .distinct()
+                  .forEach(reference::addOverloadIds);
+              references.put(call.id(), reference.build());
+            });
+    return CelAbstractSyntaxTree.newCheckedAst(
+        checked.getExpr(), checked.getSource(), references, checked.getTypeMap());
+  }
+
+  private static List<String> replace(
+      String overload, CelNavigableExpr call, CelAbstractSyntaxTree checked, boolean typed) {
+    if (UNARY.contains(overload)) {
+      return List.of(overload, ANY + overload);
+    }
+    Matcher numeric = NUMERIC.matcher(overload);
+    if (!numeric.matches()
+        || !OPERATORS.containsKey(numeric.group(1))
+        || allOfType(call.expr().call().args(), SimpleType.UINT, checked)) {
+      return List.of(overload);
+    }
+    if (!numeric.group(1).equals("divide")) {
+      return List.of(ANY + numeric.group(1));
+    }
+    List<CelExpr> operands = call.expr().call().args();
+    if (typed || allOfType(operands, SimpleType.INT, checked)) {
+      return List.of("any_divide_by_type");
+    }
+    return allOfType(operands.subList(1, 2), SimpleType.INT, checked) && needsInteger(call)
+        ? List.of("any_divide_truncating")
+        : List.of("any_divide");
+  }
+
+  private static boolean allOfType(
+      List<CelExpr> operands, CelType type, CelAbstractSyntaxTree checked) {
+    return operands.stream().allMatch(one -> checked.getTypeOrThrow(one.id()).equals(type));
+  }
+
+  /**
+   * Whether a quotient stands in an idiom of integer division: {@code a / n % m}, {@code a / 10 *
+   * 10} or {@code list[a / n]}.
+   */
+  private static boolean needsInteger(CelNavigableExpr quotient) {
+    CelExpr parent = quotient.parent().map(CelNavigableExpr::expr).orElse(null);
+    if (parent == null || parent.getKind() != Kind.CALL) {
+      return false;
+    }
+    CelExpr divisor = quotient.expr().call().args().get(1);
+    return switch (parent.call().function()) {
+      case "_%_", "_[_]" -> true;
+      case "_*_" ->
+          divisor.getKind() == Kind.CONSTANT
+              && parent.call().args().stream()
+                  .anyMatch(factor -> factor.exprKind().equals(divisor.exprKind()));
+      case "_/_" ->
+          parent.call().args().get(0).id() == quotient.id()
+              && needsInteger(quotient.parent().orElseThrow());
+      default -> false;
+    };
+  }
+}
