@@ -28,6 +28,7 @@
     <module>proto</module>
     <module>client-sdk/cluster-map</module>
     <module>client-sdk/java</module>
+    <module>client-sdk/events</module>
     <module>client-sdk/bom</module>
     <module>client-sdk/example</module>
     <module>client-sdk/spark</module>
@@ -83,6 +84,10 @@
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jmh.version>1.37</jmh.version>
     <picocli.version>4.7.7</picocli.version>
+    <!-- Spark's version: hourly ingestion runs client-sdk/events with Spark's Avro. -->
+    <avro.version>1.12.1</avro.version>
+    <!-- The version that gRPC brings. -->
+    <common-protos.version>2.64.1</common-protos.version>
     <jackson.version>2.22.3</jackson.version>
     <snakeyaml-engine.version>2.10</snakeyaml-engine.version>
     <commons-csv.version>1.14.1</commons-csv.version>
@@ -159,6 +164,11 @@
       <dependency>
         <groupId>io.byssus</groupId>
         <artifactId>byssus-proto</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.byssus</groupId>
+        <artifactId>byssus-events</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -461,6 +471,16 @@
         <groupId>info.picocli</groupId>
         <artifactId>picocli</artifactId>
         <version>${picocli.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.avro</groupId>
+        <artifactId>avro</artifactId>
+        <version>${avro.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.google.api.grpc</groupId>
+        <artifactId>proto-google-common-protos</artifactId>
+        <version>${common-protos.version}</version>
       </dependency>
       <dependency>
         <groupId>com.fasterxml.jackson</groupId>

@@ -110,7 +110,7 @@ public final class JsonNumbers {
               .allMatch(e -> b.containsKey(e.getKey()) && equal(e.getValue(), b.get(e.getKey())));
     }
     if (left instanceof Optional<?> a && right instanceof Optional<?> b) {
-      return a.isPresent() && b.isPresent() ? equal(a.get(), b.get()) : a.equals(b);
+      return (a.isPresent() && b.isPresent()) ? equal(a.get(), b.get()) : a.equals(b);
     }
     return isNull(left) ? isNull(right) : Objects.equals(left, right);
   }

@@ -15,13 +15,13 @@ import dev.cel.common.types.CelType;
 import dev.cel.common.types.ListType;
 import dev.cel.common.types.SimpleType;
 import dev.cel.runtime.CelFunctionBinding;
+import dev.cel.runtime.CelFunctionOverload;
 import dev.cel.runtime.CelStandardFunctions;
 import java.math.BigInteger;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.BiFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -33,7 +33,7 @@ import java.util.regex.Pattern;
 final class NumberOverloads {
   private static final Pattern NUMERIC = Pattern.compile("([a-z_]+?)(_(u?int64|double)){1,2}");
 
-  private static final Map<String, BiFunction<Number, Number, Object>> OPERATORS =
+  private static final Map<String, CelFunctionOverload.Binary<Number, Number>> OPERATORS =
       Map.ofEntries(
           Map.entry("add", JsonNumbers::add),
           Map.entry("subtract", JsonNumbers::subtract),
@@ -90,7 +90,7 @@ final class NumberOverloads {
     OPERATORS.forEach(
         (name, operator) ->
             cel.addFunctionBindings(
-                CelFunctionBinding.from(ANY + name, Number.class, Number.class, operator::apply)));
+                CelFunctionBinding.from(ANY + name, Number.class, Number.class, operator)));
     return cel.addFunctionBindings(
         CelFunctionBinding.from("any_equals", Object.class, Object.class, JsonNumbers::equal),
         CelFunctionBinding.from(

@@ -197,9 +197,10 @@ class CelExpressionTest {
         .run(
             seed -> {
               var random = new SplittableRandom(seed.value());
-              BigDecimal a = BigDecimal.valueOf(random.nextInt(-40, 40) * 25, 2);
+              BigDecimal a = BigDecimal.valueOf(random.nextInt(-40, 40) * 25L, 2);
               BigDecimal b =
-                  BigDecimal.valueOf(random.nextInt(1, 40) * (random.nextBoolean() ? 25 : -100), 2);
+                  BigDecimal.valueOf(
+                      random.nextInt(1, 40) * (random.nextBoolean() ? 25L : -100L), 2);
               String event = "{\"a\":" + spell(a, random) + ",\"b\":" + spell(b, random) + "}";
               int order = a.compareTo(b);
               List<Object> expected =

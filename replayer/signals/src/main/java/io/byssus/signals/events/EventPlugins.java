@@ -1,18 +1,23 @@
 package io.byssus.signals.events;
 
 import io.byssus.client.signals.EventFunction;
+import io.byssus.events.RegistryDecoder;
 import io.byssus.replayer.PluginClasses;
 import io.byssus.signals.spec.ProtobufType;
+import io.byssus.signals.spec.RegistrySpec;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.UnaryOperator;
 
-/** The classes and types of others that definitions name, in a folder for plug-ins. Thread-safe. */
+/** The classes, Protobuf types and Schema Registries that definitions name. Thread-safe. */
 public final class EventPlugins {
   private final Optional<Path> folder;
   private final PluginClasses<EventFunction> functions;
   private final Map<ProtobufType, ProtobufEvents> types = new ConcurrentHashMap<>();
+  private final Map<RegistrySpec, RegistryDecoder> registries = new ConcurrentHashMap<>();
+  private final UnaryOperator<String> secrets;
 
   /**
    * Reads nothing yet.
@@ -20,8 +25,33 @@ public final class EventPlugins {
    * @param folder empty: there is none
    */
   public EventPlugins(Optional<Path> folder) {
+    this(
+        folder,
+        name -> {
+          throw new IllegalStateException("there is no folder for secrets");
+        });
+  }
+
+  /**
+   * Reads nothing yet.
+   *
+   * @param secrets reads a file of the folder for secrets
+   */
+  public EventPlugins(Optional<Path> folder, UnaryOperator<String> secrets) {
+    this.secrets = secrets;
     this.folder = folder;
     this.functions = new PluginClasses<>(folder, EventFunction.class);
+  }
+
+  /** The decoder of a registry. It reads the password for each request, so that it can change. */
+  public RegistryDecoder registry(RegistrySpec registry) {
+    return registries.computeIfAbsent(
+        registry,
+        spec ->
+            new RegistryDecoder(
+                spec.url(),
+                spec.user().orElse(""),
+                () -> secrets.apply(spec.passwordFile().orElseThrow())));
   }
 
   /** A new instance of a class; see {@link PluginClasses#make}. */

@@ -7,6 +7,7 @@ import com.google.protobuf.Descriptors.DescriptorValidationException;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.byssus.events.ProtobufValues;
 import io.byssus.signals.spec.ProtobufType;
 import java.io.IOException;
 import java.nio.file.Files;

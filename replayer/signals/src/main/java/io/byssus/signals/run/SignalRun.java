@@ -84,7 +84,7 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
             names.histories(spec),
             names.tables().stream().map(names.topics()::topic).toList(),
             names.deadLetters(),
-            new EventPlugins(context.plugins()));
+            new EventPlugins(context.plugins(), context.secrets()));
     this.backup = new OffsetBackup(context.kafka(), context.clusterName(), names.application());
     this.loop = new StreamsLoop(names.application(), this, context);
     this.meters =

@@ -3,18 +3,22 @@ package io.byssus.signals.spec;
 import io.byssus.definitions.ClassName;
 import io.byssus.definitions.DefinitionName;
 import io.byssus.runtime.config.Section;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * Where events come from, and whose they are. All expressions are CEL over {@code event}.
+ * Where events come from, and whose they are. All expressions are CEL over {@code event}, {@code
+ * kafka} and {@code source}.
  *
- * @param topic a topic of Kafka; empty where there is a signal
+ * @param topic a Kafka topic; empty if there is a signal
  * @param signal a signal whose results are the events
- * @param protobuf the type of the topic's messages; empty: they are JSON
- * @param history files with events that the topic has no more
- * @param partial whether results may be built without the events that the topic has no more
+ * @param protobuf the type of the topic's messages
+ * @param registry has the schemas of the topic's messages; without it and a type they are JSON
+ * @param history files with events that the topic no longer has
+ * @param partial whether results may be built without the events that the topic no longer has
  * @param function a class that reads events before the expressions do
  * @param user whose an event is
  * @param time when it happened
@@ -25,72 +29,132 @@ public record EventSource(
     String topic,
     Optional<String> signal,
     Optional<ProtobufType> protobuf,
+    Optional<RegistrySpec> registry,
     List<String> history,
     boolean partial,
     Optional<String> function,
     String user,
-    String time,
+    EventTime time,
     Optional<String> id,
     String where) {
   private static final Pattern TOPIC = Pattern.compile("[a-zA-Z0-9._-]{1,249}");
-  private static final int MOST_FILES = 100;
+  private static final int MAX_FILES = 100;
+  private static final int MAX_SOURCES = 50;
+  private static final String ABOUT_USER = "whose an event is";
+
+  private static final EventSource DEFAULTS =
+      new EventSource(
+          "",
+          Optional.empty(),
+          Optional.empty(),
+          Optional.empty(),
+          List.of(),
+          false,
+          Optional.empty(),
+          "event.user",
+          EventTime.DEFAULT,
+          Optional.empty(),
+          "true");
 
   public EventSource {
     history = List.copyOf(history);
   }
 
-  static EventSource read(Section spec) {
-    return read(spec, "user", "whose an event is");
+  /**
+   * Reads the one source of a spec, or its list of sources with the spec's settings as defaults.
+   */
+  static List<EventSource> readAll(Section spec) {
+    EventSource top = readSettings(spec, "user", ABOUT_USER, DEFAULTS);
+    List<EventSource> sources =
+        spec.sections("sources", one -> readSettings(one, "user", ABOUT_USER, top).checked(one))
+            .about("several topics or signals; the settings beside it are their defaults")
+            .orElse(List.of());
+    if (sources.isEmpty()) {
+      return List.of(top.checked(spec));
+    }
+    if (!top.name().isEmpty() || !top.history().isEmpty()) {
+      spec.problem("sources", "topic, signal and history belong into its entries, not beside it");
+    }
+    if (sources.size() > MAX_SOURCES) {
+      spec.problem("sources", "has " + sources.size() + " entries; the limit is " + MAX_SOURCES);
+    }
+    Set<String> names = new HashSet<>();
+    sources.stream()
+        .map(EventSource::name)
+        .filter(name -> !name.isEmpty() && !names.add(name))
+        .forEach(name -> spec.problem("sources", "names " + name + " twice"));
+    return List.copyOf(sources);
   }
 
   /**
+   * Reads one source.
+   *
    * @param userSetting the setting that says whose an event is
    */
   static EventSource read(Section spec, String userSetting, String about) {
+    return readSettings(spec, userSetting, about, DEFAULTS).checked(spec);
+  }
+
+  private static EventSource readSettings(
+      Section spec, String userSetting, String about, EventSource defaults) {
     Optional<String> topic =
         spec.matching("topic", TOPIC, "the name of a topic")
-            .about(
-                "the topic of Kafka that holds the events, as JSON objects unless protobuf is set")
+            .about("the Kafka topic of the events: JSON, unless protobuf or schemaRegistry is set")
             .optional();
     Optional<String> signal = spec.reference("signal", SignalSpec.NAME).optional();
-    var source =
-        new EventSource(
-            topic.orElse(""),
-            signal,
-            spec.optionalSection("protobuf", ProtobufType::read),
-            spec.allMatching("history", ProtobufType.FILE, ProtobufType.FILE_SHAPE)
-                .about(
-                    "files of JSON lines or Parquet with events that the topic has no more, in the"
-                        + " folder history of replayers; * stands for any letters")
-                .orElse(List.of()),
-            spec.flag("partial")
-                .about(
-                    "whether a changed definition may be built without the events that the topic"
-                        + " has no more")
-                .orElse(false),
-            ClassName.read(spec, "reads events before the expressions do").optional(),
-            Expressions.read(spec, userSetting, about, "event.user"),
-            Expressions.read(
-                spec, "time", "when it happened: milliseconds since 1970, or text", "event.time"),
-            Expressions.optional(spec, "id", "tells events of one user and time apart"),
-            Expressions.read(spec, "where", "which events count", "true"));
-    if (topic.isPresent() == signal.isPresent()) {
+    Optional<ProtobufType> protobuf = spec.optionalSection("protobuf", ProtobufType::read);
+    Optional<RegistrySpec> registry = spec.optionalSection("schemaRegistry", RegistrySpec::read);
+    boolean inheritsFormat = signal.isEmpty() && protobuf.isEmpty() && registry.isEmpty();
+    return new EventSource(
+        topic.orElse(""),
+        signal,
+        inheritsFormat ? defaults.protobuf() : protobuf,
+        inheritsFormat ? defaults.registry() : registry,
+        spec.allMatching("history", ProtobufType.FILE, ProtobufType.FILE_SHAPE)
+            .about(
+                "files of JSON lines or Parquet with events that the topic has no more, in the"
+                    + " folder history of replayers; * stands for any letters")
+            .orElse(List.of()),
+        spec.flag("partial")
+            .about(
+                "whether a changed definition may be built without the events that the topic"
+                    + " has no more")
+            .orElse(defaults.partial()),
+        ClassName.read(spec, "reads events before the expressions do")
+            .optional()
+            .or(defaults::function),
+        Expressions.read(spec, userSetting, about, defaults.user()),
+        EventTime.read(spec, defaults.time()),
+        Expressions.optional(spec, "id", "tells events of one user and time apart")
+            .or(defaults::id),
+        Expressions.read(spec, "where", "which events count", defaults.where()));
+  }
+
+  private EventSource checked(Section spec) {
+    if (topic.isEmpty() && signal.isEmpty()) {
       spec.problem(
-          topic.isPresent() ? "signal" : "topic",
-          topic.isPresent()
-              ? "only one of topic and signal can be there"
-              : "missing: where the events are; or signal, whose results are the events");
+          "topic", "missing: where the events are; or signal, whose results are the events");
+    } else if (!topic.isEmpty() && signal.isPresent()) {
+      spec.problem("signal", "only one of topic and signal can be there");
     }
-    if (signal.isPresent() && (source.protobuf().isPresent() || !source.history().isEmpty())) {
+    if (signal.isPresent()
+        && (protobuf.isPresent() || registry.isPresent() || !history.isEmpty())) {
       spec.problem(
-          source.protobuf().isPresent() ? "protobuf" : "history",
+          protobuf.isPresent() ? "protobuf" : registry.isPresent() ? "schemaRegistry" : "history",
           "goes with topic alone; a signal's results are JSON, and all there");
     }
-    if (source.history().size() > MOST_FILES) {
-      spec.problem(
-          "history", "names " + source.history().size() + " files; the limit is 100: use *");
+    if (protobuf.isPresent() && registry.isPresent()) {
+      spec.problem("protobuf", "leave it out: schemaRegistry supplies the type of each event");
     }
-    return source;
+    if (history.size() > MAX_FILES) {
+      spec.problem("history", "names " + history.size() + " files; the limit is 100: use *");
+    }
+    return this;
+  }
+
+  /** The name of the topic or signal, which expressions see as {@code source}. */
+  public String name() {
+    return signal.orElse(topic);
   }
 
   /** The definition whose results are the events. */

@@ -6,8 +6,8 @@ import java.util.Optional;
 
 /** What the definitions have in common that compute something from events. */
 public sealed interface EventSpec permits SignalSpec, SegmentSpec, SessionSpec {
-  /** Where the events come from. */
-  EventSource source();
+  /** Where the events come from: one source or several. */
+  List<EventSource> events();
 
   /** Among how many partitions the users are divided. */
   int partitions();
@@ -17,8 +17,8 @@ public sealed interface EventSpec permits SignalSpec, SegmentSpec, SessionSpec {
     return Optional.empty();
   }
 
-  /** All sources: {@link #source}, and what is joined to it. */
+  /** All sources: {@link #events}, and what is joined to it. */
   default List<EventSource> sources() {
-    return List.of(source());
+    return events();
   }
 }

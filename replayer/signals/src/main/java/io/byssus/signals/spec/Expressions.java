@@ -7,7 +7,7 @@ import java.util.Optional;
 
 /** Settings that are expressions in CEL. */
 final class Expressions {
-  static final List<String> EVENT = List.of(CelExpression.EVENT);
+  static final List<String> EVENT = CelExpression.EVENT_VARIABLES;
 
   private Expressions() {}
 

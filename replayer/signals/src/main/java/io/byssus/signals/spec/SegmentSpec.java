@@ -3,19 +3,20 @@ package io.byssus.signals.spec;
 import io.byssus.definitions.DefinitionKind;
 import io.byssus.runtime.config.Section;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 
 /**
  * Users who have done something lately.
  *
- * @param source the events
- * @param enter which events make their user a member, in CEL over {@code event}
+ * @param events their sources
+ * @param enter which events make their user a member, in CEL
  * @param exit which events end that; empty: none
  * @param lasts how long a user is a member after the last event that makes him one
  * @param partitions of the topics of results; fixed for a generation
  */
 public record SegmentSpec(
-    EventSource source, String enter, Optional<String> exit, Duration lasts, int partitions)
+    List<EventSource> events, String enter, Optional<String> exit, Duration lasts, int partitions)
     implements EventSpec {
   /** The name of its kind. */
   public static final String NAME = "Segment";
@@ -35,7 +36,7 @@ public record SegmentSpec(
     public SegmentSpec read(Section spec) {
       spec.about("a segment of users: those who have done something lately");
       return new SegmentSpec(
-          EventSource.read(spec),
+          EventSource.readAll(spec),
           Expressions.required(spec, "enter", "which events make their user a member"),
           Expressions.optional(spec, "exit", "which events end that"),
           spec.duration("lasts", Duration.ofMillis(1), LONGEST)

@@ -11,14 +11,14 @@ import java.util.Set;
 /**
  * Events of a user that belong together, and what they come to.
  *
- * @param source the events
+ * @param events their sources
  * @param gap a session ends when nothing has happened for so long; empty where there are windows
  * @param windows windows of a fixed size instead
  * @param values what is computed, beside the number of events
  * @param partitions of the topic of results; fixed for a generation
  */
 public record SessionSpec(
-    EventSource source,
+    List<EventSource> events,
     Optional<Duration> gap,
     Optional<Windows> windows,
     List<SessionValue> values,
@@ -77,7 +77,7 @@ public record SessionSpec(
       spec.about("sessions of users: events that belong together, and what they come to");
       var session =
           new SessionSpec(
-              EventSource.read(spec),
+              EventSource.readAll(spec),
               spec.duration("gap", SHORTEST, LONGEST)
                   .about("a session ends when nothing has happened for so long")
                   .optional(),

@@ -6,19 +6,20 @@ import io.byssus.runtime.config.Section;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Signals of users: each event that counts becomes one.
  *
- * @param source the events
+ * @param events their sources
  * @param join other events that are joined to them
- * @param value what is kept of each, in CEL over {@code event} and, with a join, {@code joined}
+ * @param value what is kept of each, in CEL over the event and, with a join, {@code joined}
  * @param age how long after its event a signal is kept; empty: for ever
  * @param count how many signals of a user are kept, the newest; 0: all
  * @param partitions of the topic of results; fixed for a generation
  */
 public record SignalSpec(
-    EventSource source,
+    List<EventSource> events,
     Optional<SignalJoin> join,
     String value,
     Optional<Duration> age,
@@ -41,7 +42,7 @@ public record SignalSpec(
 
   @Override
   public List<EventSource> sources() {
-    return join.isPresent() ? List.of(source, join.get().source()) : List.of(source);
+    return Stream.concat(events.stream(), join.map(SignalJoin::source).stream()).toList();
   }
 
   static int partitions(Section spec) {
@@ -59,7 +60,7 @@ public record SignalSpec(
     @Override
     public SignalSpec read(Section spec) {
       spec.about("signals of users, one for each event that counts");
-      EventSource source = EventSource.read(spec);
+      List<EventSource> events = EventSource.readAll(spec);
       Optional<SignalJoin> join = spec.optionalSection("join", SignalJoin::read);
       String value =
           spec.string("value")
@@ -69,7 +70,7 @@ public record SignalSpec(
           spec, "value", value, join.isPresent() ? List.of("event", JOINED) : Expressions.EVENT);
       var signal =
           new SignalSpec(
-              source,
+              events,
               join,
               value,
               spec.duration("keepFor", Duration.ofMillis(1), LONGEST)

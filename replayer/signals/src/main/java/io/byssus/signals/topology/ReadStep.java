@@ -1,7 +1,9 @@
 package io.byssus.signals.topology;
 
+import io.byssus.events.RegistryUnavailableException;
 import io.byssus.signals.spec.EventSource;
 import java.nio.charset.StandardCharsets;
+import java.time.Clock;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -29,7 +31,7 @@ abstract class ReadStep implements Processor<byte[], byte[], byte[], Outgoing> {
   private ProcessorContext<byte[], Outgoing> context;
 
   ReadStep(EventSource source, SignalPlan plan, EventCounts counts) {
-    this.reader = new EventReader(source, plan.plugins());
+    this.reader = new EventReader(source, plan, Clock.systemUTC());
     this.deadLetters = plan.deadLetters();
     this.histories = plan.histories().values();
     this.counts = counts;
@@ -51,16 +53,14 @@ abstract class ReadStep implements Processor<byte[], byte[], byte[], Outgoing> {
     boolean old = place.isPresent() && histories.contains(place.get().topic());
     // Kafka compacts results by their age.
     Record<byte[], byte[]> record = old ? read.withTimestamp(context.currentSystemTimeMs()) : read;
-    // Events from files carry their places there: those in the topic differ with each generation.
-    String id =
-        old
-            ? new String(record.key(), StandardCharsets.UTF_8)
-            : place.map(at -> at.partition() + "-" + at.offset()).orElse("");
     List<Record<byte[], Outgoing>> next = new ArrayList<>();
     try {
-      for (ReadEvent event : reader.read(record.key(), record.value(), id, old)) {
+      for (ReadEvent event : reader.read(record, place, old)) {
         next(event, record).ifPresent(next::add);
       }
+    } catch (RegistryUnavailableException e) {
+      // The event is not at fault. Streams aborts the transaction and reads it again.
+      throw e;
     } catch (BadEventException | RuntimeException e) {
       // An exception here would come again with the event, for ever.
       String why = BadEventException.why(e);

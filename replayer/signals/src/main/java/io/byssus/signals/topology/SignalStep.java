@@ -1,5 +1,6 @@
 package io.byssus.signals.topology;
 
+import io.byssus.signals.spec.EventSource;
 import io.byssus.signals.spec.SignalKey;
 import io.byssus.signals.spec.SignalSpec;
 import java.nio.charset.StandardCharsets;
@@ -12,8 +13,8 @@ final class SignalStep extends ReadStep {
   private final SignalValue value;
   private final ResultFormat results;
 
-  SignalStep(SignalSpec spec, SignalPlan plan, EventCounts counts) {
-    super(spec.source(), plan, counts);
+  SignalStep(SignalSpec spec, EventSource source, SignalPlan plan, EventCounts counts) {
+    super(source, plan, counts);
     this.value = new SignalValue(spec);
     this.results = new ResultFormat(plan);
   }

@@ -1,5 +1,6 @@
 package io.byssus.signals.topology;
 
+import io.byssus.signals.spec.EventSource;
 import io.byssus.signals.spec.EventSpec;
 import io.byssus.signals.spec.SignalSpec;
 import java.time.Clock;
@@ -63,17 +64,29 @@ public final class SignalTopology {
     var builder = new StreamsBuilder();
     Optional<UserComputation> computation = UserComputation.of(plan.spec());
     if (computation.isEmpty()) {
-      SignalSpec spec = (SignalSpec) plan.spec();
-      send(
-          source(builder, plan, plan.events().get(0))
-              .process(() -> new SignalStep(spec, plan, counts), Named.as("read")),
-          "results");
+      send(signals(builder, plan, counts), "results");
     } else {
       KStream<byte[], Outgoing> read = read(builder, plan, computation.get(), counts);
       send(read.filter((key, value) -> !value.topic().equals(KeepStep.ONWARD)), "dead-letters");
       send(keep(builder, read, plan, clock, counts, mostRowBytes), "results");
     }
     return builder.build();
+  }
+
+  private static KStream<byte[], Outgoing> signals(
+      StreamsBuilder builder, SignalPlan plan, EventCounts counts) {
+    SignalSpec spec = (SignalSpec) plan.spec();
+    KStream<byte[], Outgoing> all = null;
+    for (int i = 0; i < spec.events().size(); i++) {
+      EventSource source = spec.events().get(i);
+      KStream<byte[], Outgoing> read =
+          source(builder, plan, plan.events().get(i))
+              .process(
+                  () -> new SignalStep(spec, source, plan, counts),
+                  Named.as(i == 0 ? "read" : "read-" + i));
+      all = all == null ? read : all.merge(read);
+    }
+    return all;
   }
 
   private static KStream<byte[], Outgoing> read(

@@ -18,7 +18,7 @@ final class SignalValue {
             spec.value(),
             spec.join().isPresent()
                 ? List.of(CelExpression.EVENT, SignalSpec.JOINED)
-                : List.of(CelExpression.EVENT));
+                : CelExpression.EVENT_VARIABLES);
   }
 
   /**

@@ -9,6 +9,7 @@ import io.byssus.signals.spec.SignalJoin;
 import io.byssus.signals.spec.SignalSpec;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * A computation for which the events of each user are kept.
@@ -52,14 +53,14 @@ record UserComputation(List<Input> inputs, UserRules rules) {
                 windows ->
                     new WindowRules(windows.size().toMillis(), windows.step().toMillis(), values))
             .orElseGet(() -> new SessionRules(spec.gap().orElseThrow().toMillis(), values));
-    return of(spec.source(), event -> kept(event, 0, values.of(event)), rules);
+    return of(spec, event -> kept(event, 0, values.of(event)), rules);
   }
 
   private static UserComputation segment(SegmentSpec spec) {
     CelExpression enter = new CelExpression(spec.enter());
     Optional<CelExpression> exit = spec.exit().map(CelExpression::new);
     return of(
-        spec.source(),
+        spec,
         event -> {
           if (exit.isPresent() && exit.get().holds(event.variables())) {
             return kept(event, SegmentRules.EXIT, "");
@@ -74,30 +75,32 @@ record UserComputation(List<Input> inputs, UserRules rules) {
   private static UserComputation newest(SignalSpec spec) {
     SignalValue value = new SignalValue(spec);
     return of(
-        spec.source(),
+        spec,
         event -> kept(event, 0, value.json(event.variables())),
         new NewestRules(spec.count()));
   }
 
   private static UserComputation join(SignalSpec spec, SignalJoin join) {
-    CelExpression to = new CelExpression(join.to());
-    Input events =
-        new Input(
-            spec.source(),
-            event ->
-                Optional.of(
-                    new Kept(
-                        EventReader.text(join.to(), to.evaluate(event.variables())),
-                        kept(event, JoinRules.EVENT, JoinRules.valueOf(event)).get().event())));
+    CelExpression to = CelExpression.forKey(join.to());
+    Keeper keeper =
+        event ->
+            Optional.of(
+                new Kept(
+                    EventReader.text(join.to(), to.evaluate(event.variables())),
+                    kept(event, JoinRules.EVENT, JoinRules.valueOf(event)).get().event()));
     Input joined =
         new Input(join.source(), event -> kept(event, JoinRules.JOINED, JoinRules.valueOf(event)));
     return new UserComputation(
-        List.of(events, joined),
+        Stream.concat(inputs(spec, keeper).stream(), Stream.of(joined)).toList(),
         new JoinRules(new SignalValue(spec), join.within().toMillis(), join.unmatched()));
   }
 
-  private static UserComputation of(EventSource source, Keeper keeper, UserRules rules) {
-    return new UserComputation(List.of(new Input(source, keeper)), rules);
+  private static UserComputation of(EventSpec spec, Keeper keeper, UserRules rules) {
+    return new UserComputation(inputs(spec, keeper), rules);
+  }
+
+  private static List<Input> inputs(EventSpec spec, Keeper keeper) {
+    return spec.events().stream().map(source -> new Input(source, keeper)).toList();
   }
 
   private static Optional<Kept> kept(ReadEvent event, int kind, String value) {

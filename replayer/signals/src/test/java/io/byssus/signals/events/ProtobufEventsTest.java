@@ -80,7 +80,7 @@ final class ProtobufEventsTest {
         message);
     ProtobufEvents events = events("shop.desc", "shop.Order");
     assertEquals(
-        "{\"id\":1.8446744073709552E19,\"state\":\"PAID\",\"placed\":\"2023-11-14T22:13:20.500Z\","
+        "{\"id\":18446744073709551615,\"state\":\"PAID\",\"placed\":\"2023-11-14T22:13:20.500Z\","
             + "\"items\":[{\"price\":0.1,\"count\":-2},{\"price\":0.0,\"count\":0}],"
             + "\"more\":{\"gift\":true},\"hash\":\"YWJj\"}",
         json(events, message.build()));

@@ -27,7 +27,7 @@ final class RefusedEventsTest {
     run.add("{\"user\":\"ann\",\"time\":0,\"id\":2}");
     List<String> problems = run.problems();
     assertEquals(1, problems.size(), problems::toString);
-    assertTrue(problems.get(0).contains("is not within the years 0 to 9999"), problems.get(0));
+    assertTrue(problems.get(0).contains("is further in the future than maxAhead"), problems.get(0));
   }
 
   @Test

@@ -65,9 +65,9 @@ final class SignalTopologyTest {
               "key 'status' is not present",
               "its user is no text",
               "its user is empty",
-              "1795341000 is in seconds",
-              "event.time * 1000",
-              "event.time * 1000",
+              "if it is in seconds, set timeUnit to seconds",
+              "is implausible as milliseconds",
+              "is implausible as milliseconds",
               "bytes; the limit is 4096",
               "bytes as JSON; the limit is 1048576");
       assertEquals(expected.size(), problems.size(), problems::toString);

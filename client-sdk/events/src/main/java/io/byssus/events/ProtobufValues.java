@@ -1,10 +1,11 @@
-package io.byssus.signals.events;
+package io.byssus.events;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import com.google.protobuf.NullValue;
+import java.math.BigInteger;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
@@ -16,13 +17,27 @@ import java.util.Map;
 
 /**
  * Messages as the values that CEL and JSON know: fields by the names that they have in the {@code
- * .proto} file, numbers as {@code Long} and {@code Double}, enums by name, bytes in Base64. A field
- * that can tell whether it is set is left out where it is not; others have their default.
+ * .proto} file, numbers as {@code Long}, {@code BigInteger} and {@code Double}, enums by name,
+ * bytes in Base64. A field that can tell whether it is set is left out where it is not; others have
+ * their default.
  */
-final class ProtobufValues {
-  private ProtobufValues() {}
+public final class ProtobufValues {
+  private final boolean exactDecimals;
 
-  static Map<String, Object> of(Message message) {
+  ProtobufValues(boolean exactDecimals) {
+    this.exactDecimals = exactDecimals;
+  }
+
+  /**
+   * Converts a message.
+   *
+   * @throws IllegalArgumentException if it holds a time that is out of range
+   */
+  public static Map<String, Object> of(Message message) {
+    return new ProtobufValues(false).read(message);
+  }
+
+  Map<String, Object> read(Message message) {
     Map<String, Object> fields = new LinkedHashMap<>();
     for (FieldDescriptor field : message.getDescriptorForType().getFields()) {
       if (field.isRepeated() || !field.hasPresence() || message.hasField(field)) {
@@ -32,7 +47,7 @@ final class ProtobufValues {
     return fields;
   }
 
-  private static Object field(Message message, FieldDescriptor field) {
+  private Object field(Message message, FieldDescriptor field) {
     if (!field.isRepeated()) {
       return value(field, message.getField(field));
     }
@@ -52,16 +67,15 @@ final class ProtobufValues {
     return list;
   }
 
-  private static Object value(FieldDescriptor field, Object value) {
+  private Object value(FieldDescriptor field, Object value) {
     return switch (field.getJavaType()) {
       case INT ->
           isUnsigned(field)
               ? (Object) Integer.toUnsignedLong((Integer) value)
               : (Object) ((Integer) value).longValue();
       case LONG ->
-          // CEL has no longer numbers: as JSON's are read.
           isUnsigned(field) && (Long) value < 0
-              ? (Object) Double.parseDouble(Long.toUnsignedString((Long) value))
+              ? (Object) new BigInteger(Long.toUnsignedString((Long) value))
               : value;
       case FLOAT -> Double.parseDouble(value.toString());
       case BYTE_STRING -> Base64.getEncoder().encodeToString(((ByteString) value).toByteArray());
@@ -79,9 +93,15 @@ final class ProtobufValues {
   }
 
   /** What Protobuf writes in a form of its own as JSON has it here, too. */
-  private static Object message(Message value) {
+  private Object message(Message value) {
     return switch (value.getDescriptorForType().getFullName()) {
       case "google.protobuf.Timestamp" -> time(number(value, 1), number(value, 2));
+      case "confluent.type.Decimal" ->
+          Decimals.of(
+              ((ByteString) value.getField(value.getDescriptorForType().findFieldByNumber(1)))
+                  .toByteArray(),
+              (int) number(value, 3),
+              exactDecimals);
       case "google.protobuf.Duration" ->
           Duration.ofSeconds(number(value, 1), number(value, 2)).toString();
       case "google.protobuf.DoubleValue",
@@ -102,7 +122,7 @@ final class ProtobufValues {
               .map(set -> value(set.getKey(), set.getValue()))
               .findFirst()
               .orElse(NullValue.NULL_VALUE);
-      default -> of(value);
+      default -> read(value);
     };
   }
 
@@ -114,7 +134,7 @@ final class ProtobufValues {
   private static String time(long seconds, long nanos) {
     try {
       return Instant.ofEpochSecond(seconds, nanos).toString();
-    } catch (DateTimeException e) {
+    } catch (DateTimeException | ArithmeticException e) {
       throw new IllegalArgumentException("it has a time that is none: " + seconds + " s", e);
     }
   }

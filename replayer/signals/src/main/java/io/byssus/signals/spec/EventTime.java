@@ -1,0 +1,55 @@
+package io.byssus.signals.spec;
+
+import io.byssus.events.TimeFormat;
+import io.byssus.runtime.config.Section;
+import java.time.Duration;
+import java.time.ZoneId;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * When an event happened.
+ *
+ * @param expression yields a number or a text
+ * @param format how to read either
+ * @param maxAhead how far in the future the time may lie when the event is read
+ */
+public record EventTime(String expression, TimeFormat format, Duration maxAhead) {
+  static final EventTime DEFAULT =
+      new EventTime("event.time", TimeFormat.of(null, null), TimeFormat.MAX_AHEAD);
+
+  private static final Duration MAX_MAX_AHEAD = Duration.ofDays(36_500);
+
+  static EventTime read(Section spec, EventTime defaults) {
+    String expression =
+        Expressions.read(
+            spec, "time", "when it happened: a number since 1970, or text", defaults.expression());
+    Map<String, TimeUnit> units = new LinkedHashMap<>();
+    TimeFormat.UNITS.forEach(unit -> units.put(TimeFormat.name(unit), unit));
+    Optional<TimeUnit> unit =
+        spec.<TimeUnit>oneOf("timeUnit", units)
+            .about("the unit of times that are numbers; by default milliseconds")
+            .optional();
+    return new EventTime(
+        expression,
+        new TimeFormat(unit.or(defaults.format()::unit), zone(spec).or(defaults.format()::zone)),
+        spec.duration("maxAhead", Duration.ZERO, MAX_MAX_AHEAD)
+            .about("an event whose time lies further in the future is a dead letter")
+            .orElse(defaults.maxAhead()));
+  }
+
+  private static Optional<ZoneId> zone(Section spec) {
+    Optional<String> zone =
+        spec.string("timeZone")
+            .about("the zone of times that are text without an offset, such as Europe/Berlin")
+            .optional();
+    try {
+      return TimeFormat.of(null, zone.orElse(null)).zone();
+    } catch (IllegalArgumentException e) {
+      spec.problem("timeZone", e.getMessage());
+      return Optional.empty();
+    }
+  }
+}
