@@ -1,5 +1,6 @@
 package io.byssus.changes.source;
 
+import io.byssus.changes.database.DatabaseCheck;
 import io.byssus.proto.definitions.v1.PartStatus;
 import io.byssus.tables.TableName;
 import java.util.ArrayList;

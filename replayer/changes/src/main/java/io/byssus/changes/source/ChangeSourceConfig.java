@@ -1,6 +1,7 @@
 package io.byssus.changes.source;
 
-import io.byssus.changes.mariadb.MariaDbTask;
+import io.byssus.changes.database.Database;
+import io.byssus.changes.binlog.BinlogDatabase;
 import io.byssus.model.XxHash64;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.tables.ChangeSourceSpec;
@@ -22,11 +23,12 @@ public final class ChangeSourceConfig {
   static final String TOPICS = "byssus.topics";
   static final String PARTITIONS = "byssus.partitions";
   static final String KAFKA = "byssus.kafka.";
-  static final String TASK = "byssus.task";
-  private static final String BOOTSTRAP = "bootstrap.servers";
 
-  /** Debezium's setting for the columns whose texts become three asterisks. */
-  static final String MASKED = "column.mask.with.3.chars";
+  /** Read only by replayers of earlier releases, which may run the task during an upgrade. */
+  private static final String TASK = "byssus.task";
+
+  private static final String RELEASED_TASK = "io.byssus.changes.mariadb.MariaDbTask";
+  private static final String BOOTSTRAP = "bootstrap.servers";
 
   /** The topic that Debezium gives to its notifications, which are never written to Kafka. */
   static final String NOTIFICATIONS = "notifications";
@@ -69,10 +71,15 @@ public final class ChangeSourceConfig {
     config.put(PARTITIONS, String.valueOf(spec.partitions()));
     config.put("topic.prefix", identity);
     config.put("database.server.id", String.valueOf(serverId(identity)));
-    database(config, spec.database());
+    connection(config, spec.database());
     tables(config, spec);
     kafka(config, prefix, kafka);
     return config;
+  }
+
+  /** The database that a connector's configuration names. */
+  static Database database(Map<String, String> config) {
+    return new BinlogDatabase(config);
   }
 
   private static Map<String, String> common() {
@@ -114,11 +121,9 @@ public final class ChangeSourceConfig {
     return config;
   }
 
-  private static void database(Map<String, String> config, DatabaseConnection database) {
+  private static void connection(Map<String, String> config, DatabaseConnection database) {
     boolean mariadb = database.engine() == DatabaseConnection.Engine.MARIADB;
-    config.put(
-        TASK,
-        mariadb ? MariaDbTask.class.getName() : "io.debezium.connector.mysql.MySqlConnectorTask");
+    config.put(TASK, RELEASED_TASK);
     config.put("database.hostname", database.address().host());
     config.put("database.port", String.valueOf(database.address().port()));
     config.put("database.user", database.user());
@@ -126,7 +131,7 @@ public final class ChangeSourceConfig {
     config.put("database.password", "${file:" + database.passwordFile() + "}");
     config.put("database.ssl.mode", mariadb ? "disable" : "disabled");
     if (mariadb) {
-      // MariaDbTask notices a lost connection. The binlog's reader would connect anew, also where
+      // BinlogTask notices a lost connection. The binlog's reader would connect anew, also where
       // only Kafka is slow, and get the rows of a long transaction again and again.
       config.put("connect.keep.alive", "false");
       // How often an idle server gives a sign of life follows from it.
@@ -143,7 +148,7 @@ public final class ChangeSourceConfig {
       config.put("column.exclude.list", patterns(spec.leftOut()));
     }
     if (!spec.masked().isEmpty()) {
-      config.put(MASKED, patterns(spec.masked()));
+      config.put(BinlogDatabase.MASKED, patterns(spec.masked()));
     }
   }
 

@@ -1,6 +1,9 @@
 package io.byssus.changes.source;
 
-import io.byssus.changes.mariadb.MariaDbTask;
+import io.byssus.changes.database.LogPosition;
+import io.byssus.changes.database.DatabaseCheck;
+import io.byssus.changes.database.Database;
+import io.byssus.changes.database.ChangeStream;
 import io.byssus.changes.source.RequestReader.Read;
 import io.byssus.changes.source.TopicRecords.Position;
 import io.byssus.runtime.kafka.KafkaClients;
@@ -42,8 +45,9 @@ public final class ChangeSourceTask extends SourceTask {
   private CaptureStatus status;
   private TableTopics topics;
   private TopicRecords out;
+  private Database server;
   private DatabaseCheck database;
-  private SourceTask debezium;
+  private ChangeStream changes;
   private RequestReader requests;
   private Optional<TableCopies> copies = Optional.empty();
   private Map<String, ?> stream;
@@ -59,6 +63,7 @@ public final class ChangeSourceTask extends SourceTask {
   @Override
   public void start(Map<String, String> config) {
     this.config = config;
+    server = ChangeSourceConfig.database(config);
     String prefix = config.get(ChangeSourceConfig.TOPICS);
     status = CaptureStatus.start(prefix);
     Map<String, Object> kafka = new HashMap<>();
@@ -95,7 +100,7 @@ public final class ChangeSourceTask extends SourceTask {
 
   /** Begins to capture: from the last position, or anew where somebody asks for that. */
   private void capture(List<Read> asked) {
-    database = DatabaseCheck.of(config);
+    database = server.check();
     if (!database.problems().isEmpty()) {
       throw new ConnectException(String.join("; ", database.problems()));
     }
@@ -113,13 +118,10 @@ public final class ChangeSourceTask extends SourceTask {
     if (whole.isPresent()) {
       beginDropped();
     }
-    debezium = debezium(config.get(ChangeSourceConfig.TASK));
-    debezium.initialize(whole.isPresent() ? new WithoutPosition(context) : context);
-    named(() -> debezium.start(config));
-    copies =
-        debezium instanceof MariaDbTask mariadb
-            ? Optional.of(new TableCopies(mariadb, topics, out, status, System::currentTimeMillis))
-            : Optional.empty();
+    changes = server.stream();
+    changes.initialize(whole.isPresent() ? new WithoutPosition(context) : context);
+    named(() -> changes.start(config));
+    copies = Optional.of(new TableCopies(changes, topics, out, status, System::currentTimeMillis));
     long from = whole.map(Read::next).orElse(0L);
     asked.stream().filter(r -> r.next() > from).forEach(this::add);
   }
@@ -128,7 +130,7 @@ public final class ChangeSourceTask extends SourceTask {
   private void beginDropped() {
     Set<TableName> unseen = new HashSet<>(topics.tables());
     unseen.removeAll(database.tables().values());
-    DatabaseCheck.dropped(config, unseen)
+    server.dropped(unseen)
         .forEach(table -> snapshots.begin(table, topics.ends(table)));
   }
 
@@ -147,7 +149,7 @@ public final class ChangeSourceTask extends SourceTask {
     } else {
       asked.forEach(this::add);
     }
-    List<SourceRecord> captured = named(debezium::poll);
+    List<SourceRecord> captured = named(changes::poll);
     int taken = captured == null ? 0 : captured.size();
     for (int i = 0; i < taken; i++) {
       translate(captured.get(i), records);
@@ -155,7 +157,7 @@ public final class ChangeSourceTask extends SourceTask {
     if (position != null && snapshots.isEmpty() && !position.containsKey("snapshot")) {
       copies.ifPresent(c -> c.poll(taken, at(position), records));
     }
-    status.away(debezium instanceof MariaDbTask mariadb && mariadb.isAway());
+    status.away(changes.isAway());
     status.captured(records.stream().filter(ChangeSourceTask::isChange).count());
     return records.isEmpty() ? null : records;
   }
@@ -230,8 +232,8 @@ public final class ChangeSourceTask extends SourceTask {
 
   private void stopCapture() {
     copies.ifPresent(TableCopies::close);
-    if (debezium != null) {
-      debezium.stop();
+    if (changes != null) {
+      changes.stop();
     }
   }
 
@@ -241,7 +243,7 @@ public final class ChangeSourceTask extends SourceTask {
   }
 
   private void translate(SourceRecord record, List<SourceRecord> records) {
-    if (record.sourceOffset().containsKey("file")) {
+    if (changes.isResumable(record.sourceOffset())) {
       position = hooks.position(record.sourceOffset());
     }
     if (!(record.value() instanceof Struct value)) {
@@ -272,8 +274,9 @@ public final class ChangeSourceTask extends SourceTask {
     } else if (!database.leftOut().containsKey(table)) {
       RowFormat format = out.format(table, record.keySchema(), record.valueSchema());
       var key = (Struct) record.key();
-      out.row(table, format, key, RowFormat.Change.of(value), position(), records);
-      copies.ifPresent(c -> c.changed(table, format.rowKey(key), source));
+      LogPosition logged = changes.position(source);
+      out.row(table, format, key, RowFormat.Change.of(value, logged), position(), records);
+      copies.ifPresent(c -> c.changed(table, format.rowKey(key), logged));
     }
   }
 
@@ -290,7 +293,7 @@ public final class ChangeSourceTask extends SourceTask {
     for (Object change : changes) {
       TableName table = TableChange.table((Struct) change);
       String type = ((Struct) change).getString("type");
-      if (!DatabaseCheck.isWanted(config, table)) {
+      if (!server.isWanted(table)) {
         continue;
       }
       if (type.equals("DROP")) {
@@ -302,9 +305,9 @@ public final class ChangeSourceTask extends SourceTask {
         copies.ifPresent(c -> c.seen(table));
       }
     }
-    if (unnamed && debezium instanceof MariaDbTask mariadb) {
+    if (unnamed) {
       topics.tables().stream()
-          .filter(table -> !mariadb.isKnown(table.database(), table.table()))
+          .filter(table -> !changes.isKnown(table))
           .forEach(table -> gone(table, records));
     }
   }
@@ -337,7 +340,7 @@ public final class ChangeSourceTask extends SourceTask {
   private Optional<TableName> captured(String name) {
     if (!database.isKnown(name)) {
       // It was created after the database was looked at, and before the snapshot.
-      DatabaseCheck newest = DatabaseCheck.of(config);
+      DatabaseCheck newest = server.check();
       database = newest.problems().isEmpty() ? newest : database;
     }
     return database.captured(name);
@@ -371,20 +374,5 @@ public final class ChangeSourceTask extends SourceTask {
     Map<String, Object> owed = new HashMap<>(position);
     snapshots.note(owed);
     return at(owed);
-  }
-
-  private static SourceTask debezium(String name) {
-    try {
-      return Class.forName(name)
-          .asSubclass(SourceTask.class)
-          .getDeclaredConstructor()
-          .newInstance();
-    } catch (ReflectiveOperationException e) {
-      throw new ConnectException(
-          name
-              + " is missing; put Debezium's connector for this database into the replayers'"
-              + " plugins folder",
-          e);
-    }
   }
 }

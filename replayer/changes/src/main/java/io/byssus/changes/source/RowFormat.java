@@ -4,7 +4,7 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.SerializableString;
 import com.fasterxml.jackson.core.io.SerializedString;
-import io.byssus.changes.mariadb.BinlogPosition;
+import io.byssus.changes.database.LogPosition;
 import io.byssus.model.Limits;
 import io.byssus.tables.RowKey;
 import io.byssus.tables.TableName;
@@ -34,12 +34,12 @@ final class RowFormat {
    * @param millis when it was captured
    */
   record Change(String op, Struct before, Struct after, Origin origin, long millis) {
-    static Change of(Struct change) {
+    static Change of(Struct change, LogPosition position) {
       return new Change(
           change.getString("op"),
           change.getStruct("before"),
           change.getStruct("after"),
-          Origin.of(change.getStruct("source")),
+          Origin.of(change.getStruct("source"), position),
           change.getInt64("ts_ms"));
     }
   }
@@ -47,40 +47,30 @@ final class RowFormat {
   /**
    * Where in the database a change comes from.
    *
-   * @param gtid its transaction; null within a snapshot
-   * @param row which row of its event
    * @param millis when it was made, as far as the database says
    */
   record Origin(
       TableName table,
-      String gtid,
-      BinlogPosition position,
-      int row,
-      long millis,
+LogPosition position,      long millis,
       boolean snapshot) {
-    static Origin of(Struct source) {
+    static Origin of(Struct source, LogPosition position) {
       String snapshot = source.getString("snapshot");
       return new Origin(
           new TableName(source.getString("db"), source.getString("table")),
-          source.getString("gtid"),
-          new BinlogPosition(source.getString("file"), source.getInt64("pos")),
-          source.getInt32("row"),
+position,
           source.getInt64("ts_ms"),
           snapshot != null && !snapshot.equals("false"));
     }
 
-    static Origin ofCopy(TableName table, BinlogPosition position, long millis) {
-      return new Origin(table, null, position, 0, millis, true);
+    static Origin ofCopy(TableName table, LogPosition position, long millis) {
+      return new Origin(table, position, millis, true);
     }
 
     private void write(JsonGenerator json) throws IOException {
       json.writeStartObject();
       json.writeStringField("db", table.database());
       json.writeStringField("table", table.table());
-      json.writeStringField("gtid", gtid);
-      json.writeStringField("file", position.file());
-      json.writeNumberField("pos", position.offset());
-      json.writeNumberField("row", row);
+position.write(json);
       json.writeNumberField("ts_ms", millis);
       json.writeBooleanField("snapshot", snapshot);
       json.writeEndObject();

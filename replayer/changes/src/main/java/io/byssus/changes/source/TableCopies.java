@@ -1,13 +1,15 @@
 package io.byssus.changes.source;
 
-import io.byssus.changes.mariadb.BinlogPosition;
-import io.byssus.changes.mariadb.MariaDbTask;
-import io.byssus.changes.mariadb.TableCopy;
+import io.byssus.changes.database.TableCopy;
+import io.byssus.changes.database.Row;
+import io.byssus.changes.database.LogPosition;
+import io.byssus.changes.database.DatabaseCheck;
+import io.byssus.changes.database.ChangeStream;
 import io.byssus.changes.source.TopicRecords.Position;
 import io.byssus.tables.RowKey;
 import io.byssus.tables.SnapshotRequest;
 import io.byssus.tables.TableName;
-import java.sql.SQLException;
+import io.byssus.changes.database.DatabaseException;
 import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.List;
@@ -50,10 +52,7 @@ final class TableCopies implements AutoCloseable {
   /** Above it the copy begins anew: some 100 bytes each. */
   private static final int MOST_CHANGED = 1_000_000;
 
-  /** MariaDB's errors where a user may not read a database, a table or a column. */
-  private static final Set<Integer> NOT_ALLOWED = Set.of(1044, 1142, 1143);
-
-  private final MariaDbTask database;
+  private final ChangeStream database;
   private final TableTopics topics;
   private final TopicRecords out;
   private final CaptureStatus status;
@@ -64,7 +63,7 @@ final class TableCopies implements AutoCloseable {
   private TableCopy copy;
   private RowFormat format;
   private List<Long> begin;
-  private BinlogPosition newest;
+  private LogPosition newest;
   private int unknown;
   private long notBefore = System.nanoTime();
 
@@ -74,7 +73,7 @@ final class TableCopies implements AutoCloseable {
    * @param clock milliseconds since 1970 UTC, for when rows were read
    */
   TableCopies(
-      MariaDbTask database,
+      ChangeStream database,
       TableTopics topics,
       TopicRecords out,
       CaptureStatus status,
@@ -96,8 +95,8 @@ final class TableCopies implements AutoCloseable {
   }
 
   /** Takes note of a change that the binlog brought. */
-  void changed(TableName table, RowKey key, Struct source) {
-    newest = new BinlogPosition(source.getString("file"), source.getInt64("pos"));
+  void changed(TableName table, RowKey key, LogPosition position) {
+    newest = position;
     if (copy != null && table.equals(due.element().table)) {
       changed.add(key);
     }
@@ -130,12 +129,12 @@ final class TableCopies implements AutoCloseable {
           rows(due.element(), position, records);
         }
       }
-    } catch (SQLException e) {
-      if (DatabaseCheck.isRefusal(e)) {
+    } catch (DatabaseException e) {
+      if (e.kind() == DatabaseException.Kind.LOGIN_REFUSED) {
         // The password may have changed, which only a new task reads.
         throw new ConnectException("the database refuses the user: " + e.getMessage(), e);
       }
-      if (NOT_ALLOWED.contains(e.getErrorCode())) {
+      if (e.kind() == DatabaseException.Kind.NOT_ALLOWED) {
         // Others must not wait for it.
         status.leftOut(due.element().table, notAllowed(due.element().table));
         giveUp(records);
@@ -152,15 +151,12 @@ final class TableCopies implements AutoCloseable {
         + table;
   }
 
-  private void open(Due next, List<SourceRecord> records) throws SQLException {
-    String in = next.table.database();
+  private void open(Due next, List<SourceRecord> records) throws DatabaseException {
     Optional<TableCopy> opened =
         next.request.watermark().isEmpty()
             ? database.copy(
-                in,
-                next.table.table(),
-                next.request.partitionKeys().stream().map(RowKey::firstColumn).toList())
-            : database.emptyCopy(in, next.table.table());
+                next.table, next.request.partitionKeys().stream().map(RowKey::firstColumn).toList())
+            : database.emptyCopy(next.table);
     if (opened.isEmpty()) {
       if (seen.contains(next.table)) {
         giveUp(records);
@@ -189,12 +185,12 @@ final class TableCopies implements AutoCloseable {
     status.progress("snapshot of " + next.table);
   }
 
-  private void rows(Due now, Position position, List<SourceRecord> records) throws SQLException {
+  private void rows(Due now, Position position, List<SourceRecord> records) throws DatabaseException {
     long millis = clock.getAsLong();
     var origin = RowFormat.Origin.ofCopy(now.table, copy.position(), millis);
     int bytes = 0;
     for (int i = 0; i < ROWS && bytes < MOST_BYTES; i++) {
-      TableCopy.Row row = copy.next();
+      Row row = copy.next();
       if (row == null) {
         end(now, position, records);
         TopicRecords.commit(now.mark, records);
@@ -240,7 +236,7 @@ final class TableCopies implements AutoCloseable {
     if (copy != null) {
       try {
         copy.close();
-      } catch (SQLException e) {
+      } catch (DatabaseException e) {
         log.info("the connection of a snapshot was not closed: {}", e.getMessage());
       }
       copy = null;

@@ -2,14 +2,13 @@ package io.byssus.changes.source;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
-import io.byssus.changes.mariadb.TableCopy;
-import io.byssus.changes.mariadb.TableReader;
+import io.byssus.changes.database.TableReader;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.DatabaseConnection;
 import io.byssus.tables.RowKey;
 import io.byssus.tables.TableName;
-import java.sql.SQLException;
+import io.byssus.changes.database.DatabaseException;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -43,18 +42,14 @@ public final class TableRows implements AutoCloseable {
    * The rows of a change source; connects when the first table is opened.
    *
    * @param password of the database's user
-   * @throws IllegalStateException where its database is none that can be read so
    */
   public static TableRows of(
       String cluster, String source, ChangeSourceSpec spec, String password, KafkaClients kafka) {
-    if (spec.database().engine() != DatabaseConnection.Engine.MARIADB) {
-      throw new IllegalStateException("only the tables of a MariaDB can be compared so far");
-    }
     // It writes no topic, so that the generation makes no difference.
     Map<String, String> config =
         new HashMap<>(ChangeSourceConfig.of(cluster, source, 0, spec, kafka));
     config.put("database.password", password);
-    return new TableRows(new TableReader(config));
+    return new TableRows(ChangeSourceConfig.database(config).reader());
   }
 
   /**
@@ -62,8 +57,8 @@ public final class TableRows implements AutoCloseable {
    *
    * @return false where there is no such table any more, or it has no key
    */
-  public boolean open(TableName table) throws SQLException {
-    boolean there = reader.open(table.database(), table.table());
+  public boolean open(TableName table) throws DatabaseException {
+    boolean there = reader.open(table);
     format = there ? new RowFormat(reader.keySchema(), reader.envelopeSchema()) : null;
     return there;
   }
@@ -75,17 +70,17 @@ public final class TableRows implements AutoCloseable {
    * @param most how many rows
    * @param rows takes each
    */
-  public void after(Optional<RowKey> last, int most, Consumer<Row> rows) throws SQLException {
+  public void after(Optional<RowKey> last, int most, Consumer<Row> rows) throws DatabaseException {
     reader.after(last.map(this::columns).orElse(List.of()), most, row -> rows.accept(write(row)));
   }
 
   /** Reads those of some rows that are there. */
-  public void withKeys(Collection<RowKey> keys, Consumer<Row> rows) throws SQLException {
+  public void withKeys(Collection<RowKey> keys, Consumer<Row> rows) throws DatabaseException {
     reader.withKeys(keys.stream().map(this::columns).toList(), row -> rows.accept(write(row)));
   }
 
   /** Those of some rows that are there. */
-  public Set<RowKey> present(Collection<RowKey> keys) throws SQLException {
+  public Set<RowKey> present(Collection<RowKey> keys) throws DatabaseException {
     Set<RowKey> present = new HashSet<>();
     reader.keys(keys.stream().map(this::columns).toList(), key -> present.add(format.rowKey(key)));
     return present;
@@ -95,7 +90,7 @@ public final class TableRows implements AutoCloseable {
     return key.columns(reader.keyColumns());
   }
 
-  private Row write(TableCopy.Row row) {
+  private Row write(io.byssus.changes.database.Row row) {
     return new Row(
         format.rowKey(row.key()), UnsafeByteOperations.unsafeWrap(format.row(row.columns())));
   }

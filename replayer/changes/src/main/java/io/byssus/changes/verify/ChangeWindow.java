@@ -1,7 +1,7 @@
 package io.byssus.changes.verify;
 
 import io.byssus.tables.RowKey;
-import java.sql.SQLException;
+import io.byssus.changes.database.DatabaseException;
 import java.util.Set;
 
 /**
@@ -18,11 +18,11 @@ interface ChangeWindow {
    *
    * @return false where there is no such table any more: nobody follows it then
    */
-  boolean awaitMirror(TableCheck table) throws SQLException, InterruptedException;
+  boolean awaitMirror(TableCheck table) throws DatabaseException, InterruptedException;
 
   /** Looks whether the table is there. */
   interface TableCheck {
-    boolean isThere() throws SQLException, InterruptedException;
+    boolean isThere() throws DatabaseException, InterruptedException;
   }
 
   /** Ends it; returns the rows that did not change in it. */

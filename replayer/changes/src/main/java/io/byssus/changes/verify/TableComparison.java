@@ -8,7 +8,7 @@ import io.byssus.runtime.Await;
 import io.byssus.tables.RowKey;
 import io.byssus.tables.TableName;
 import io.byssus.tables.TableRecord;
-import java.sql.SQLException;
+import io.byssus.changes.database.DatabaseException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -84,12 +84,12 @@ final class TableComparison {
   }
 
   /** Compares; returns what differs. Empty: there is no such table any more. */
-  Optional<Differences> run() throws SQLException, InterruptedException {
+  Optional<Differences> run() throws DatabaseException, InterruptedException {
     boolean there = compareRows() && findLeftovers() && judge();
     return there ? Optional.of(differences) : Optional.empty();
   }
 
-  private boolean compareRows() throws SQLException, InterruptedException {
+  private boolean compareRows() throws DatabaseException, InterruptedException {
     Map<RowKey, Optional<ByteString>> page = new LinkedHashMap<>();
     Optional<RowKey> last = Optional.empty();
     do {
@@ -112,7 +112,7 @@ final class TableComparison {
   }
 
   /** Finds what the mirror has and the table has not. */
-  private boolean findLeftovers() throws SQLException, InterruptedException {
+  private boolean findLeftovers() throws DatabaseException, InterruptedException {
     try (Mirror.Keys all = mirror.keys()) {
       List<RowKey> page = new ArrayList<>();
       while (all.hasNext()) {
@@ -132,7 +132,7 @@ final class TableComparison {
   }
 
   private interface Read {
-    void run() throws SQLException;
+    void run() throws DatabaseException;
   }
 
   /**
@@ -141,7 +141,7 @@ final class TableComparison {
    *
    * @return false where there is no such table any more
    */
-  private boolean read(Read read) throws SQLException, InterruptedException {
+  private boolean read(Read read) throws DatabaseException, InterruptedException {
     for (int attempt = 1; ; attempt++) {
       long begin = System.nanoTime();
       try {
@@ -151,7 +151,7 @@ final class TableComparison {
         read.run();
         Await.pause(Duration.ofNanos(System.nanoTime() - begin));
         return true;
-      } catch (SQLException e) {
+      } catch (DatabaseException e) {
         // The table was altered just now, or the connection was lost.
         if (attempt == MOST_ATTEMPTS) {
           throw e;
@@ -172,12 +172,12 @@ final class TableComparison {
             bytes > Limits.MAX_VALUE_BYTES ? TableRecord.TooLarge.marker(bytes) : row.json()));
   }
 
-  private boolean judgeMany() throws SQLException, InterruptedException {
+  private boolean judgeMany() throws DatabaseException, InterruptedException {
     return suspects.size() < MOST_SUSPECTS || judge();
   }
 
   /** Judges what seemed to differ; false where there is no such table any more. */
-  private boolean judge() throws SQLException, InterruptedException {
+  private boolean judge() throws DatabaseException, InterruptedException {
     Optional<Map<RowKey, Kind>> differ = judge(suspects);
     suspects.clear();
     if (differ.isEmpty()) {
@@ -198,7 +198,7 @@ final class TableComparison {
 
   /** Those of some rows that differ; empty where there is no such table any more. */
   private Optional<Map<RowKey, Kind>> judge(Set<RowKey> keys)
-      throws SQLException, InterruptedException {
+      throws DatabaseException, InterruptedException {
     Map<RowKey, Kind> differ = new TreeMap<>(NUMBERS_IN_ORDER);
     Set<RowKey> open = new HashSet<>(keys);
     for (int round = 0; round < MOST_ROUNDS && !open.isEmpty(); round++) {

@@ -9,7 +9,7 @@ import io.byssus.tables.SnapshotRequests;
 import io.byssus.tables.TableName;
 import io.byssus.tables.TableRecord;
 import io.byssus.tables.TableRecordReader;
-import java.sql.SQLException;
+import io.byssus.changes.database.DatabaseException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -97,7 +97,7 @@ final class TopicWindow implements ChangeWindow, AutoCloseable {
   }
 
   @Override
-  public boolean awaitMirror(TableCheck table) throws SQLException, InterruptedException {
+  public boolean awaitMirror(TableCheck table) throws DatabaseException, InterruptedException {
     waits.accept("waiting for change source " + topics.source());
     watermark = UUID.randomUUID().toString();
     watermarks.clear();

@@ -15,7 +15,7 @@ import io.byssus.tables.SnapshotRequest;
 import io.byssus.tables.SnapshotRequests;
 import io.byssus.tables.TableName;
 import io.byssus.tables.TablePatterns;
-import java.sql.SQLException;
+import io.byssus.changes.database.DatabaseException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -68,7 +68,7 @@ public final class Verification {
         throw (InterruptedException) new InterruptedException("given up").initCause(e);
       }
       throw e;
-    } catch (SQLException e) {
+    } catch (DatabaseException e) {
       throw new IllegalStateException("the database says: " + e.getMessage(), e);
     }
   }
@@ -81,7 +81,7 @@ public final class Verification {
     return sink.inputs().get(spec().from());
   }
 
-  private String run() throws SQLException, InterruptedException {
+  private String run() throws DatabaseException, InterruptedException {
     if (!(spec().target() instanceof SinkSpec.Namespaces)) {
       throw new IllegalStateException(
           "only mirrors in namespaces can be compared with their tables");
@@ -134,7 +134,7 @@ public final class Verification {
     return tables;
   }
 
-  private void compare(TableName table, TableRows rows) throws SQLException, InterruptedException {
+  private void compare(TableName table, TableRows rows) throws DatabaseException, InterruptedException {
     step("comparing " + table);
     long before = compared;
     long differedBefore = left;

@@ -1,5 +1,6 @@
 package io.byssus.changes.source;
 
+import io.byssus.changes.database.DatabaseCheck;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -71,7 +72,7 @@ class DatabaseCheckTest {
             List.of("hidden.t.id", "hidden.t.phone"),
             List.of("hidden.t.name", "hidden.t.pay"),
             1);
-    List<String> problems = DatabaseCheck.of(config(hiding)).problems();
+    List<String> problems = ChangeSourceConfig.database(config(hiding)).check().problems();
     assertEquals(2, problems.size(), problems.toString());
     assertTrue(problems.get(0).startsWith("hidden.t.id is part of the primary key"));
     assertTrue(problems.get(1).startsWith("hidden.t.pay is no text"));
@@ -103,7 +104,7 @@ class DatabaseCheckTest {
   private DatabaseCheck check(Map<String, String> changed, String... tables) {
     Map<String, String> config = config(Capture.spec(database.port(), tables));
     config.putAll(changed);
-    return DatabaseCheck.of(config);
+    return ChangeSourceConfig.database(config).check();
   }
 
   private static Map<String, String> config(ChangeSourceSpec spec) {

@@ -1,5 +1,9 @@
-package io.byssus.changes.mariadb;
+package io.byssus.changes.binlog;
 
+import io.byssus.tables.TableName;
+import io.byssus.changes.database.TableReader;
+import io.byssus.changes.database.Row;
+import io.byssus.changes.database.DatabaseException;
 import io.debezium.config.Configuration;
 import io.debezium.connector.binlog.BinlogConnectorConfig;
 import io.debezium.connector.mariadb.MariaDbConnectorConfig;
@@ -26,10 +30,10 @@ import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.Struct;
 
 /**
- * Reads rows of a MariaDB as {@link MariaDbTask} captures them, a few at a time and without
+ * Reads rows of a MariaDB as {@link BinlogTask} captures them, a few at a time and without
  * following the binlog. For one thread.
  */
-public final class TableReader implements AutoCloseable {
+final class BinlogTableReader implements TableReader {
   private static final int FETCHED_ROWS = 16;
   private static final int NO_SUCH_TABLE = 1146;
   private static final int NO_SUCH_DATABASE = 1049;
@@ -43,9 +47,9 @@ public final class TableReader implements AutoCloseable {
   /**
    * Connects when it is first used.
    *
-   * @param connector the configuration of a connector whose task is {@link MariaDbTask}
+   * @param connector the configuration of a connector whose task is {@link BinlogTask}
    */
-  public TableReader(Map<String, String> connector) {
+  BinlogTableReader(Map<String, String> connector) {
     Map<String, String> settings = new HashMap<>(connector);
     settings.put("schema.history.internal", MemorySchemaHistory.class.getName());
     Configuration all = Configuration.from(settings);
@@ -66,13 +70,9 @@ public final class TableReader implements AutoCloseable {
     connection = new ExactConnection(all, config);
   }
 
-  /**
-   * Turns to a table, or finds out what has become of its columns.
-   *
-   * @return false where there is no such table any more, or it has no key
-   */
-  public boolean open(String database, String name) throws SQLException {
-    var id = new TableId(database, null, name);
+  @Override
+  public boolean open(TableName name) throws DatabaseException {
+    var id = new TableId(name.database(), null, name.table());
     Optional<String> create = create(id);
     if (create.isEmpty()) {
       return false;
@@ -82,7 +82,7 @@ public final class TableReader implements AutoCloseable {
     return format != null && format.keySchema() != null;
   }
 
-  private Optional<String> create(TableId id) throws SQLException {
+  private Optional<String> create(TableId id) throws DatabaseException {
     try (Statement statement = connection.connection().createStatement();
         ResultSet row =
             statement.executeQuery("SHOW CREATE TABLE " + connection.quotedTableIdString(id))) {
@@ -92,49 +92,38 @@ public final class TableReader implements AutoCloseable {
       if (e.getErrorCode() == NO_SUCH_TABLE || e.getErrorCode() == NO_SUCH_DATABASE) {
         return Optional.empty();
       }
-      throw e;
+      throw BinlogDatabase.failure(e);
     }
   }
 
-  /** The schema of the table's keys. */
+  @Override
   public Schema keySchema() {
     return format.keySchema();
   }
 
-  /** The schema of the table's changes, whose rows are like these. */
+  @Override
   public Schema envelopeSchema() {
     return format.getEnvelopeSchema().schema();
   }
 
-  /** How many columns the table's key has. */
+  @Override
   public int keyColumns() {
     return table.primaryKeyColumns().size();
   }
 
-  /**
-   * Reads the next rows in the order of their keys.
-   *
-   * @param last the texts of the key behind which to begin; empty: with the first row
-   * @param most how many rows
-   * @param rows takes each
-   */
-  public void after(List<String> last, int most, Consumer<TableCopy.Row> rows) throws SQLException {
+  @Override
+  public void after(List<String> last, int most, Consumer<Row> rows) throws DatabaseException {
     read(KeyCondition.after(table, last, most), columns(), row -> rows.accept(row(row)));
   }
 
-  /**
-   * Reads the rows that are there of some.
-   *
-   * @param keys the texts of their keys' columns
-   * @param rows takes each
-   */
-  public void withKeys(Collection<List<String>> keys, Consumer<TableCopy.Row> rows)
-      throws SQLException {
+  @Override
+  public void withKeys(Collection<List<String>> keys, Consumer<Row> rows)
+      throws DatabaseException {
     read(KeyCondition.of(table, keys), columns(), row -> rows.accept(row(row)));
   }
 
-  /** As {@link #withKeys}, without the columns that are not of the key. */
-  public void keys(Collection<List<String>> keys, Consumer<Struct> present) throws SQLException {
+  @Override
+  public void keys(Collection<List<String>> keys, Consumer<Struct> present) throws DatabaseException {
     read(
         KeyCondition.of(table, keys),
         table.primaryKeyColumnNames(),
@@ -145,12 +134,12 @@ public final class TableReader implements AutoCloseable {
     return ExactSchema.captured(config, table);
   }
 
-  private TableCopy.Row row(Object[] values) {
-    return new TableCopy.Row(format.keyFromColumnData(values), format.valueFromColumnData(values));
+  private Row row(Object[] values) {
+    return new Row(format.keyFromColumnData(values), format.valueFromColumnData(values));
   }
 
   private void read(KeyCondition condition, List<String> columnNames, Consumer<Object[]> rows)
-      throws SQLException {
+      throws DatabaseException {
     String select = ExactConnection.select(table, columnNames);
     try (PreparedStatement statement =
         connection.connection().prepareStatement(select + condition.sql())) {
@@ -163,6 +152,8 @@ public final class TableReader implements AutoCloseable {
           rows.accept(connection.rowToArray(table, found, columns));
         }
       }
+    } catch (SQLException e) {
+      throw BinlogDatabase.failure(e);
     }
   }
 

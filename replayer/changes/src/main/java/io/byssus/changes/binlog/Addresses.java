@@ -1,4 +1,4 @@
-package io.byssus.changes.mariadb;
+package io.byssus.changes.binlog;
 
 import com.google.common.net.InetAddresses;
 import io.debezium.relational.Column;

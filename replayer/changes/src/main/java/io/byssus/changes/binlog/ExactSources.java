@@ -1,4 +1,4 @@
-package io.byssus.changes.mariadb;
+package io.byssus.changes.binlog;
 
 import com.github.shyiko.mysql.binlog.BinaryLogClient;
 import com.github.shyiko.mysql.binlog.event.Event;
@@ -118,53 +118,6 @@ final class ExactSources extends MariaDbChangeEventSourceFactory {
       Table table = snapshot.tables.forTable(id);
       return super.getSnapshotSelect(
           snapshot, id, columns.stream().map(c -> ExactConnection.selected(table, c)).toList());
-    }
-  }
-
-  private static final class BinlogReader extends MariaDbStreamingChangeEventSource {
-    /** The beginning of an encrypted file, with its checksum: unknown too, and of no account. */
-    private static final int ENCRYPTION_BYTES = 21;
-
-    private final ErrorHandler errorHandler;
-    private final CurrentRows rows;
-
-    BinlogReader(Parts parts) {
-      super(
-          parts.config,
-          parts.connections.mainConnection(),
-          parts.dispatcher,
-          parts.errorHandler,
-          parts.clock,
-          parts.context,
-          parts.schema,
-          parts.metrics,
-          parts.snapshots,
-          parts.binlog);
-      errorHandler = parts.errorHandler;
-      rows = new CurrentRows(parts.schema::tableFor);
-    }
-
-    @Override
-    protected void handleEvent(
-        MariaDbPartition partition,
-        MariaDbOffsetContext position,
-        ChangeEventSourceContext context,
-        Event event) {
-      EventHeaderV4 header = event.getHeader();
-      if (header.getEventType() == EventType.UNKNOWN && header.getDataLength() > ENCRYPTION_BYTES) {
-        errorHandler.setProducerThrowable(
-            new DebeziumException(
-                "the binlog is compressed, which cannot be read; execute SET GLOBAL"
-                    + " log_bin_compress = OFF, then take a new snapshot: byssus changes"
-                    + " snapshot"));
-        return;
-      }
-      super.handleEvent(partition, position, context, rows.of(event));
-    }
-
-    @Override
-    protected EventDeserializer createEventDeserializer() {
-      return BinlogRows.readBy(super.createEventDeserializer());
     }
   }
 }

@@ -1,4 +1,4 @@
-package io.byssus.changes.mariadb;
+package io.byssus.changes.binlog;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;

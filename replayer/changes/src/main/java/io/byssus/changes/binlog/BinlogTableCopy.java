@@ -1,5 +1,8 @@
-package io.byssus.changes.mariadb;
+package io.byssus.changes.binlog;
 
+import io.byssus.changes.database.TableCopy;
+import io.byssus.changes.database.Row;
+import io.byssus.changes.database.DatabaseException;
 import io.debezium.connector.base.ChangeEventQueueMetrics;
 import io.debezium.relational.Table;
 import io.debezium.relational.TableSchema;
@@ -15,18 +18,12 @@ import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.Struct;
 
 /**
- * The rows of a table as they were at one position of the binlog, while the binlog is followed. A
- * row may be given out once everything before that position was, and only if it has not changed
- * since. For the thread that takes changes from the queue.
- *
- * <p>The database keeps the old versions of rows that change until the copy is closed.
+ * A table read in one consistent snapshot. The server keeps the old versions of changed rows until
+ * the copy is closed.
  */
-public final class TableCopy implements AutoCloseable {
+final class BinlogTableCopy implements TableCopy {
   /** They may be large. */
   private static final int FETCHED_ROWS = 16;
-
-  /** A row and its key, as Debezium gives them. */
-  public record Row(Struct key, Struct columns) {}
 
   private final ExactConnection connection;
   private final BinlogProgress progress;
@@ -39,7 +36,7 @@ public final class TableCopy implements AutoCloseable {
   private ColumnUtils.ColumnArray columns;
   private int before = -1;
 
-  TableCopy(
+  BinlogTableCopy(
       ExactConnection connection,
       BinlogProgress progress,
       ChangeEventQueueMetrics queue,
@@ -90,21 +87,17 @@ public final class TableCopy implements AutoCloseable {
     return position;
   }
 
-  /** The schema of the keys. */
+  @Override
   public Schema keySchema() {
     return schema.keySchema();
   }
 
-  /** The schema of changes, whose rows are like these. */
+  @Override
   public Schema envelopeSchema() {
     return schema.getEnvelopeSchema().schema();
   }
 
-  /**
-   * Whether everything before the copy was taken from the queue.
-   *
-   * @param taken how many records were taken since the last call
-   */
+  @Override
   public boolean isReached(int taken) {
     if (before > 0) {
       before = Math.max(0, before - taken);
@@ -114,22 +107,30 @@ public final class TableCopy implements AutoCloseable {
     return before == 0;
   }
 
-  /** Whether the table's columns have changed, so that another copy is needed. */
+  @Override
   public boolean isOutdated() {
     return !schema.equals(newestSchema.get());
   }
 
-  /** The next row; null: there are no more. */
-  public Row next() throws SQLException {
+  @Override
+  public Row next() throws DatabaseException {
+    try {
     if (!rows.next()) {
       return null;
     }
     Object[] values = connection.rowToArray(table, rows, columns);
     return new Row(schema.keyFromColumnData(values), schema.valueFromColumnData(values));
+    } catch (SQLException e) {
+      throw BinlogDatabase.failure(e);
+    }
   }
 
   @Override
-  public void close() throws SQLException {
-    connection.close();
+  public void close() throws DatabaseException {
+    try {
+      connection.close();
+    } catch (SQLException e) {
+      throw BinlogDatabase.failure(e);
+    }
   }
 }

@@ -1,4 +1,4 @@
-package io.byssus.changes.mariadb;
+package io.byssus.changes.binlog;
 
 import io.debezium.connector.mariadb.MariaDbConnectorConfig;
 import io.debezium.connector.mariadb.jdbc.MariaDbFieldReader;

@@ -1,5 +1,11 @@
-package io.byssus.changes.mariadb;
+package io.byssus.changes.binlog;
 
+import org.apache.kafka.connect.data.Struct;
+import io.byssus.tables.TableName;
+import io.byssus.changes.database.TableCopy;
+import io.byssus.changes.database.LogPosition;
+import io.byssus.changes.database.DatabaseException;
+import io.byssus.changes.database.ChangeStream;
 import com.github.shyiko.mysql.binlog.BinaryLogClient;
 import io.debezium.DebeziumException;
 import io.debezium.bean.StandardBeanNames;
@@ -59,8 +65,8 @@ import org.slf4j.LoggerFactory;
  * those of this package in place of the ones that lose something. Compare the two when Debezium is
  * raised.
  */
-public final class MariaDbTask extends BinlogSourceTask<MariaDbPartition, MariaDbOffsetContext> {
-  private static final Logger log = LoggerFactory.getLogger(MariaDbTask.class);
+final class BinlogTask extends BinlogSourceTask<MariaDbPartition, MariaDbOffsetContext> implements ChangeStream {
+  private static final Logger log = LoggerFactory.getLogger(BinlogTask.class);
   private static final String LOGGED_AS = "mariadb-connector-task";
   private static final long LOOK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -236,50 +242,62 @@ public final class MariaDbTask extends BinlogSourceTask<MariaDbPartition, MariaD
     return coordinator;
   }
 
-  /** Whether the database was lost while its binlog was read; it is looked for. */
+  @Override
+  public boolean isResumable(Map<String, ?> offset) {
+    return offset.containsKey("file");
+  }
+
+  @Override
+  public LogPosition position(Struct source) {
+    return new BinlogPosition(
+        source.getString("file"), source.getInt64("pos"), source.getString("gtid"), source.getInt32("row"));
+  }
+
+  @Override
   public boolean isAway() {
     return away;
   }
 
-  /** Whether there is such a table, as far as the binlog was read. */
-  public boolean isKnown(String database, String name) {
-    return schema.tableFor(new TableId(database, null, name)) != null;
+  @Override
+  public boolean isKnown(TableName table) {
+    return schema.tableFor(id(table)) != null;
   }
 
-  /**
-   * Copies a table while the binlog is followed.
-   *
-   * @param firstKeys only rows whose key's first column has one of these texts; empty: all
-   * @return empty where the table is unknown, for the binlog has not been read up to its creation
-   */
-  public Optional<TableCopy> copy(String database, String name, List<String> firstKeys)
-      throws SQLException {
+  @Override
+  public Optional<TableCopy> copy(TableName name, List<String> firstKeys) throws DatabaseException {
     return copy(
-        new TableId(database, null, name),
+        id(name),
         table ->
             firstKeys.isEmpty()
                 ? KeyCondition.ALL
                 : KeyCondition.of(table, firstKeys.stream().map(List::of).toList()));
   }
 
-  /** As {@link #copy}, of no row: for its position alone. */
-  public Optional<TableCopy> emptyCopy(String database, String name) throws SQLException {
-    return copy(new TableId(database, null, name), table -> KeyCondition.NONE);
+  @Override
+  public Optional<TableCopy> emptyCopy(TableName name) throws DatabaseException {
+    return copy(id(name), table -> KeyCondition.NONE);
+  }
+
+  private static TableId id(TableName table) {
+    return new TableId(table.database(), null, table.table());
   }
 
   private Optional<TableCopy> copy(TableId id, Function<Table, KeyCondition> condition)
-      throws SQLException {
+      throws DatabaseException {
     Table table = schema.tableFor(id);
     if (table == null || schema.schemaFor(id) == null) {
       return Optional.empty();
     }
     var own = new ExactConnection(jdbc, config);
-    var copy = new TableCopy(own, progress, queue, table, () -> schema.schemaFor(id));
+    var copy = new BinlogTableCopy(own, progress, queue, table, () -> schema.schemaFor(id));
     try {
       copy.open(ExactSchema.captured(config, table), condition.apply(table));
       return Optional.of(copy);
-    } catch (SQLException | RuntimeException e) {
-      own.close();
+    } catch (SQLException e) {
+      copy.close();
+      throw BinlogDatabase.failure(e);
+    } catch (RuntimeException e) {
+      copy.close();
       throw e;
     }
   }

@@ -1,4 +1,4 @@
-package io.byssus.changes.mariadb;
+package io.byssus.changes.binlog;
 
 import com.github.shyiko.mysql.binlog.event.DeleteRowsEventData;
 import com.github.shyiko.mysql.binlog.event.Event;

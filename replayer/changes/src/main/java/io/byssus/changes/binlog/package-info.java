@@ -4,4 +4,4 @@
  * zone of this process and rounds FLOAT, the binlog gives other UUIDs than those stored, zero dates
  * become NULL, and a table with an INET6 column ends the capture of all others.
  */
-package io.byssus.changes.mariadb;
+package io.byssus.changes.binlog;

@@ -1,0 +1,50 @@
+package io.byssus.changes.database;
+
+import io.byssus.tables.TableName;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.kafka.connect.data.Struct;
+import org.apache.kafka.connect.source.SourceRecord;
+import org.apache.kafka.connect.source.SourceTaskContext;
+
+/**
+ * The first snapshot of a database, followed by its changes in commit order. The life cycle is that
+ * of a Kafka Connect source task. Not thread-safe.
+ */
+public interface ChangeStream {
+  /** Supplies the stored offset. Without one, the stream starts with a snapshot. */
+  void initialize(SourceTaskContext context);
+
+  /** Connects and starts reading. */
+  void start(Map<String, String> config);
+
+  /** Returns the next records; null or empty if there are none yet. */
+  List<SourceRecord> poll() throws InterruptedException;
+
+  /** Disconnects. May be called after a failed start. */
+  void stop();
+
+  /** Whether a stream can resume from this offset of a record. */
+  boolean isResumable(Map<String, ?> offset);
+
+  /** Returns the position of a change, given its {@code source} field. */
+  LogPosition position(Struct source);
+
+  /** Whether the connection was lost and the database is still unreachable. */
+  boolean isAway();
+
+  /** Whether the table exists at the position that the stream has read. */
+  boolean isKnown(TableName table);
+
+  /**
+   * Opens a copy of a table while the stream continues.
+   *
+   * @param firstKeys selects rows by the text of their first key column; empty selects all rows
+   * @return empty if the table is not {@linkplain #isKnown known}
+   */
+  Optional<TableCopy> copy(TableName table, List<String> firstKeys) throws DatabaseException;
+
+  /** Opens a copy without rows, for its position. */
+  Optional<TableCopy> emptyCopy(TableName table) throws DatabaseException;
+}

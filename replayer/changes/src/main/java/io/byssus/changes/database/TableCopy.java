@@ -1,0 +1,35 @@
+package io.byssus.changes.database;
+
+import org.apache.kafka.connect.data.Schema;
+
+/**
+ * The rows of a table at one position of a {@link ChangeStream}. A row may be emitted only after
+ * all changes before that position, and only if it has not changed since. Used by the thread that
+ * polls the stream.
+ */
+public interface TableCopy extends AutoCloseable {
+  /** The position at which the rows were current. */
+  LogPosition position();
+
+  /** The schema of keys; null if the table has no key. */
+  Schema keySchema();
+
+  /** The schema of changes, which describes the columns. */
+  Schema envelopeSchema();
+
+  /**
+   * Whether the stream has returned all changes before the position.
+   *
+   * @param taken the number of records that the stream has returned since the last call
+   */
+  boolean isReached(int taken);
+
+  /** Whether the table's columns have changed, so that a new copy is needed. */
+  boolean isOutdated();
+
+  /** Returns the next row, or null after the last. */
+  Row next() throws DatabaseException;
+
+  @Override
+  void close() throws DatabaseException;
+}
