@@ -3,18 +3,10 @@ package io.byssus.mariadb;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.sql.Connection;
-import java.sql.DriverManager;
-import java.sql.SQLException;
-import java.sql.Statement;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.zip.GZIPInputStream;
 
@@ -25,26 +17,9 @@ import java.util.zip.GZIPInputStream;
  * <p>Anybody on this machine can log in as {@code root}, without a password: for tests and the demo
  * alone. Thread-safe.
  */
-public final class EmbeddedMariaDb implements AutoCloseable {
-  /** A user with the rights that capturing changes needs, and no others. */
-  public static final String CAPTURE_USER = "capture";
-
-  /** The password of {@link #CAPTURE_USER}. */
-  public static final String CAPTURE_PASSWORD = "capture-secret";
-
-  private static final String HOST = "127.0.0.1";
-  private static final Duration START_LIMIT = Duration.ofSeconds(60);
-  private static final Duration STOP_LIMIT = Duration.ofSeconds(30);
-  private static final int STARTS = 5;
-
-  private final Path data;
-  private final int port;
-  private final ServerProcess process;
-
+public final class EmbeddedMariaDb extends DatabaseServer {
   private EmbeddedMariaDb(Path data, int port, ServerProcess process) {
-    this.data = data;
-    this.port = port;
-    this.process = process;
+    super("MariaDB", data, port, process);
   }
 
   /** Like {@link #start(Path, int, List)} on a port that is free now, with nothing special. */
@@ -74,46 +49,10 @@ public final class EmbeddedMariaDb implements AutoCloseable {
       ServerProcess.createTables(files, unfinished);
       Files.move(unfinished, data, StandardCopyOption.ATOMIC_MOVE);
     }
-    for (int start = 1; ; start++) {
-      int on = port == 0 ? freePort() : port;
-      var server = new EmbeddedMariaDb(data, on, ServerProcess.start(files, data, on, options));
-      try {
-        server.awaitAnswer();
-        if (fresh) {
-          server.createCaptureUser();
-        }
-        return server;
-      } catch (IOException e) {
-        server.kill();
-        // Somebody else may have taken the free port meanwhile.
-        if (port != 0 || start == STARTS || !server.process.lastLines().contains("Bind on")) {
-          throw e;
-        }
-      }
-    }
-  }
-
-  /** The port on 127.0.0.1. */
-  public int port() {
-    return port;
-  }
-
-  /** A new connection as root, without a database; several statements may stand in one text. */
-  public Connection connect() throws SQLException {
-    return DriverManager.getConnection(
-        "jdbc:mariadb://" + HOST + ":" + port + "/?user=root&allowMultiQueries=true");
-  }
-
-  /** Executes statements one after the other, in one connection. */
-  public void execute(String... statements) {
-    try (Connection connection = connect();
-        Statement statement = connection.createStatement()) {
-      for (String sql : statements) {
-        statement.execute(sql);
-      }
-    } catch (SQLException e) {
-      throw new IllegalStateException(e.getMessage(), e);
-    }
+    return start(
+        port,
+        fresh,
+        on -> new EmbeddedMariaDb(data, on, ServerProcess.start(files, data, on, options)));
   }
 
   /** Executes a dump, as {@code mariadb-dump} writes it; a name that ends in .gz is unpacked. */
@@ -126,7 +65,7 @@ public final class EmbeddedMariaDb implements AutoCloseable {
                   "--no-defaults",
                   "--protocol=tcp",
                   "--host=" + HOST,
-                  "--port=" + port,
+                  "--port=" + port(),
                   "--user=root",
                   "--default-character-set=utf8mb4")
               .redirectErrorStream(true)
@@ -140,52 +79,6 @@ public final class EmbeddedMariaDb implements AutoCloseable {
       if (ServerProcess.exitCode(client) != 0) {
         throw new IOException(dump + " was not loaded: " + output.strip());
       }
-    }
-  }
-
-  /** Ends the server at once, as a crash does. Returns when it is gone. */
-  public void kill() {
-    process.end(true, STOP_LIMIT);
-  }
-
-  /** Stops the server in good order. */
-  @Override
-  public void close() {
-    process.end(false, STOP_LIMIT);
-  }
-
-  private void awaitAnswer() throws IOException {
-    long deadline = System.nanoTime() + START_LIMIT.toNanos();
-    List<String> problems = new ArrayList<>();
-    while (process.isAlive() && System.nanoTime() < deadline) {
-      try (Connection connection = connect()) {
-        if (connection.isValid(1)) {
-          return;
-        }
-      } catch (SQLException e) {
-        problems.add(e.getMessage());
-        process.awaitEnd(Duration.ofMillis(20));
-      }
-    }
-    throw new IOException(
-        "MariaDB did not start on "
-            + data
-            + ": "
-            + (problems.isEmpty() ? "" : problems.get(problems.size() - 1) + "; it logged:\n")
-            + process.lastLines());
-  }
-
-  private void createCaptureUser() {
-    execute(
-        "CREATE USER " + CAPTURE_USER + " IDENTIFIED BY '" + CAPTURE_PASSWORD + "'",
-        "GRANT SELECT, RELOAD, SHOW DATABASES, LOCK TABLES, REPLICATION SLAVE, BINLOG MONITOR ON"
-            + " *.* TO "
-            + CAPTURE_USER);
-  }
-
-  private static int freePort() throws IOException {
-    try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
     }
   }
 }

@@ -73,7 +73,7 @@ record ServerFiles(Path folder) {
     }
   }
 
-  private static Path cache() {
+  static Path cache() {
     String set = System.getenv("XDG_CACHE_HOME");
     Path caches =
         set == null || set.isEmpty()

@@ -64,8 +64,7 @@ final class ServerProcess {
   /** Starts a server; returns at once. */
   static ServerProcess start(ServerFiles files, Path data, int port, List<String> options)
       throws IOException {
-    List<String> command = new ArrayList<>(List.of("sh", "-c", GUARD, "sh"));
-    command.addAll(command(files, data));
+    List<String> command = command(files, data);
     command.addAll(
         List.of(
             "--bind-address=127.0.0.1",
@@ -83,12 +82,19 @@ final class ServerProcess {
             "--max-allowed-packet=64M",
             "--character-set-server=utf8mb4"));
     command.addAll(options);
+    return start(command, data);
+  }
+
+  /** Runs a server that logs to {@link #log}; returns at once. */
+  static ServerProcess start(List<String> serverCommand, Path data) throws IOException {
+    List<String> command = new ArrayList<>(List.of("sh", "-c", GUARD, "sh"));
+    command.addAll(serverCommand);
     Process guard =
         new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD).start();
     String pid = guard.inputReader(StandardCharsets.UTF_8).readLine();
     ProcessHandle server =
         ProcessHandle.of(Long.parseLong(pid))
-            .orElseThrow(() -> new IOException("MariaDB ended at once: " + lines(data)));
+            .orElseThrow(() -> new IOException("the server ended at once: " + lines(data)));
     return new ServerProcess(guard, server, log(data));
   }
 
@@ -158,7 +164,7 @@ final class ServerProcess {
     return command;
   }
 
-  private static Path log(Path data) {
+  static Path log(Path data) {
     return data.toAbsolutePath().resolve("server.log");
   }
 

@@ -1,5 +1,6 @@
 package io.byssus.changes.source;
 
+import io.byssus.mariadb.DatabaseServer;
 import io.byssus.mariadb.EmbeddedMariaDb;
 import io.byssus.runtime.config.HostPort;
 import io.byssus.runtime.kafka.KafkaClients;
@@ -55,14 +56,26 @@ public final class Capture implements AutoCloseable {
     return new Capture(name, spec);
   }
 
-  /** A capture's spec, from the server at a port. */
+  /** A capture's spec, from the MariaDB at a port. */
   public static ChangeSourceSpec spec(int port, String... tables) {
+    return spec(DatabaseConnection.Engine.MARIADB, port, tables);
+  }
+
+  /** A capture's spec, from a server. */
+  public static ChangeSourceSpec spec(DatabaseServer server, String... tables) {
+    return spec(
+        server instanceof EmbeddedMariaDb
+            ? DatabaseConnection.Engine.MARIADB
+            : DatabaseConnection.Engine.MYSQL,
+        server.port(),
+        tables);
+  }
+
+  private static ChangeSourceSpec spec(
+      DatabaseConnection.Engine engine, int port, String... tables) {
     return new ChangeSourceSpec(
         new DatabaseConnection(
-            DatabaseConnection.Engine.MARIADB,
-            new HostPort("127.0.0.1", port),
-            EmbeddedMariaDb.CAPTURE_USER,
-            "password"),
+            engine, new HostPort("127.0.0.1", port), EmbeddedMariaDb.CAPTURE_USER, "password"),
         List.of(tables),
         List.of(),
         List.of(),
