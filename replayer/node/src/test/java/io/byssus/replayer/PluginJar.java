@@ -1,6 +1,7 @@
 package io.byssus.replayer;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -13,6 +14,8 @@ import javax.tools.ToolProvider;
 /** A connector that is not on the class path: compiled by the test, and packed as others pack. */
 final class PluginJar {
   static final String CONNECTOR = "org.example.CountingSource";
+
+  private static final String SHARED_SERVICE = "org/junit/platform/engine/TestEngine.class";
 
   private static final String SOURCE =
       """
@@ -36,6 +39,8 @@ final class PluginJar {
           private String word;
           private long last;
           public void start(Map<String, String> config) {
+            // The class path has providers too, which implement its own copy of the interface.
+            java.util.ServiceLoader.load(org.junit.platform.engine.TestEngine.class).forEach(e -> {});
             word = config.get("word");
             Map<String, Object> offset = context.offsetStorageReader().offset(HERE);
             last = offset == null ? 0 : (Long) offset.get("last");
@@ -80,6 +85,10 @@ final class PluginJar {
         Stream<Path> compiled = Files.list(classes.resolve("org/example"))) {
       for (Path one : compiled.toList()) {
         add(jar, "org/example/" + one.getFileName(), Files.readAllBytes(one));
+      }
+      // Like Debezium's connectors, it brings a library that the replayer has too.
+      try (InputStream service = PluginJar.class.getResourceAsStream("/" + SHARED_SERVICE)) {
+        add(jar, SHARED_SERVICE, service.readAllBytes());
       }
       add(
           jar,

@@ -56,7 +56,7 @@ final class ConnectWorker implements AutoCloseable {
     // stopped for a minute.
     ConnectorTopics connectorTopics = new ConnectorTopics(settings.kafka(), settings.clusterName());
     Map<String, String> properties = settings.properties(connectorTopics.replication());
-    Plugins plugins = new Plugins(properties);
+    Plugins plugins = IsolatedPlugins.scan(properties);
     try (LoaderSwap loaders = plugins.withClassLoader(plugins.delegatingLoader())) {
       DistributedConfig config = new DistributedConfig(properties);
       String clients = settings.nodeId() + "-";
