@@ -2,28 +2,97 @@ package io.byssus.tables;
 
 import io.byssus.runtime.config.HostPort;
 import io.byssus.runtime.config.Section;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 
 /**
- * Where a database is, and who asks.
+ * The address of a database and the login to it.
  *
  * @param engine what it is
  * @param address where it listens
  * @param user a user who may read the tables and the binlog
  * @param passwordFile the name of a file in the replayers' folder for secrets
+ * @param tls empty for unencrypted connections
  */
 public record DatabaseConnection(
-    Engine engine, HostPort address, String user, String passwordFile) {
+    Engine engine, HostPort address, String user, String passwordFile, Optional<Tls> tls) {
   public static final Pattern FILE_NAME = Pattern.compile("[A-Za-z0-9_][A-Za-z0-9._-]*");
 
   /** The databases that can be captured. */
   public enum Engine {
     /** MariaDB. */
     MARIADB,
-    /** MySQL; its driver comes by the plugins folder. */
+    /** MySQL. */
     MYSQL
+  }
+
+  /**
+   * Requires TLS and a certificate for the host of the address.
+   *
+   * @param certificateFile a secret with the trusted certificates in PEM; empty for the JVM's trust
+   *     store
+   */
+  public record Tls(Optional<String> certificateFile) {
+    /** Reads a {@code tls} section. */
+    public static Tls read(Section r) {
+      r.about("connects with TLS and verifies the server's certificate and host name");
+      return new Tls(
+          r.matching("certificateFile", FILE_NAME, "a file name without folders")
+              .about(
+                  "a PEM file with the certificates to trust, in the replayers' folder for secrets;"
+                      + " by default the JVM's trust store")
+              .optional());
+    }
+  }
+
+  /** A connection without TLS. */
+  public DatabaseConnection(Engine engine, HostPort address, String user, String passwordFile) {
+    this(engine, address, user, passwordFile, Optional.empty());
+  }
+
+  /**
+   * Opens a JDBC connection.
+   *
+   * @param secrets returns the content of a file in the folder for secrets
+   */
+  public Connection connect(UnaryOperator<String> secrets) throws SQLException {
+    return connect(address.host(), address.port(), driverSettings(secrets));
+  }
+
+  /** Opens a JDBC connection with the result of {@link #driverSettings}. */
+  public static Connection connect(String host, int port, Map<String, String> driverSettings)
+      throws SQLException {
+    var settings = new Properties();
+    settings.put("connectTimeout", "10000");
+    settings.put("socketTimeout", "60000");
+    settings.putAll(driverSettings);
+    return DriverManager.getConnection("jdbc:mariadb://" + host + ":" + port + "/", settings);
+  }
+
+  /**
+   * The login and TLS settings of MariaDB's JDBC driver, which is used for both engines.
+   *
+   * @param secrets returns the content of a file in the folder for secrets
+   */
+  public Map<String, String> driverSettings(UnaryOperator<String> secrets) {
+    Map<String, String> settings = new HashMap<>();
+    settings.put("user", user);
+    settings.put("password", secrets.apply(passwordFile));
+    settings.put("allowLocalInfile", "false");
+    settings.put("sslMode", tls.isPresent() ? "verify-full" : "disable");
+    // Without TLS, MySQL's default login encrypts the password with a key that the server sends.
+    settings.put("allowPublicKeyRetrieval", String.valueOf(tls.isEmpty()));
+    tls.flatMap(Tls::certificateFile)
+        .ifPresent(file -> settings.put("serverSslCert", secrets.apply(file)));
+    return settings;
   }
 
   /** Reads {@code mariadb} or {@code mysql}, one of which must be there. */
@@ -41,6 +110,7 @@ public record DatabaseConnection(
         r.string("user").about("a user who may read the tables and the binlog").required(),
         r.matching("passwordFile", FILE_NAME, "a file name without folders")
             .about("a file with the password, in the replayers' folder for secrets")
-            .required());
+            .required(),
+        r.optionalSection("tls", Tls::read));
   }
 }

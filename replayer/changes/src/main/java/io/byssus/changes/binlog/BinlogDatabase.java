@@ -5,9 +5,11 @@ import io.byssus.changes.database.Database;
 import io.byssus.changes.database.DatabaseCheck;
 import io.byssus.changes.database.DatabaseException;
 import io.byssus.changes.database.TableReader;
+import io.byssus.tables.DatabaseConnection;
 import io.byssus.tables.TableName;
+import io.byssus.tables.TrustedCertificates;
+import io.debezium.config.Configuration;
 import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
@@ -16,8 +18,9 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Properties;
+import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.apache.kafka.connect.errors.ConnectException;
 
 /** A MariaDB or MySQL server. */
@@ -25,7 +28,15 @@ public final class BinlogDatabase implements Database {
   /** Debezium's setting for the columns whose texts become three asterisks. */
   public static final String MASKED = "column.mask.with.3.chars";
 
+  private static final String DRIVER = "driver.";
+
+  /** The setting with the content of {@code certificateFile}. */
+  static final String CERTIFICATES = DRIVER + "serverSslCert";
+
+  private static final String SSL_MODE = "database.ssl.mode";
   private static final int ACCESS_DENIED = 1045;
+  private static final int TLS_REQUIRED = 3159;
+  private static final Pattern TLS_FAILURE = Pattern.compile("(?i)ssl|tls|certif|PKIX");
 
   /** The errors for a database, a table or a column that the user may not read. */
   private static final Set<Integer> NOT_ALLOWED = Set.of(1044, 1142, 1143);
@@ -37,11 +48,52 @@ public final class BinlogDatabase implements Database {
     this.config = config;
   }
 
+  /** The settings of a connector that concern the connection; secrets are references. */
+  public static Map<String, String> settings(DatabaseConnection database) {
+    Map<String, String> driver =
+        new HashMap<>(database.driverSettings(file -> "${file:" + file + "}"));
+    Map<String, String> config = new HashMap<>();
+    config.put("database.hostname", database.address().host());
+    config.put("database.port", String.valueOf(database.address().port()));
+    config.put("database.user", driver.remove("user"));
+    config.put("database.password", driver.remove("password"));
+    config.put(SSL_MODE, driver.get("sslMode"));
+    driver.forEach((name, value) -> config.put(DRIVER + name, value));
+    // BinlogTask detects a lost connection. The library would reconnect, even if only Kafka is
+    // slow, and receive the rows of a long transaction again and again.
+    config.put("connect.keep.alive", "false");
+    // Debezium derives the interval of the server's heartbeats from it.
+    config.put("connect.keep.alive.interval.ms", "2000");
+    return config;
+  }
+
+  static boolean usesTls(Map<String, String> config) {
+    return config.get(SSL_MODE).equals("verify-full");
+  }
+
+  @Override
+  public Optional<String> obstacle(Map<String, ?> offset) {
+    try (Connection connection = connect()) {
+      return Optional.ofNullable(
+          Resumption.of(offset, new ServerState(connection), Configuration.from(config))
+              .obstacle());
+    } catch (SQLException e) {
+      throw new ConnectException(unreachable(e), e);
+    }
+  }
+
   @Override
   public DatabaseCheck check() {
     var result =
         new DatabaseCheck(
             new HashMap<>(), new LinkedHashMap<>(), new ArrayList<>(), new ArrayList<>());
+    try {
+      // The driver would take any other text for the name of a file.
+      Optional.ofNullable(config.get(CERTIFICATES)).ifPresent(TrustedCertificates::sslContext);
+    } catch (IllegalArgumentException e) {
+      result.problems().add(e.getMessage());
+      return result;
+    }
     try (Connection connection = connect();
         Statement statement = connection.createStatement()) {
       ServerCheck.run(statement, config.get("database.user"), result);
@@ -90,13 +142,27 @@ public final class BinlogDatabase implements Database {
   }
 
   private String unreachable(SQLException e) {
-    return e.getErrorCode() == ACCESS_DENIED
-        ? "the database at "
-            + address()
-            + " refuses user '"
-            + config.get("database.user")
-            + "': the password in 'passwordFile' is wrong, or the user may not log in from here"
-        : "the database at " + address() + " does not answer as it should: " + e.getMessage();
+    String database = "the database at " + address();
+    String message = String.valueOf(e.getMessage());
+    if (e.getErrorCode() == TLS_REQUIRED) {
+      return database + " accepts only TLS connections; add 'tls' to the ChangeSource";
+    }
+    if (e.getErrorCode() == ACCESS_DENIED) {
+      return database
+          + " refuses user '"
+          + config.get("database.user")
+          + "': the password in 'passwordFile' is wrong, or the user may not log in from here"
+          + (usesTls(config) ? "" : " or without 'tls'");
+    }
+    if (usesTls(config) && TLS_FAILURE.matcher(message).find()) {
+      return "TLS to "
+          + database
+          + " failed: "
+          + message
+          + "; the server needs a certificate for the host in 'address', issued by one in"
+          + " 'tls.certificateFile'";
+    }
+    return database + " does not answer as it should: " + message;
   }
 
   private String address() {
@@ -104,11 +170,11 @@ public final class BinlogDatabase implements Database {
   }
 
   private Connection connect() throws SQLException {
-    var login = new Properties();
-    login.put("user", config.get("database.user"));
-    login.put("password", config.get("database.password"));
-    login.put("connectTimeout", "10000");
-    login.put("socketTimeout", "60000");
-    return DriverManager.getConnection("jdbc:mariadb://" + address() + "/", login);
+    Map<String, String> driver =
+        new HashMap<>(Configuration.from(config).subset(DRIVER, true).asMap());
+    driver.put("user", config.get("database.user"));
+    driver.put("password", config.get("database.password"));
+    return DatabaseConnection.connect(
+        config.get("database.hostname"), Integer.parseInt(config.get("database.port")), driver);
   }
 }

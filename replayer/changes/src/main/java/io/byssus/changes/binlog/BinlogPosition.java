@@ -15,7 +15,8 @@ import java.util.Comparator;
  */
 record BinlogPosition(String file, long offset, String gtid, int row) implements LogPosition {
   private static final Comparator<BinlogPosition> ORDER =
-      Comparator.comparingLong(BinlogPosition::number).thenComparingLong(BinlogPosition::offset);
+      Comparator.comparingLong((BinlogPosition p) -> number(p.file))
+          .thenComparingLong(BinlogPosition::offset);
 
   BinlogPosition(String file, long offset) {
     this(file, offset, null, 0);
@@ -34,7 +35,8 @@ record BinlogPosition(String file, long offset, String gtid, int row) implements
     json.writeNumberField("row", row);
   }
 
-  private long number() {
+  /** The number at the end of a file's name. */
+  static long number(String file) {
     return Long.parseLong(file.substring(file.lastIndexOf('.') + 1));
   }
 }

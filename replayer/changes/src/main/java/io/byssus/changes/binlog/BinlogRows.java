@@ -56,6 +56,7 @@ final class BinlogRows {
         EventType.EXT_UPDATE_ROWS, new Updates(tables).setMayContainExtraInformation(true));
     events.setEventDataDeserializer(
         EventType.EXT_DELETE_ROWS, new Deletes(tables).setMayContainExtraInformation(true));
+    JsonCells.readBy(events, tables);
     return events;
   }
 

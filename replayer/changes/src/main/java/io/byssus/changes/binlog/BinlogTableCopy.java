@@ -1,8 +1,8 @@
 package io.byssus.changes.binlog;
 
-import io.byssus.changes.database.TableCopy;
-import io.byssus.changes.database.Row;
 import io.byssus.changes.database.DatabaseException;
+import io.byssus.changes.database.Row;
+import io.byssus.changes.database.TableCopy;
 import io.debezium.connector.base.ChangeEventQueueMetrics;
 import io.debezium.relational.Table;
 import io.debezium.relational.TableSchema;
@@ -15,7 +15,6 @@ import java.sql.Statement;
 import java.util.List;
 import java.util.function.Supplier;
 import org.apache.kafka.connect.data.Schema;
-import org.apache.kafka.connect.data.Struct;
 
 /**
  * A table read in one consistent snapshot. The server keeps the old versions of changed rows until
@@ -57,10 +56,8 @@ final class BinlogTableCopy implements TableCopy {
     try (Statement statement = jdbc.createStatement()) {
       // Rows are fetched as fast as Kafka takes them.
       statement.execute("SET SESSION net_write_timeout = 3600");
-      statement.execute("SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ");
-      statement.execute("START TRANSACTION WITH CONSISTENT SNAPSHOT");
-      position = new BinlogPosition(status(statement, "file"), offset(statement));
     }
+    position = ConsistentRead.start(jdbc);
     // Closed with the connection.
     PreparedStatement statement =
         jdbc.prepareStatement(ExactConnection.select(table, columnNames) + condition.sql());
@@ -70,19 +67,7 @@ final class BinlogTableCopy implements TableCopy {
     columns = ColumnUtils.toArray(rows, table);
   }
 
-  private static long offset(Statement statement) throws SQLException {
-    return Long.parseLong(status(statement, "position"));
-  }
-
-  private static String status(Statement statement, String what) throws SQLException {
-    try (ResultSet row =
-        statement.executeQuery("SHOW STATUS LIKE 'binlog_snapshot_" + what + "'")) {
-      row.next();
-      return row.getString(2);
-    }
-  }
-
-  /** Where the binlog stood. */
+  @Override
   public BinlogPosition position() {
     return position;
   }
@@ -115,11 +100,11 @@ final class BinlogTableCopy implements TableCopy {
   @Override
   public Row next() throws DatabaseException {
     try {
-    if (!rows.next()) {
-      return null;
-    }
-    Object[] values = connection.rowToArray(table, rows, columns);
-    return new Row(schema.keyFromColumnData(values), schema.valueFromColumnData(values));
+      if (!rows.next()) {
+        return null;
+      }
+      Object[] values = connection.rowToArray(table, rows, columns);
+      return new Row(schema.keyFromColumnData(values), schema.valueFromColumnData(values));
     } catch (SQLException e) {
       throw BinlogDatabase.failure(e);
     }

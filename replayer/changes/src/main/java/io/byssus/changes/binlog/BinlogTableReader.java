@@ -1,9 +1,9 @@
 package io.byssus.changes.binlog;
 
-import io.byssus.tables.TableName;
-import io.byssus.changes.database.TableReader;
-import io.byssus.changes.database.Row;
 import io.byssus.changes.database.DatabaseException;
+import io.byssus.changes.database.Row;
+import io.byssus.changes.database.TableReader;
+import io.byssus.tables.TableName;
 import io.debezium.config.Configuration;
 import io.debezium.connector.binlog.BinlogConnectorConfig;
 import io.debezium.connector.mariadb.MariaDbConnectorConfig;
@@ -117,13 +117,13 @@ final class BinlogTableReader implements TableReader {
   }
 
   @Override
-  public void withKeys(Collection<List<String>> keys, Consumer<Row> rows)
-      throws DatabaseException {
+  public void withKeys(Collection<List<String>> keys, Consumer<Row> rows) throws DatabaseException {
     read(KeyCondition.of(table, keys), columns(), row -> rows.accept(row(row)));
   }
 
   @Override
-  public void keys(Collection<List<String>> keys, Consumer<Struct> present) throws DatabaseException {
+  public void keys(Collection<List<String>> keys, Consumer<Struct> present)
+      throws DatabaseException {
     read(
         KeyCondition.of(table, keys),
         table.primaryKeyColumnNames(),

@@ -1,12 +1,10 @@
 package io.byssus.changes.binlog;
 
-import org.apache.kafka.connect.data.Struct;
-import io.byssus.tables.TableName;
-import io.byssus.changes.database.TableCopy;
-import io.byssus.changes.database.LogPosition;
-import io.byssus.changes.database.DatabaseException;
 import io.byssus.changes.database.ChangeStream;
-import com.github.shyiko.mysql.binlog.BinaryLogClient;
+import io.byssus.changes.database.DatabaseException;
+import io.byssus.changes.database.LogPosition;
+import io.byssus.changes.database.TableCopy;
+import io.byssus.tables.TableName;
 import io.debezium.DebeziumException;
 import io.debezium.bean.StandardBeanNames;
 import io.debezium.config.CommonConnectorConfig;
@@ -44,6 +42,7 @@ import io.debezium.pipeline.spi.Offsets;
 import io.debezium.relational.CustomConverterRegistry;
 import io.debezium.relational.Table;
 import io.debezium.relational.TableId;
+import io.debezium.relational.history.HistoryRecordComparator;
 import io.debezium.schema.SchemaFactory;
 import io.debezium.snapshot.SnapshotterService;
 import io.debezium.spi.snapshot.Snapshotter;
@@ -55,17 +54,19 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import org.apache.kafka.connect.data.Struct;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Captures a MariaDB: the parts of Debezium's {@code MariaDbConnectorTask}, in its order, with
- * those of this package in place of the ones that lose something. Compare the two when Debezium is
- * raised.
+ * Captures MariaDB or MySQL: the parts of Debezium's {@code MariaDbConnectorTask}, in its order,
+ * with those of this package in place of the ones that lose something. Compare the two when
+ * Debezium is upgraded.
  */
-final class BinlogTask extends BinlogSourceTask<MariaDbPartition, MariaDbOffsetContext> implements ChangeStream {
+final class BinlogTask extends BinlogSourceTask<MariaDbPartition, MariaDbOffsetContext>
+    implements ChangeStream {
   private static final Logger log = LoggerFactory.getLogger(BinlogTask.class);
   private static final String LOGGED_AS = "mariadb-connector-task";
   private static final long LOOK_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -82,12 +83,21 @@ final class BinlogTask extends BinlogSourceTask<MariaDbPartition, MariaDbOffsetC
   private MariaDbDatabaseSchema schema;
   private Configuration jdbc;
   private BinlogProgress progress;
+  private BinlogClient binlog;
+  private BinlogStart start;
+  private HistoryOrder historyOrder;
   private boolean away;
   private long lookAt = System.nanoTime();
 
   @Override
   public CdcSourceTaskContext<? extends CommonConnectorConfig> preStart(Configuration settings) {
-    config = new MariaDbConnectorConfig(settings);
+    config =
+        new MariaDbConnectorConfig(settings) {
+          @Override
+          public HistoryRecordComparator getHistoryRecordComparator() {
+            return historyOrder;
+          }
+        };
     taskContext = new MariaDbTaskContext(settings, config);
     return taskContext;
   }
@@ -109,6 +119,7 @@ final class BinlogTask extends BinlogSourceTask<MariaDbPartition, MariaDbOffsetC
     Offsets<MariaDbPartition, MariaDbOffsetContext> positions =
         getPreviousOffsets(
             new MariaDbPartition.Provider(config, jdbc), new MariaDbOffsetContext.Loader(config));
+    locate(positions);
     registerServiceProviders(config.getServiceRegistry());
     // Each names the topics of any id.
     @SuppressWarnings("unchecked")
@@ -131,6 +142,19 @@ final class BinlogTask extends BinlogSourceTask<MariaDbPartition, MariaDbOffsetC
     return coordinator(connections, positions, topics, snapshots);
   }
 
+  private void locate(Offsets<MariaDbPartition, MariaDbOffsetContext> positions) {
+    binlog = new BinlogClient(jdbc);
+    Map<String, Object> stored =
+        context.offsetStorageReader().offset(positions.getTheOnlyPartition().getSourcePartition());
+    try {
+      ServerState server = new ServerState(connection.connection());
+      historyOrder = new HistoryOrder(server.supportsGtids());
+      start = new BinlogStart(binlog, server, jdbc, stored, positions.getTheOnlyOffset());
+    } catch (SQLException e) {
+      throw new DebeziumException("the database cannot be reached: " + e.getMessage(), e);
+    }
+  }
+
   private void registerBeans(
       ExactValues values, Offsets<MariaDbPartition, MariaDbOffsetContext> positions) {
     var beans = config.getBeanRegistry();
@@ -150,7 +174,7 @@ final class BinlogTask extends BinlogSourceTask<MariaDbPartition, MariaDbOffsetC
       // Reading the schema's history may take longer than the server keeps an idle connection.
       connection.close();
       validateSchemaHistory(
-          config, connection::validateLogPosition, positions, schema, snapshotter);
+          config, (partition, offset, settings) -> true, positions, schema, snapshotter);
       connection.setAutoCommit(false);
     } catch (SQLException e) {
       throw new DebeziumException("the database cannot be reached: " + e.getMessage(), e);
@@ -201,9 +225,6 @@ final class BinlogTask extends BinlogSourceTask<MariaDbPartition, MariaDbOffsetC
             config.schemaNameAdjuster(),
             signals,
             config.getServiceRegistry().tryGetService(DebeziumHeaderProducer.class));
-    var binlog =
-        new BinaryLogClient(
-            config.getHostName(), config.getPort(), config.getUserName(), config.getPassword());
     progress = new BinlogProgress();
     binlog.registerLifecycleListener(progress);
     var metrics =
@@ -250,7 +271,10 @@ final class BinlogTask extends BinlogSourceTask<MariaDbPartition, MariaDbOffsetC
   @Override
   public LogPosition position(Struct source) {
     return new BinlogPosition(
-        source.getString("file"), source.getInt64("pos"), source.getString("gtid"), source.getInt32("row"));
+        source.getString("file"),
+        source.getInt64("pos"),
+        source.getString("gtid"),
+        source.getInt32("row"));
   }
 
   @Override
@@ -305,6 +329,7 @@ final class BinlogTask extends BinlogSourceTask<MariaDbPartition, MariaDbOffsetC
   @Override
   protected List<SourceRecord> doPoll() throws InterruptedException {
     List<SourceRecord> records = queue.poll().stream().map(DataChangeEvent::getRecord).toList();
+    records.forEach(start::complete);
     away = records.isEmpty() && progress.hasEnded();
     if (away && answers()) {
       // Connected anew, the server would send the last transaction from its beginning; a successor

@@ -1,6 +1,7 @@
 package io.byssus.changes.binlog;
 
 import io.debezium.config.Configuration;
+import io.debezium.connector.binlog.gtid.GtidSet;
 import io.debezium.connector.mariadb.MariaDbConnectorConfig;
 import io.debezium.connector.mariadb.jdbc.MariaDbConnection;
 import io.debezium.connector.mariadb.jdbc.MariaDbConnectionConfiguration;
@@ -10,14 +11,35 @@ import io.debezium.relational.Column;
 import io.debezium.relational.RelationalDatabaseConnectorConfig;
 import io.debezium.relational.Table;
 import io.debezium.spi.schema.DataCollectionId;
+import java.sql.SQLException;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** A connection whose queries return every column exactly. */
 final class ExactConnection extends MariaDbConnection {
   ExactConnection(Configuration jdbc, MariaDbConnectorConfig config) {
     super(new MariaDbConnectionConfiguration(jdbc), new ExactFieldReader(config));
+  }
+
+  boolean isMySql() throws SQLException {
+    return state().isMySql();
+  }
+
+  BinlogPosition binlogEnd() throws SQLException {
+    return state().binlogEnd();
+  }
+
+  ServerState state() throws SQLException {
+    return new ServerState(connection());
+  }
+
+  /** None, so that Debezium leaves the start of the binlog to {@link BinlogStart}. */
+  @Override
+  public GtidSet filterGtidSet(
+      Predicate<String> sources, String offset, GtidSet available, GtidSet purged) {
+    return null;
   }
 
   /**

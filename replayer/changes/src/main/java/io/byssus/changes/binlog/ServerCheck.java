@@ -41,17 +41,30 @@ final class ServerCheck {
         problems.add("server_id is 0, so that nobody may follow the binlog; set another");
       }
     }
-    // MySQL lacks the one, and has no replica without the other by default.
     if (isOn(statement, "SHOW GLOBAL VARIABLES LIKE 'log_bin_compress'")) {
       problems.add(
           "the binlog is compressed, which cannot be read; execute SET GLOBAL log_bin_compress ="
               + " OFF");
     }
-    if (isOn(statement, "SHOW GLOBAL STATUS LIKE 'Slaves_running'")
-        && !isOn(statement, "SHOW GLOBAL VARIABLES LIKE 'log_slave_updates'")) {
+    if (!isOn(statement, "SHOW GLOBAL VARIABLES LIKE 'log_slave_updates'")
+        && isReplica(statement)) {
       problems.add(
           "the database is a replica whose binlog lacks what it replicates; start it with"
               + " log_slave_updates=ON, or capture its primary");
+    }
+  }
+
+  private static boolean isReplica(Statement statement) throws SQLException {
+    if (!new ServerState(statement.getConnection()).isMySql()) {
+      return isOn(statement, "SHOW GLOBAL STATUS LIKE 'Slaves_running'");
+    }
+    try (ResultSet channels = statement.executeQuery("SHOW REPLICA STATUS")) {
+      while (channels.next()) {
+        if (channels.getString("Replica_SQL_Running").equals("Yes")) {
+          return true;
+        }
+      }
+      return false;
     }
   }
 

@@ -4,24 +4,18 @@ import io.byssus.changes.database.DatabaseCheck;
 import io.byssus.model.Limits;
 import io.byssus.tables.ControlRecords;
 import io.byssus.tables.TableName;
-import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.Properties;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.apache.kafka.connect.errors.ConnectException;
 
 /** Checks which of the selected tables can be captured. */
 final class TableCheck {
@@ -66,7 +60,11 @@ final class TableCheck {
     for (TableName table : some) {
       try (ResultSet none =
           statement.executeQuery(
-              "SELECT 1 FROM " + quoted(table.database()) + "." + quoted(table.table()) + " LIMIT 0")) {
+              "SELECT 1 FROM "
+                  + quoted(table.database())
+                  + "."
+                  + quoted(table.table())
+                  + " LIMIT 0")) {
         none.next();
       } catch (SQLException e) {
         if (NO_SUCH_TABLE.contains(e.getErrorCode())) {

@@ -3,6 +3,8 @@ package io.byssus.changes.database;
 import io.byssus.tables.TableName;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 
 /** The database of a change source. An instance holds no connection. */
 public interface Database {
@@ -14,6 +16,12 @@ public interface Database {
 
   /** Returns those of the given tables that do not exist. An unreadable table exists. */
   List<TableName> dropped(Collection<TableName> tables);
+
+  /**
+   * Returns why a stream cannot continue from a stored offset, if the database no longer has the
+   * history that led to it. All tables must then be read again.
+   */
+  Optional<String> obstacle(Map<String, ?> offset);
 
   /** Creates a stream that is not started yet. */
   ChangeStream stream();

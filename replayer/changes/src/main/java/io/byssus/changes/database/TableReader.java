@@ -25,7 +25,9 @@ public interface TableReader extends AutoCloseable {
   /** The number of key columns. */
   int keyColumns();
 
-  /** Reads up to {@code limit} rows in key order, after {@code last} or, if empty, from the start. */
+  /**
+   * Reads up to {@code limit} rows in key order, after {@code last} or, if empty, from the start.
+   */
   void after(List<String> last, int limit, Consumer<Row> rows) throws DatabaseException;
 
   /** Reads the rows that have these keys. */

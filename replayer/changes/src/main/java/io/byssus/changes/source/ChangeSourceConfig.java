@@ -1,12 +1,11 @@
 package io.byssus.changes.source;
 
-import io.byssus.changes.database.Database;
 import io.byssus.changes.binlog.BinlogDatabase;
+import io.byssus.changes.database.Database;
 import io.byssus.model.XxHash64;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.ChangeTopics;
-import io.byssus.tables.DatabaseConnection;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
@@ -71,7 +70,8 @@ public final class ChangeSourceConfig {
     config.put(PARTITIONS, String.valueOf(spec.partitions()));
     config.put("topic.prefix", identity);
     config.put("database.server.id", String.valueOf(serverId(identity)));
-    connection(config, spec.database());
+    config.put(TASK, RELEASED_TASK);
+    config.putAll(BinlogDatabase.settings(spec.database()));
     tables(config, spec);
     kafka(config, prefix, kafka);
     return config;
@@ -119,24 +119,6 @@ public final class ChangeSourceConfig {
     config.put("max.queue.size.in.bytes", String.valueOf(MOST_QUEUED_BYTES));
     config.put("producer.override.buffer.memory", String.valueOf(2 * MOST_QUEUED_BYTES));
     return config;
-  }
-
-  private static void connection(Map<String, String> config, DatabaseConnection database) {
-    boolean mariadb = database.engine() == DatabaseConnection.Engine.MARIADB;
-    config.put(TASK, RELEASED_TASK);
-    config.put("database.hostname", database.address().host());
-    config.put("database.port", String.valueOf(database.address().port()));
-    config.put("database.user", database.user());
-    // Replayers put in what the file in their folder for secrets holds.
-    config.put("database.password", "${file:" + database.passwordFile() + "}");
-    config.put("database.ssl.mode", mariadb ? "disable" : "disabled");
-    if (mariadb) {
-      // BinlogTask notices a lost connection. The binlog's reader would connect anew, also where
-      // only Kafka is slow, and get the rows of a long transaction again and again.
-      config.put("connect.keep.alive", "false");
-      // How often an idle server gives a sign of life follows from it.
-      config.put("connect.keep.alive.interval.ms", "2000");
-    }
   }
 
   private static void tables(Map<String, String> config, ChangeSourceSpec spec) {

@@ -1,9 +1,9 @@
 package io.byssus.changes.source;
 
-import io.byssus.changes.database.LogPosition;
-import io.byssus.changes.database.DatabaseCheck;
-import io.byssus.changes.database.Database;
 import io.byssus.changes.database.ChangeStream;
+import io.byssus.changes.database.Database;
+import io.byssus.changes.database.DatabaseCheck;
+import io.byssus.changes.database.LogPosition;
 import io.byssus.changes.source.RequestReader.Read;
 import io.byssus.changes.source.TopicRecords.Position;
 import io.byssus.runtime.kafka.KafkaClients;
@@ -25,6 +25,8 @@ import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.errors.RetriableException;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.apache.kafka.connect.source.SourceTask;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Runs Debezium's task and writes what it captures as ops/docs/capture.md describes it.
@@ -36,6 +38,7 @@ import org.apache.kafka.connect.source.SourceTask;
  * whole. Later snapshots, of single tables, are {@link TableCopies}.
  */
 public final class ChangeSourceTask extends SourceTask {
+  private static final Logger log = LoggerFactory.getLogger(ChangeSourceTask.class);
   private static final String INITIAL_SNAPSHOT = "Initial Snapshot";
   private static final String NEXT_REQUEST = "next_request";
 
@@ -104,34 +107,43 @@ public final class ChangeSourceTask extends SourceTask {
     if (!database.problems().isEmpty()) {
       throw new ConnectException(String.join("; ", database.problems()));
     }
-    status.found(database);
     Optional<Read> whole =
         asked.stream().filter(r -> r.request().table().isEmpty()).reduce((first, last) -> last);
     carriedOut = whole.map(this::mark);
     position = whole.isPresent() ? null : context.offsetStorageReader().offset(stream);
+    if (position != null && !position.containsKey("snapshot")) {
+      server.obstacle(position).ifPresent(this::abandonPosition);
+    }
+    status.found(database);
     owing = position != null && position.containsKey(OpenSnapshots.FIELD);
     if (owing) {
       snapshots.resume(position);
     } else if (position != null && !position.containsKey("snapshot")) {
       status.complete();
     }
-    if (whole.isPresent()) {
+    if (position == null || position.containsKey("snapshot")) {
       beginDropped();
     }
     changes = server.stream();
-    changes.initialize(whole.isPresent() ? new WithoutPosition(context) : context);
+    changes.initialize(position == null ? new WithoutPosition(context) : context);
     named(() -> changes.start(config));
     copies = Optional.of(new TableCopies(changes, topics, out, status, System::currentTimeMillis));
     long from = whole.map(Read::next).orElse(0L);
     asked.stream().filter(r -> r.next() > from).forEach(this::add);
   }
 
+  private void abandonPosition(String obstacle) {
+    String warning = "all tables were read again, because the database changed: " + obstacle;
+    log.warn("Change source {}: {}", topics.source(), warning);
+    database.warnings().add(warning);
+    position = null;
+  }
+
   /** The snapshot finds no row of tables that were dropped in a part of the binlog that is left. */
   private void beginDropped() {
     Set<TableName> unseen = new HashSet<>(topics.tables());
     unseen.removeAll(database.tables().values());
-    server.dropped(unseen)
-        .forEach(table -> snapshots.begin(table, topics.ends(table)));
+    server.dropped(unseen).forEach(table -> snapshots.begin(table, topics.ends(table)));
   }
 
   @Override
@@ -287,10 +299,10 @@ public final class ChangeSourceTask extends SourceTask {
       return;
     }
     String statement = Optional.ofNullable(value.getString("ddl")).orElse("");
-    List<Object> changes = value.getArray("tableChanges");
+    List<Object> altered = value.getArray("tableChanges");
     // Neither names the tables that are gone.
-    boolean unnamed = TableChange.isRename(statement) || changes.isEmpty();
-    for (Object change : changes) {
+    boolean unnamed = TableChange.isRename(statement) || altered.isEmpty();
+    for (Object change : altered) {
       TableName table = TableChange.table((Struct) change);
       String type = ((Struct) change).getString("type");
       if (!server.isWanted(table)) {

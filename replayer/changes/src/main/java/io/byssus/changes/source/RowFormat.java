@@ -49,15 +49,12 @@ final class RowFormat {
    *
    * @param millis when it was made, as far as the database says
    */
-  record Origin(
-      TableName table,
-LogPosition position,      long millis,
-      boolean snapshot) {
+  record Origin(TableName table, LogPosition position, long millis, boolean snapshot) {
     static Origin of(Struct source, LogPosition position) {
       String snapshot = source.getString("snapshot");
       return new Origin(
           new TableName(source.getString("db"), source.getString("table")),
-position,
+          position,
           source.getInt64("ts_ms"),
           snapshot != null && !snapshot.equals("false"));
     }
@@ -70,7 +67,7 @@ position,
       json.writeStartObject();
       json.writeStringField("db", table.database());
       json.writeStringField("table", table.table());
-position.write(json);
+      position.write(json);
       json.writeNumberField("ts_ms", millis);
       json.writeBooleanField("snapshot", snapshot);
       json.writeEndObject();

@@ -1,15 +1,15 @@
 package io.byssus.changes.source;
 
-import io.byssus.changes.database.TableCopy;
-import io.byssus.changes.database.Row;
-import io.byssus.changes.database.LogPosition;
-import io.byssus.changes.database.DatabaseCheck;
 import io.byssus.changes.database.ChangeStream;
+import io.byssus.changes.database.DatabaseCheck;
+import io.byssus.changes.database.DatabaseException;
+import io.byssus.changes.database.LogPosition;
+import io.byssus.changes.database.Row;
+import io.byssus.changes.database.TableCopy;
 import io.byssus.changes.source.TopicRecords.Position;
 import io.byssus.tables.RowKey;
 import io.byssus.tables.SnapshotRequest;
 import io.byssus.tables.TableName;
-import io.byssus.changes.database.DatabaseException;
 import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.List;
@@ -18,7 +18,6 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
-import org.apache.kafka.connect.data.Struct;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.slf4j.Logger;
@@ -185,7 +184,8 @@ final class TableCopies implements AutoCloseable {
     status.progress("snapshot of " + next.table);
   }
 
-  private void rows(Due now, Position position, List<SourceRecord> records) throws DatabaseException {
+  private void rows(Due now, Position position, List<SourceRecord> records)
+      throws DatabaseException {
     long millis = clock.getAsLong();
     var origin = RowFormat.Origin.ofCopy(now.table, copy.position(), millis);
     int bytes = 0;

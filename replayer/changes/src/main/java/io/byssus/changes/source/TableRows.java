@@ -2,13 +2,12 @@ package io.byssus.changes.source;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import io.byssus.changes.database.DatabaseException;
 import io.byssus.changes.database.TableReader;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.tables.ChangeSourceSpec;
-import io.byssus.tables.DatabaseConnection;
 import io.byssus.tables.RowKey;
 import io.byssus.tables.TableName;
-import io.byssus.changes.database.DatabaseException;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -1,7 +1,7 @@
 package io.byssus.changes.verify;
 
-import io.byssus.tables.RowKey;
 import io.byssus.changes.database.DatabaseException;
+import io.byssus.tables.RowKey;
 import java.util.Set;
 
 /**

@@ -1,6 +1,7 @@
 package io.byssus.changes.verify;
 
 import com.google.protobuf.ByteString;
+import io.byssus.changes.database.DatabaseException;
 import io.byssus.changes.source.TableRows;
 import io.byssus.changes.verify.Differences.Kind;
 import io.byssus.model.Limits;
@@ -8,7 +9,6 @@ import io.byssus.runtime.Await;
 import io.byssus.tables.RowKey;
 import io.byssus.tables.TableName;
 import io.byssus.tables.TableRecord;
-import io.byssus.changes.database.DatabaseException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;

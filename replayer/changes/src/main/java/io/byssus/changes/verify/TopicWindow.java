@@ -1,5 +1,6 @@
 package io.byssus.changes.verify;
 
+import io.byssus.changes.database.DatabaseException;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.sinks.UnchangedRows;
 import io.byssus.tables.ChangeTopics;
@@ -9,7 +10,6 @@ import io.byssus.tables.SnapshotRequests;
 import io.byssus.tables.TableName;
 import io.byssus.tables.TableRecord;
 import io.byssus.tables.TableRecordReader;
-import io.byssus.changes.database.DatabaseException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.byssus.changes.verify;
 
+import io.byssus.changes.database.DatabaseException;
 import io.byssus.changes.source.TableRows;
 import io.byssus.definitions.family.OperationTask;
 import io.byssus.definitions.family.ReplayerContext;
@@ -15,7 +16,6 @@ import io.byssus.tables.SnapshotRequest;
 import io.byssus.tables.SnapshotRequests;
 import io.byssus.tables.TableName;
 import io.byssus.tables.TablePatterns;
-import io.byssus.changes.database.DatabaseException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -134,7 +134,8 @@ public final class Verification {
     return tables;
   }
 
-  private void compare(TableName table, TableRows rows) throws DatabaseException, InterruptedException {
+  private void compare(TableName table, TableRows rows)
+      throws DatabaseException, InterruptedException {
     step("comparing " + table);
     long before = compared;
     long differedBefore = left;

@@ -1,9 +1,9 @@
 package io.byssus.changes.source;
 
-import io.byssus.changes.database.DatabaseCheck;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.byssus.changes.database.DatabaseCheck;
 import io.byssus.mariadb.EmbeddedMariaDb;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.tables.ChangeSourceSpec;

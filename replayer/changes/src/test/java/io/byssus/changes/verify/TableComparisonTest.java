@@ -13,7 +13,7 @@ import io.byssus.tables.RowKey;
 import io.byssus.tables.SnapshotRequest;
 import io.byssus.tables.TableName;
 import java.sql.Connection;
-import io.byssus.changes.database.DatabaseException;
+import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
 import java.util.Optional;
@@ -163,7 +163,7 @@ class TableComparisonTest {
                     .formatted(id, v, v));
         TimeUnit.MILLISECONDS.sleep(3);
       }
-    } catch (DatabaseException | InterruptedException e) {
+    } catch (SQLException | InterruptedException e) {
       throw new IllegalStateException(e);
     }
   }

@@ -1,0 +1,66 @@
+package io.byssus.changes.binlog;
+
+import io.debezium.config.Configuration;
+import io.debezium.connector.mariadb.MariaDbOffsetContext;
+import java.sql.SQLException;
+import java.util.Map;
+import org.apache.kafka.connect.errors.ConnectException;
+import org.apache.kafka.connect.source.SourceRecord;
+
+/** Positions a task's binlog client, and adds to offsets what the next task needs for that. */
+final class BinlogStart {
+  private final FileStamps stamps = new FileStamps();
+
+  /** The GTIDs that the binlog was requested by; null if it was requested by file. */
+  private String requested;
+
+  /**
+   * Prepares a client that is not connected yet.
+   *
+   * @param stored the stored offset; null if the task starts with a snapshot
+   * @param position Debezium's form of that offset
+   */
+  BinlogStart(
+      BinlogClient binlog,
+      ServerState server,
+      Configuration config,
+      Map<String, ?> stored,
+      MariaDbOffsetContext position)
+      throws SQLException {
+    stamps.follow(binlog);
+    if (stored == null || stored.containsKey("snapshot")) {
+      // The snapshot's last offset may be committed before the client has opened this file.
+      String file = server.binlogEnd().file();
+      stamps.put(file, FileStamps.read(config, file));
+      return;
+    }
+    Resumption resumption = Resumption.of(stored, server, config);
+    if (resumption.obstacle() != null) {
+      throw new ConnectException(
+          "the database changed while the task started: " + resumption.obstacle());
+    }
+    if (resumption != Resumption.BY_FILE) {
+      requested = position.gtidSet();
+      binlog.startAfter(requested);
+    }
+    if (resumption == Resumption.FAIL_OVER) {
+      // A replica may divide rows into events differently, so a partial transaction is repeated.
+      position.setInitialSkips(0, 0);
+    }
+  }
+
+  /** Completes the offset of a record. Records must be passed in order. */
+  void complete(SourceRecord record) {
+    // Debezium creates a HashMap for each offset.
+    @SuppressWarnings("unchecked")
+    Map<String, Object> offset = (Map<String, Object>) record.sourceOffset();
+    stamps.stamp(offset);
+    if (requested != null && offset.get("gtids") instanceof String gtids) {
+      if (Gtids.isAtOrBefore(gtids, requested)) {
+        offset.put(Resumption.GTID_ONLY, true);
+      } else {
+        requested = null;
+      }
+    }
+  }
+}

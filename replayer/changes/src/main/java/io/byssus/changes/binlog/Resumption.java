@@ -1,0 +1,71 @@
+package io.byssus.changes.binlog;
+
+import io.debezium.config.Configuration;
+import java.sql.SQLException;
+import java.util.Map;
+
+/** How a stored offset relates to the binlog of the server that now has the source's address. */
+enum Resumption {
+  /** The offset's file is unchanged, or purged, which the server reports itself. */
+  BY_FILE(null),
+  /** The server is the same, but only the offset's GTIDs are usable. */
+  BY_GTID(null),
+  /** Another server has all transactions of the offset. */
+  FAIL_OVER(null),
+  RESTORED("its binlog no longer contains changes that were captured, as after a restore"),
+  REPLACED(
+      "another server has its address, and without GTIDs capture cannot continue there"
+          + " (MySQL needs gtid_mode=ON and GTIDs without tags)");
+
+  /**
+   * Marks an offset whose file position may lie before its GTIDs: a server that is asked for GTIDs
+   * starts at the beginning of a file and skips transactions.
+   */
+  static final String GTID_ONLY = "byssus_gtid_only";
+
+  private final String obstacle;
+
+  Resumption(String obstacle) {
+    this.obstacle = obstacle;
+  }
+
+  /** Why capture cannot continue from the offset; null if it can. */
+  String obstacle() {
+    return obstacle;
+  }
+
+  /** Compares an offset, taken after the first snapshot, with the server. */
+  static Resumption of(Map<String, ?> offset, ServerState server, Configuration config)
+      throws SQLException {
+    String file = (String) offset.get("file");
+    String stamp = (String) offset.get(FileStamps.KEY);
+    String gtids = (String) offset.get("gtids");
+    Map<String, Long> sizes = server.binlogSizes();
+    boolean reachesOffset =
+        sizes.getOrDefault(file, -1L) >= ((Number) offset.get("pos")).longValue();
+    if (stamp != null && sizes.containsKey(file) && stamp.equals(FileStamps.read(config, file))) {
+      if (!reachesOffset) {
+        return RESTORED;
+      }
+      return offset.containsKey(GTID_ONLY) ? BY_GTID : BY_FILE;
+    }
+    // Offsets of earlier releases have no stamp.
+    boolean sameServer = stamp == null || FileStamps.serverId(stamp).equals(server.id());
+    boolean purged =
+        sizes.keySet().stream()
+            .allMatch(f -> BinlogPosition.number(f) > BinlogPosition.number(file));
+    if (stamp != null && sameServer && !purged) {
+      return RESTORED;
+    }
+    if (gtids != null && server.supportsGtids()) {
+      if (!Gtids.isExecuted(gtids, server.gtidHistory())) {
+        return RESTORED;
+      }
+      return sameServer ? BY_GTID : FAIL_OVER;
+    }
+    if (!sameServer) {
+      return REPLACED;
+    }
+    return purged || reachesOffset ? BY_FILE : RESTORED;
+  }
+}

@@ -1,0 +1,218 @@
+package io.byssus.changes.source;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.byssus.mariadb.DatabaseServer;
+import io.byssus.tables.DatabaseConnection.Engine;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Fail-overs and restores, with real servers. */
+@Tag("faults")
+class ReplacedServerTest {
+  private static final AtomicInteger SOURCES = new AtomicInteger();
+
+  @TempDir Path folder;
+
+  @ParameterizedTest
+  @CsvSource({"MARIADB, true", "MYSQL, true", "MYSQL, false"})
+  void captureContinuesOnAPromotedReplica(Engine engine, boolean gtids) throws Exception {
+    try (DatabaseServer primary = start(engine, "primary", 0, 1, gtids);
+        DatabaseServer replica = start(engine, "replica", 0, 2, gtids);
+        Capture capture = capture(primary)) {
+      replicate(engine, primary, replica, gtids);
+      // The replica's file numbers are lower.
+      primary.execute("FLUSH BINARY LOGS", "FLUSH BINARY LOGS");
+      MirroredTable table = createTable(primary, capture);
+      primary.execute("ALTER TABLE shop.t ADD w INT DEFAULT 7", insert(2));
+      table.awaitSnapshots(2);
+      table.awaitEqual(primary);
+      capture.stopTask();
+      primary.execute(insert(3), "DELETE FROM shop.t WHERE id = 1", insert(4));
+      awaitRow(replica, 4);
+      primary.kill();
+      replica.execute("STOP REPLICA", "RESET REPLICA ALL", insert(5));
+
+      capture.config().put("database.port", String.valueOf(replica.port()));
+      table.awaitEqual(replica);
+      table.awaitSnapshots(gtids ? 2 : 3);
+      for (int id = 6; id <= 7; id++) {
+        capture.stopTask();
+        replica.execute(insert(id));
+        table.awaitEqual(replica);
+      }
+      assertEquals(gtids ? 2 : 3, table.snapshots());
+      assertEquals(
+          (gtids ? List.of(2, 3, 4, 5, 6, 7) : List.of(2, 6, 7))
+              .stream().map(id -> "{\"id\":" + id + "}").toList(),
+          table.inserts());
+
+      replica.execute("ALTER TABLE shop.t DROP v", insert(8));
+      table.awaitEqual(replica);
+      capture.stopTask();
+      replica.execute(insert(9));
+      table.awaitEqual(replica);
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void tablesAreReadAgainIfThePromotedReplicaLacksCapturedChanges(Engine engine) throws Exception {
+    try (DatabaseServer primary = start(engine, "primary", 0, 1, true);
+        DatabaseServer replica = start(engine, "replica", 0, 2, true);
+        Capture capture = capture(primary)) {
+      replicate(engine, primary, replica, true);
+      MirroredTable table = createTable(primary, capture);
+      awaitRow(replica, 1);
+      replica.execute("STOP REPLICA", "RESET REPLICA ALL");
+      primary.execute(insert(2), insert(3));
+      table.awaitEqual(primary);
+      replica.execute(insert(4), insert(5), insert(6));
+      capture.config().put("database.port", String.valueOf(replica.port()));
+      capture.stopTask();
+      table.awaitEqual(replica);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"MARIADB, true", "MYSQL, true", "MYSQL, false"})
+  void tablesAreReadAgainAfterARestoreOfTheDataDirectory(Engine engine, boolean gtids)
+      throws Exception {
+    int port;
+    try (DatabaseServer server = start(engine, "data", 0, 1, gtids)) {
+      port = server.port();
+      server.execute(
+          "CREATE DATABASE shop",
+          "CREATE TABLE shop.t(id INT PRIMARY KEY, v INT DEFAULT 0)",
+          insert(1));
+    }
+    DatabaseServer.copyData(folder.resolve("data"), folder.resolve("backup"));
+    try (DatabaseServer server = start(engine, "data", port, 1, gtids);
+        Capture capture = capture(server)) {
+      var table = new MirroredTable(capture, "shop", "t");
+      table.awaitSnapshots(1);
+      server.execute("DELETE FROM shop.t", "ALTER TABLE shop.t ADD w INT DEFAULT 7", insert(2));
+      table.awaitEqual(server);
+      server.close();
+      try (DatabaseServer restored = start(engine, "backup", port, 1, gtids)) {
+        // File names, offsets and GTIDs that capture has passed are used again.
+        restored.execute(
+            IntStream.range(10, 30).mapToObj(ReplacedServerTest::insert).toArray(String[]::new));
+        table.awaitEqual(restored);
+        assertTrue(status(capture).contains("as after a restore"), status(capture));
+        restored.execute(insert(30));
+        table.awaitEqual(restored);
+        capture.stopTask();
+        restored.execute(insert(31));
+        table.awaitEqual(restored);
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aRestartIsNoRestoreButADumpInANewServerIs(Engine engine) throws Exception {
+    try (DatabaseServer first = start(engine, "data", 0, 1, false);
+        Capture capture = capture(first)) {
+      MirroredTable table = createTable(first, capture);
+      first.execute(insert(2));
+      table.awaitEqual(first);
+      first.kill();
+      try (DatabaseServer restarted = start(engine, "data", first.port(), 1, false)) {
+        restarted.execute(insert(3));
+        table.awaitEqual(restarted);
+        assertEquals(1, table.snapshots());
+      }
+      try (DatabaseServer fresh = start(engine, "fresh", first.port(), 1, false)) {
+        fresh.execute(
+            "SET sql_log_bin = 0",
+            "CREATE DATABASE shop",
+            "CREATE TABLE shop.t(id INT PRIMARY KEY, v INT DEFAULT 0)",
+            insert(1));
+        table.awaitEqual(fresh);
+      }
+    }
+  }
+
+  private DatabaseServer start(Engine engine, String name, int port, int id, boolean gtids)
+      throws Exception {
+    List<String> options = new ArrayList<>(List.of("--server-id=" + id));
+    if (engine == Engine.MARIADB) {
+      options.add("--log-slave-updates");
+    } else if (gtids) {
+      options.addAll(List.of("--gtid-mode=ON", "--enforce-gtid-consistency"));
+    }
+    return Servers.start(engine, folder.resolve(name), port, options.toArray(String[]::new));
+  }
+
+  private static void replicate(
+      Engine engine, DatabaseServer primary, DatabaseServer replica, boolean gtids) {
+    // The primary's binlog creates it.
+    replica.execute("SET sql_log_bin = 0", "DROP USER " + DatabaseServer.CAPTURE_USER);
+    if (engine == Engine.MARIADB) {
+      replica.execute(
+          "RESET MASTER",
+          "CHANGE MASTER TO MASTER_HOST='127.0.0.1', MASTER_USER='root', MASTER_SSL=0,"
+              + " MASTER_USE_GTID=slave_pos, MASTER_PORT="
+              + primary.port());
+    } else {
+      replica.execute(
+          "CHANGE REPLICATION SOURCE TO SOURCE_HOST='127.0.0.1', SOURCE_USER='root', SOURCE_AUTO_POSITION=%d, SOURCE_PORT=%d"
+              .formatted(gtids ? 1 : 0, primary.port()));
+    }
+    replica.execute("START REPLICA");
+  }
+
+  private static Capture capture(DatabaseServer server) {
+    return Capture.of("replaced-" + SOURCES.incrementAndGet(), Capture.spec(server, "shop.*"));
+  }
+
+  private static MirroredTable createTable(DatabaseServer server, Capture capture) {
+    server.execute(
+        "CREATE DATABASE shop",
+        "CREATE TABLE shop.t(id INT PRIMARY KEY, v INT DEFAULT 0)",
+        insert(1));
+    var table = new MirroredTable(capture, "shop", "t");
+    table.awaitSnapshots(1);
+    return table;
+  }
+
+  private static String insert(int id) {
+    return "INSERT INTO shop.t (id) VALUES (" + id + ")";
+  }
+
+  private static void awaitRow(DatabaseServer server, int id) {
+    await()
+        .atMost(Duration.ofSeconds(30))
+        .ignoreExceptions()
+        .until(
+            () -> {
+              try (Connection connection = server.connect();
+                  Statement statement = connection.createStatement();
+                  ResultSet row = statement.executeQuery("SELECT 1 FROM shop.t WHERE id = " + id)) {
+                return row.next();
+              }
+            });
+  }
+
+  private static String status(Capture capture) {
+    return CaptureStatus.of(capture.config().get(ChangeSourceConfig.TOPICS))
+        .orElseThrow()
+        .parts()
+        .toString();
+  }
+}
