@@ -58,8 +58,7 @@ public final class ChangesDemo {
           screen.step("Compare every row of every table once more");
           mirror.compare("rows after the changes that equal their record");
 
-          screen.step(
-              "Find and repair rows that a foreign key changed, which MariaDB does not log");
+          screen.step("Find and repair rows that a session changed with the binlog switched off");
           new VerifyStep(screen, summary, client, database).run();
         });
   }

@@ -24,18 +24,19 @@ final class VerifyStep {
   }
 
   void run() throws SQLException {
-    int rentals;
+    int payments;
     try (Connection connection = database.connect();
         Statement statement = connection.createStatement()) {
-      // A foreign key sets rental_id of their payments to NULL, which MariaDB does not log.
-      rentals = statement.executeUpdate("DELETE FROM sakila.rental WHERE customer_id = 1");
+      statement.execute("SET sql_log_bin = 0");
+      payments =
+          statement.executeUpdate(
+              "UPDATE sakila.payment SET amount = amount + 1 WHERE customer_id = 1");
     }
     long begin = System.nanoTime();
     OperationDescription found = verify(Map.of());
     summary.measured("all rows compared while they may change", System.nanoTime() - begin);
     if (found.progress().problems() == 0) {
-      throw new CheckFailed(
-          "the payments of " + rentals + " deleted rentals were not found: " + found.result());
+      throw new CheckFailed(payments + " changed payments were not found: " + found.result());
     }
     OperationDescription repaired = verify(Map.of("repair", "true"));
     require(repaired);

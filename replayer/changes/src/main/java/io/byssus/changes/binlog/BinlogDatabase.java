@@ -105,8 +105,13 @@ public final class BinlogDatabase implements Database {
   }
 
   @Override
-  public boolean isWanted(TableName table) {
-    return TableCheck.isWanted(config, table);
+  public Optional<String> check(TableName table) {
+    try (Connection connection = connect();
+        Statement statement = connection.createStatement()) {
+      return TableCheck.obstacle(statement, config, table);
+    } catch (SQLException e) {
+      throw new ConnectException(unreachable(e), e);
+    }
   }
 
   @Override

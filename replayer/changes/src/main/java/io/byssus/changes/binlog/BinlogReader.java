@@ -1,25 +1,33 @@
 package io.byssus.changes.binlog;
 
+import com.github.shyiko.mysql.binlog.BinaryLogClient;
 import com.github.shyiko.mysql.binlog.event.Event;
 import com.github.shyiko.mysql.binlog.event.EventHeaderV4;
 import com.github.shyiko.mysql.binlog.event.EventType;
+import com.github.shyiko.mysql.binlog.event.MariadbGtidEventData;
 import com.github.shyiko.mysql.binlog.event.deserialization.EventDeserializer;
 import io.debezium.DebeziumException;
 import io.debezium.connector.mariadb.MariaDbOffsetContext;
 import io.debezium.connector.mariadb.MariaDbPartition;
 import io.debezium.connector.mariadb.MariaDbStreamingChangeEventSource;
-import io.debezium.pipeline.ErrorHandler;
-import io.debezium.pipeline.source.spi.ChangeEventSource.ChangeEventSourceContext;
+import java.io.IOException;
+import java.sql.SQLException;
 import java.util.function.Predicate;
 
-/** Turns binlog events into changes. */
+/**
+ * Turns binlog events into changes. Debezium's reader keeps the connection, the GTIDs and the
+ * heartbeats. The content of transactions goes to {@link Transactions} instead.
+ */
 final class BinlogReader extends MariaDbStreamingChangeEventSource {
-  /** The beginning of an encrypted file, with its checksum: unknown too, and of no account. */
+  /** The size of the event that starts an encrypted file. It is unknown too, and irrelevant. */
   private static final int ENCRYPTION_BYTES = 21;
 
-  private final ErrorHandler errorHandler;
-  private final CurrentRows rows;
+  private final ExactSources.Parts parts;
   private Gtids executed;
+  private ChangeOutput out;
+  private TableTracker tracker;
+  private Transactions transactions;
+  private boolean stopped;
 
   BinlogReader(ExactSources.Parts parts) {
     super(
@@ -33,26 +41,99 @@ final class BinlogReader extends MariaDbStreamingChangeEventSource {
         parts.metrics(),
         parts.snapshots(),
         parts.binlog());
-    errorHandler = parts.errorHandler();
-    rows = new CurrentRows(parts.schema()::tableFor);
+    this.parts = parts;
+  }
+
+  @Override
+  public void execute(
+      ChangeEventSourceContext context, MariaDbPartition partition, MariaDbOffsetContext stored)
+      throws InterruptedException {
+    MariaDbOffsetContext offset = getOffsetContext();
+    out = new ChangeOutput(parts, partition, offset);
+    tracker =
+        new TableTracker(
+            parts.schema(),
+            () -> (ExactConnection) parts.connections().newConnection(),
+            new LookAhead(this::secondClient),
+            out,
+            parts.rechecks());
+    try (var closing =
+        new Transactions(
+            tracker,
+            new PreparedTransactions(out, parts.offsets()),
+            out,
+            offset.eventsToSkipUponRestart(),
+            offset.rowsToSkipUponRestart())) {
+      transactions = closing;
+      offset.setInitialSkips(0, 0);
+      tracker.start();
+      super.execute(context, partition, stored);
+    } catch (IOException | SQLException e) {
+      throw new DebeziumException("the reader of the binlog failed to start or stop", e);
+    }
+  }
+
+  private BinaryLogClient secondClient() {
+    var client = new BinlogClient(parts.context().getRawConfig());
+    configureReplicaCompatibility(client);
+    client.setKeepAlive(false);
+    client.setEventDeserializer(RawEvent.deserializer());
+    return client;
   }
 
   @Override
   protected void handleEvent(
       MariaDbPartition partition,
-      MariaDbOffsetContext position,
+      MariaDbOffsetContext offset,
       ChangeEventSourceContext context,
       Event event) {
-    EventHeaderV4 header = event.getHeader();
-    if (header.getEventType() == EventType.UNKNOWN && header.getDataLength() > ENCRYPTION_BYTES) {
-      errorHandler.setProducerThrowable(
-          new DebeziumException(
-              "the binlog is compressed, which cannot be read; execute SET GLOBAL"
-                  + " log_bin_compress = OFF, then take a new snapshot: byssus changes"
-                  + " snapshot"));
+    if (stopped) {
       return;
     }
-    super.handleEvent(partition, position, context, rows.of(event));
+    EventHeaderV4 header = event.getHeader();
+    EventType type = header.getEventType();
+    if (type == EventType.UNKNOWN && header.getDataLength() > ENCRYPTION_BYTES) {
+      stop(
+          new DebeziumException(
+              "the binlog is compressed, which cannot be read; execute SET GLOBAL"
+                  + " log_bin_compress = OFF, then take a new snapshot: byssus changes snapshot"));
+      return;
+    }
+    try {
+      if (type == EventType.MARIADB_GTID) {
+        super.handleEvent(partition, offset, context, event);
+        int flags = event.<MariadbGtidEventData>getData().getFlags();
+        transactions.begin((flags & MariadbGtidEventData.FL_STANDALONE) != 0);
+      } else if (type == EventType.INCIDENT) {
+        transactions.incident();
+      } else if (transactions.isOpen() && type != EventType.ROTATE) {
+        transactions.add(event);
+      } else {
+        transactions.abandon();
+        super.handleEvent(partition, offset, context, event);
+      }
+      // The position in a ROTATE event belongs to the previous file.
+      if (!transactions.isOpen() && type != EventType.ROTATE && tracker.isWaiting()) {
+        tracker.reach(out.position(header.getNextPosition()));
+      }
+    } catch (InterruptedException e) {
+      stopped = true;
+      Thread.currentThread().interrupt();
+    } catch (IOException e) {
+      stop(
+          new DebeziumException(
+              "the transaction at %s could not be buffered; make room in %s"
+                  .formatted(out.where(), System.getProperty("java.io.tmpdir")),
+              e));
+    } catch (RuntimeException e) {
+      stop(new DebeziumException("the event at " + out.where() + " could not be processed", e));
+    }
+  }
+
+  /** Fails the task. No later event may move the offset. */
+  private void stop(DebeziumException failure) {
+    stopped = true;
+    parts.errorHandler().setProducerThrowable(failure);
   }
 
   @Override
@@ -65,15 +146,14 @@ final class BinlogReader extends MariaDbStreamingChangeEventSource {
       MariaDbPartition partition,
       MariaDbOffsetContext position,
       Event event,
-      Predicate<String> sources)
-      throws InterruptedException {
+      Predicate<String> sources) {
     String gtid = Gtids.of(event);
     position.startGtid(gtid, executed.add(gtid));
-    handleTransactionBegin(partition, position, event, null);
+    position.startNextTransaction();
   }
 
   @Override
   protected EventDeserializer createEventDeserializer() {
-    return BinlogRows.readBy(super.createEventDeserializer());
+    return RawEvent.deserializer();
   }
 }

@@ -4,7 +4,9 @@ import io.byssus.changes.database.DatabaseException;
 import io.byssus.changes.database.Row;
 import io.byssus.changes.database.TableCopy;
 import io.debezium.connector.base.ChangeEventQueueMetrics;
+import io.debezium.connector.mariadb.MariaDbConnectorConfig;
 import io.debezium.relational.Table;
+import io.debezium.relational.TableId;
 import io.debezium.relational.TableSchema;
 import io.debezium.util.ColumnUtils;
 import java.sql.Connection;
@@ -13,7 +15,8 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
-import java.util.function.Supplier;
+import java.util.Optional;
+import java.util.function.Function;
 import org.apache.kafka.connect.data.Schema;
 
 /**
@@ -27,7 +30,8 @@ final class BinlogTableCopy implements TableCopy {
   private final ExactConnection connection;
   private final BinlogProgress progress;
   private final ChangeEventQueueMetrics queue;
-  private final Supplier<TableSchema> newestSchema;
+  private final ExactSchema known;
+  private final TableId id;
   private final TableSchema schema;
   private final Table table;
   private BinlogPosition position;
@@ -39,25 +43,41 @@ final class BinlogTableCopy implements TableCopy {
       ExactConnection connection,
       BinlogProgress progress,
       ChangeEventQueueMetrics queue,
-      Table table,
-      Supplier<TableSchema> newestSchema) {
+      ExactSchema known,
+      TableId id) {
     this.connection = connection;
     this.progress = progress;
     this.queue = queue;
-    this.table = table;
-    this.newestSchema = newestSchema;
-    this.schema = newestSchema.get();
+    this.known = known;
+    this.id = id;
+    schema = known.schemaFor(id);
+    table = known.tableFor(id);
   }
 
-  /** Opens it. */
-  void open(List<String> columnNames, KeyCondition condition) throws SQLException {
+  /**
+   * Starts reading.
+   *
+   * @return false if the table does not exist
+   * @throws DatabaseException if the table's definition is not the one that the stream knows
+   */
+  boolean open(MariaDbConnectorConfig config, Function<Table, KeyCondition> selection)
+      throws SQLException, DatabaseException {
     Connection jdbc = connection.connection();
     jdbc.setAutoCommit(true);
-    try (Statement statement = jdbc.createStatement()) {
+    try (Statement session = jdbc.createStatement()) {
       // Rows are fetched as fast as Kafka takes them.
-      statement.execute("SET SESSION net_write_timeout = 3600");
+      session.execute("SET SESSION net_write_timeout = 3600");
+      Catalog.prepare(session);
+      if (!isKnown(Catalog.read(session, id))) {
+        return false;
+      }
+      position = ConsistentRead.start(jdbc);
+      if (!isKnown(Catalog.lock(session, id))) {
+        return false;
+      }
     }
-    position = ConsistentRead.start(jdbc);
+    List<String> columnNames = ExactSchema.captured(config, table);
+    KeyCondition condition = selection.apply(table);
     // Closed with the connection.
     PreparedStatement statement =
         jdbc.prepareStatement(ExactConnection.select(table, columnNames) + condition.sql());
@@ -65,6 +85,22 @@ final class BinlogTableCopy implements TableCopy {
     condition.bind(statement);
     rows = statement.executeQuery();
     columns = ColumnUtils.toArray(rows, table);
+    return true;
+  }
+
+  private boolean isKnown(Optional<TableDefinition> now) throws DatabaseException {
+    if (now.filter(definition -> !definition.isSequence()).isEmpty()) {
+      return false;
+    }
+    if (known.failure(id).isPresent()) {
+      throw new DatabaseException(DatabaseException.Kind.OTHER, known.failure(id).orElseThrow());
+    }
+    if (schema == null || !TableDefinition.same(table, now.get().table())) {
+      throw new DatabaseException(
+          DatabaseException.Kind.NOT_READY,
+          new IllegalStateException("the binlog has not been read up to its current definition"));
+    }
+    return true;
   }
 
   @Override
@@ -94,7 +130,7 @@ final class BinlogTableCopy implements TableCopy {
 
   @Override
   public boolean isOutdated() {
-    return !schema.equals(newestSchema.get());
+    return !schema.equals(known.schemaFor(id));
   }
 
   @Override
@@ -107,6 +143,8 @@ final class BinlogTableCopy implements TableCopy {
       return new Row(schema.keyFromColumnData(values), schema.valueFromColumnData(values));
     } catch (SQLException e) {
       throw BinlogDatabase.failure(e);
+    } catch (RuntimeException e) {
+      throw new DatabaseException(DatabaseException.Kind.OTHER, e);
     }
   }
 

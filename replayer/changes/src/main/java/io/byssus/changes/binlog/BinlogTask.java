@@ -20,7 +20,6 @@ import io.debezium.connector.common.CdcSourceTaskContext;
 import io.debezium.connector.common.DebeziumHeaderProducer;
 import io.debezium.connector.mariadb.MariaDbConnector;
 import io.debezium.connector.mariadb.MariaDbConnectorConfig;
-import io.debezium.connector.mariadb.MariaDbDatabaseSchema;
 import io.debezium.connector.mariadb.MariaDbErrorHandler;
 import io.debezium.connector.mariadb.MariaDbOffsetContext;
 import io.debezium.connector.mariadb.MariaDbPartition;
@@ -52,6 +51,8 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.apache.kafka.connect.data.Struct;
@@ -74,13 +75,14 @@ final class BinlogTask extends BinlogSourceTask<MariaDbPartition, MariaDbOffsetC
   /** What the SQL state begins with where there is no connection. */
   private static final String UNREACHABLE = "08";
 
+  private final Set<TableId> rechecks = ConcurrentHashMap.newKeySet();
   private MariaDbConnectorConfig config;
   private MariaDbTaskContext taskContext;
   private ChangeEventQueue<DataChangeEvent> queue;
   private BinlogConnectorConnection connection;
   private BinlogConnectorConnection secondConnection;
   private ErrorHandler errorHandler;
-  private MariaDbDatabaseSchema schema;
+  private ExactSchema schema;
   private Configuration jdbc;
   private BinlogProgress progress;
   private BinlogClient binlog;
@@ -248,7 +250,9 @@ final class BinlogTask extends BinlogSourceTask<MariaDbPartition, MariaDbOffsetC
                     metrics,
                     queue,
                     snapshots,
-                    binlog)),
+                    binlog,
+                    rechecks,
+                    context.offsetStorageReader())),
             new MariaDbChangeEventSourceMetricsFactory(metrics),
             dispatcher,
             schema,
@@ -308,21 +312,22 @@ final class BinlogTask extends BinlogSourceTask<MariaDbPartition, MariaDbOffsetC
 
   private Optional<TableCopy> copy(TableId id, Function<Table, KeyCondition> condition)
       throws DatabaseException {
-    Table table = schema.tableFor(id);
-    if (table == null || schema.schemaFor(id) == null) {
+    if (!schema.isSelected(id)) {
       return Optional.empty();
     }
-    var own = new ExactConnection(jdbc, config);
-    var copy = new BinlogTableCopy(own, progress, queue, table, () -> schema.schemaFor(id));
+    var copy = new BinlogTableCopy(new ExactConnection(jdbc, config), progress, queue, schema, id);
+    boolean open = false;
     try {
-      copy.open(ExactSchema.captured(config, table), condition.apply(table));
-      return Optional.of(copy);
+      open = copy.open(config, condition);
+      return open ? Optional.of(copy) : Optional.empty();
     } catch (SQLException e) {
-      copy.close();
       throw BinlogDatabase.failure(e);
-    } catch (RuntimeException e) {
-      copy.close();
-      throw e;
+    } finally {
+      if (!open) {
+        // The catalog may differ from the known definition by a statement that was not logged.
+        rechecks.add(id);
+        copy.close();
+      }
     }
   }
 

@@ -5,17 +5,32 @@ import io.debezium.connector.binlog.BinlogConnectorConfig;
 import io.debezium.connector.common.CdcSourceTaskContext;
 import io.debezium.connector.mariadb.MariaDbConnectorConfig;
 import io.debezium.connector.mariadb.MariaDbDatabaseSchema;
+import io.debezium.connector.mariadb.MariaDbOffsetContext;
+import io.debezium.connector.mariadb.MariaDbPartition;
 import io.debezium.connector.mariadb.jdbc.MariaDbValueConverters;
 import io.debezium.relational.Column;
 import io.debezium.relational.CustomConverterRegistry;
 import io.debezium.relational.Table;
 import io.debezium.relational.TableId;
 import io.debezium.relational.ddl.DdlParser;
+import io.debezium.relational.history.TableChanges;
+import io.debezium.schema.SchemaChangeEvent;
 import io.debezium.spi.topic.TopicNamingStrategy;
+import java.time.Instant;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
-/** The tables' columns, as {@link TableStatements} reads them. */
+/**
+ * The definitions of the captured tables at the reader's position, kept in Debezium's schema
+ * history. They come from {@link TableDefinition}; Debezium's DDL parser is not used.
+ */
 final class ExactSchema extends MariaDbDatabaseSchema {
+  private final boolean ignoresCase;
+  private final Map<TableId, RuntimeException> failures = new ConcurrentHashMap<>();
+
   ExactSchema(
       MariaDbConnectorConfig config,
       ExactValues values,
@@ -24,6 +39,7 @@ final class ExactSchema extends MariaDbDatabaseSchema {
       CustomConverterRegistry converters,
       CdcSourceTaskContext<? extends CommonConnectorConfig> context) {
     super(config, values, topics, config.schemaNameAdjuster(), anyLetterCase, converters, context);
+    ignoresCase = anyLetterCase;
   }
 
   /** The names of a table's columns without those that are left out. */
@@ -35,23 +51,85 @@ final class ExactSchema extends MariaDbDatabaseSchema {
         .toList();
   }
 
+  /** Whether the server compares the names of tables without regard to case. */
+  boolean ignoresCase() {
+    return ignoresCase;
+  }
+
+  /** Whether the change source selects a table of this name. */
+  boolean isSelected(TableId id) {
+    return getTableFilter().isIncluded(id);
+  }
+
   /**
    * Takes a table as the server describes it.
    *
    * @param create what {@code SHOW CREATE TABLE} returns
    */
   Table read(TableId id, String create) {
-    // Else the statement would be passed over, as for a table that is there.
-    tables().removeTable(id);
-    DdlParser parser = getDdlParser();
-    parser.setCurrentSchema(id.catalog());
-    parser.parse(create, tables());
-    refreshSchema(id);
+    TableDefinition.parse(id.catalog(), create).ifPresent(found -> refresh(found.table()));
     return tableFor(id);
   }
 
+  /**
+   * Changes the definition of a table and records it in the history.
+   *
+   * @param table empty if the table does not exist or its definition is unknown
+   * @param offset a task that resumes at or after this offset recovers the change
+   */
+  void define(TableId id, Optional<Table> table, Map<String, ?> partition, Map<String, ?> offset) {
+    tables().removeTable(id);
+    removeSchema(id);
+    failures.remove(id);
+    table.ifPresent(this::refresh);
+    var changes = table.map(new TableChanges()::create).orElse(new TableChanges().drop(id));
+    schemaHistory.record(partition, offset, id.catalog(), null, null, changes, Instant.now());
+  }
+
+  @Override
+  public List<SchemaChangeEvent> parseSnapshotDdl(
+      MariaDbPartition partition,
+      String statement,
+      String database,
+      MariaDbOffsetContext offset,
+      Instant time) {
+    Optional<Table> table = TableDefinition.parse(database, statement).map(TableDefinition::table);
+    if (table.isEmpty()) {
+      return List.of();
+    }
+    tables().overwriteTable(table.get());
+    handleTableEvent(offset, database, Set.of(table.get().id()), time);
+    var type = SchemaChangeEvent.SchemaChangeEventType.CREATE;
+    return List.of(
+        SchemaChangeEvent.of(
+            type, partition, offset, database, null, statement, table.get(), true));
+  }
+
+  /** Why the rows of a known table cannot be converted. */
+  Optional<RuntimeException> failure(TableId id) {
+    return Optional.ofNullable(failures.get(id));
+  }
+
+  @Override
+  protected void buildAndRegisterSchema(Table table) {
+    try {
+      super.buildAndRegisterSchema(table);
+      failures.remove(table.id());
+    } catch (RuntimeException e) {
+      // Reported for this table alone, when its rows are to be read.
+      failures.put(table.id(), e);
+    }
+  }
+
+  /** The first snapshot reads no definition of a table that is not captured. */
+  @Override
+  public boolean storeOnlyCapturedTables() {
+    return true;
+  }
+
+  /** Without a parser, recovery applies only the table definitions of the history. */
   @Override
   protected DdlParser createDdlParser(BinlogConnectorConfig config, MariaDbValueConverters values) {
-    return new TableStatements(config, getTableFilter());
+    return null;
   }
 }

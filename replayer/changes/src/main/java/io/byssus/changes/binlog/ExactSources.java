@@ -5,7 +5,6 @@ import io.debezium.connector.base.ChangeEventQueue;
 import io.debezium.connector.binlog.jdbc.BinlogConnectorConnection;
 import io.debezium.connector.mariadb.MariaDbChangeEventSourceFactory;
 import io.debezium.connector.mariadb.MariaDbConnectorConfig;
-import io.debezium.connector.mariadb.MariaDbDatabaseSchema;
 import io.debezium.connector.mariadb.MariaDbOffsetContext;
 import io.debezium.connector.mariadb.MariaDbPartition;
 import io.debezium.connector.mariadb.MariaDbSnapshotChangeEventSource;
@@ -27,8 +26,10 @@ import io.debezium.util.Clock;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import org.apache.kafka.connect.source.SourceRecord;
+import org.apache.kafka.connect.storage.OffsetStorageReader;
 
 /** The readers of tables and of the binlog. */
 final class ExactSources extends MariaDbChangeEventSourceFactory {
@@ -39,12 +40,14 @@ final class ExactSources extends MariaDbChangeEventSourceFactory {
       ErrorHandler errorHandler,
       EventDispatcher<MariaDbPartition, TableId> dispatcher,
       Clock clock,
-      MariaDbDatabaseSchema schema,
+      ExactSchema schema,
       MariaDbTaskContext context,
       MariaDbStreamingChangeEventSourceMetrics metrics,
       ChangeEventQueue<DataChangeEvent> queue,
       SnapshotterService snapshots,
-      BinaryLogClient binlog) {}
+      BinaryLogClient binlog,
+      Set<TableId> rechecks,
+      OffsetStorageReader offsets) {}
 
   private final Parts parts;
 
@@ -87,6 +90,8 @@ final class ExactSources extends MariaDbChangeEventSourceFactory {
   }
 
   private static final class TableReader extends MariaDbSnapshotChangeEventSource {
+    private final ExactSchema schema;
+
     TableReader(
         Parts parts,
         MariaDbSnapshotChangeEventSourceMetrics metrics,
@@ -102,6 +107,7 @@ final class ExactSources extends MariaDbChangeEventSourceFactory {
           parts.queue::enableBuffering,
           notifications,
           parts.snapshots);
+      schema = parts.schema;
     }
 
     @Override
@@ -121,6 +127,10 @@ final class ExactSources extends MariaDbChangeEventSourceFactory {
         RelationalSnapshotContext<MariaDbPartition, MariaDbOffsetContext> snapshot,
         TableId id,
         List<String> columns) {
+      if (schema.failure(id).isPresent()) {
+        // The table becomes suspect once the binlog is read.
+        return Optional.empty();
+      }
       Table table = snapshot.tables.forTable(id);
       return super.getSnapshotSelect(
           snapshot, id, columns.stream().map(c -> ExactConnection.selected(table, c)).toList());

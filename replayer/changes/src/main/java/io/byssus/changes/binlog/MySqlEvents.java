@@ -7,7 +7,6 @@ import com.github.shyiko.mysql.binlog.event.EventType;
 import com.github.shyiko.mysql.binlog.event.FormatDescriptionEventData;
 import com.github.shyiko.mysql.binlog.event.GtidEventData;
 import com.github.shyiko.mysql.binlog.event.MariadbGtidEventData;
-import com.github.shyiko.mysql.binlog.event.QueryEventData;
 import com.github.shyiko.mysql.binlog.event.TransactionPayloadEventData;
 import com.github.shyiko.mysql.binlog.event.deserialization.ChecksumType;
 import com.github.shyiko.mysql.binlog.event.deserialization.EventDeserializer;
@@ -90,7 +89,10 @@ final class MySqlEvents {
 
   /** Emits the start of a transaction; returns whether that replaces its first event. */
   private boolean begin(Event first) {
-    String sql = first.getData() instanceof QueryEventData query ? query.getSql() : "";
+    String sql =
+        first.getHeader().getEventType() == EventType.QUERY
+            ? LoggedStatement.of(RawEvent.of(first, 0)).text()
+            : "";
     boolean replaced = sql.equals("BEGIN") || sql.startsWith("XA START");
     int flags;
     if (sql.startsWith("XA ")) {

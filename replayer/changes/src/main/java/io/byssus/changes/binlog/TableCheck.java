@@ -1,182 +1,193 @@
 package io.byssus.changes.binlog;
 
+import io.byssus.changes.binlog.TableDefinition.ForeignKey;
 import io.byssus.changes.database.DatabaseCheck;
 import io.byssus.model.Limits;
 import io.byssus.tables.ControlRecords;
 import io.byssus.tables.TableName;
+import io.debezium.relational.Column;
+import io.debezium.relational.Table;
+import io.debezium.relational.TableId;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.sql.Types;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.LinkedHashMap;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.regex.Matcher;
+import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Checks which of the selected tables can be captured. */
 final class TableCheck {
-  private static final Pattern ACTING_KEY =
-      Pattern.compile(
-          "CONSTRAINT `(.*?)` FOREIGN KEY .*?[)] REFERENCES .*?[)]"
-              + "(?: ON (?:DELETE|UPDATE) (?:NO ACTION|RESTRICT))?"
-              + "((?: ON (?:DELETE|UPDATE) (?:CASCADE|SET NULL))+)");
+  private static final Logger log = LoggerFactory.getLogger(TableCheck.class);
+  private static final int TINY_TEXT_BYTES = 255;
+  private static final int TEXT_BYTES = 65_535;
 
-  /** No such database, or no such table in it. */
-  private static final Set<Integer> NO_SUCH_TABLE = Set.of(1049, 1146);
+  private final Statement statement;
+  private final List<Pattern> excluded;
+  private final List<Pattern> masked;
+  private final Map<String, Integer> bytesPerCharacter = new HashMap<>();
 
-  private final Map<String, TableName> tables;
-  private final Map<TableName, String> leftOut;
-  private final List<String> problems;
-  private final List<String> warnings;
-
-  private TableCheck(DatabaseCheck result) {
-    tables = result.tables();
-    leftOut = result.leftOut();
-    problems = result.problems();
-    warnings = result.warnings();
+  private TableCheck(Statement statement, Map<String, String> config) throws SQLException {
+    this.statement = statement;
+    excluded = patterns(config, "column.exclude.list");
+    masked = patterns(config, BinlogDatabase.MASKED);
+    Catalog.prepare(statement);
+    try (ResultSet rows =
+        statement.executeQuery(
+            "SELECT character_set_name, maxlen FROM information_schema.character_sets")) {
+      while (rows.next()) {
+        bytesPerCharacter.put(rows.getString(1), rows.getInt(2));
+      }
+    }
   }
 
   /** Adds the findings to {@code result}. */
   static void run(Statement statement, Map<String, String> config, DatabaseCheck result)
       throws SQLException {
-    var check = new TableCheck(result);
-    check.keys(statement, patterns(config, "table.include.list"));
-    check.columns(statement, config);
-    check.foreignKeys(statement);
+    var check = new TableCheck(statement, config);
+    List<Pattern> wanted = patterns(config, "table.include.list");
+    List<TableId> all = Catalog.tables(statement);
+    all.sort(Comparator.comparing(TableId::toString));
+    for (TableId id : all) {
+      if (matches(wanted, id.toString())) {
+        check.add(id, result);
+      }
+    }
+    if (result.tables().isEmpty() && result.leftOut().isEmpty()) {
+      result.problems().add(DatabaseCheck.NO_TABLES);
+    }
   }
 
-  /** Whether a connector's configuration names a table, whatever there is. */
-  static boolean isWanted(Map<String, String> config, TableName table) {
-    return matches(patterns(config, "table.include.list"), table.toString());
+  /** Returns why a table cannot be captured as it is now. */
+  static Optional<String> obstacle(Statement statement, Map<String, String> config, TableName table)
+      throws SQLException {
+    var check = new TableCheck(statement, config);
+    return check.read(id(table)).flatMap(definition -> check.obstacle(definition.table()));
   }
 
   /** Those of some tables that were dropped; not those that may not be read any more. */
   static List<TableName> dropped(Statement statement, Collection<TableName> some) {
     List<TableName> dropped = new ArrayList<>();
     for (TableName table : some) {
-      try (ResultSet none =
-          statement.executeQuery(
-              "SELECT 1 FROM "
-                  + quoted(table.database())
-                  + "."
-                  + quoted(table.table())
-                  + " LIMIT 0")) {
-        none.next();
-      } catch (SQLException e) {
-        if (NO_SUCH_TABLE.contains(e.getErrorCode())) {
+      try {
+        if (Catalog.read(statement, id(table)).isEmpty()) {
           dropped.add(table);
         }
+      } catch (SQLException e) {
+        log.warn("Failed to check whether {} exists: {}", table, e.getMessage());
       }
     }
     return dropped;
   }
 
-  private void keys(Statement statement, List<Pattern> wanted) throws SQLException {
-    // A unique key without NULLs is marked PRI in a table without a primary key, and serves as one.
-    String query =
-        "SELECT t.table_schema, t.table_name, c.column_name, c.character_octet_length,"
-            + " c.data_type LIKE '%binary' FROM information_schema.tables t"
-            + " LEFT JOIN information_schema.columns c ON c.table_schema = t.table_schema"
-            + " AND c.table_name = t.table_name AND c.column_key = 'PRI'"
-            + " WHERE t.table_type IN ('BASE TABLE', 'SYSTEM VERSIONED') AND t.table_schema NOT IN"
-            + " ('mysql', 'sys', 'information_schema', 'performance_schema')";
-    Map<TableName, Long> bytes = new LinkedHashMap<>();
-    try (ResultSet rows = statement.executeQuery(query)) {
-      while (rows.next()) {
-        var table = new TableName(rows.getString(1), rows.getString(2));
-        if (!matches(wanted, table.toString())) {
-          continue;
-        }
-        String column = rows.getString(3);
-        if (column == null) {
-          leftOut.put(table, DatabaseCheck.NO_KEY);
-        } else {
-          // Binary columns are written as hex digits.
-          bytes.merge(table, rows.getLong(4) * (rows.getBoolean(5) ? 2 : 1), Long::sum);
-          if (column.equals(ControlRecords.FIELD)) {
-            leftOut.put(
-                table, "a primary key may not have a column '" + column + "'; it is left out");
-          }
-        }
+  private static TableId id(TableName table) {
+    return new TableId(table.database(), null, table.table());
+  }
+
+  /** A table that is locked or unreadable is not judged; reading its rows reports the failure. */
+  private Optional<TableDefinition> read(TableId id) throws SQLException {
+    try {
+      return Catalog.read(statement, id);
+    } catch (SQLException e) {
+      if (Catalog.isDisconnect(e)) {
+        throw e;
       }
-    }
-    bytes.forEach(
-        (table, size) -> {
-          if (size > Limits.MAX_KEY_BYTES) {
-            leftOut.put(
-                table,
-                "its primary key may have "
-                    + size
-                    + " bytes, and the store takes "
-                    + Limits.MAX_KEY_BYTES
-                    + "; it is left out");
-          } else if (!leftOut.containsKey(table)) {
-            tables.put(table.toString(), table);
-          }
-        });
-    if (tables.isEmpty() && leftOut.isEmpty()) {
-      problems.add(
-          "no table that the user may read matches 'tables'; check the names, or GRANT SELECT");
+      log.warn("Failed to read the definition of {}: {}", id, e.getMessage());
+      return Optional.empty();
     }
   }
 
-  private void columns(Statement statement, Map<String, String> config) throws SQLException {
-    List<Pattern> excluded = patterns(config, "column.exclude.list");
-    List<Pattern> masked = patterns(config, BinlogDatabase.MASKED);
-    if (excluded.isEmpty() && masked.isEmpty()) {
+  private void add(TableId id, DatabaseCheck result) throws SQLException {
+    var name = new TableName(id.catalog(), id.table());
+    Optional<TableDefinition> definition = read(id);
+    Optional<Table> table = definition.map(TableDefinition::table);
+    Optional<String> obstacle = table.flatMap(this::obstacle);
+    table.ifPresent(t -> result.problems().addAll(hidingProblems(t)));
+    if (obstacle.isPresent()) {
+      result.leftOut().put(name, obstacle.get());
       return;
     }
-    try (ResultSet rows =
-        statement.executeQuery(
-            "SELECT table_schema, table_name, column_name, column_key = 'PRI',"
-                + " character_set_name IS NOT NULL AND data_type NOT IN ('enum', 'set')"
-                + " FROM information_schema.columns")) {
-      while (rows.next()) {
-        var table = new TableName(rows.getString(1), rows.getString(2));
-        String column = table + "." + rows.getString(3);
-        boolean hidden = matches(masked, column);
-        if (!tables.containsKey(table.toString()) || !(hidden || matches(excluded, column))) {
-          continue;
-        }
-        if (rows.getBoolean(4)) {
-          problems.add(
-              column + " is part of the primary key, and can be neither left out nor masked");
-        } else if (hidden && !rows.getBoolean(5)) {
-          problems.add(column + " is no text and cannot be masked; leave it out");
-        }
-      }
+    result.tables().put(name.toString(), name);
+    List<ForeignKey> keys = definition.map(TableDefinition::foreignKeys).orElse(List.of());
+    if (!keys.isEmpty()) {
+      result
+          .warnings()
+          .add(
+              name
+                  + " is read again whenever a foreign key may have changed its rows, because the"
+                  + " binlog lacks such changes: "
+                  + keys.stream().map(ForeignKey::name).collect(Collectors.joining(", ")));
     }
   }
 
-  private void foreignKeys(Statement statement) throws SQLException {
-    for (TableName table : new TreeMap<>(tables).values()) {
-      List<String> keys = new ArrayList<>();
-      // The schema's own list of foreign keys is empty for a user who may only read.
-      try (ResultSet row =
-          statement.executeQuery(
-              "SHOW CREATE TABLE " + quoted(table.database()) + "." + quoted(table.table()))) {
-        row.next();
-        Matcher key = ACTING_KEY.matcher(row.getString(2));
-        while (key.find()) {
-          keys.add(key.group(1) + key.group(2));
-        }
-      }
-      if (!keys.isEmpty()) {
-        warnings.add(
-            "rows of "
-                + table
-                + " that the database itself changes by a foreign key are missing in its binlog: "
-                + String.join(", ", keys));
-      }
+  private Optional<String> obstacle(Table table) {
+    List<String> hiding = hidingProblems(table);
+    if (!hiding.isEmpty()) {
+      return Optional.of(String.join("; ", hiding));
     }
+    if (table.primaryKeyColumns().isEmpty()) {
+      return Optional.of(DatabaseCheck.NO_KEY);
+    }
+    if (table.primaryKeyColumnNames().contains(ControlRecords.FIELD)) {
+      return Optional.of(
+          "a primary key may not have a column '" + ControlRecords.FIELD + "'; it is left out");
+    }
+    long bytes = table.primaryKeyColumns().stream().mapToLong(this::keyBytes).sum();
+    if (bytes > Limits.MAX_KEY_BYTES) {
+      return Optional.of(
+          "its primary key may have %d bytes, and the store takes %d; it is left out"
+              .formatted(bytes, Limits.MAX_KEY_BYTES));
+    }
+    return table.columns().stream()
+        .filter(c -> StoredType.named(c.typeName()).isEmpty())
+        .filter(c -> !matches(excluded, table.id() + "." + c.name()))
+        .findFirst()
+        .map(
+            c ->
+                "column %s has type %s, which cannot be captured; add it to 'leaveOutColumns'"
+                    .formatted(c.name(), c.typeName()));
   }
 
-  private static String quoted(String name) {
-    return "`" + name.replace("`", "``") + "`";
+  private long keyBytes(Column column) {
+    int unbounded = column.typeName().startsWith("TINY") ? TINY_TEXT_BYTES : TEXT_BYTES;
+    return switch (column.jdbcType()) {
+      // Binary columns are written as hex digits.
+      case Types.BINARY, Types.VARBINARY -> 2L * column.length();
+      case Types.BLOB -> unbounded;
+      case Types.CHAR, Types.VARCHAR ->
+          column.length() < 0
+              ? unbounded
+              : (long) column.length() * bytesPerCharacter.getOrDefault(column.charsetName(), 1);
+      default -> 0;
+    };
+  }
+
+  /** The ways in which the columns to leave out or to mask contradict a table. */
+  private List<String> hidingProblems(Table table) {
+    List<String> problems = new ArrayList<>();
+    for (Column column : table.columns()) {
+      String name = table.id() + "." + column.name();
+      boolean hidden = matches(masked, name);
+      if (table.isPrimaryKeyColumn(column.name()) && (hidden || matches(excluded, name))) {
+        problems.add(name + " is part of the primary key, and can be neither left out nor masked");
+      } else if (hidden && !isText(column)) {
+        problems.add(name + " is no text and cannot be masked; leave it out");
+      }
+    }
+    return problems;
+  }
+
+  private boolean isText(Column column) {
+    return bytesPerCharacter.containsKey(column.charsetName())
+        && (column.jdbcType() == Types.VARCHAR || column.typeName().equals("CHAR"));
   }
 
   private static boolean matches(List<Pattern> patterns, String name) {

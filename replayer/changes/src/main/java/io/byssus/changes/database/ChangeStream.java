@@ -9,8 +9,9 @@ import org.apache.kafka.connect.source.SourceRecord;
 import org.apache.kafka.connect.source.SourceTaskContext;
 
 /**
- * The first snapshot of a database, followed by its changes in commit order. The life cycle is that
- * of a Kafka Connect source task. Not thread-safe.
+ * The first snapshot of a database, followed by its committed changes and {@link TableNotice}s in
+ * commit order. A record of another source partition only stores state. The life cycle is that of a
+ * Kafka Connect source task. Not thread-safe.
  */
 public interface ChangeStream {
   /** Supplies the stored offset. Without one, the stream starts with a snapshot. */
@@ -34,14 +35,14 @@ public interface ChangeStream {
   /** Whether the connection was lost and the database is still unreachable. */
   boolean isAway();
 
-  /** Whether the table exists at the position that the stream has read. */
+  /** Whether the table and its definition are known at the position that the stream has read. */
   boolean isKnown(TableName table);
 
   /**
    * Opens a copy of a table while the stream continues.
    *
    * @param firstKeys selects rows by the text of their first key column; empty selects all rows
-   * @return empty if the table is not {@linkplain #isKnown known}
+   * @return empty if the table does not exist now
    */
   Optional<TableCopy> copy(TableName table, List<String> firstKeys) throws DatabaseException;
 

@@ -11,8 +11,8 @@ public interface Database {
   /** Checks the server and the selected tables. An unreachable server is reported as a problem. */
   DatabaseCheck check();
 
-  /** Whether the change source selects a table of this name, even if it does not exist. */
-  boolean isWanted(TableName table);
+  /** Returns why a table cannot be captured with its current definition. */
+  Optional<String> check(TableName table);
 
   /** Returns those of the given tables that do not exist. An unreadable table exists. */
   List<TableName> dropped(Collection<TableName> tables);

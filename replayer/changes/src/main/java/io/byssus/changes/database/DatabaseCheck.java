@@ -21,6 +21,19 @@ public record DatabaseCheck(
   /** The reason for leaving out a table without a key. */
   public static final String NO_KEY = "it has no primary key and is left out; add one";
 
+  /** The problem of a change source that selects no existing table. */
+  public static final String NO_TABLES =
+      "no table that the user may read matches 'tables'; check the names, or GRANT SELECT";
+
+  /** The problems without those of single tables, which do not stop a running capture. */
+  public List<String> serverProblems() {
+    return problems.stream()
+        .filter(
+            p ->
+                !p.equals(NO_TABLES) && leftOut.values().stream().noneMatch(why -> why.contains(p)))
+        .toList();
+  }
+
   /** Whether the check found the table, captured or not. */
   public boolean isKnown(String name) {
     return tables.containsKey(name)

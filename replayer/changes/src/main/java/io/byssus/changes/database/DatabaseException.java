@@ -10,6 +10,8 @@ public final class DatabaseException extends Exception {
     LOGIN_REFUSED,
     /** The user may not read the table. */
     NOT_ALLOWED,
+    /** The stream has not reached the table's current definition yet. */
+    NOT_READY,
     /** Any other failure; a retry may succeed. */
     OTHER
   }

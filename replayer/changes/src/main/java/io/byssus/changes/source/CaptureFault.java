@@ -1,6 +1,9 @@
 package io.byssus.changes.source;
 
+import com.google.common.base.Throwables;
 import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.regex.Pattern;
 import org.apache.kafka.connect.errors.ConnectException;
 
@@ -12,7 +15,13 @@ final class CaptureFault {
               + "|purged|error code = 1236|could not find next log",
           Pattern.CASE_INSENSITIVE);
 
-  private static final int DEPTH = 20;
+  /** Messages that only repeat their cause, or state that there is one. */
+  private static final Pattern WRAPPER =
+      Pattern.compile(
+          "An exception occurred in the change event producer|Error while processing event at"
+              + "|null\\b|([a-z]+\\.)+\\w+(Exception|Error)\\b");
+
+  private static final String SNAPSHOT = "byssus changes snapshot";
 
   private CaptureFault() {}
 
@@ -22,22 +31,37 @@ final class CaptureFault {
    * @param source the change source's name
    */
   static ConnectException named(RuntimeException fault, String source) {
-    Throwable innermost = fault;
-    for (int i = 0; i < DEPTH; i++) {
-      if (innermost.getMessage() != null && PURGED.matcher(innermost.getMessage()).find()) {
+    for (Throwable cause : Throwables.getCausalChain(fault)) {
+      if (cause.getMessage() != null && PURGED.matcher(cause.getMessage()).find()) {
         return new ConnectException(
             "the database no longer has the part of its binlog that comes next, so that changes are"
                 + " missing; take a new snapshot: byssus changes snapshot "
                 + source,
             fault);
       }
-      if (innermost.getCause() == null) {
-        break;
-      }
-      innermost = innermost.getCause();
     }
+    String text = text(fault);
     return new ConnectException(
-        (innermost instanceof SQLException ? "the database says: " : "") + innermost.getMessage(),
+        text.contains(SNAPSHOT)
+            ? text
+            : "%s; capture retries by itself, and if that keeps failing: %s %s"
+                .formatted(text, SNAPSHOT, source),
         fault);
+  }
+
+  /** Describes a failure by the messages of its causes, from the context to the root cause. */
+  static String text(Throwable fault) {
+    List<String> messages = new ArrayList<>();
+    for (Throwable cause : Throwables.getCausalChain(fault)) {
+      String message = cause.getMessage();
+      if (message == null && cause.getCause() == null) {
+        messages.add(cause.getClass().getSimpleName());
+      } else if (message != null
+          && !WRAPPER.matcher(message).lookingAt()
+          && messages.stream().noneMatch(earlier -> earlier.contains(message))) {
+        messages.add((cause instanceof SQLException ? "the database says: " : "") + message);
+      }
+    }
+    return messages.isEmpty() ? fault.toString() : String.join(": ", messages);
   }
 }

@@ -4,12 +4,14 @@ import io.byssus.changes.database.DatabaseCheck;
 import io.byssus.proto.definitions.v1.PartStatus;
 import io.byssus.tables.TableName;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.Stream;
 
 /**
  * How the source tasks of this process go, for {@link SourceRun} to report: Kafka Connect creates
@@ -19,10 +21,15 @@ final class CaptureStatus {
   private static final Map<String, CaptureStatus> HERE = new ConcurrentHashMap<>();
   static final String FOLLOWING = "following the binlog";
 
-  private static final int MOST_TABLES = 100;
+  static final String SUSPECT = "suspect; being read again";
+
+  private static final int MAX_TABLES = 100;
 
   private final LongAdder records = new LongAdder();
-  private final Map<String, String> leftOut = new ConcurrentSkipListMap<>();
+  private final Map<TableName, String> leftOut = new ConcurrentHashMap<>();
+  private final Map<TableName, String> incomplete = new ConcurrentHashMap<>();
+  private final Map<TableName, String> failing = new ConcurrentHashMap<>();
+  private final Map<TableName, String> suspects = new ConcurrentHashMap<>();
   private volatile List<String> warnings = List.of();
   private volatile String progress = "starting";
   private volatile boolean complete;
@@ -47,9 +54,10 @@ final class CaptureStatus {
     HERE.remove(topics, this);
   }
 
-  /** What a look at the database found. */
+  /** Starts over with the result of checking the database. */
   void found(DatabaseCheck database) {
-    database.leftOut().forEach(this::leftOut);
+    List.of(leftOut, incomplete, failing, suspects).forEach(Map::clear);
+    leftOut.putAll(database.leftOut());
     warnings = List.copyOf(database.warnings());
   }
 
@@ -77,16 +85,38 @@ final class CaptureStatus {
     return complete;
   }
 
-  /** A table or some of its rows cannot be captured, for a reason that names the next step. */
+  /** A table cannot be captured, for a reason that names the next step. */
   void leftOut(TableName table, String why) {
-    if (leftOut.size() < MOST_TABLES) {
-      leftOut.put(table.toString(), why);
-    }
+    leftOut.put(table, why);
   }
 
-  /** What was said of a table by {@link #leftOut} holds no more. */
-  void mended(TableName table, String why) {
-    leftOut.remove(table.toString(), why);
+  boolean isLeftOut(TableName table) {
+    return leftOut.containsKey(table);
+  }
+
+  /** Some rows of a table cannot be captured. */
+  void incomplete(TableName table, String why) {
+    incomplete.put(table, why);
+  }
+
+  /** Sets or clears the error of a table's snapshot. */
+  void failing(TableName table, Optional<String> error) {
+    failing.compute(table, (same, earlier) -> error.orElse(null));
+  }
+
+  /** The topic of a table may differ from the table until a snapshot of it has ended. */
+  void suspect(TableName table, String why) {
+    suspects.put(table, why);
+  }
+
+  /** The snapshot of a suspect table has ended. */
+  void trusted(TableName table) {
+    suspects.remove(table);
+  }
+
+  /** A table is gone or was redefined, so that earlier findings no longer apply. */
+  void forget(TableName table) {
+    List.of(leftOut, incomplete, failing, suspects).forEach(findings -> findings.remove(table));
   }
 
   List<PartStatus> parts() {
@@ -102,8 +132,33 @@ final class CaptureStatus {
       capture.setError("the database does not answer; its changes follow once it does");
     }
     parts.add(capture.build());
-    leftOut.forEach(
-        (table, why) -> parts.add(PartStatus.newBuilder().setPart(table).setError(why).build()));
+    Stream.of(leftOut, incomplete, failing, suspects)
+        .flatMap(
+            findings ->
+                findings.keySet().stream().sorted(Comparator.comparing(TableName::toString)))
+        .distinct()
+        .limit(MAX_TABLES)
+        .forEach(table -> parts.add(part(table)));
     return parts;
+  }
+
+  private PartStatus part(TableName table) {
+    String error =
+        Stream.of(leftOut, failing, incomplete)
+            .map(errors -> errors.get(table))
+            .filter(Objects::nonNull)
+            .findFirst()
+            .orElse("");
+    PartStatus.Builder part =
+        PartStatus.newBuilder()
+            .setPart(table.toString())
+            .setError(error)
+            .setRunning(error.isEmpty());
+    String suspicion = suspects.get(table);
+    if (suspicion != null) {
+      part.setProgress(SUSPECT)
+          .addWarnings(table + " is suspect until it has been read again: " + suspicion);
+    }
+    return part.build();
   }
 }

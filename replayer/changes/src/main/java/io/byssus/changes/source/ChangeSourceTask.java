@@ -3,7 +3,7 @@ package io.byssus.changes.source;
 import io.byssus.changes.database.ChangeStream;
 import io.byssus.changes.database.Database;
 import io.byssus.changes.database.DatabaseCheck;
-import io.byssus.changes.database.LogPosition;
+import io.byssus.changes.database.TableNotice;
 import io.byssus.changes.source.RequestReader.Read;
 import io.byssus.changes.source.TopicRecords.Position;
 import io.byssus.runtime.kafka.KafkaClients;
@@ -52,7 +52,8 @@ public final class ChangeSourceTask extends SourceTask {
   private DatabaseCheck database;
   private ChangeStream changes;
   private RequestReader requests;
-  private Optional<TableCopies> copies = Optional.empty();
+  private TableCopies copies;
+  private TableEvents tables;
   private Map<String, ?> stream;
   private Map<String, ?> position;
   private boolean owing;
@@ -104,13 +105,18 @@ public final class ChangeSourceTask extends SourceTask {
   /** Begins to capture: from the last position, or anew where somebody asks for that. */
   private void capture(List<Read> asked) {
     database = server.check();
-    if (!database.problems().isEmpty()) {
-      throw new ConnectException(String.join("; ", database.problems()));
+    Map<String, ?> stored = context.offsetStorageReader().offset(stream);
+    List<String> problems =
+        stored == null || stored.containsKey("snapshot")
+            ? database.problems()
+            : database.serverProblems();
+    if (!problems.isEmpty()) {
+      throw new ConnectException(String.join("; ", problems));
     }
     Optional<Read> whole =
         asked.stream().filter(r -> r.request().table().isEmpty()).reduce((first, last) -> last);
-    carriedOut = whole.map(this::mark);
-    position = whole.isPresent() ? null : context.offsetStorageReader().offset(stream);
+    carriedOut = whole.map(Read::next).map(this::mark);
+    position = whole.isPresent() ? null : stored;
     if (position != null && !position.containsKey("snapshot")) {
       server.obstacle(position).ifPresent(this::abandonPosition);
     }
@@ -127,7 +133,8 @@ public final class ChangeSourceTask extends SourceTask {
     changes = server.stream();
     changes.initialize(position == null ? new WithoutPosition(context) : context);
     named(() -> changes.start(config));
-    copies = Optional.of(new TableCopies(changes, topics, out, status, System::currentTimeMillis));
+    copies = new TableCopies(changes, topics, out, status, System::currentTimeMillis, this::mark);
+    tables = new TableEvents(server, out, copies, status, database.leftOut().keySet());
     long from = whole.map(Read::next).orElse(0L);
     asked.stream().filter(r -> r.next() > from).forEach(this::add);
   }
@@ -161,17 +168,26 @@ public final class ChangeSourceTask extends SourceTask {
     } else {
       asked.forEach(this::add);
     }
+    if (isFollowing()) {
+      tables.emptyLeftOut(at(position), records);
+      copies.open(at(position), records);
+    }
     List<SourceRecord> captured = named(changes::poll);
     int taken = captured == null ? 0 : captured.size();
     for (int i = 0; i < taken; i++) {
       translate(captured.get(i), records);
     }
-    if (position != null && snapshots.isEmpty() && !position.containsKey("snapshot")) {
-      copies.ifPresent(c -> c.poll(taken, at(position), records));
+    if (isFollowing()) {
+      copies.poll(taken, at(position), records);
     }
     status.away(changes.isAway());
     status.captured(records.stream().filter(ChangeSourceTask::isChange).count());
     return records.isEmpty() ? null : records;
+  }
+
+  /** Whether the first snapshot has ended. */
+  private boolean isFollowing() {
+    return position != null && snapshots.isEmpty() && !position.containsKey("snapshot");
   }
 
   private static boolean isChange(SourceRecord record) {
@@ -204,14 +220,11 @@ public final class ChangeSourceTask extends SourceTask {
     asked
         .request()
         .table()
-        .ifPresent(
-            table ->
-                copies.ifPresent(
-                    c -> c.add(new TableCopies.Due(table, asked.request(), mark(asked)))));
+        .ifPresent(table -> copies.add(new DueCopies.Due(table, asked.request(), asked.next())));
   }
 
-  private Position mark(Read request) {
-    return new Position(requestsOfStream(), Map.of(NEXT_REQUEST, request.next()));
+  private Position mark(long nextRequest) {
+    return new Position(requestsOfStream(), Map.of(NEXT_REQUEST, nextRequest));
   }
 
   private Position at(Map<String, ?> offset) {
@@ -243,7 +256,9 @@ public final class ChangeSourceTask extends SourceTask {
   }
 
   private void stopCapture() {
-    copies.ifPresent(TableCopies::close);
+    if (copies != null) {
+      copies.close();
+    }
     if (changes != null) {
       changes.stop();
     }
@@ -258,76 +273,18 @@ public final class ChangeSourceTask extends SourceTask {
     if (changes.isResumable(record.sourceOffset())) {
       position = hooks.position(record.sourceOffset());
     }
-    if (!(record.value() instanceof Struct value)) {
-      return;
-    }
-    if (record.topic().startsWith(ChangeSourceConfig.HEARTBEATS)) {
+    if (record instanceof TableNotice notice) {
+      tables.notice(notice, position(), records);
+    } else if (!(record.value() instanceof Struct value)) {
+      if (!record.sourcePartition().equals(stream)) {
+        out.position(new Position(record.sourcePartition(), record.sourceOffset()), records);
+      }
+    } else if (record.topic().startsWith(ChangeSourceConfig.HEARTBEATS)) {
       out.position(position(), records);
     } else if (record.topic().equals(ChangeSourceConfig.NOTIFICATIONS)) {
       notice(value, records);
-    } else if (value.schema().field("tableChanges") != null) {
-      columns(value, records);
     } else if (value.schema().field("op") != null) {
-      change(record, value, records);
-    }
-  }
-
-  private void change(SourceRecord record, Struct value, List<SourceRecord> records) {
-    Struct source = value.getStruct("source");
-    var table = new TableName(source.getString("db"), source.getString("table"));
-    if (value.getString("op").equals("t")) {
-      // One that is left out has no topic, and must not get one: sinks would wait for its snapshot.
-      if (topics.tables().contains(table)) {
-        out.truncated(table, position(), records);
-      }
-      copies.ifPresent(c -> c.truncated(table));
-    } else if (record.key() == null) {
-      status.leftOut(table, DatabaseCheck.NO_KEY);
-    } else if (!database.leftOut().containsKey(table)) {
-      RowFormat format = out.format(table, record.keySchema(), record.valueSchema());
-      var key = (Struct) record.key();
-      LogPosition logged = changes.position(source);
-      out.row(table, format, key, RowFormat.Change.of(value, logged), position(), records);
-      copies.ifPresent(c -> c.changed(table, format.rowKey(key), logged));
-    }
-  }
-
-  /** A statement has created, changed, renamed or dropped tables. */
-  private void columns(Struct value, List<SourceRecord> records) {
-    String snapshot = value.getStruct("source").getString("snapshot");
-    if (snapshot != null && !snapshot.equals("false")) {
-      return;
-    }
-    String statement = Optional.ofNullable(value.getString("ddl")).orElse("");
-    List<Object> altered = value.getArray("tableChanges");
-    // Neither names the tables that are gone.
-    boolean unnamed = TableChange.isRename(statement) || altered.isEmpty();
-    for (Object change : altered) {
-      TableName table = TableChange.table((Struct) change);
-      String type = ((Struct) change).getString("type");
-      if (!server.isWanted(table)) {
-        continue;
-      }
-      if (type.equals("DROP")) {
-        gone(table, records);
-      } else {
-        // A new name may bring rows, and new columns change those that are there; the binlog has
-        // neither.
-        out.request(table, position(), records);
-        copies.ifPresent(c -> c.seen(table));
-      }
-    }
-    if (unnamed) {
-      topics.tables().stream()
-          .filter(table -> !changes.isKnown(table))
-          .forEach(table -> gone(table, records));
-    }
-  }
-
-  private void gone(TableName table, List<SourceRecord> records) {
-    if (topics.tables().contains(table)) {
-      out.gone(table, position(), records);
-      topics.forget(table);
+      tables.change(record, changes.position(value.getStruct("source")), position(), records);
     }
   }
 
@@ -353,7 +310,8 @@ public final class ChangeSourceTask extends SourceTask {
     if (!database.isKnown(name)) {
       // It was created after the database was looked at, and before the snapshot.
       DatabaseCheck newest = server.check();
-      database = newest.problems().isEmpty() ? newest : database;
+      database = newest.serverProblems().isEmpty() ? newest : database;
+      database.leftOut().forEach(status::leftOut);
     }
     return database.captured(name);
   }

@@ -1,22 +1,20 @@
 package io.byssus.changes.source;
 
 import io.byssus.changes.database.ChangeStream;
-import io.byssus.changes.database.DatabaseCheck;
 import io.byssus.changes.database.DatabaseException;
 import io.byssus.changes.database.LogPosition;
 import io.byssus.changes.database.Row;
 import io.byssus.changes.database.TableCopy;
+import io.byssus.changes.source.DueCopies.Due;
 import io.byssus.changes.source.TopicRecords.Position;
 import io.byssus.tables.RowKey;
 import io.byssus.tables.SnapshotRequest;
 import io.byssus.tables.TableName;
-import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
+import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.source.SourceRecord;
@@ -24,227 +22,256 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Snapshots of single tables while the binlog is followed, one after the other.
+ * Snapshots of single tables while the binlog is followed, one at a time.
  *
- * <p>A copy is of one position of the binlog. Its rows are given out once every change before that
- * position was, and a row that has changed since is left to the binlog. So no reader sees a row go
- * back. A task that dies leaves its copies to its successor, which begins them anew. For one
- * thread.
+ * <p>A copy is of one position of the binlog. Its rows are emitted after every change before that
+ * position, and a row that has changed since the copy was opened is left to the binlog. So no
+ * reader sees a row go back. A table that becomes suspect after its copy was opened is copied once
+ * more. Requests are stored in a topic, so a new task starts unfinished copies again. Not
+ * thread-safe.
  */
 final class TableCopies implements AutoCloseable {
-  /**
-   * A copy that is due.
-   *
-   * @param request what was asked for
-   * @param mark committed with its end, so that it is due no more
-   */
-  record Due(TableName table, SnapshotRequest request, Position mark) {}
-
   private static final Logger log = LoggerFactory.getLogger(TableCopies.class);
   private static final int ROWS = 4_000;
-  private static final int MOST_BYTES = 4 << 20;
-  private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+  private static final int MAX_BYTES = 4 << 20;
 
-  /** How often a table is looked for: it may be in a part of the binlog that is still to come. */
-  private static final int MOST_UNKNOWN = 60;
+  /** Above it the copy starts again: about 100 bytes each. */
+  private static final int MAX_CHANGED = 1_000_000;
 
-  /** Above it the copy begins anew: some 100 bytes each. */
-  private static final int MOST_CHANGED = 1_000_000;
+  /** After this many failures in a row the table reports an error. */
+  private static final int QUIET_FAILURES = 4;
 
   private final ChangeStream database;
   private final TableTopics topics;
   private final TopicRecords out;
   private final CaptureStatus status;
   private final LongSupplier clock;
-  private final Queue<Due> due = new ArrayDeque<>();
+  private final LongFunction<Position> mark;
+  private final DueCopies due = new DueCopies(System::nanoTime);
   private final Set<RowKey> changed = new HashSet<>();
-  private final Set<TableName> seen = new HashSet<>();
+  private Due current;
+  private List<Due> satisfied;
   private TableCopy copy;
   private RowFormat format;
   private List<Long> begin;
   private LogPosition newest;
-  private int unknown;
-  private long notBefore = System.nanoTime();
+  private long rows;
 
   /**
-   * None is due.
+   * Starts without requests.
    *
    * @param clock milliseconds since 1970 UTC, for when rows were read
+   * @param mark the position to commit once all requests before an offset are carried out
    */
   TableCopies(
       ChangeStream database,
       TableTopics topics,
       TopicRecords out,
       CaptureStatus status,
-      LongSupplier clock) {
-    this.clock = clock;
+      LongSupplier clock,
+      LongFunction<Position> mark) {
     this.database = database;
     this.topics = topics;
     this.out = out;
     this.status = status;
+    this.clock = clock;
+    this.mark = mark;
   }
 
   void add(Due more) {
+    if (more.isWholeTable() && !due.isNeeded(more.table())) {
+      status.suspect(more.table(), "a snapshot of it was requested");
+    }
     due.add(more);
   }
 
-  /** Takes note that the binlog has brought a table: where it is unknown, it is gone again. */
-  void seen(TableName table) {
-    seen.add(table);
+  /**
+   * Marks a table as suspect until it has been read again.
+   *
+   * @param mayRecur whether the cause can recur at any rate
+   */
+  void suspect(
+      TableName table,
+      String reason,
+      boolean mayRecur,
+      Position position,
+      List<SourceRecord> records) {
+    status.suspect(table, reason);
+    if (due.need(table, mayRecur)) {
+      out.request(table, position, records);
+    }
+  }
+
+  /** Takes note of the position of the latest record from the binlog. */
+  void passed(LogPosition position) {
+    newest = position;
   }
 
   /** Takes note of a change that the binlog brought. */
-  void changed(TableName table, RowKey key, LogPosition position) {
-    newest = position;
-    if (copy != null && table.equals(due.element().table)) {
+  void changed(TableName table, RowKey key) {
+    if (isCopying(table)) {
       changed.add(key);
     }
   }
 
-  /** Takes note that a table was emptied, and the rows of its copy with it. */
-  void truncated(TableName table) {
-    if (copy != null && table.equals(due.element().table)) {
-      again("it was emptied");
+  /** Takes note that all rows of a table are gone or redefined, those of its copy too. */
+  void outdated(TableName table) {
+    if (isCopying(table)) {
+      again("the table was emptied or redefined");
+    }
+  }
+
+  private boolean isCopying(TableName table) {
+    return copy != null && table.equals(current.table());
+  }
+
+  /**
+   * Opens the next copy, if none is open. All earlier records must have been written to Kafka, so
+   * that the end of the snapshot removes the rows among them that no longer exist.
+   *
+   * @param position where the binlog is to be followed from
+   */
+  void open(Position position, List<SourceRecord> records) {
+    Optional<Due> next = copy == null ? due.next() : Optional.empty();
+    if (next.isEmpty()) {
+      return;
+    }
+    current = next.get();
+    satisfied = due.start(current);
+    rows = 0;
+    TableName table = current.table();
+    if (status.isLeftOut(table)) {
+      out.position(done(), records);
+      return;
+    }
+    try {
+      List<String> keys =
+          current.request().partitionKeys().stream().map(RowKey::firstColumn).toList();
+      copy =
+          (current.isWatermark() ? database.emptyCopy(table) : database.copy(table, keys))
+              .orElse(null);
+    } catch (DatabaseException e) {
+      failed(e);
+      return;
+    }
+    if (copy == null || copy.keySchema() == null) {
+      // The stream reports the end of a table that it still knows.
+      if (!database.isKnown(table)) {
+        out.gone(table, position, records);
+      }
+      log.info("Skipping the snapshot of {}: there is no such table with a key", table);
+      out.position(done(), records);
+    } else if (newest != null && newest.compareTo(copy.position()) > 0) {
+      // The binlog is sent before the database shows what it holds.
+      again("the binlog is ahead of it");
+    } else {
+      begin = topics.ends(table);
+      format = out.format(table, copy.keySchema(), copy.envelopeSchema());
+      status.progress("snapshot of " + table);
     }
   }
 
   /**
-   * Adds rows, and the end where there are no more.
+   * Adds rows of the open copy, and the end if there are no more.
    *
-   * @param taken how many records were taken from the binlog's queue before
+   * @param taken how many records were taken from the binlog's queue since the last call
    * @param position where the binlog is to be followed from
    */
   void poll(int taken, Position position, List<SourceRecord> records) {
-    if (due.isEmpty() || System.nanoTime() < notBefore) {
+    if (copy == null || !copy.isReached(taken)) {
+      return;
+    }
+    if (copy.isOutdated() || changed.size() > MAX_CHANGED) {
+      again("it changed too much meanwhile");
       return;
     }
     try {
-      if (copy == null) {
-        open(due.element(), records);
-      } else if (copy.isReached(taken)) {
-        if (copy.isOutdated() || changed.size() > MOST_CHANGED) {
-          again("it changed too much meanwhile");
-        } else {
-          rows(due.element(), position, records);
-        }
-      }
+      rows(position, records);
     } catch (DatabaseException e) {
-      if (e.kind() == DatabaseException.Kind.LOGIN_REFUSED) {
-        // The password may have changed, which only a new task reads.
-        throw new ConnectException("the database refuses the user: " + e.getMessage(), e);
-      }
-      if (e.kind() == DatabaseException.Kind.NOT_ALLOWED) {
-        // Others must not wait for it.
-        status.leftOut(due.element().table, notAllowed(due.element().table));
-        giveUp(records);
-      } else {
-        again(e.getMessage());
-      }
+      failed(e);
+    } catch (IllegalArgumentException | IllegalStateException e) {
+      failed(new DatabaseException(DatabaseException.Kind.OTHER, e));
     }
   }
 
-  private String notAllowed(TableName table) {
-    return "its rows may not be read; GRANT SELECT, then: byssus changes snapshot "
-        + topics.source()
-        + " --table "
-        + table;
-  }
-
-  private void open(Due next, List<SourceRecord> records) throws DatabaseException {
-    Optional<TableCopy> opened =
-        next.request.watermark().isEmpty()
-            ? database.copy(
-                next.table, next.request.partitionKeys().stream().map(RowKey::firstColumn).toList())
-            : database.emptyCopy(next.table);
-    if (opened.isEmpty()) {
-      if (seen.contains(next.table)) {
-        giveUp(records);
-      } else if (++unknown < MOST_UNKNOWN) {
-        again("its columns are unknown yet");
-      } else {
-        status.leftOut(next.table, "a snapshot of it was asked for, and there is no such table");
-        giveUp(records);
-      }
-      return;
-    }
-    copy = opened.get();
-    status.mended(next.table, notAllowed(next.table));
-    if (copy.keySchema() == null) {
-      status.leftOut(next.table, DatabaseCheck.NO_KEY);
-      giveUp(records);
-      return;
-    }
-    // The binlog is sent before the database shows what it holds.
-    if (newest != null && newest.compareTo(copy.position()) > 0) {
-      again("the binlog is ahead of it");
-      return;
-    }
-    begin = topics.ends(next.table);
-    format = out.format(next.table, copy.keySchema(), copy.envelopeSchema());
-    status.progress("snapshot of " + next.table);
-  }
-
-  private void rows(Due now, Position position, List<SourceRecord> records)
-      throws DatabaseException {
+  private void rows(Position position, List<SourceRecord> records) throws DatabaseException {
     long millis = clock.getAsLong();
-    var origin = RowFormat.Origin.ofCopy(now.table, copy.position(), millis);
+    TableName table = current.table();
+    var origin = RowFormat.Origin.ofCopy(table, copy.position(), millis);
     int bytes = 0;
-    for (int i = 0; i < ROWS && bytes < MOST_BYTES; i++) {
+    for (int i = 0; i < ROWS && bytes < MAX_BYTES; i++) {
       Row row = copy.next();
       if (row == null) {
-        end(now, position, records);
-        TopicRecords.commit(now.mark, records);
-        done();
+        end(position, records);
+        TopicRecords.commit(done(), records);
         return;
       }
       if (!changed.contains(format.rowKey(row.key()))) {
         var change = new RowFormat.Change("r", null, row.columns(), origin, millis);
-        bytes += out.row(now.table, format, row.key(), change, position, records);
+        bytes += out.row(table, format, row.key(), change, position, records);
+        rows++;
       }
     }
   }
 
-  private void end(Due now, Position position, List<SourceRecord> records) {
-    SnapshotRequest request = now.request;
-    if (request.watermark().isEmpty()) {
-      out.endOfSnapshot(now.table, begin, request.partitionKeys(), position, records);
+  private void end(Position position, List<SourceRecord> records) {
+    SnapshotRequest request = current.request();
+    if (current.isWatermark()) {
+      out.watermark(current.table(), request.watermark(), position, records);
     } else {
-      out.watermark(now.table, request.watermark(), position, records);
+      out.endOfSnapshot(current.table(), begin, request.partitionKeys(), position, records);
     }
   }
 
-  private void giveUp(List<SourceRecord> records) {
-    out.position(due.element().mark, records);
-    done();
+  /** Ends the current request, and returns the position that records this. */
+  private Position done() {
+    close();
+    status.failing(current.table(), Optional.empty());
+    if (current.isWholeTable() && !due.isNeeded(current.table())) {
+      status.trusted(current.table());
+    }
+    return mark.apply(due.done(satisfied, rows));
   }
 
-  private void done() {
-    due.remove();
-    closeCopy();
-    unknown = 0;
-    status.progress(CaptureStatus.FOLLOWING);
+  private void failed(DatabaseException e) {
+    if (e.kind() == DatabaseException.Kind.LOGIN_REFUSED) {
+      // The password may have changed, which only a new task reads.
+      throw new ConnectException("the database refuses the user: " + e.getMessage(), e);
+    }
+    int failures = again(CaptureFault.text(e));
+    if (e.kind() == DatabaseException.Kind.NOT_ALLOWED) {
+      status.failing(
+          current.table(),
+          Optional.of(
+              "its rows may not be read; GRANT SELECT ON %s, and its snapshot follows"
+                  .formatted(current.table())));
+    } else if (e.kind() == DatabaseException.Kind.OTHER && failures > QUIET_FAILURES) {
+      status.failing(
+          current.table(),
+          Optional.of(
+              "its snapshot fails and is retried: %s; remove the cause, or take %s out of 'tables'"
+                  .formatted(CaptureFault.text(e), current.table())));
+    }
   }
 
-  private void again(String why) {
-    log.info("the snapshot of {} begins anew: {}", due.element().table, why);
-    closeCopy();
-    notBefore = System.nanoTime() + RETRY_NANOS;
+  private int again(String why) {
+    log.info("The snapshot of {} starts again: {}", current.table(), why);
+    close();
+    return due.retry(current, rows);
   }
 
-  private void closeCopy() {
+  /** Closes the open copy, if there is one. */
+  @Override
+  public void close() {
     changed.clear();
     if (copy != null) {
       try {
         copy.close();
       } catch (DatabaseException e) {
-        log.info("the connection of a snapshot was not closed: {}", e.getMessage());
+        log.info("Failed to close the connection of a snapshot: {}", e.getMessage());
       }
       copy = null;
+      status.progress(CaptureStatus.FOLLOWING);
     }
-  }
-
-  @Override
-  public void close() {
-    closeCopy();
   }
 }

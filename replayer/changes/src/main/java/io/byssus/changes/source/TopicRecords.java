@@ -59,7 +59,7 @@ final class TopicRecords {
       List<SourceRecord> records) {
     RowKey rowKey = format.rowKey(key);
     if (rowKey.bytes() > Limits.MAX_KEY_BYTES) {
-      status.leftOut(
+      status.incomplete(
           table,
           "rows whose primary key has more than " + Limits.MAX_KEY_BYTES + " bytes are left out");
       return 0;
@@ -85,15 +85,21 @@ final class TopicRecords {
    * of it is to come.
    */
   void gone(TableName table, Position position, List<SourceRecord> records) {
-    truncated(table, position, records);
-    var begin = Collections.nCopies(topics.partitions(), 0L);
-    endOfSnapshot(table, begin, List.of(), position, records);
+    if (topics.tables().contains(table)) {
+      truncated(table, position, records);
+      var begin = Collections.nCopies(topics.partitions(), 0L);
+      endOfSnapshot(table, begin, List.of(), position, records);
+      topics.forget(table);
+    }
   }
 
   /** Adds to every partition that the table was emptied. */
   void truncated(TableName table, Position position, List<SourceRecord> records) {
-    byte[] truncated = ControlRecords.truncated();
-    records.addAll(everywhere(table, truncated, p -> truncated, position));
+    // A table that is left out must not get a topic: sinks would wait for its snapshot.
+    if (topics.tables().contains(table)) {
+      byte[] truncated = ControlRecords.truncated();
+      records.addAll(everywhere(table, truncated, p -> truncated, position));
+    }
   }
 
   /**

@@ -40,8 +40,8 @@ class DatabaseCheckTest {
         check.leftOut().keySet());
     assertEquals(
         List.of(
-            "rows of checked.child that the database itself changes by a foreign key are missing in"
-                + " its binlog: child_ibfk_1 ON DELETE CASCADE"),
+            "checked.child is read again whenever a foreign key may have changed its rows, because"
+                + " the binlog lacks such changes: child_ibfk_1"),
         check.warnings());
   }
 

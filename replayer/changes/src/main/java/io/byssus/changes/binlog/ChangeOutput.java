@@ -1,0 +1,154 @@
+package io.byssus.changes.binlog;
+
+import io.byssus.changes.database.TableNotice;
+import io.byssus.tables.TableName;
+import io.debezium.connector.binlog.BinlogChangeRecordEmitter;
+import io.debezium.connector.binlog.BinlogOffsetContext;
+import io.debezium.connector.mariadb.MariaDbOffsetContext;
+import io.debezium.connector.mariadb.MariaDbPartition;
+import io.debezium.data.Envelope.Operation;
+import io.debezium.pipeline.DataChangeEvent;
+import io.debezium.relational.TableId;
+import java.io.Serializable;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import org.apache.kafka.connect.errors.ConnectException;
+import org.apache.kafka.connect.source.SourceRecord;
+
+/**
+ * Puts changes and notices into the queue, each with the offset at which a new task resumes. An
+ * offset names the start of a transaction, and how many of its events and rows were emitted.
+ */
+final class ChangeOutput {
+  private final ExactSources.Parts parts;
+  private final MariaDbPartition partition;
+  private final MariaDbOffsetContext offset;
+  private final Set<TableId> suspects = new HashSet<>();
+  private String eventFile;
+  private long eventStart;
+  private int eventIndex;
+  private Instant eventTime;
+  private boolean noticed;
+
+  ChangeOutput(ExactSources.Parts parts, MariaDbPartition partition, MariaDbOffsetContext offset) {
+    this.parts = parts;
+    this.partition = partition;
+    this.offset = offset;
+  }
+
+  /** Returns a position in the file that is being read. */
+  BinlogPosition position(long bytes) {
+    return new BinlogPosition(offset.getSource().binlogFilename(), bytes);
+  }
+
+  /** Names the current event, for users. */
+  String where() {
+    return offset.getSource().binlogFilename() + ":" + offset.getSource().binlogPosition();
+  }
+
+  /** Makes an event of the open transaction the origin of what follows. */
+  void at(RawEvent event) {
+    suspects.clear();
+    eventFile = offset.getSource().binlogFilename();
+
+    eventIndex = event.index();
+    eventTime = Instant.ofEpochMilli(event.millis());
+    if (event.start() > 0) {
+      offset.setEventPosition(event.start(), event.end() - event.start());
+    }
+    eventStart = offset.getSource().binlogPosition();
+    offset.setInitialSkips(eventIndex, 0);
+  }
+
+  /**
+   * Emits the change of a row.
+   *
+   * @param before null for an insert
+   * @param after null for a delete
+   * @param row the index of the row in its event
+   * @param done how many rows of the event a task that resumes after this change skips
+   */
+  void row(TableId table, Serializable[] before, Serializable[] after, int row, int done)
+      throws InterruptedException {
+    offset.getSource().setRowNumber(row);
+    offset.setInitialSkips(eventIndex, done);
+    offset.event(table, eventTime);
+    Operation operation =
+        before == null ? Operation.CREATE : after == null ? Operation.DELETE : Operation.UPDATE;
+    try {
+      parts
+          .dispatcher()
+          .dispatchDataChangeEvent(
+              partition,
+              table,
+              new BinlogChangeRecordEmitter<>(
+                  partition, offset, parts.clock(), operation, before, after, parts.config()));
+    } catch (ConnectException e) {
+      if (e.getCause() instanceof InterruptedException interrupted) {
+        throw interrupted;
+      }
+      throw e;
+    }
+  }
+
+  void notice(TableNotice.Kind kind, TableId table, String reason) throws InterruptedException {
+    noticed = true;
+    enqueue(
+        new TableNotice(
+            partition.getSourcePartition(),
+            offset.getOffset(),
+            kind,
+            new TableName(table.catalog(), table.table()),
+            reason,
+            eventFile == null ? position(0) : new BinlogPosition(eventFile, eventStart)));
+  }
+
+  /** Reports that rows may have changed without events; once per table and event. */
+  void suspect(TableId table, String reason) throws InterruptedException {
+    if (suspects.add(table)) {
+      notice(TableNotice.Kind.SUSPECT, table, reason);
+    }
+  }
+
+  /** Moves the offset past the transaction that ends with this event. */
+  @SuppressWarnings("deprecation") // Debezium has no other way to emit a heartbeat only if due.
+  void commit(RawEvent last) throws InterruptedException {
+    at(last);
+    offset.commitTransaction();
+    if (noticed) {
+      // Otherwise each restart would repeat the notice until the next change.
+      heartbeat();
+    } else {
+      parts.dispatcher().dispatchHeartbeatEvent(partition, offset);
+    }
+  }
+
+  /** Emits the current offset. */
+  void heartbeat() throws InterruptedException {
+    noticed = false;
+    parts.dispatcher().alwaysDispatchHeartbeatEvent(partition, offset);
+  }
+
+  /** Stores a value in Kafka Connect's offsets, atomically with the records before it. */
+  void store(Map<String, ?> key, Map<String, ?> value) throws InterruptedException {
+    enqueue(new SourceRecord(key, new HashMap<>(value), "state", null, null));
+  }
+
+  Map<String, ?> partition() {
+    return partition.getSourcePartition();
+  }
+
+  /** The first offset after the current event. */
+  Map<String, ?> nextOffset() {
+    Map<String, Object> next = new HashMap<>(offset.getOffset());
+    next.put(BinlogOffsetContext.EVENTS_TO_SKIP_OFFSET_KEY, offset.eventsToSkipUponRestart() + 1);
+    return next;
+  }
+
+  private void enqueue(SourceRecord record) throws InterruptedException {
+    parts.queue().enqueue(new DataChangeEvent(record));
+  }
+}

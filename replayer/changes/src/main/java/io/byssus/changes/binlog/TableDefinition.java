@@ -1,0 +1,269 @@
+package io.byssus.changes.binlog;
+
+import io.debezium.relational.Column;
+import io.debezium.relational.ColumnEditor;
+import io.debezium.relational.Table;
+import io.debezium.relational.TableId;
+import java.sql.Types;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/**
+ * A table as {@code SHOW CREATE TABLE} describes it. That text has one spelling for each type and
+ * names the character set, unlike the statements that users write.
+ */
+final class TableDefinition {
+  /** What a foreign key does to a child row. */
+  enum Action {
+    NONE,
+    CASCADE,
+    SET_NULL
+  }
+
+  /** A foreign key with at least one action. */
+  record ForeignKey(
+      String name,
+      TableId child,
+      List<String> columns,
+      TableId parent,
+      List<String> parentColumns,
+      Action onDelete,
+      Action onUpdate) {}
+
+  private static final int ADDRESS_LENGTH = 45;
+
+  private final TableId id;
+  private final List<ColumnEditor> columns = new ArrayList<>();
+  private final List<List<String>> uniqueKeys = new ArrayList<>();
+  private final List<List<String>> hashedKeys = new ArrayList<>();
+  private final List<ForeignKey> foreignKeys = new ArrayList<>();
+  private final Table table;
+  private List<String> primaryKey = List.of();
+  private String charset;
+  private String rowEnd;
+  private boolean sequence;
+
+  /** Parses the result of {@code SHOW CREATE TABLE}; empty if it describes a view. */
+  static Optional<TableDefinition> parse(String database, String create) {
+    var sql = new SqlTokens(create, true);
+    return sql.accept("CREATE", "TABLE")
+        ? Optional.of(new TableDefinition(sql.table(database), sql))
+        : Optional.empty();
+  }
+
+  private TableDefinition(TableId id, SqlTokens sql) {
+    this.id = id;
+    sql.accept("(");
+    do {
+      element(sql);
+      sql.skipElement();
+    } while (sql.accept(","));
+    sql.accept(")");
+    while (!sql.atEnd()) {
+      if (sql.accept("CHARSET", "=")) {
+        charset = sql.name();
+      } else if (sql.accept("ENGINE", "=", "MEMORY")) {
+        hashedKeys.clear();
+      } else if (sql.accept("SEQUENCE", "=", "1")) {
+        sequence = true;
+      } else {
+        sql.skip();
+      }
+    }
+    // Other engines emulate a hash index with a hidden column, and do not take it for the key.
+    hashedKeys.forEach(uniqueKeys::remove);
+    table = build();
+  }
+
+  Table table() {
+    return table;
+  }
+
+  List<ForeignKey> foreignKeys() {
+    return foreignKeys;
+  }
+
+  /** Whether the key is a primary key, rather than a unique key that stands in for one. */
+  boolean hasPrimaryKey() {
+    return !primaryKey.isEmpty();
+  }
+
+  /** The declared column that ends a row's period of system versioning. */
+  Optional<String> rowEnd() {
+    return Optional.ofNullable(rowEnd);
+  }
+
+  /** Whether this is a MariaDB sequence, which the binlog shows as a table. */
+  boolean isSequence() {
+    return sequence;
+  }
+
+  /** Whether two tables have the same key and decode rows in the same way. */
+  static boolean same(Table a, Table b) {
+    return a != null
+        && b != null
+        && a.primaryKeyColumnNames().equals(b.primaryKeyColumnNames())
+        && signature(a).equals(signature(b));
+  }
+
+  private static List<List<Object>> signature(Table table) {
+    return table.columns().stream()
+        .map(
+            c ->
+                Arrays.<Object>asList(
+                    c.name(),
+                    c.typeName(),
+                    c.length(),
+                    c.scale(),
+                    c.jdbcType() == Types.CHAR || c.jdbcType() == Types.VARCHAR
+                        ? c.charsetName()
+                        : null,
+                    c.isOptional(),
+                    c.enumValues() == null ? List.of() : c.enumValues()))
+        .toList();
+  }
+
+  private void element(SqlTokens sql) {
+    if (sql.accept("PRIMARY", "KEY")) {
+      primaryKey = names(sql, true);
+    } else if (sql.accept("UNIQUE")) {
+      List<String> key = names(sql, false);
+      uniqueKeys.add(key);
+      if (sql.accept("USING", "HASH")) {
+        hashedKeys.add(key);
+      }
+    } else if (sql.accept("CONSTRAINT")) {
+      String name = sql.name();
+      if (sql.accept("FOREIGN", "KEY")) {
+        foreignKey(name, sql);
+      }
+    } else if (!sql.at("KEY", "FULLTEXT", "SPATIAL", "VECTOR", "PERIOD", "CHECK")) {
+      column(sql);
+    }
+  }
+
+  /**
+   * Reads the next list of columns. An expression yields a name that no column has.
+   *
+   * @param prefixes whether a prefix of a column counts as the column, or as an expression
+   */
+  private static List<String> names(SqlTokens sql, boolean prefixes) {
+    while (!sql.atEnd() && !sql.accept("(")) {
+      sql.skip();
+    }
+    List<String> names = new ArrayList<>();
+    do {
+      String name = sql.at("(") ? "" : sql.name();
+      names.add(prefixes || !sql.at("(") ? name : "");
+      sql.skipElement();
+    } while (sql.accept(","));
+    sql.accept(")");
+    return List.copyOf(names);
+  }
+
+  private void foreignKey(String name, SqlTokens sql) {
+    List<String> own = names(sql, true);
+    sql.accept("REFERENCES");
+    TableId parent = sql.table(id.catalog());
+    List<String> referenced = names(sql, true);
+    Action onDelete = sql.accept("ON", "DELETE") ? action(sql) : Action.NONE;
+    Action onUpdate = sql.accept("ON", "UPDATE") ? action(sql) : Action.NONE;
+    if (onDelete != Action.NONE || onUpdate != Action.NONE) {
+      foreignKeys.add(new ForeignKey(name, id, own, parent, referenced, onDelete, onUpdate));
+    }
+  }
+
+  private static Action action(SqlTokens sql) {
+    if (sql.accept("CASCADE")) {
+      return Action.CASCADE;
+    }
+    if (sql.accept("SET", "NULL")) {
+      return Action.SET_NULL;
+    }
+    sql.skipAny("RESTRICT", "NO", "ACTION", "SET", "DEFAULT");
+    return Action.NONE;
+  }
+
+  private void column(SqlTokens sql) {
+    ColumnEditor column = Column.editor().name(sql.name()).optional(true);
+    String type = sql.keyword();
+    if (sql.accept(".")) {
+      type = sql.keyword();
+    }
+    column.jdbcType(StoredType.named(type).map(StoredType::jdbcType).orElse(Types.OTHER));
+    if (sql.accept("(")) {
+      arguments(column, type, sql);
+    }
+    while (sql.at("UNSIGNED", "ZEROFILL")) {
+      type += " " + sql.keyword();
+    }
+    column.type(type);
+    String address = type.toLowerCase(Locale.ROOT);
+    if (address.equals(Addresses.INET4) || address.equals(Addresses.INET6)) {
+      column.type("CHAR").length(ADDRESS_LENGTH).charsetName(address);
+    }
+    attributes(column, sql);
+    columns.add(column.position(columns.size() + 1));
+  }
+
+  private static void arguments(ColumnEditor column, String type, SqlTokens sql) {
+    List<String> arguments = new ArrayList<>();
+    do {
+      arguments.add(sql.next());
+      sql.skipElement();
+    } while (sql.accept(","));
+    sql.accept(")");
+    // The lengths of ENUM and SET are those that Debezium's parser stored in schema histories.
+    if (type.equals("ENUM") || type.equals("SET")) {
+      column.enumValues(arguments).length(type.equals("SET") ? arguments.size() * 2 - 1 : 1);
+    } else if (StoredType.named(type).isPresent()) {
+      column.length(Integer.parseInt(arguments.get(0)));
+      if (arguments.size() > 1) {
+        column.scale(Integer.valueOf(arguments.get(1)));
+      }
+    }
+  }
+
+  private void attributes(ColumnEditor column, SqlTokens sql) {
+    while (!sql.atElementEnd()) {
+      if (sql.accept("CHARACTER", "SET")) {
+        column.charsetName(sql.name());
+      } else if (sql.accept("NOT", "NULL")) {
+        column.optional(false);
+      } else if (sql.accept("AS", "ROW", "END")) {
+        rowEnd = column.name();
+      } else {
+        sql.skip();
+      }
+    }
+  }
+
+  private Table build() {
+    List<Column> built = new ArrayList<>();
+    for (ColumnEditor column : columns) {
+      if (column.charsetName() == null
+          && StoredType.named(column.typeName()).filter(StoredType::hasCharset).isPresent()) {
+        column.charsetName(charset);
+      }
+      if (primaryKey.contains(column.name())) {
+        column.optional(false);
+      }
+      built.add(column.create());
+    }
+    List<String> required = built.stream().filter(c -> !c.isOptional()).map(Column::name).toList();
+    // A key WITHOUT OVERLAPS ends in the name of a period, which is not a column.
+    List<String> key =
+        hasPrimaryKey() && required.containsAll(primaryKey)
+            ? primaryKey
+            : uniqueKeys.stream().filter(required::containsAll).findFirst().orElse(List.of());
+    return Table.editor()
+        .tableId(id)
+        .setDefaultCharsetName(charset)
+        .setColumns(built)
+        .setPrimaryKeyNames(key)
+        .create();
+  }
+}

@@ -1,0 +1,154 @@
+package io.byssus.changes.binlog;
+
+import com.github.shyiko.mysql.binlog.event.deserialization.ColumnType;
+import io.debezium.relational.Column;
+import io.debezium.relational.Table;
+import io.debezium.relational.TableId;
+import java.io.Serializable;
+import java.nio.charset.StandardCharsets;
+import java.time.temporal.ChronoField;
+import java.time.temporal.TemporalAccessor;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.zip.DataFormatException;
+import java.util.zip.Inflater;
+
+/**
+ * A TABLE_MAP event: the name and the column types that the following rows have.
+ *
+ * <p>The binlog also shows hidden columns, after the declared ones: hashes for unique keys on long
+ * texts, the values of functional indexes, and the period of a system-versioned row.
+ */
+final class TableMap {
+  private static final int NAMES_OFFSET = 8;
+  private static final int BLOB_COMPRESSED = 140;
+  private static final int VARCHAR_COMPRESSED = 141;
+
+  /** The end of a current row in seconds since 1970: the maximum TIMESTAMP, by server version. */
+  private static final List<Long> NO_END = List.of((1L << 31) - 1, (1L << 32) - 1);
+
+  private final byte[] body;
+  private final byte[] plainBody;
+  private final TableId id;
+  private final byte[] types;
+  private final BitSet compressed = new BitSet();
+  private int cursor = NAMES_OFFSET;
+
+  TableMap(byte[] body) {
+    this.body = body;
+    id = new TableId(name(), null, name());
+    int columns = packedInteger();
+    int firstType = cursor;
+    cursor += columns;
+    int metadataBytes = packedInteger();
+    // The optional metadata that may follow the null bitmap is not needed.
+    plainBody = Arrays.copyOf(body, cursor + metadataBytes + (columns + 7) / 8);
+    for (int i = 0; i < columns; i++) {
+      int code = body[firstType + i] & 0xFF;
+      if (code == BLOB_COMPRESSED || code == VARCHAR_COMPRESSED) {
+        compressed.set(i);
+        ColumnType plain = code == BLOB_COMPRESSED ? ColumnType.BLOB : ColumnType.VARCHAR;
+        plainBody[firstType + i] = (byte) plain.getCode();
+      }
+    }
+    types = Arrays.copyOfRange(plainBody, firstType, firstType + columns);
+  }
+
+  private String name() {
+    int length = body[cursor] & 0xFF;
+    String name = new String(body, cursor + 1, length, StandardCharsets.UTF_8);
+    cursor += length + 2;
+    return name;
+  }
+
+  private int packedInteger() {
+    int first = body[cursor++] & 0xFF;
+    if (first < 251) {
+      return first;
+    }
+    int value = 0;
+    for (int i = 0; i < first - 250; i++) {
+      value |= (body[cursor++] & 0xFF) << (8 * i);
+    }
+    return value;
+  }
+
+  TableId id() {
+    return id;
+  }
+
+  int columns() {
+    return types.length;
+  }
+
+  boolean hasBody(byte[] other) {
+    return Arrays.equals(body, other);
+  }
+
+  /** The event's body in a form that the binlog library can read. */
+  byte[] plainBody() {
+    return plainBody;
+  }
+
+  /** Whether the first columns have the types of a table's columns. */
+  boolean fits(Table table) {
+    List<Column> columns = table.columns();
+    for (int i = 0; i < columns.size(); i++) {
+      if (i == types.length || !StoredType.fits(columns.get(i), types[i])) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /**
+   * Returns the index of the column that ends a row's period; -1 if the table is not versioned.
+   *
+   * @param declared the name of that column if it is not hidden
+   */
+  int rowEnd(Table table, Optional<String> declared) {
+    int next = table.columns().size();
+    byte timestamp = (byte) ColumnType.TIMESTAMP_V2.getCode();
+    return types.length >= next + 2 && types[next] == timestamp && types[next + 1] == timestamp
+        ? next + 1
+        : declared.map(table::columnWithName).map(c -> c.position() - 1).orElse(-1);
+  }
+
+  /** Whether the end of a period marks a current row, rather than a historical one. */
+  static boolean isCurrent(Serializable rowEnd) {
+    return rowEnd instanceof TemporalAccessor time
+        ? NO_END.contains(time.getLong(ChronoField.INSTANT_SECONDS))
+        : Long.valueOf(-1).equals(rowEnd);
+  }
+
+  /** Replaces the values of MariaDB's COMPRESSED columns by their original bytes. */
+  void inflate(Serializable[] row) throws DataFormatException {
+    for (int i = compressed.nextSetBit(0); i >= 0; i = compressed.nextSetBit(i + 1)) {
+      if (row[i] instanceof byte[] stored && stored.length > 0) {
+        row[i] = stored[0] == 0 ? Arrays.copyOfRange(stored, 1, stored.length) : inflate(stored);
+      }
+    }
+  }
+
+  /** The header has the method in four bits, a flag for raw deflate, and the length's size. */
+  private static byte[] inflate(byte[] stored) throws DataFormatException {
+    int data = 1 + (stored[0] & 7);
+    int length = 0;
+    for (int i = 1; i < data; i++) {
+      length = length << 8 | (stored[i] & 0xFF);
+    }
+    var inflater = new Inflater((stored[0] & 8) != 0);
+    try {
+      inflater.setInput(stored, data, stored.length - data);
+      byte[] value = new byte[length];
+      if (inflater.inflate(value) != length) {
+        throw new DataFormatException("a compressed value is shorter than its header states");
+      }
+      return value;
+    } finally {
+      inflater.end();
+    }
+  }
+}

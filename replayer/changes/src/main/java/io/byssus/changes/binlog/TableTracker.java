@@ -1,0 +1,381 @@
+package io.byssus.changes.binlog;
+
+import io.byssus.changes.binlog.TableDefinition.ForeignKey;
+import io.byssus.changes.database.TableNotice.Kind;
+import io.byssus.clustermap.Backoff;
+import io.debezium.relational.Table;
+import io.debezium.relational.TableId;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps the definition of each captured table correct for the reader's position, or else unknown.
+ *
+ * <p>Definitions come from the catalog, which may be newer than that position. The server logs DDL
+ * before it unlocks the table, so a definition that was read while the binlog ended at E holds from
+ * the table's last DDL before E. After a statement, {@link LookAhead} lists the DDL up to E. If
+ * there is none for the table, or it can be undone ({@link ColumnChange}), the definition applies
+ * at once. Otherwise it applies when the reader reaches E, and the table's rows are skipped until
+ * then. Every change of a definition comes with a notice, upon which the table is read again.
+ *
+ * <p>Used by the thread that reads the binlog.
+ */
+final class TableTracker {
+  private static final Logger log = LoggerFactory.getLogger(TableTracker.class);
+  private static final Duration MIN_RETRY = Duration.ofMillis(500);
+  private static final Duration MAX_RETRY = Duration.ofSeconds(30);
+
+  /** The result of reading the catalog, which holds at a position if no DDL comes before it. */
+  private record Reading(Optional<TableDefinition> definition, BinlogPosition at) {}
+
+  private final ExactSchema schema;
+  private final Supplier<ExactConnection> connections;
+  private final LookAhead lookAhead;
+  private final ChangeOutput out;
+  private final Set<TableId> rechecks;
+  private final Backoff retry = Backoff.withoutJitter(MIN_RETRY, MAX_RETRY);
+  private final Cascades cascades = new Cascades();
+  private final Map<TableId, TableDefinition> newest = new HashMap<>();
+  private final Map<TableId, Reading> pending = new LinkedHashMap<>();
+  private final Set<TableId> unreadable = new HashSet<>();
+  private final Set<TableId> skipping = new HashSet<>();
+  private BinlogPosition lastReading;
+
+  private long retryAt;
+  private int version;
+
+  /**
+   * Creates a tracker.
+   *
+   * @param rechecks tables whose definition seems to differ from the catalog; other threads add
+   */
+  TableTracker(
+      ExactSchema schema,
+      Supplier<ExactConnection> connections,
+      LookAhead lookAhead,
+      ChangeOutput out,
+      Set<TableId> rechecks) {
+    this.schema = schema;
+    this.connections = connections;
+    this.lookAhead = lookAhead;
+    this.out = out;
+    this.rechecks = rechecks;
+  }
+
+  /** Reads all captured tables, to check the recovered definitions and to find foreign keys. */
+  void start() throws SQLException {
+    Set<TableId> all = new LinkedHashSet<>(schema.tableIds());
+    list().stream().filter(schema::isSelected).forEach(all::add);
+    read(all);
+  }
+
+  /** Changes whenever a result of the methods that describe tables may change. */
+  int version() {
+    return version;
+  }
+
+  Cascades cascades() {
+    return cascades;
+  }
+
+  boolean isCaptured(TableId id) {
+    return schema.isSelected(id) && newest(id).filter(TableDefinition::isSequence).isEmpty();
+  }
+
+  /** The definition of a captured table at the reader's position, if it is known. */
+  Optional<Table> known(TableId id) {
+    return Optional.ofNullable(schema.tableFor(id));
+  }
+
+  /** The definition that the catalog had last, of a captured table or of a parent of one. */
+  Optional<TableDefinition> newest(TableId id) {
+    return Optional.ofNullable(newest.get(id));
+  }
+
+  /** Schedules a comparison of a table with the catalog. Its rows are decoded meanwhile. */
+  void recheck(TableId id) {
+    rechecks.add(id);
+  }
+
+  /** Applies a committed statement that ends at a position. */
+  void apply(LoggedStatement statement, BinlogPosition end) throws InterruptedException {
+    switch (statement.kind()) {
+      case TRUNCATE -> {
+        for (TableId id : captured(statement)) {
+          out.notice(Kind.TRUNCATED, id, statement.excerpt());
+        }
+      }
+      case DEFINE, DROP -> define(statement, end);
+      case WRITE ->
+          suspect(
+              id -> statement.affects(id, schema.ignoresCase()),
+              ("%s at %s was logged as a statement, without its rows; set binlog_format = ROW in"
+                      + " all sessions")
+                  .formatted(statement.excerpt(), out.where()));
+      default -> {}
+    }
+  }
+
+  /** Reports some tables as suspect, and those that their changes reach through foreign keys. */
+  void suspect(Predicate<TableId> tables, String reason) throws InterruptedException {
+    Set<TableId> all = new LinkedHashSet<>(schema.tableIds());
+    all.addAll(pending.keySet());
+    all.removeIf(tables.negate());
+    all.addAll(descendants(cascades.parents().stream().filter(tables).toList()));
+    for (TableId id : all) {
+      if (isCaptured(id)) {
+        out.suspect(id, reason);
+      }
+    }
+  }
+
+  /** Takes note that rows of a captured table are skipped, because no definition fits them. */
+  void skip(TableId id) throws InterruptedException {
+    if (!pending.containsKey(id) && !unreadable.contains(id)) {
+      read(Set.of(id));
+    }
+    if (isCaptured(id) && skipping.add(id)) {
+      set(id, Optional.empty());
+      out.notice(
+          Kind.REDEFINED, id, "its rows at " + out.where() + " do not fit a known definition");
+    }
+  }
+
+  /** Whether {@link #reach} has anything to do. */
+  boolean isWaiting() {
+    return !pending.isEmpty() || !rechecks.isEmpty() || !unreadable.isEmpty();
+  }
+
+  /** Applies what the catalog showed for a position between transactions, or before it. */
+  void reach(BinlogPosition position) throws InterruptedException {
+    readAgain();
+    // Positions ascend in the order of insertion.
+    for (var readings = pending.entrySet().iterator(); readings.hasNext(); ) {
+      Map.Entry<TableId, Reading> next = readings.next();
+      if (next.getValue().at.compareTo(position) > 0) {
+        return;
+      }
+      readings.remove();
+      settle(next.getKey(), next.getValue().definition.map(TableDefinition::table));
+    }
+  }
+
+  private void settle(TableId id, Optional<Table> table) throws InterruptedException {
+    Optional<Table> before = known(id);
+    boolean skipped = skipping.remove(id);
+    if (table.isEmpty() && (before.isPresent() || skipped)) {
+      set(id, table);
+      out.notice(Kind.GONE, id, "it is not in the catalog");
+    } else if (table.isPresent() && !TableDefinition.same(table.get(), before.orElse(null))) {
+      set(id, table);
+      out.notice(Kind.REDEFINED, id, "its definition was read from the catalog again");
+    } else if (schema.failure(id).isPresent()) {
+      out.notice(Kind.SUSPECT, id, "its columns cannot be converted");
+    }
+  }
+
+  private void readAgain() throws InterruptedException {
+    if (!rechecks.isEmpty()) {
+      Set<TableId> asked = new HashSet<>(rechecks);
+      rechecks.removeAll(asked);
+      asked.removeIf(id -> pending.containsKey(id) || unreadable.contains(id));
+      read(asked);
+    }
+    if (!unreadable.isEmpty() && System.nanoTime() - retryAt > 0) {
+      Set<TableId> failed = Set.copyOf(unreadable);
+      read(failed);
+      for (TableId id : failed) {
+        if (!unreadable.contains(id)
+            && newest(id).filter(d -> !d.foreignKeys().isEmpty()).isPresent()) {
+          suspect(id::equals, "the foreign keys of " + id + " could not be read for some time");
+        }
+      }
+    }
+  }
+
+  private void define(LoggedStatement statement, BinlogPosition end) throws InterruptedException {
+    Set<TableId> tables = captured(statement);
+    List<TableId> parents =
+        cascades.parents().stream()
+            .filter(p -> statement.affects(p, schema.ignoresCase()))
+            .toList();
+    // Earlier rows were matched against foreign keys that already reflected this statement.
+    Set<TableId> doubtful =
+        lastReading != null && lastReading.compareTo(end) >= 0 ? descendants(parents) : Set.of();
+    Set<TableId> outdated = new LinkedHashSet<>(tables);
+    for (TableId parent : parents) {
+      outdated.add(parent);
+      cascades.referringTo(parent).forEach(key -> outdated.add(key.child()));
+    }
+    tables.forEach(pending::remove);
+    read(outdated);
+    boolean dropped = statement.kind() == LoggedStatement.Kind.DROP;
+    Optional<List<LoggedStatement>> ahead =
+        dropped || tables.stream().noneMatch(pending::containsKey)
+            ? Optional.empty()
+            : lookAhead.between(end, lastReading);
+    for (TableId id : tables) {
+      Reading reading = pending.get(id);
+      Optional<List<LoggedStatement>> later =
+          ahead
+              .filter(all -> reading != null)
+              .map(all -> all.stream().filter(s -> s.affects(id, schema.ignoresCase())).toList());
+      if (dropped || (later.filter(List::isEmpty).isPresent() && reading.definition.isEmpty())) {
+        skipping.remove(id);
+        set(id, Optional.empty());
+        out.notice(Kind.GONE, id, statement.excerpt());
+      } else if (isCaptured(id)) {
+        set(
+            id,
+            later
+                .flatMap(all -> reading.definition.flatMap(now -> undo(now, all)))
+                .or(() -> known(id).flatMap(t -> statement.columns().flatMap(c -> c.apply(t)))));
+        if (known(id).isEmpty()) {
+          skipping.add(id);
+        }
+        out.notice(Kind.REDEFINED, id, "changed at " + out.where() + " by " + statement.excerpt());
+      }
+    }
+    for (TableId id : doubtful) {
+      if (isCaptured(id) && !tables.contains(id)) {
+        out.suspect(id, "a table that its foreign keys lead to changed by " + statement.excerpt());
+      }
+    }
+  }
+
+  private static Optional<Table> undo(TableDefinition now, List<LoggedStatement> latestFirst) {
+    Optional<Table> table = Optional.of(now.table());
+    for (LoggedStatement statement : latestFirst) {
+      table = table.flatMap(t -> statement.columns().flatMap(c -> c.undo(t, now.hasPrimaryKey())));
+    }
+    return table;
+  }
+
+  /** The captured tables that a statement affects. */
+  private Set<TableId> captured(LoggedStatement statement) {
+    Set<TableId> tables = new LinkedHashSet<>();
+    statement.tables().stream().filter(schema::isSelected).map(this::spelled).forEach(tables::add);
+    schema.tableIds().stream()
+        .filter(id -> statement.affects(id, schema.ignoresCase()))
+        .forEach(tables::add);
+    return tables;
+  }
+
+  /** Returns a name in the letter case in which the server stores it. */
+  private TableId spelled(TableId id) {
+    if (!schema.ignoresCase()) {
+      return id;
+    }
+    Predicate<TableId> same = other -> other.toString().equalsIgnoreCase(id.toString());
+    Optional<TableId> found = schema.tableIds().stream().filter(same).findFirst();
+    try {
+      return found.isPresent() ? found.get() : list().stream().filter(same).findFirst().orElse(id);
+    } catch (SQLException e) {
+      throw new IllegalStateException("the list of tables cannot be read", e);
+    }
+  }
+
+  private Set<TableId> descendants(Collection<TableId> parents) {
+    Set<TableId> all = new LinkedHashSet<>();
+    parents.forEach(parent -> all.addAll(cascades.reached(parent, true, column -> true).keySet()));
+    return all;
+  }
+
+  private void set(TableId id, Optional<Table> table) {
+    if (table.isPresent()) {
+      skipping.remove(id);
+    }
+    if (table.isPresent() || known(id).isPresent()) {
+      version++;
+      schema.define(id, table, out.partition(), out.nextOffset());
+    }
+  }
+
+  private List<TableId> list() throws SQLException {
+    try (ExactConnection connection = connections.get();
+        Statement session = connection.connection().createStatement()) {
+      return Catalog.tables(session);
+    }
+  }
+
+  /** Reads tables from the catalog, and the tables that their foreign keys lead to. */
+  private void read(Set<TableId> tables) {
+    if (tables.isEmpty()) {
+      return;
+    }
+    unreadable.addAll(tables);
+    try (ExactConnection connection = connections.get();
+        Statement session = connection.connection().createStatement()) {
+      Catalog.prepare(session);
+      Map<TableId, Optional<TableDefinition>> found = readWithParents(session, tables);
+      lastReading = connection.binlogEnd();
+      found.forEach(this::note);
+    } catch (SQLException e) {
+      log.warn("Failed to read the definitions of {}: {}", tables, e.getMessage());
+    }
+    if (unreadable.isEmpty()) {
+      retry.reset();
+    } else {
+      retryAt = System.nanoTime() + retry.nextNanos();
+    }
+  }
+
+  private Map<TableId, Optional<TableDefinition>> readWithParents(
+      Statement session, Set<TableId> tables) throws SQLException {
+    Map<TableId, Optional<TableDefinition>> found = new LinkedHashMap<>();
+    Set<TableId> seen = new HashSet<>(tables);
+    for (Deque<TableId> open = new ArrayDeque<>(tables); !open.isEmpty(); ) {
+      TableId id = open.remove();
+      try {
+        found.put(id, Catalog.read(session, id));
+      } catch (SQLException e) {
+        if (Catalog.isDisconnect(e)) {
+          throw e;
+        }
+        log.warn("Failed to read the definition of {}: {}", id, e.getMessage());
+        unreadable.add(id);
+        continue;
+      }
+      for (ForeignKey key : found.get(id).map(TableDefinition::foreignKeys).orElse(List.of())) {
+        if (!newest.containsKey(key.parent()) && seen.add(key.parent())) {
+          open.add(key.parent());
+        }
+      }
+    }
+    return found;
+  }
+
+  private void note(TableId id, Optional<TableDefinition> definition) {
+    unreadable.remove(id);
+    TableDefinition before =
+        definition.isPresent() ? newest.put(id, definition.get()) : newest.remove(id);
+    List<ForeignKey> keys = definition.map(TableDefinition::foreignKeys).orElse(List.of());
+    if (!keys.equals(before == null ? List.of() : before.foreignKeys())) {
+      cascades.set(id, keys);
+      version++;
+    }
+    if (before == null
+        || definition.filter(d -> TableDefinition.same(d.table(), before.table())).isEmpty()) {
+      version++;
+    }
+    if (isCaptured(id)) {
+      pending.putIfAbsent(id, new Reading(definition, lastReading));
+    }
+  }
+}

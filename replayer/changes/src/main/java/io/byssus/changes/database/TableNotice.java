@@ -1,0 +1,68 @@
+package io.byssus.changes.database;
+
+import io.byssus.tables.TableName;
+import java.util.Map;
+import org.apache.kafka.connect.source.SourceRecord;
+
+/**
+ * A record of a {@link ChangeStream} that concerns a whole table. It is ordered with the changes.
+ * Its offset lies before the cause, so a stream that resumes there repeats the notice.
+ */
+public final class TableNotice extends SourceRecord {
+  /** What happened to the table. */
+  public enum Kind {
+    /** All rows were deleted. */
+    TRUNCATED,
+    /** The table no longer exists under this name. */
+    GONE,
+    /** The definition or the rows may have changed; the table must be checked and read again. */
+    REDEFINED,
+    /** Rows may have changed without row events, in a way that can recur at any rate. */
+    SUSPECT
+  }
+
+  private final Kind kind;
+  private final TableName table;
+  private final String reason;
+  private final LogPosition position;
+
+  /**
+   * Creates a notice.
+   *
+   * @param reason the cause, for users
+   * @param position a copy of the table includes the cause if it is not before this position
+   */
+  public TableNotice(
+      Map<String, ?> partition,
+      Map<String, ?> offset,
+      Kind kind,
+      TableName table,
+      String reason,
+      LogPosition position) {
+    super(partition, offset, "notices", null, null);
+    this.kind = kind;
+    this.table = table;
+    this.reason = reason;
+    this.position = position;
+  }
+
+  /** What happened. */
+  public Kind kind() {
+    return kind;
+  }
+
+  /** The affected table. */
+  public TableName table() {
+    return table;
+  }
+
+  /** The cause, for users. */
+  public String reason() {
+    return reason;
+  }
+
+  /** Where the stream had read to. */
+  public LogPosition position() {
+    return position;
+  }
+}

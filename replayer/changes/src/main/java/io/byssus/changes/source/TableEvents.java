@@ -1,0 +1,108 @@
+package io.byssus.changes.source;
+
+import io.byssus.changes.database.Database;
+import io.byssus.changes.database.LogPosition;
+import io.byssus.changes.database.TableNotice;
+import io.byssus.changes.source.TopicRecords.Position;
+import io.byssus.tables.TableName;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.connect.data.Struct;
+import org.apache.kafka.connect.source.SourceRecord;
+
+/**
+ * Writes what a stream reports about tables: changed rows, and notices. A table that cannot be
+ * captured is emptied, so that its old rows are not served. Not thread-safe.
+ */
+final class TableEvents {
+  private final Database server;
+  private final TopicRecords out;
+  private final TableCopies copies;
+  private final CaptureStatus status;
+  private final Set<TableName> toEmpty;
+
+  /**
+   * Creates the writer of one stream.
+   *
+   * @param leftOut the tables that cannot be captured at the start; they may have old rows
+   */
+  TableEvents(
+      Database server,
+      TopicRecords out,
+      TableCopies copies,
+      CaptureStatus status,
+      Set<TableName> leftOut) {
+    this.server = server;
+    this.out = out;
+    this.copies = copies;
+    this.status = status;
+    toEmpty = new HashSet<>(leftOut);
+  }
+
+  /** Empties the tables that were left out at the start; only the first call has an effect. */
+  void emptyLeftOut(Position position, List<SourceRecord> records) {
+    toEmpty.stream().filter(status::isLeftOut).forEach(t -> out.gone(t, position, records));
+    toEmpty.clear();
+  }
+
+  /** Adds the change of a row. */
+  void change(
+      SourceRecord record, LogPosition logged, Position position, List<SourceRecord> records) {
+    var value = (Struct) record.value();
+    Struct source = value.getStruct("source");
+    var table = new TableName(source.getString("db"), source.getString("table"));
+    copies.passed(logged);
+    if (!(record.key() instanceof Struct key) || status.isLeftOut(table)) {
+      return;
+    }
+    try {
+      RowFormat format = out.format(table, record.keySchema(), record.valueSchema());
+      out.row(table, format, key, RowFormat.Change.of(value, logged), position, records);
+      copies.changed(table, format.rowKey(key));
+    } catch (KafkaException e) {
+      throw e;
+    } catch (RuntimeException e) {
+      String reason = "a row cannot be written as JSON: " + CaptureFault.text(e);
+      copies.suspect(table, reason, true, position, records);
+    }
+  }
+
+  /** Acts on a notice. */
+  void notice(TableNotice notice, Position position, List<SourceRecord> records) {
+    TableName table = notice.table();
+    copies.passed(notice.position());
+    switch (notice.kind()) {
+      case TRUNCATED -> {
+        copies.outdated(table);
+        out.truncated(table, position, records);
+      }
+      case GONE -> {
+        copies.outdated(table);
+        status.forget(table);
+        out.gone(table, position, records);
+      }
+      case REDEFINED -> redefined(notice, position, records);
+      case SUSPECT -> {
+        if (!status.isLeftOut(table)) {
+          copies.suspect(table, notice.reason(), true, position, records);
+        }
+      }
+    }
+  }
+
+  private void redefined(TableNotice notice, Position position, List<SourceRecord> records) {
+    TableName table = notice.table();
+    Optional<String> obstacle = server.check(table);
+    copies.outdated(table);
+    status.forget(table);
+    if (obstacle.isPresent()) {
+      status.leftOut(table, obstacle.get());
+      out.gone(table, position, records);
+    } else {
+      copies.suspect(table, notice.reason(), false, position, records);
+    }
+  }
+}
