@@ -24,6 +24,7 @@ import javax.net.ssl.SSLSocket;
 final class BinlogClient extends BinaryLogClient {
   private final List<EventListener> listeners = new CopyOnWriteArrayList<>();
   private final MySqlEvents mysql = new MySqlEvents(this::deliver);
+  private volatile Thread receiver;
   private boolean failed;
 
   /** A client for the server of a connector's configuration. */
@@ -63,10 +64,21 @@ final class BinlogClient extends BinaryLogClient {
     super.setGtidSet(gtids);
   }
 
+  /** Also interrupts a listener that waits for room in a queue which is no longer polled. */
+  @Override
+  public void disconnect() throws IOException {
+    Thread listening = receiver;
+    if (listening != null && !listening.equals(Thread.currentThread())) {
+      listening.interrupt();
+    }
+    super.disconnect();
+  }
+
   private void receive(Event event) {
     if (failed) {
       return;
     }
+    receiver = Thread.currentThread();
     try {
       if (getMariaDB()) {
         deliver(event);
@@ -77,6 +89,8 @@ final class BinlogClient extends BinaryLogClient {
       // The library would log it and continue with the next event.
       failed = true;
       getLifecycleListeners().forEach(listener -> listener.onEventDeserializationFailure(this, e));
+    } finally {
+      receiver = null;
     }
   }
 

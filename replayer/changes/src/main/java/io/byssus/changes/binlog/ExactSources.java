@@ -1,6 +1,9 @@
 package io.byssus.changes.binlog;
 
 import com.github.shyiko.mysql.binlog.BinaryLogClient;
+import com.google.common.base.Throwables;
+import io.byssus.changes.database.TableNotice;
+import io.byssus.tables.TableName;
 import io.debezium.connector.base.ChangeEventQueue;
 import io.debezium.connector.binlog.jdbc.BinlogConnectorConnection;
 import io.debezium.connector.mariadb.MariaDbChangeEventSourceFactory;
@@ -11,6 +14,7 @@ import io.debezium.connector.mariadb.MariaDbSnapshotChangeEventSource;
 import io.debezium.connector.mariadb.MariaDbTaskContext;
 import io.debezium.connector.mariadb.metrics.MariaDbSnapshotChangeEventSourceMetrics;
 import io.debezium.connector.mariadb.metrics.MariaDbStreamingChangeEventSourceMetrics;
+import io.debezium.jdbc.JdbcConnection;
 import io.debezium.jdbc.MainConnectionProvidingConnectionFactory;
 import io.debezium.pipeline.DataChangeEvent;
 import io.debezium.pipeline.ErrorHandler;
@@ -25,7 +29,9 @@ import io.debezium.snapshot.SnapshotterService;
 import io.debezium.util.Clock;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Function;
 import org.apache.kafka.connect.source.SourceRecord;
@@ -90,7 +96,7 @@ final class ExactSources extends MariaDbChangeEventSourceFactory {
   }
 
   private static final class TableReader extends MariaDbSnapshotChangeEventSource {
-    private final ExactSchema schema;
+    private final Parts parts;
 
     TableReader(
         Parts parts,
@@ -107,7 +113,7 @@ final class ExactSources extends MariaDbChangeEventSourceFactory {
           parts.queue::enableBuffering,
           notifications,
           parts.snapshots);
-      schema = parts.schema;
+      this.parts = parts;
     }
 
     @Override
@@ -122,12 +128,61 @@ final class ExactSources extends MariaDbChangeEventSourceFactory {
       offset.setCompletedGtidSet(server.gtidPosition());
     }
 
+    /** A table that fails is reported as suspect, and the snapshot continues with the next. */
+    @Override
+    protected void doCreateDataEventsForTable(
+        ChangeEventSourceContext context,
+        RelationalSnapshotContext<MariaDbPartition, MariaDbOffsetContext> snapshot,
+        MariaDbOffsetContext offset,
+        EventDispatcher.SnapshotReceiver<MariaDbPartition> receiver,
+        Table table,
+        boolean first,
+        boolean last,
+        int order,
+        int count,
+        String select,
+        OptionalLong rows,
+        Set<TableId> all,
+        JdbcConnection connection)
+        throws InterruptedException, SQLException {
+      try {
+        super.doCreateDataEventsForTable(
+            context,
+            snapshot,
+            offset,
+            receiver,
+            table,
+            first,
+            last,
+            order,
+            count,
+            select,
+            rows,
+            all,
+            connection);
+      } catch (SQLException | RuntimeException e) {
+        if (!context.isRunning() || !connection.isValid()) {
+          throw e;
+        }
+        Throwable cause = Throwables.getRootCause(e);
+        parts.dispatcher.enqueueNotification(
+            new TableNotice(
+                snapshot.partition.getSourcePartition(),
+                snapshot.offset.getOffset(),
+                TableNotice.Kind.SUSPECT,
+                new TableName(table.id().catalog(), table.id().table()),
+                "its first snapshot failed: "
+                    + Objects.toString(cause.getMessage(), cause.toString()),
+                new BinlogPosition(offset.getSource().binlogFilename(), 0)));
+      }
+    }
+
     @Override
     protected Optional<String> getSnapshotSelect(
         RelationalSnapshotContext<MariaDbPartition, MariaDbOffsetContext> snapshot,
         TableId id,
         List<String> columns) {
-      if (schema.failure(id).isPresent()) {
+      if (parts.schema.failure(id).isPresent()) {
         // The table becomes suspect once the binlog is read.
         return Optional.empty();
       }

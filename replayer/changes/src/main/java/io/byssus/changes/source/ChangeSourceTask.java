@@ -274,6 +274,9 @@ public final class ChangeSourceTask extends SourceTask {
       position = hooks.position(record.sourceOffset());
     }
     if (record instanceof TableNotice notice) {
+      if (position.containsKey("snapshot")) {
+        snapshots.cancel(notice.table());
+      }
       tables.notice(notice, position(), records);
     } else if (!(record.value() instanceof Struct value)) {
       if (!record.sourcePartition().equals(stream)) {

@@ -35,6 +35,12 @@ final class OpenSnapshots {
     text = null;
   }
 
+  /** The snapshot of a table has failed, so that it must not get an end. */
+  void cancel(TableName table) {
+    begins.remove(table);
+    text = null;
+  }
+
   /** All of them end; returns where they began. */
   Map<TableName, List<Long>> end() {
     Map<TableName, List<Long>> ended = new LinkedHashMap<>(begins);

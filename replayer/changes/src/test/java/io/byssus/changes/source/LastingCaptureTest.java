@@ -151,6 +151,31 @@ class LastingCaptureTest {
   }
 
   @Test
+  void aTableThatFailsInTheFirstSnapshotEndsLaterAndHoldsUpNoOther() throws Exception {
+    database.execute(
+        "CREATE DATABASE partial",
+        "CREATE TABLE partial.a(id INT PRIMARY KEY)",
+        "CREATE TABLE partial.b(id INT PRIMARY KEY)",
+        "INSERT INTO partial.a VALUES (1)",
+        "INSERT INTO partial.b VALUES (2)",
+        "CREATE USER partial IDENTIFIED BY '" + EmbeddedMariaDb.CAPTURE_PASSWORD + "'",
+        "GRANT RELOAD, SHOW DATABASES, REPLICATION SLAVE, BINLOG MONITOR ON *.* TO partial",
+        "GRANT SELECT ON partial.a TO partial",
+        "GRANT INSERT ON partial.b TO partial");
+    try (var capture = Capture.of("partial", Capture.spec(database.port(), "partial.*"))) {
+      capture.config().put("database.user", "partial");
+      capture.until(ends(4));
+      database.execute("INSERT INTO partial.a VALUES (3)");
+      List<Capture.Written> all = capture.until(r -> r.key().equals("{\"id\":3}"));
+      assertTrue(all.stream().allMatch(r -> r.table().table().equals("a")), all.toString());
+      capture.stopTask();
+      database.execute("GRANT SELECT ON partial.b TO partial");
+      all = capture.until(r -> r.isEnd() && r.table().table().equals("b"));
+      assertEquals(Map.of("2", "{\"id\":2}"), Mirror.of(new TableName("partial", "b"), all));
+    }
+  }
+
+  @Test
   void largeRowsAreCopiedAFewAtATime() throws Exception {
     database.execute(
         "CREATE DATABASE large",
