@@ -94,5 +94,10 @@
       <artifactId>byssus-embedded-kafka</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.byssus</groupId>
+      <artifactId>byssus-embedded-mariadb</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

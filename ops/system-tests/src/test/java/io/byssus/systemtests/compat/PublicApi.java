@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -26,6 +27,10 @@ final class PublicApi {
 
   private static final String SEPARATOR = ": ";
   private static final String REQUIRES = SEPARATOR + "requires ";
+
+  /** Released behaviour that gave wrong results: this default cut lists, sums and counts. */
+  private static final Pattern CORRECTED =
+      Pattern.compile("definition View\\.spec(\\.joins\\[])+\\.limit: defaults to 10000");
 
   private final SortedSet<String> lines;
 
@@ -92,6 +97,7 @@ final class PublicApi {
     return Stream.concat(
             released.lines.stream()
                 .filter(line -> !line.contains(REQUIRES) && !lines.contains(line))
+                .filter(CORRECTED.asMatchPredicate().negate())
                 .map(line -> "removed or changed: " + line),
             lines.stream()
                 .filter(line -> line.contains(REQUIRES) && !released.lines.contains(line))

@@ -13,7 +13,7 @@ import java.util.Optional;
 
 /** A table where it stands in a view: the root, or joined to the one above. */
 final class JoinNode {
-  private static final String ALL = "true";
+  static final String ALL = "true";
 
   private final int number;
   private final int table;
@@ -78,7 +78,17 @@ final class JoinNode {
 
   /** Whether its rows refer to the one above; else that one refers to its row. */
   boolean isMany() {
-    return join.isPresent() && join.get().many();
+    return join.isPresent() && !isValue() && (join.get().many() || above.get().isValue());
+  }
+
+  /** Whether it stands for the value on which the node above and its only join are joined. */
+  boolean isValue() {
+    return table == ViewPlan.VALUES;
+  }
+
+  /** The maximum number of its rows under one row above. */
+  int limit() {
+    return join().many() ? join().limit() : 1;
   }
 
   /** Whether a row above this one may itself stand in many documents. */
@@ -101,18 +111,6 @@ final class JoinNode {
   /** Why rows have not counted lately that should; empty: nothing is wrong. */
   String problem() {
     return problem;
-  }
-
-  /** Notes that a list is full; that is worth a warning unless the definition asked for fewer. */
-  void listIsFull() {
-    if (join().limit() == ViewJoin.MOST_ROWS) {
-      problem =
-          "a list "
-              + join().name()
-              + " has reached the limit of "
-              + ViewJoin.MOST_ROWS
-              + " rows; its document lacks any others";
-    }
   }
 
   /** Whether a row counts here; one for which the condition cannot be evaluated does not. */

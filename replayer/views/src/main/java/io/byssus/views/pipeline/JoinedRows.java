@@ -23,6 +23,8 @@ final class JoinedRows {
   /** Of all lists together, in one call. */
   private static final int MOST_REFERENCES = 100_000;
 
+  private static final int MAX_PAGE = 10_000;
+
   private final ViewPlan plan;
   private final RowStore store;
   private final long mostBytes;
@@ -38,6 +40,11 @@ final class JoinedRows {
   /** Rows that stand where nothing is joined to them, so that all places may share them. */
   private final Map<RowId, Map<String, Object>> shared = new HashMap<>();
 
+  /** Parsed rows with weights, which joins need and documents must not show. */
+  private final List<Map<String, Object>> weighted = new ArrayList<>();
+
+  private final Map<Integer, Boolean> hasWeights = new HashMap<>();
+
   /** A row in the tree. */
   private record Place(JoinNode node, RowId id, Map<String, Object> row) {}
 
@@ -45,10 +52,17 @@ final class JoinedRows {
    * A list that is being filled.
    *
    * @param above the row whose list it is
+   * @param target what its rows refer to: the row above, or a joined value
    * @param after the last reference that was read
    * @param page how many references to ask for; grows where a filter leaves rows out
    */
-  private record OpenList(JoinNode node, Place above, List<Object> items, String after, int page) {}
+  private record OpenList(
+      JoinNode node, Place above, RowId target, List<Object> items, String after, int page) {
+    static OpenList of(JoinNode node, Place above, RowId target) {
+      return new OpenList(
+          node, above, target, new ArrayList<>(), "", Math.min(MAX_PAGE, node.limit()));
+    }
+  }
 
   /**
    * @param mostBytes more are not read
@@ -68,7 +82,7 @@ final class JoinedRows {
     read(wanted);
     List<Place> level = new ArrayList<>();
     for (RowId id : bytes() > mostBytes ? List.<RowId>of() : wanted) {
-      Map<String, Object> row = row(id, stored);
+      Map<String, Object> row = row(id);
       if (row != null && root.holds(row)) {
         roots.put(id.key(), row);
         level.add(new Place(root, id, row));
@@ -77,6 +91,7 @@ final class JoinedRows {
     while (!level.isEmpty() && bytes() <= mostBytes) {
       level = join(level);
     }
+    weighted.forEach(row -> row.keySet().removeIf(Comparison::isWeightField));
     return bytes() <= mostBytes ? Optional.of(roots) : Optional.empty();
   }
 
@@ -85,11 +100,17 @@ final class JoinedRows {
     return Math.max(readBytes, usedBytes);
   }
 
-  private static Map<String, Object> row(RowId id, Map<RowId, StoredRow> rows) {
-    return Optional.ofNullable(rows.get(id))
-        .flatMap(found -> found.row().row())
-        .map(json -> JsonValues.readObject(json.toByteArray()))
-        .orElse(null);
+  private Map<String, Object> row(RowId id) {
+    Map<String, Object> row =
+        Optional.ofNullable(stored.get(id))
+            .flatMap(found -> found.row().row())
+            .map(json -> JsonValues.readObject(json.toByteArray()))
+            .orElse(null);
+    if (row != null
+        && hasWeights.computeIfAbsent(id.table(), table -> !plan.weighted(table).isEmpty())) {
+      weighted.add(row);
+    }
+    return row;
   }
 
   /** Joins rows to those of a level; returns those that have joins themselves. */
@@ -99,19 +120,25 @@ final class JoinedRows {
     List<OpenList> lists = new ArrayList<>();
     for (Place above : level) {
       for (JoinNode node : above.node.joins()) {
-        // The fields stand in the order of the definition.
-        above.row.put(node.join().name(), node.missing());
-        if (node.isMany()) {
-          List<Object> items = new ArrayList<>();
-          lists.add(new OpenList(node, above, items, "", node.join().limit()));
+        if (node.isValue()) {
+          target(node, above)
+              .ifPresent(value -> lists.add(OpenList.of(node.joins().get(0), above, value)));
+        } else if (node.isMany()) {
+          lists.add(OpenList.of(node, above, above.id));
         } else {
           ones.computeIfAbsent(node, none -> new ArrayList<>()).add(above);
         }
       }
+      // Only now: a join may have the name of a referenced column. The fields stand in the order
+      // of the definition.
+      for (JoinNode node : above.node.joins()) {
+        above.row.put(node.join().name(), node.join().many() ? List.of() : node.missing());
+      }
     }
     joinOnes(ones, next);
-    while (!lists.isEmpty() && bytes() <= mostBytes) {
-      lists = fill(lists, next);
+    List<OpenList> open = lists;
+    while (!open.isEmpty() && bytes() <= mostBytes) {
+      open = fill(open, next);
     }
     return next;
   }
@@ -159,7 +186,7 @@ final class JoinedRows {
     boolean hasJoins = !node.joins().isEmpty();
     Map<String, Object> row = hasJoins ? null : shared.get(id);
     if (row == null) {
-      row = row(id, stored);
+      row = row(id);
       if (row == null) {
         return null;
       }
@@ -187,7 +214,7 @@ final class JoinedRows {
                 .map(
                     list ->
                         new Referring(
-                            list.above.id,
+                            list.target,
                             list.node.link(),
                             list.after,
                             list.node.join().descending(),
@@ -207,30 +234,32 @@ final class JoinedRows {
       for (int n = 0; n < referring.size() && left(list) > 0; n++) {
         add(list, referring.get(n), next);
       }
-      list.above.row.put(list.node.join().name(), list.items);
-      if (left(list) == 0) {
-        list.node.listIsFull();
-      } else if (referring.size() == asked) {
+      ViewJoin join = list.node.join();
+      if (!list.items.isEmpty()) {
+        list.above.row.put(join.name(), join.many() ? list.items : list.items.get(0));
+      }
+      if (left(list) > 0 && referring.size() == asked) {
         open.add(
             new OpenList(
                 list.node,
                 list.above,
+                list.target,
                 list.items,
                 referring.get(referring.size() - 1),
-                Math.min(ViewJoin.MOST_ROWS, 4 * asked)));
+                Math.min(MAX_PAGE, 4 * asked)));
       }
     }
     return open;
   }
 
   private static int left(OpenList list) {
-    return list.node.join().limit() - list.items.size();
+    return list.node.limit() - list.items.size();
   }
 
   private void add(OpenList list, String text, List<Place> next) {
     Link link = list.node.link();
     RowId id = new RowId(list.node.table(), link.key(text));
-    var expected = new Reference(link, link.order(text), list.above.id.key());
+    var expected = new Reference(link, link.order(text), list.target.key());
     Map<String, Object> row = joined(list.node, id, Optional.of(expected), next);
     if (row != null) {
       list.items.add(row);

@@ -7,32 +7,43 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Columns of a table that hold the primary key of another table's rows, or of its own.
+ * Columns by which the rows of a table reference rows of another table, or of their own.
  *
  * @param number in the {@link ViewPlan}
  * @param from the table that has the columns
- * @param columns in the order of the primary key
- * @param to the table whose primary key they hold
+ * @param columns in the order of the referenced key
+ * @param comparisons one for each column
+ * @param to the table whose primary key they hold, or {@link ViewPlan#VALUES}
  * @param orderBy the column of the referring row by which those that refer to one row are ordered;
  *     empty: their primary key
  */
-record Link(int number, int from, List<String> columns, int to, Optional<String> orderBy) {
-  /** What a row refers to by these columns; empty where one is NULL, or no row has such a key. */
+record Link(
+    int number,
+    int from,
+    List<String> columns,
+    List<Comparison> comparisons,
+    int to,
+    Optional<String> orderBy) {
+  /** What a row refers to by these columns; empty if one is NULL, or no row has such a key. */
   Optional<Reference> reference(Map<String, Object> row) {
     List<String> key = new ArrayList<>(columns.size());
-    for (String column : columns) {
-      Object value = row.get(column);
-      if (!(value instanceof String) && !(value instanceof Long)) {
+    for (int i = 0; i < columns.size(); i++) {
+      Optional<String> value = comparisons.get(i).normalize(row, columns.get(i));
+      if (value.isEmpty()) {
         return Optional.empty();
       }
-      key.add(value.toString());
+      key.add(value.get());
     }
-    RowKey target = RowKey.of(key);
+    RowKey target = to == ViewPlan.VALUES ? new RowKey(Digests.of(key), "") : RowKey.of(key);
     if (!RowId.fits(target)) {
       return Optional.empty();
     }
     String order = orderBy.map(column -> OrderedText.ofValue(row.get(column))).orElse("");
     return Optional.of(new Reference(this, order, target));
+  }
+
+  Link withNumber(int other) {
+    return new Link(other, from, columns, comparisons, to, orderBy);
   }
 
   /** What the sort keys of all references of this link begin with. */

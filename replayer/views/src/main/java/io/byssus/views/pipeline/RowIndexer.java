@@ -34,11 +34,17 @@ public final class RowIndexer {
    * @param state as its last change left it
    * @param quiet see {@link Changes}
    * @param settled whether what it referred to is known to be in the store
+   * @param existed whether the store had the row
    * @param now what it refers to
    * @param before what it referred to, as far as documents may still show it there
    */
   record Move(
-      RowState state, boolean quiet, boolean settled, Set<Reference> now, Set<Reference> before) {
+      RowState state,
+      boolean quiet,
+      boolean settled,
+      boolean existed,
+      Set<Reference> now,
+      Set<Reference> before) {
     /** What it refers to no more. */
     Set<Reference> gone() {
       Set<Reference> gone = new LinkedHashSet<>(before);
@@ -122,7 +128,8 @@ public final class RowIndexer {
           });
       boolean settled = version < first && !skipped.containsKey(state.row());
       before.addAll(skipped.getOrDefault(state.row(), Set.of()));
-      moves.add(new Move(state, batch.quiet, settled, references(state), before));
+      boolean existed = stored.flatMap(StoredRow::json).isPresent();
+      moves.add(new Move(state, batch.quiet, settled, existed, references(state), before));
     }
     return moves;
   }
@@ -140,6 +147,9 @@ public final class RowIndexer {
         }
       }
       gone.forEach(reference -> writes.add(write(move, reference, Optional.empty())));
+      if (!move.isDeleted() && !(move.settled && move.existed)) {
+        indexEntry(move, PRESENT).ifPresent(writes::add);
+      }
     }
     return writes;
   }
@@ -162,10 +172,20 @@ public final class RowIndexer {
    * only the rows that it finds in the store.
    */
   List<RowWrite> leftovers(List<Move> moves) {
-    return moves.stream()
-        .filter(Move::isDeleted)
-        .map(move -> write(move, Optional.empty()))
-        .toList();
+    List<RowWrite> writes = new ArrayList<>();
+    for (Move move : moves) {
+      if (move.isDeleted()) {
+        writes.add(write(move, Optional.empty()));
+        indexEntry(move, Optional.empty()).ifPresent(writes::add);
+      }
+    }
+    return writes;
+  }
+
+  private Optional<RowWrite> indexEntry(Move move, Optional<ByteString> value) {
+    return plan.layout().keyIndex()
+        ? KeyIndex.entry(move.state.row(), move.state.version(), value)
+        : Optional.empty();
   }
 
   private Set<Reference> references(RowState state) {

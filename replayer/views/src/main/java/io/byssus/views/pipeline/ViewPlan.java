@@ -5,6 +5,7 @@ import io.byssus.views.spec.ViewJoin;
 import io.byssus.views.spec.ViewSpec;
 import io.byssus.views.spec.ViewTable;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -14,20 +15,29 @@ import java.util.stream.Stream;
 
 /**
  * The tables of a view with their joins, and the columns by which rows find each other. Numbers
- * stand for tables, links and nodes in what is stored; they follow from the definition, which never
- * changes within a generation.
+ * stand for tables, links and nodes in what is stored; they follow from the definition and the
+ * {@link ViewLayout}, which never change within a generation.
+ *
+ * <p>A join that cannot read its row by key is planned as two joins through the virtual table
+ * {@link #VALUES}: the rows of both sides reference the value on which they are joined. That is a
+ * to-one join followed by a to-many join, so indexing and notification need no further rule.
  */
 public final class ViewPlan {
   /** The number of the table that has a document for each row. */
   public static final int ROOT_TABLE = 0;
 
+  /** A virtual table with a constant, unstored row for each digest of joined values. */
+  static final int VALUES = -1;
+
+  private final ViewLayout layout;
   private final List<ViewTable> tables = new ArrayList<>();
   private final List<Link> links = new ArrayList<>();
   private final List<JoinNode> nodes = new ArrayList<>();
   private volatile String problem = "";
 
   /** Plans a view. */
-  public ViewPlan(ViewSpec spec) {
+  public ViewPlan(ViewSpec spec, ViewLayout layout) {
+    this.layout = layout;
     JoinNode root =
         new JoinNode(
             0,
@@ -37,25 +47,36 @@ public final class ViewPlan {
             Optional.empty(),
             spec.where());
     nodes.add(root);
-    spec.joins().forEach(join -> add(root, join));
+    Iterator<JoinKey> keys = layout.joins().iterator();
+    spec.joins().forEach(join -> add(root, join, keys));
   }
 
-  private void add(JoinNode above, ViewJoin join) {
+  private void add(JoinNode above, ViewJoin join, Iterator<JoinKey> keys) {
+    JoinKey key = keys.next();
     int table = table(join.table());
-    Link link =
-        join.many()
-            ? link(table, join.by(), above.table(), join.orderBy())
-            : link(above.table(), join.by(), table, Optional.empty());
+    JoinNode parent = above;
+    Link link;
+    if (!key.isDirect()) {
+      List<String> upper = join.many() ? key.references() : join.by();
+      List<String> lower = join.many() ? join.by() : key.references();
+      Link toValue = link(above.table(), upper, key, VALUES, Optional.empty());
+      parent = node(VALUES, above, toValue, join, JoinNode.ALL);
+      link = link(table, lower, key, VALUES, join.orderBy());
+    } else if (join.many()) {
+      link = link(table, join.by(), key, above.table(), join.orderBy());
+    } else {
+      link = link(above.table(), join.by(), key, table, Optional.empty());
+    }
+    JoinNode node = node(table, parent, link, join, join.where());
+    join.joins().forEach(next -> add(node, next, keys));
+  }
+
+  private JoinNode node(int table, JoinNode above, Link link, ViewJoin join, String where) {
     var node =
         new JoinNode(
-            nodes.size(),
-            table,
-            Optional.of(above),
-            Optional.of(link),
-            Optional.of(join),
-            join.where());
+            nodes.size(), table, Optional.of(above), Optional.of(link), Optional.of(join), where);
     nodes.add(node);
-    join.joins().forEach(next -> add(node, next));
+    return node;
   }
 
   private int table(ViewTable table) {
@@ -66,11 +87,10 @@ public final class ViewPlan {
   }
 
   /** Joins that need the same references share them. */
-  private Link link(int from, List<String> columns, int to, Optional<String> orderBy) {
-    var link = new Link(links.size(), from, columns, to, orderBy);
+  private Link link(int from, List<String> columns, JoinKey key, int to, Optional<String> orderBy) {
+    var link = new Link(links.size(), from, columns, key.comparisons(), to, orderBy);
     for (Link other : links) {
-      if (link.equals(
-          new Link(link.number(), other.from(), other.columns(), other.to(), other.orderBy()))) {
+      if (link.equals(other.withNumber(link.number()))) {
         return other;
       }
     }
@@ -81,6 +101,24 @@ public final class ViewPlan {
   /** The tables by their numbers. */
   public List<ViewTable> tables() {
     return List.copyOf(tables);
+  }
+
+  /** What the plan has beyond the definition. */
+  public ViewLayout layout() {
+    return layout;
+  }
+
+  /** The columns of a table that are joined by their weights. */
+  List<RowWeigher.Column> weighted(int table) {
+    Set<RowWeigher.Column> columns = new LinkedHashSet<>();
+    for (Link link : links) {
+      for (int i = 0; link.from() == table && i < link.columns().size(); i++) {
+        if (link.comparisons().get(i).kind() == Comparison.Kind.COLLATED) {
+          columns.add(new RowWeigher.Column(link.columns().get(i), link.comparisons().get(i)));
+        }
+      }
+    }
+    return List.copyOf(columns);
   }
 
   JoinNode root() {

@@ -1,7 +1,6 @@
 package io.byssus.views.run;
 
 import com.google.protobuf.ByteString;
-import io.byssus.client.Namespace;
 import io.byssus.model.Limits;
 import io.byssus.sinks.RefusedRow;
 import io.byssus.sinks.RowChange;
@@ -12,17 +11,23 @@ import io.byssus.sinks.TablePartition;
 import io.byssus.tables.RowKey;
 import io.byssus.tables.TableName;
 import io.byssus.tables.TableRecord;
+import io.byssus.views.pipeline.KeyIndex;
 import io.byssus.views.pipeline.RowId;
 import io.byssus.views.pipeline.RowIndexer.Changes;
 import io.byssus.views.pipeline.RowState;
+import io.byssus.views.pipeline.RowStore;
+import io.byssus.views.pipeline.RowWeigher;
+import io.byssus.views.pipeline.ViewPlan;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Function;
 
 /** Indexes the changes of a change source's tables. */
 final class RowTarget implements SinkTarget {
@@ -30,10 +35,27 @@ final class RowTarget implements SinkTarget {
   private static final int MOST_ROW_BYTES = Limits.MAX_VALUE_BYTES - (32 << 10);
 
   private final Map<TableName, Integer> tables;
-  private final IndexQueue indexer;
-  private final Namespace rows;
+  private final Function<Changes, CompletableFuture<Void>> indexer;
+  private final RowWeigher weigher;
+  private final OldRows oldRows;
   private final Executor threads;
   private final boolean firstLoad;
+
+  /** Lists the mirrored rows that a sweep may remove, and perhaps others of their table. */
+  interface OldRows {
+    void list(int table, Sweep sweep, Consumer<Collection<RowKey>> reader);
+
+    /** Uses the key index for a sweep of some partition keys, and otherwise scans all rows. */
+    static OldRows of(ViewPlan plan, RowStore store, OldRows scan) {
+      return (table, sweep, reader) -> {
+        if (plan.layout().keyIndex() && !sweep.partitionKeys().isEmpty()) {
+          KeyIndex.rows(store, table, sweep.partitionKeys(), sweep.until(), reader::accept);
+        } else {
+          scan.list(table, sweep, reader);
+        }
+      };
+    }
+  }
 
   /**
    * @param tables the numbers of the tables that the view reads from this source
@@ -41,13 +63,15 @@ final class RowTarget implements SinkTarget {
    */
   RowTarget(
       Map<TableName, Integer> tables,
-      IndexQueue indexer,
-      Namespace rows,
+      Function<Changes, CompletableFuture<Void>> indexer,
+      RowWeigher weigher,
+      OldRows oldRows,
       Executor threads,
       boolean firstLoad) {
     this.tables = Map.copyOf(tables);
     this.indexer = indexer;
-    this.rows = rows;
+    this.weigher = weigher;
+    this.oldRows = oldRows;
     this.threads = threads;
     this.firstLoad = firstLoad;
   }
@@ -69,9 +93,13 @@ final class RowTarget implements SinkTarget {
             .filter(change -> RowId.fits(change.key()))
             .map(change -> state(table, change))
             .toList();
-    return indexer
-        .add(new Changes(latest, earlier, firstLoad && !from.complete()))
-        .thenApply(indexed -> refused);
+    var batch = new Changes(latest, earlier, firstLoad && !from.complete());
+    // Outside the common rounds, so that an unreachable database delays only this table.
+    CompletableFuture<Changes> weighted =
+        weigher.weighs(table)
+            ? CompletableFuture.supplyAsync(() -> weigher.weigh(table, batch), threads)
+            : CompletableFuture.completedFuture(batch);
+    return weighted.thenCompose(indexer).thenApply(indexed -> refused);
   }
 
   private static Optional<String> problem(RowChange change) {
@@ -112,14 +140,12 @@ final class RowTarget implements SinkTarget {
   @Override
   public CompletableFuture<Void> sweep(TablePartition from, Sweep sweep) {
     return CompletableFuture.runAsync(
-        () ->
-            KeyScan.rows(
-                rows, tables.get(from.table()), sweep.until(), old -> remove(from, sweep, old)),
+        () -> oldRows.list(tables.get(from.table()), sweep, old -> remove(from, sweep, old)),
         threads);
   }
 
   /** Rows that a snapshot did not find any more count as deleted when it began. */
-  private void remove(TablePartition from, Sweep sweep, Set<RowKey> old) {
+  private void remove(TablePartition from, Sweep sweep, Collection<RowKey> old) {
     List<RowState> deletions =
         old.stream()
             .filter(
@@ -133,7 +159,7 @@ final class RowTarget implements SinkTarget {
                         new RowId(tables.get(from.table()), key), sweep.until(), Optional.empty()))
             .toList();
     if (!deletions.isEmpty()) {
-      indexer.add(new Changes(deletions, List.of(), false)).join();
+      indexer.apply(new Changes(deletions, List.of(), false)).join();
     }
   }
 

@@ -30,7 +30,7 @@ final class StoredRows implements RowStore, AutoCloseable {
    */
   private static final Duration DEADLINE = Duration.ofSeconds(30);
 
-  private static final ReadOptions LINEARIZABLE =
+  static final ReadOptions LINEARIZABLE =
       ReadOptions.defaults().withConsistency(Consistency.LINEARIZABLE).withDeadline(DEADLINE);
 
   /** For builds, verifications and sweeps, which a busy store refuses before its users' calls. */

@@ -7,6 +7,7 @@ import io.byssus.replayer.PluginClasses;
 import io.byssus.tables.TableName;
 import io.byssus.tables.ViewNames;
 import io.byssus.views.pipeline.DocumentTemplate;
+import io.byssus.views.pipeline.ViewLayout;
 import io.byssus.views.pipeline.ViewPlan;
 import io.byssus.views.spec.ViewSource;
 import io.byssus.views.spec.ViewSpec;
@@ -24,10 +25,13 @@ import java.util.Map;
  * @param sources the change sources
  */
 record ViewInputs(ViewNames names, ViewSpec spec, ViewPlan plan, List<ViewSource> sources) {
+  /** Reads the stored layout, so the generation must have begun. */
   static ViewInputs of(RunnableGeneration generation, ReplayerContext context) {
     ViewSpec spec = (ViewSpec) generation.spec();
     List<ViewSource> sources = ViewSource.of(context.clusterName(), spec, generation.inputs()::get);
-    return new ViewInputs(names(generation, context), spec, new ViewPlan(spec), sources);
+    ViewNames names = names(generation, context);
+    ViewLayout layout = new LayoutStore(context, names).read().orElse(ViewLayout.plain(spec));
+    return new ViewInputs(names, spec, new ViewPlan(spec, layout), sources);
   }
 
   static ViewNames names(RunnableGeneration generation, ReplayerContext context) {

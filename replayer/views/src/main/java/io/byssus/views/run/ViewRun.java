@@ -13,11 +13,13 @@ import io.byssus.replayer.streams.StreamsSettings;
 import io.byssus.runtime.ServiceLoop;
 import io.byssus.runtime.config.ConfigException;
 import io.byssus.runtime.kafka.Topics;
+import io.byssus.sinks.NamespaceTarget;
 import io.byssus.sinks.ResultSink;
 import io.byssus.sinks.ResultTopics;
 import io.byssus.tables.TopicClock;
 import io.byssus.tables.TopicClock.Stage;
 import io.byssus.tables.ViewNames;
+import io.byssus.views.pipeline.ViewLayout;
 import io.byssus.views.spec.ViewSource;
 import io.byssus.views.spec.ViewSpec;
 import io.byssus.views.spec.ViewTable;
@@ -41,11 +43,13 @@ import org.slf4j.LoggerFactory;
 public final class ViewRun implements GenerationRun {
   private static final Logger log = LoggerFactory.getLogger(ViewRun.class);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
+  private static final Duration JOIN_CHECK_INTERVAL = Duration.ofMinutes(1);
   private static final Clock CLOCK = Clock.systemUTC();
 
   private final RunnableGeneration generation;
   private final ViewNames names;
-  private final ViewInputs inputs;
+  private final ViewSpec spec;
+  private final SourceDatabases databases;
   private final ReplayerContext context;
   private final ResultSink sink;
   private final Meters meters;
@@ -62,8 +66,9 @@ public final class ViewRun implements GenerationRun {
 
   private ViewRun(RunnableGeneration generation, ReplayerContext context) {
     this.generation = generation;
-    this.inputs = ViewInputs.of(generation, context);
-    this.names = inputs.names();
+    this.spec = (ViewSpec) generation.spec();
+    this.databases = SourceDatabases.of(generation, context);
+    this.names = ViewInputs.names(generation, context);
     this.context = context;
     this.sink =
         ResultSink.start(
@@ -165,21 +170,20 @@ public final class ViewRun implements GenerationRun {
   }
 
   private void run() {
-    if (!isServed()) {
-      checkTables();
-    }
-    refused = false;
     topics = context.kafka().topics(context.clusterName());
+    storeLayout();
+    refused = false;
+    ViewInputs inputs = ViewInputs.of(generation, context);
     int partitions = inputs.partitions();
     topics.create(names.deadLetters(), 1, StreamsSettings.KEPT);
     topics.create(names.topics().topic(names.pages()), partitions, ResultTopics.SETTINGS);
     topics.create(names.notifications(), partitions, ResultTopics.SETTINGS);
     List<TopicPartition> results =
         topics.create(names.topics().topic(names.documents()), partitions, ResultTopics.SETTINGS);
-    ViewTasks running = new ViewTasks(inputs, topics, context, () -> !isServed());
+    ViewTasks running = new ViewTasks(inputs, databases, topics, context, () -> !isServed());
     tasks = Optional.of(running);
     problem = "";
-    look(running, results);
+    look(inputs, running, results);
   }
 
   private void failed(Throwable failure) {
@@ -197,12 +201,29 @@ public final class ViewRun implements GenerationRun {
     }
   }
 
-  /** What was captured can be built from while its database is away. */
-  private void checkTables() {
+  /**
+   * Checks a new generation and stores its layout. The layout is stored before the topics are
+   * created, so a generation with topics and no layout was begun by a release of format 2.
+   */
+  private void storeLayout() {
+    boolean begun = !topics.partitions(names.notifications()).isEmpty();
+    NamespaceTarget.create(context.client(), names.rowNamespace());
+    var layouts = new LayoutStore(context, names);
+    if (begun || isServed() || layouts.read().isPresent()) {
+      return;
+    }
+    int format = context.client().admin().describeCluster().format();
+    String yaml = SourceDatabases.yaml(context, ViewSpec.NAME, names.view(), generation.number());
     try {
-      CatalogCheck.check(generation, context);
-      warnings = List.of();
+      layouts.propose(ViewCatalog.read(spec, databases).layout(yaml, format));
     } catch (SQLException e) {
+      if (!spec.joins().isEmpty()) {
+        throw new IllegalStateException(
+            "waiting for the database, whose keys and collations define the joins: "
+                + e.getMessage(),
+            e);
+      }
+      layouts.propose(new ViewLayout(List.of(), format >= ViewCatalog.FORMAT_OF_LAYOUTS));
       warnings =
           List.of(
               "columns and keys were not checked, as the database did not answer: "
@@ -210,16 +231,31 @@ public final class ViewRun implements GenerationRun {
     }
   }
 
+  /** Keys and collations can change in the database, but not in a running generation. */
+  private void checkJoins(ViewLayout layout) {
+    try {
+      warnings = ViewCatalog.read(spec, databases).warnings(layout);
+    } catch (SQLException | RuntimeException e) {
+      // The change source reports an unreachable database; the last warnings stay.
+      log.info("Failed to check the joins of view {}: {}", names.application(), e.toString());
+    }
+  }
+
   /** Once all tables are mirrored, one replayer notifies every document. */
-  private void look(ViewTasks running, List<TopicPartition> results) {
+  private void look(ViewInputs inputs, ViewTasks running, List<TopicPartition> results) {
     boolean notified = false;
     boolean said = false;
     Optional<TopicClock> clock = Optional.empty();
+    long checkAt = System.nanoTime();
     while (loop.isOpen()) {
+      if (!spec.joins().isEmpty() && System.nanoTime() - checkAt >= 0) {
+        checkJoins(inputs.plan().layout());
+        checkAt = System.nanoTime() + JOIN_CHECK_INTERVAL.toNanos();
+      }
       if (running.mirrored()) {
         boolean due = !notified && running.leads() && !isServed();
         if (due || clock.isEmpty()) {
-          List<Stage> way = stages();
+          List<Stage> way = stages(inputs);
           if (due) {
             notified = backfill(running);
           }
@@ -263,7 +299,7 @@ public final class ViewRun implements GenerationRun {
   }
 
   /** All but the last: documents are carried to where they are served after the beginning, too. */
-  private List<Stage> stages() {
+  private List<Stage> stages(ViewInputs inputs) {
     List<Stage> stages = new ArrayList<>();
     for (ViewSource source : inputs.sources()) {
       List<Stage> way = source.stages(names, topics::partitions);

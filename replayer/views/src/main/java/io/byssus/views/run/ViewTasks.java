@@ -8,7 +8,6 @@ import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.proto.definitions.v1.PartStatus;
 import io.byssus.replayer.OffsetBackup;
 import io.byssus.runtime.kafka.Topics;
-import io.byssus.sinks.NamespaceTarget;
 import io.byssus.sinks.ResultSink;
 import io.byssus.tables.ViewNames;
 import io.byssus.views.pipeline.Affected;
@@ -16,6 +15,7 @@ import io.byssus.views.pipeline.DocumentBuilder;
 import io.byssus.views.pipeline.DocumentTemplate;
 import io.byssus.views.pipeline.PageFollower;
 import io.byssus.views.pipeline.RowIndexer;
+import io.byssus.views.pipeline.RowWeigher;
 import io.byssus.views.pipeline.ViewPlan;
 import io.byssus.views.spec.ViewSource;
 import java.util.ArrayDeque;
@@ -62,13 +62,17 @@ final class ViewTasks implements AutoCloseable {
    * @param building whether the generation is incomplete, so that {@link #backfill} is still to
    *     come or under way
    */
-  ViewTasks(ViewInputs inputs, Topics topics, ReplayerContext context, BooleanSupplier building) {
+  ViewTasks(
+      ViewInputs inputs,
+      SourceDatabases databases,
+      Topics topics,
+      ReplayerContext context,
+      BooleanSupplier building) {
     ViewNames names = inputs.names();
     // What can fail comes before what must be closed.
     for (int number = 0; number < Math.min(AT_A_TIME, inputs.partitions()); number++) {
       templates.add(inputs.template(context));
     }
-    NamespaceTarget.create(context.client(), names.rowNamespace());
     rows = context.client().namespace(names.rowNamespace());
     ExecutorService threads = Threads.perTask("view-" + names.view());
     parts.push(threads::shutdownNow);
@@ -96,6 +100,12 @@ final class ViewTasks implements AutoCloseable {
                 pages,
                 names.deadLetters(),
                 context));
+    var weigher = new RowWeigher(plan, closing(new ServerWeights(databases))::digests);
+    RowTarget.OldRows oldRows =
+        RowTarget.OldRows.of(
+            plan,
+            store,
+            (table, sweep, reader) -> KeyScan.rows(rows, table, sweep.until(), reader::accept));
     IndexQueue indexer =
         new IndexQueue(new RowIndexer(plan, store, sender, PAGE_SIZE)::index, threads, AT_A_TIME);
     for (ViewSource source : inputs.sources()) {
@@ -107,7 +117,12 @@ final class ViewTasks implements AutoCloseable {
                   source.topics(),
                   source.tables()::contains,
                   new RowTarget(
-                      inputs.numbers(source), indexer, rows, threads, building.getAsBoolean()),
+                      inputs.numbers(source),
+                      indexer::add,
+                      weigher,
+                      oldRows,
+                      threads,
+                      building.getAsBoolean()),
                   names.deadLetters(),
                   context)));
     }

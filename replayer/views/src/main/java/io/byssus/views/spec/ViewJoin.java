@@ -15,9 +15,11 @@ import java.util.stream.Stream;
  *
  * @param name the field that holds them
  * @param table where they are
- * @param many whether there may be several: they hold the primary key of the row above. Else the
- *     row above holds theirs
- * @param by the columns that hold the other's primary key, in its order
+ * @param many whether there may be several: they reference the row above. Otherwise the row above
+ *     references the joined row
+ * @param by the referencing columns
+ * @param references the referenced columns, in the order of {@code by}; empty: those of a declared
+ *     foreign key, or the primary key
  * @param where which of them count, in CEL over {@code row}
  * @param orderBy the column that orders them; empty: their primary key does
  * @param descending whether the greatest is the first
@@ -29,14 +31,16 @@ public record ViewJoin(
     ViewTable table,
     boolean many,
     List<String> by,
+    List<String> references,
     String where,
     Optional<String> orderBy,
     boolean descending,
     int limit,
     List<ViewJoin> joins) {
-  /** How many rows a list may have. */
-  public static final int MOST_ROWS = 10_000;
+  /** The limit of a list whose definition sets none. */
+  public static final int UNLIMITED = Integer.MAX_VALUE;
 
+  private static final int MAX_LIMIT = 10_000;
   private static final int DEEPEST = 8;
   private static final int MOST_JOINS = 50;
   private static final Pattern FIELD = Pattern.compile("[a-zA-Z_][a-zA-Z0-9_]*");
@@ -45,12 +49,13 @@ public record ViewJoin(
 
   public ViewJoin {
     by = List.copyOf(by);
+    references = List.copyOf(references);
     joins = List.copyOf(joins);
   }
 
-  /** Its table, and those that are joined to it. */
-  Stream<ViewTable> tables() {
-    return Stream.concat(Stream.of(table), joins.stream().flatMap(ViewJoin::tables));
+  /** This join and all joins below it, depth first. */
+  Stream<ViewJoin> withNested() {
+    return Stream.concat(Stream.of(this), joins.stream().flatMap(ViewJoin::withNested));
   }
 
   /**
@@ -60,7 +65,7 @@ public record ViewJoin(
    */
   static List<ViewJoin> readAll(Section spec, ViewTable above, TableCheck check) {
     List<ViewJoin> joins = readAll(spec, above, check, 1);
-    long count = joins.stream().flatMap(ViewJoin::tables).count();
+    long count = joins.stream().flatMap(ViewJoin::withNested).count();
     if (count > MOST_JOINS) {
       spec.problem("joins", "there are " + count + " together; the limit is " + MOST_JOINS);
     }
@@ -112,19 +117,33 @@ public record ViewJoin(
                   + " rows hold the primary key of the row above");
     }
     ViewTable table = new ViewTable(from, one.or(() -> many).orElse("a.a"));
+    String name = name(join, table.table());
+    List<String> by =
+        split(
+            columns(join, "by")
+                .about(
+                    "the column that references the other table: of the row above with one, of the"
+                        + " joined row with many")
+                .required());
+    List<String> references =
+        columns(join, "references")
+            .about(
+                "the column of the other table that by references; by default that of a declared"
+                    + " foreign key, else the primary key")
+            .optional()
+            .map(ViewJoin::split)
+            .orElse(List.of());
+    if (!references.isEmpty() && references.size() != by.size()) {
+      join.problem("references", "must name as many columns as by, which names " + by.size());
+      references = List.of();
+    }
     ViewJoin joined =
         new ViewJoin(
-            name(join, table.table()),
+            name,
             table,
             many.isPresent(),
-            List.of(
-                join.matching("by", COLUMNS, "a column, or several with commas between them")
-                    .about(
-                        "the column that holds the primary key of the other: of the row above with"
-                            + " one, of the joined row with many")
-                    .required()
-                    .trim()
-                    .split(" *, *")),
+            by,
+            references,
             RowExpression.read(join, "where", "which rows count", "true"),
             list(join, "orderBy", many.isPresent(), join.string("orderBy"))
                 .about("the column that orders them; by default their primary key")
@@ -132,12 +151,21 @@ public record ViewJoin(
             list(join, "descending", many.isPresent(), join.flag("descending"))
                 .about("whether the greatest is the first")
                 .orElse(false),
-            list(join, "limit", many.isPresent(), join.integer("limit", 1, MOST_ROWS))
-                .about("how many there are at the most")
-                .orElse(MOST_ROWS),
+            list(join, "limit", many.isPresent(), join.integer("limit", 1, MAX_LIMIT))
+                .about("the maximum number of rows; by default all")
+                .optional()
+                .orElse(UNLIMITED),
             readAll(join, table, check, depth + 1));
     check.checkJoin(join, joined, above);
     return joined;
+  }
+
+  private static Setting<String> columns(Section join, String key) {
+    return join.matching(key, COLUMNS, "a column, or several with commas between them");
+  }
+
+  private static List<String> split(String columns) {
+    return List.of(columns.trim().split(" *, *"));
   }
 
   private static String name(Section join, String table) {

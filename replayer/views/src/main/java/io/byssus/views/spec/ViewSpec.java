@@ -51,7 +51,12 @@ public record ViewSpec(
 
   /** All tables that it reads, some perhaps more than once. */
   public Stream<ViewTable> tables() {
-    return Stream.concat(Stream.of(root), joins.stream().flatMap(ViewJoin::tables));
+    return Stream.concat(Stream.of(root), allJoins().map(ViewJoin::table));
+  }
+
+  /** The joins of all levels, depth first. */
+  public Stream<ViewJoin> allJoins() {
+    return joins.stream().flatMap(ViewJoin::withNested);
   }
 
   private record Kind(TableCheck check) implements DefinitionKind<ViewSpec> {

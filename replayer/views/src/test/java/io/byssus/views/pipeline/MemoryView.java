@@ -39,7 +39,7 @@ final class MemoryView implements RowStore {
                 + settings
                 + "}}",
             ViewSpec.KIND);
-    plan = new ViewPlan(spec);
+    plan = new ViewPlan(spec, ViewLayout.plain(spec));
   }
 
   static RowKey key(long id) {

@@ -117,10 +117,15 @@ final class ModelDatabase {
         .map(row -> joined(row, view.joins()));
   }
 
+  private static boolean equal(Object left, Object right) {
+    return left instanceof Long && left.equals(right);
+  }
+
   private Map<String, Object> joined(Map<String, Object> row, List<ViewJoin> joins) {
     Map<String, Object> whole = new HashMap<>(row);
     for (ViewJoin join : joins) {
       String column = join.by().get(0);
+      String key = join.references().isEmpty() ? "id" : join.references().get(0);
       if (join.many()) {
         Comparator<Map<String, Object>> order =
             Comparator.comparing(
@@ -129,14 +134,17 @@ final class ModelDatabase {
         whole.put(
             join.name(),
             rows(join.table()).values().stream()
-                .filter(child -> child.get(column).equals(row.get("id")))
+                .filter(child -> equal(child.get(column), row.get(key)))
                 .sorted(join.descending() ? order.reversed() : order)
                 .limit(join.limit())
                 .map(child -> joined(child, join.joins()))
                 .toList());
       } else {
         Map<String, Object> other =
-            row.get(column) instanceof Long key ? rows(join.table()).get(key) : null;
+            rows(join.table()).values().stream()
+                .filter(each -> equal(row.get(column), each.get(key)))
+                .findFirst()
+                .orElse(null);
         whole.put(join.name(), other == null ? NullValue.NULL_VALUE : joined(other, join.joins()));
       }
     }

@@ -83,7 +83,13 @@ final class ModelIndexer extends ModelTask<ModelDatabase.Change> {
                 move ->
                     model.keeps(ViewRule.OLD_KEYS)
                         ? move
-                        : new Move(move.state(), quiet, move.settled(), move.now(), Set.of()))
+                        : new Move(
+                            move.state(),
+                            quiet,
+                            move.settled(),
+                            move.existed(),
+                            move.now(),
+                            Set.of()))
             .toList();
     if (model.keeps(ViewRule.WRITE_BEFORE_LOOK_UP)) {
       write(indexer.writes(moves));

@@ -32,12 +32,50 @@ final class ModelViews {
           view("language", firstTwo("film", "a", false)),
           view("film", firstTwo("casting", "a", true, one("actor", "b"))));
 
+  /**
+   * Views with joins through the index of values. The columns {@code a} and {@code b} are not
+   * unique, like a unique column in the mirror while the changes of two rows overtake each other.
+   */
+  static final List<PlannedView> BY_VALUE =
+      List.of(
+          view("film", byValue(one("language", "a"), "b")),
+          view("language", byValue(many("film", "a"), "b")),
+          view("film", byValue(many("casting", "a", byValue(one("actor", "b"), "a")), "id")),
+          view("film", byValue(one("language", "a", byValue(one("country", "a"), "b")), "b")),
+          view("film", byValue(one("film", "a"), "b"), byValue(many("film", "a"), "b")),
+          view("language", byValue(firstTwo("film", "a", true), "b")));
+
   private ModelViews() {}
+
+  private static ViewLayout layout(ViewSpec spec) {
+    return new ViewLayout(
+        spec.allJoins()
+            .map(join -> new JoinKey(join.references(), List.of(Comparison.EXACT)))
+            .toList(),
+        true);
+  }
+
+  private static ViewJoin byValue(ViewJoin join, String references) {
+    return new ViewJoin(
+        join.name(),
+        join.table(),
+        join.many(),
+        join.by(),
+        List.of(references),
+        join.where(),
+        join.orderBy(),
+        join.descending(),
+        join.limit(),
+        join.joins());
+  }
 
   /** A view with its plan. */
   record PlannedView(ViewSpec spec, ViewPlan plan, DocumentTemplate template) {
     PlannedView(ViewSpec spec) {
-      this(spec, new ViewPlan(spec), new DocumentTemplate(spec.document(), Optional.empty()));
+      this(
+          spec,
+          new ViewPlan(spec, layout(spec)),
+          new DocumentTemplate(spec.document(), Optional.empty()));
     }
   }
 
@@ -72,6 +110,15 @@ final class ModelViews {
       int limit,
       ViewJoin... joins) {
     return new ViewJoin(
-        name, table(table), many, List.of(by), "true", orderBy, descending, limit, List.of(joins));
+        name,
+        table(table),
+        many,
+        List.of(by),
+        List.of(),
+        "true",
+        orderBy,
+        descending,
+        limit,
+        List.of(joins));
   }
 }

@@ -61,11 +61,12 @@ final class ViewModel {
     }
   }
 
-  private ViewModel(Seed seed, Set<ViewRule> leftOut, Optional<List<String>> trace) {
+  private ViewModel(
+      List<PlannedView> views, Seed seed, Set<ViewRule> leftOut, Optional<List<String>> trace) {
     this.random = seed.random();
     this.leftOut = leftOut;
     this.trace = trace;
-    this.view = ModelViews.ALL.get(random.nextInt(ModelViews.ALL.size()));
+    this.view = views.get(random.nextInt(views.size()));
     this.tables = view.plan().tables();
     this.database = new ModelDatabase(random);
     this.rows = new ModelStore(random);
@@ -87,7 +88,12 @@ final class ViewModel {
    * @throws Wrong where a document is not what it must be
    */
   static void run(Seed seed, Set<ViewRule> leftOut, Optional<List<String>> trace) {
-    new ViewModel(seed, leftOut, trace).run();
+    new ViewModel(ModelViews.ALL, seed, leftOut, trace).run();
+  }
+
+  /** One run with all rules, of a view that joins through the index of values. */
+  static void runByValue(Seed seed) {
+    new ViewModel(ModelViews.BY_VALUE, seed, Set.of(), Optional.empty()).run();
   }
 
   boolean keeps(ViewRule rule) {

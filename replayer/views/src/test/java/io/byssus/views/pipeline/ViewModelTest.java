@@ -26,6 +26,15 @@ class ViewModelTest {
     assertTrue(runs > 0);
   }
 
+  @Test
+  @Tag("random")
+  void theSameHoldsForJoinsByValue() {
+    int runs =
+        RandomRuns.of("ViewModelTest.byValue", 200, Duration.ofSeconds(2), 100_000)
+            .run(ViewModel::runByValue);
+    assertTrue(runs > 0);
+  }
+
   @ParameterizedTest
   @EnumSource(ViewRule.class)
   void noRuleCanBeLeftOut(ViewRule rule) {

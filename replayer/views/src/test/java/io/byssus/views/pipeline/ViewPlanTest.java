@@ -15,25 +15,26 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class ViewPlanTest {
-  private final ViewPlan plan =
-      new ViewPlan(
-          new ViewSpec(
-              new ViewTable("shop", "shop.film"),
-              "row.length > 60",
-              List.of(
-                  new ViewJoin(
-                      "language",
-                      new ViewTable("shop", "shop.language"),
-                      false,
-                      List.of("language_id"),
-                      "true",
-                      Optional.empty(),
-                      false,
-                      1,
-                      List.of())),
-              Map.of(),
-              Optional.empty(),
-              1));
+  private final ViewSpec spec =
+      new ViewSpec(
+          new ViewTable("shop", "shop.film"),
+          "row.length > 60",
+          List.of(
+              new ViewJoin(
+                  "language",
+                  new ViewTable("shop", "shop.language"),
+                  false,
+                  List.of("language_id"),
+                  List.of(),
+                  "true",
+                  Optional.empty(),
+                  false,
+                  1,
+                  List.of())),
+          Map.of(),
+          Optional.empty(),
+          1);
+  private final ViewPlan plan = new ViewPlan(spec, ViewLayout.plain(spec));
 
   @Test
   void aColumnThatIsNullIsNoProblem() {

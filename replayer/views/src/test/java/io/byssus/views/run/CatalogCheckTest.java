@@ -8,11 +8,14 @@ import io.byssus.definitions.yaml.Definitions;
 import io.byssus.expressions.ValueShape.Scalar;
 import io.byssus.runtime.config.ConfigException;
 import io.byssus.views.run.TableCatalog.Column;
+import io.byssus.views.run.TableCatalog.Table;
 import io.byssus.views.spec.ViewSpec;
 import io.byssus.views.spec.ViewTable;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -21,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class CatalogCheckTest {
   private static final String NUMBER = "whole number";
 
-  private static final Map<ViewTable, Map<String, Column>> TABLES =
+  private static final Map<ViewTable, Table> TABLES =
       Map.of(
           table("orders"),
           columns(
@@ -35,27 +38,36 @@ class CatalogCheckTest {
           columns(
               column("order_id", NUMBER, "", 1),
               column("line", NUMBER, "", 2),
-              column("hash", "binary", "", 0)),
+              column("hash", "float", "", 0)),
           table("codes"),
-          columns(column("code", "text", "utf8mb4_bin", 1)),
+          columns(column("code", "text", "utf8mb4_unicode_ci", 1)),
           table("hashes"),
-          columns(column("hash", "binary", "", 1)),
+          columns(column("hash", "float", "", 1)),
           table("gone"),
-          Map.of());
+          columns());
 
-  private static Column column(String name, String type, String collation, int place) {
-    return new Column(
-        name, type, collation, place, type.equals(NUMBER) ? Scalar.INT : Scalar.STRING);
+  private record Declared(Column column, boolean primary) {}
+
+  private static Declared column(String name, String type, String collation, int place) {
+    return new Declared(
+        new Column(
+            name,
+            type,
+            new Collation(collation, true),
+            type.equals(NUMBER) ? Scalar.INT : Scalar.STRING),
+        place > 0);
   }
 
   private static ViewTable table(String name) {
     return new ViewTable("shop", "shop." + name);
   }
 
-  private static Map<String, Column> columns(Column... columns) {
+  private static Table columns(Declared... columns) {
     Map<String, Column> byName = new LinkedHashMap<>();
-    List.of(columns).forEach(column -> byName.put(column.name(), column));
-    return byName;
+    List.of(columns).forEach(each -> byName.put(each.column.name(), each.column));
+    List<String> key =
+        Stream.of(columns).filter(Declared::primary).map(each -> each.column.name()).toList();
+    return new Table(byName, key, List.of(Set.copyOf(key)), List.of());
   }
 
   @Test
@@ -78,20 +90,20 @@ class CatalogCheckTest {
             "{many: shop.lines, by: order_id, orderBy: price}"),
         "8: spec.joins[0].by: shop.orders has no column custmer_id; did you mean customer_id?",
         "9: spec.joins[1].by: shop.lines has the primary key [order_id, line]; name as many columns"
-            + " that hold it",
+            + " that hold it, or set references",
         "10: spec.joins[2].by: shop.orders.exact is text, and shop.customers.id is whole number",
-        "11: spec.joins[3].by: shop.orders.code has the collation utf8mb4_general_ci, by which"
-            + " different texts can be equal; give it one that ends with _bin",
+        "11: spec.joins[3].by: shop.orders.code has the collation utf8mb4_general_ci, and"
+            + " shop.codes.code has utf8mb4_unicode_ci; give both the same",
         "12: spec.joins[4].one: ChangeSource shop captures no table shop.gone; check its name, the"
             + " source's tables, and that its user may read it",
         "13: spec.joins[5].orderBy: shop.lines has no column price; it has order_id, line, hash");
   }
 
   @Test
-  void keysOfBytesCannotBeJoined() {
+  void floatingPointKeysCannotBeJoined() {
     problems(
         List.of("{many: shop.lines, by: order_id, joins: [{one: shop.hashes, by: hash}]}"),
-        "8: spec.joins[0].joins[0].by: shop.hashes.hash is binary, by which rows cannot be joined;"
+        "8: spec.joins[0].joins[0].by: shop.hashes.hash is float, by which rows cannot be joined;"
             + " use another key");
   }
 

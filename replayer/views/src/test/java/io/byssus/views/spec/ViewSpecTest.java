@@ -48,10 +48,11 @@ class ViewSpecTest {
             new ViewTable("people", "people.actor"),
             false,
             List.of("actor_id"),
+            List.of(),
             "true",
             Optional.empty(),
             false,
-            ViewJoin.MOST_ROWS,
+            ViewJoin.UNLIMITED,
             List.of());
     assertEquals(List.of(actor), view.joins().get(1).joins());
     assertEquals("film_actor", view.joins().get(1).name());

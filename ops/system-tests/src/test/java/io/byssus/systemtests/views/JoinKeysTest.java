@@ -1,0 +1,138 @@
+package io.byssus.systemtests.views;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.byssus.client.ByssusClient;
+import io.byssus.cluster.NodeRole;
+import io.byssus.mariadb.EmbeddedMariaDb;
+import io.byssus.systemtests.TestCluster;
+import java.nio.file.Files;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Joins on unique, binary and collated keys, through real capture and a real store. */
+@Tag("faults")
+final class JoinKeysTest {
+  private static final String DEFINITIONS =
+      """
+      apiVersion: byssus/v1
+      kind: ChangeSource
+      metadata: {name: shop}
+      spec:
+        mariadb: {address: "127.0.0.1:%d", user: %s, passwordFile: shop}
+        tables: [shop.*]
+        partitions: 2
+      ---
+      apiVersion: byssus/v1
+      kind: Sink
+      metadata: {name: mirror}
+      spec: {from: shop, tables: [shop.item]}
+      ---
+      apiVersion: byssus/v1
+      kind: View
+      metadata: {name: invoices}
+      spec:
+        from: shop
+        table: shop.invoice
+        partitions: 2
+        joins:
+          - {one: shop.customer, by: customer_no}
+          - {one: shop.coupon, by: code}
+          - {many: shop.item, by: invoice_id}
+        document:
+          customer: row.customer.name
+          percent: row.coupon.percent
+          items: size(row.item)
+          total: sum(row.item.map(i, i.n))
+      """;
+
+  private static final String SQL =
+      """
+      SELECT LOWER(HEX(i.id)), JSON_OBJECT('customer', c.name, 'percent', p.percent,
+        'items', (SELECT COUNT(*) FROM shop.item WHERE invoice_id = i.id),
+        'total', (SELECT IFNULL(SUM(n), 0) FROM shop.item WHERE invoice_id = i.id))
+      FROM shop.invoice i LEFT JOIN shop.customer c ON c.number = i.customer_no
+        LEFT JOIN shop.coupon p ON p.code = i.code
+      """;
+
+  @Test
+  void documentsEqualSqlThroughChangesARestartAndARepair() throws Exception {
+    TestCluster.with(
+        "join-keys", 4, config -> config.withNodes(1, 1, 1).withReplayers(1), this::run);
+  }
+
+  private void run(TestCluster cluster) throws Exception {
+    Files.writeString(
+        cluster.directory().resolve("secrets").resolve("shop"), EmbeddedMariaDb.CAPTURE_PASSWORD);
+    try (var database = EmbeddedMariaDb.start(cluster.directory().resolve("mariadb"));
+        ByssusClient client = cluster.client().build()) {
+      database.execute(
+          "CREATE DATABASE shop CHARACTER SET utf8mb4",
+          "USE shop",
+          "CREATE TABLE customer (id INT PRIMARY KEY, number INT UNIQUE, name TEXT)",
+          "CREATE TABLE coupon (code VARCHAR(20) PRIMARY KEY, percent INT)",
+          "CREATE TABLE invoice (id BINARY(16) PRIMARY KEY, customer_no INT, code VARCHAR(20),"
+              + " FOREIGN KEY (customer_no) REFERENCES customer (number))",
+          "CREATE TABLE item (invoice_id BINARY(16), n INT, PRIMARY KEY (invoice_id, n))",
+          "INSERT INTO customer VALUES (1, 2, 'Ada'), (2, 1, 'Bob')",
+          "INSERT INTO coupon VALUES ('Été', 10)",
+          "INSERT INTO invoice VALUES (X'01', 1, 'ETE '), (UNHEX(MD5('a')), 2, 'winter')",
+          "INSERT INTO item SELECT UNHEX(MD5('a')), seq FROM seq_1_to_10500",
+          "INSERT INTO item SELECT X'01', seq FROM seq_1_to_3");
+      client
+          .definitions()
+          .apply(DEFINITIONS.formatted(database.port(), EmbeddedMariaDb.CAPTURE_USER));
+      awaitEqual(client, database);
+
+      String replayer = cluster.processes().nodes(NodeRole.REPLAYER).get(0);
+      cluster.processes().process(replayer).stop(Duration.ofMinutes(1));
+      database.execute(
+          "USE shop",
+          "SET foreign_key_checks = 0",
+          "UPDATE customer SET number = 3 WHERE id = 1",
+          "UPDATE customer SET number = 2 WHERE id = 2",
+          "UPDATE coupon SET code = 'WINTER'",
+          "INSERT INTO invoice VALUES (X'ff00', 3, 'Wínter')",
+          "INSERT INTO item VALUES (X'ff00', 5), (X'01', 4)");
+      cluster.processes().start(replayer);
+      awaitEqual(client, database);
+
+      database.execute("SET sql_log_bin = 0", "DELETE FROM shop.item WHERE n IN (2, 5)");
+      long repair =
+          client.operations().start("verify", "Sink", "mirror", Map.of("repair", "true")).id();
+      client.operations().await(repair, now -> {});
+      awaitEqual(client, database);
+      assertEquals(
+          List.of(),
+          ViewsRun.serving(client, "invoices").parts().stream()
+              .flatMap(part -> part.warnings().stream())
+              .toList());
+    }
+  }
+
+  private static void awaitEqual(ByssusClient client, EmbeddedMariaDb database) throws Exception {
+    Map<String, JsonNode> expected = new TreeMap<>();
+    try (Connection connection = database.connect();
+        Statement statement = connection.createStatement();
+        ResultSet rows = statement.executeQuery(SQL)) {
+      while (rows.next()) {
+        expected.put(rows.getString(1), new JsonMapper().readTree(rows.getString(2)));
+      }
+    }
+    Awaitility.await()
+        .atMost(Duration.ofMinutes(2))
+        .pollInterval(Duration.ofMillis(500))
+        .ignoreExceptions()
+        .untilAsserted(() -> assertEquals(expected, ViewsRun.documents(client, "invoices")));
+  }
+}

@@ -1,0 +1,38 @@
+package io.byssus.views.run;
+
+import io.byssus.client.Condition;
+import io.byssus.client.Key;
+import io.byssus.client.Namespace;
+import io.byssus.client.WriteOptions;
+import io.byssus.definitions.family.ReplayerContext;
+import io.byssus.tables.ViewNames;
+import io.byssus.views.pipeline.ViewLayout;
+import java.util.Optional;
+
+/** Keeps the {@link ViewLayout} of a generation among its mirrored rows. */
+final class LayoutStore {
+  /** No row or reference has this key. */
+  private static final Key KEY = Key.of("layout", "joins");
+
+  private final Namespace rows;
+
+  /** Requires the namespace of the mirrored rows. */
+  LayoutStore(ReplayerContext context, ViewNames names) {
+    this.rows = context.client().namespace(names.rowNamespace());
+  }
+
+  /**
+   * The stored layout; empty if the generation has not begun, or was begun by a release of format
+   * 2.
+   */
+  Optional<ViewLayout> read() {
+    return rows.get(KEY, StoredRows.LINEARIZABLE).map(found -> ViewLayout.fromJson(found.value()));
+  }
+
+  /** Stores a layout, unless another replayer has stored one. */
+  void propose(ViewLayout layout) {
+    WriteOptions ifAbsent =
+        WriteOptions.defaults().withVersion(1).withCondition(Condition.absent());
+    rows.put(KEY, layout.toJson(), ifAbsent);
+  }
+}

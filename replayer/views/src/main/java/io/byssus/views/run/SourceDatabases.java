@@ -1,0 +1,44 @@
+package io.byssus.views.run;
+
+import io.byssus.client.definitions.GenerationDescription;
+import io.byssus.definitions.DefinitionName;
+import io.byssus.definitions.family.ReplayerContext;
+import io.byssus.definitions.family.RunnableGeneration;
+import io.byssus.definitions.yaml.Definitions;
+import io.byssus.tables.ChangeSourceSpec;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+
+/**
+ * Connects to the databases of a view's change sources.
+ *
+ * @param specs returns the definition of a change source by its name
+ * @param secrets reads a file of the folder for secrets
+ */
+record SourceDatabases(Function<String, ChangeSourceSpec> specs, UnaryOperator<String> secrets) {
+  static SourceDatabases of(RunnableGeneration view, ReplayerContext context) {
+    return new SourceDatabases(
+        source -> {
+          String kind = ChangeSourceSpec.KIND.name();
+          int number = view.inputs().get(new DefinitionName(kind, source));
+          return Definitions.readStored(yaml(context, kind, source, number), ChangeSourceSpec.KIND);
+        },
+        context.secrets());
+  }
+
+  /** The stored text of a generation of a definition. */
+  static String yaml(ReplayerContext context, String kind, String name, int number) {
+    return context.client().definitions().get(kind, name).generations().stream()
+        .filter(generation -> generation.number() == number)
+        .map(GenerationDescription::yaml)
+        .findFirst()
+        .orElseThrow(() -> new IllegalStateException(kind + " " + name + " has changed meanwhile"));
+  }
+
+  /** Opens a connection, which the caller closes. */
+  Connection connect(ChangeSourceSpec source) throws SQLException {
+    return source.database().connect(secrets);
+  }
+}

@@ -1,0 +1,106 @@
+package io.byssus.views.run;
+
+import io.byssus.definitions.yaml.Definitions;
+import io.byssus.views.pipeline.JoinKey;
+import io.byssus.views.pipeline.ViewLayout;
+import io.byssus.views.run.TableCatalog.Table;
+import io.byssus.views.spec.ViewJoin;
+import io.byssus.views.spec.ViewSpec;
+import io.byssus.views.spec.ViewTable;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** The current definitions of a view's tables, and the layout that follows from them. */
+record ViewCatalog(ViewSpec spec, Map<ViewTable, Table> tables) {
+  /** The first format whose replayers read a stored layout. */
+  static final int FORMAT_OF_LAYOUTS = 3;
+
+  private record Resolved(
+      ViewJoin join, JoinResolver resolver, Optional<JoinKey> key, List<String> problems) {}
+
+  /**
+   * Reads the definitions from the databases.
+   *
+   * @throws SQLException if a database does not answer
+   */
+  static ViewCatalog read(ViewSpec spec, SourceDatabases databases) throws SQLException {
+    Map<ViewTable, Table> tables = new HashMap<>();
+    var bySource = spec.tables().distinct().collect(Collectors.groupingBy(ViewTable::source));
+    for (var own : bySource.entrySet()) {
+      var source = databases.specs().apply(own.getKey());
+      try (Connection connection = databases.connect(source)) {
+        var catalog = new TableCatalog(connection, source);
+        for (ViewTable table : own.getValue()) {
+          tables.put(table, catalog.table(table.name()));
+        }
+      }
+    }
+    return new ViewCatalog(spec, tables);
+  }
+
+  /**
+   * Checks the view and returns the layout for a new generation.
+   *
+   * @param yaml the definition that {@link #spec} was read from
+   * @param format the cluster's format
+   * @throws io.byssus.runtime.config.ConfigException with all problems, each with its line
+   * @throws IllegalStateException if a join needs a higher format
+   */
+  ViewLayout layout(String yaml, int format) {
+    Definitions.readStored(yaml, ViewSpec.checked(new CatalogCheck(tables)));
+    List<Resolved> joins = resolve();
+    if (format >= FORMAT_OF_LAYOUTS) {
+      return new ViewLayout(joins.stream().map(join -> join.key.orElseThrow()).toList(), true);
+    }
+    for (Resolved each : joins) {
+      if (!each.resolver.hasPlainForm(each.key.orElseThrow())) {
+        throw new IllegalStateException(
+            "join %s on %s needs cluster format %d; run byssus admin finish-upgrade"
+                .formatted(each.join.name(), each.key.get(), FORMAT_OF_LAYOUTS));
+      }
+    }
+    return ViewLayout.plain(spec);
+  }
+
+  /** Names the joins that a generation with this layout does not perform as the database does. */
+  List<String> warnings(ViewLayout layout) {
+    List<String> warnings = new ArrayList<>();
+    List<Resolved> joins = resolve();
+    for (int i = 0; i < joins.size(); i++) {
+      Resolved each = joins.get(i);
+      String name = "join " + each.join.name();
+      JoinKey used = layout.joins().get(i);
+      each.problems.forEach(problem -> warnings.add(name + " may be wrong: " + problem));
+      if (each.key.isPresent() && !each.key.get().equals(used)) {
+        warnings.add(
+            "%s may be wrong: it matches %s, but the database matches %s; add or remove its"
+                    .formatted(name, used, each.key.get())
+                + " references and apply the view, which rebuilds it");
+      }
+      each.resolver.ambiguity().ifPresent(warnings::add);
+    }
+    return warnings;
+  }
+
+  /** In the order of {@link ViewSpec#allJoins}. */
+  private List<Resolved> resolve() {
+    List<Resolved> resolved = new ArrayList<>();
+    resolve(spec.root(), spec.joins(), resolved);
+    return resolved;
+  }
+
+  private void resolve(ViewTable above, List<ViewJoin> joins, List<Resolved> resolved) {
+    for (ViewJoin join : joins) {
+      List<String> problems = new ArrayList<>();
+      var resolver = new JoinResolver(tables, join, above, (key, text) -> problems.add(text));
+      resolved.add(new Resolved(join, resolver, resolver.resolve(), problems));
+      resolve(join.table(), join.joins(), resolved);
+    }
+  }
+}

@@ -1,0 +1,123 @@
+package io.byssus.views.run;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.fail;
+
+import io.byssus.definitions.yaml.Definitions;
+import io.byssus.sinks.RowChange;
+import io.byssus.sinks.RowChanges;
+import io.byssus.sinks.Sweep;
+import io.byssus.sinks.TablePartition;
+import io.byssus.tables.RowKey;
+import io.byssus.tables.TableName;
+import io.byssus.views.pipeline.Affected;
+import io.byssus.views.pipeline.DocumentBuilder;
+import io.byssus.views.pipeline.DocumentTemplate;
+import io.byssus.views.pipeline.PageFollower;
+import io.byssus.views.pipeline.RowIndexer;
+import io.byssus.views.pipeline.RowWeigher;
+import io.byssus.views.pipeline.ViewLayout;
+import io.byssus.views.pipeline.ViewPlan;
+import io.byssus.views.spec.ViewSpec;
+import java.nio.charset.StandardCharsets;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * A view of a real database, in the calling thread. Only Kafka and the store are replaced. A
+ * document changes only if the view has notified it.
+ */
+final class LocalView implements AutoCloseable {
+  private static final int PAGE_SIZE = 3;
+
+  final MemoryRows store = new MemoryRows();
+  private final Map<TableName, Integer> numbers = new HashMap<>();
+  private final Set<RowKey> notified = new LinkedHashSet<>();
+  private final List<CompletableFuture<Void>> walks = new ArrayList<>();
+  private final Map<RowKey, String> served = new HashMap<>();
+  private final PageFollower pages;
+  private final DocumentBuilder builder;
+  private final RowTarget target;
+  private final ServerWeights weights;
+
+  LocalView(SourceDatabases databases, String yaml) throws SQLException {
+    ViewSpec spec = Definitions.readStored(yaml, ViewSpec.KIND);
+    ViewLayout layout =
+        ViewCatalog.read(spec, databases).layout(yaml, ViewCatalog.FORMAT_OF_LAYOUTS);
+    var plan = new ViewPlan(spec, ViewLayout.fromJson(layout.toJson()));
+    plan.tables().forEach(table -> numbers.put(table.name(), numbers.size()));
+    pages = new PageFollower(plan, store, this::take, PAGE_SIZE);
+    builder =
+        new DocumentBuilder(plan, store, new DocumentTemplate(spec.document(), Optional.empty()));
+    weights = new ServerWeights(databases);
+    var indexer = new RowIndexer(plan, store, this::take, PAGE_SIZE);
+    target =
+        new RowTarget(
+            numbers,
+            changes ->
+                CompletableFuture.runAsync(() -> indexer.index(List.of(changes)), Runnable::run),
+            new RowWeigher(plan, weights::digests),
+            RowTarget.OldRows.of(plan, store, (table, sweep, reader) -> fail("scanned all rows")),
+            Runnable::run,
+            false);
+  }
+
+  private void take(Affected affected) {
+    notified.addAll(affected.documents());
+    affected.pages().forEach(page -> walks.add(pages.add(page)));
+  }
+
+  private static TablePartition partition(String table) {
+    return new TablePartition(new TableName("shop", table), 0, 1, true, true);
+  }
+
+  boolean reads(String table) {
+    return numbers.containsKey(partition(table).table());
+  }
+
+  /** Indexes consecutive changes of a table as one batch. */
+  void write(String table, List<RowChange> changes) {
+    Map<RowKey, RowChange> latest = new LinkedHashMap<>();
+    List<RowChange> earlier = new ArrayList<>();
+    changes.forEach(
+        each -> Optional.ofNullable(latest.put(each.key(), each)).ifPresent(earlier::add));
+    var batch = new RowChanges(List.copyOf(latest.values()), earlier);
+    assertEquals(List.of(), target.write(partition(table), batch).join());
+  }
+
+  /** Ends a snapshot of some partition keys. */
+  void sweep(String table, Sweep sweep) {
+    target.sweep(partition(table), sweep).join();
+  }
+
+  /** Computes the notified documents, and returns all. */
+  Map<RowKey, String> documents() {
+    while (!walks.stream().allMatch(CompletableFuture::isDone)) {
+      pages.step();
+    }
+    walks.clear();
+    builder
+        .build(notified)
+        .forEach(
+            (id, json) ->
+                served.compute(
+                    id,
+                    (key, old) ->
+                        json.map(text -> new String(text, StandardCharsets.UTF_8)).orElse(null)));
+    notified.clear();
+    return Map.copyOf(served);
+  }
+
+  @Override
+  public void close() {
+    weights.close();
+  }
+}
