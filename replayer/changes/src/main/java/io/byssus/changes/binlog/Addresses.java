@@ -1,20 +1,19 @@
 package io.byssus.changes.binlog;
 
-import com.google.common.net.InetAddresses;
 import io.debezium.relational.Column;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.StringJoiner;
 
 /**
- * INET4 and INET6 columns, which Debezium does not know: {@link TableStatements} declares them as
- * texts with a character set of this name.
+ * INET4 and INET6 columns, which Debezium lacks. They are declared as text with a character set of
+ * this name. The binlog omits the trailing zero bytes of an address.
  */
 final class Addresses {
   static final String INET4 = "inet4";
   static final String INET6 = "inet6";
 
-  private static final int MAPPED_ZEROS = 10;
+  private static final int GROUPS = 8;
 
   private Addresses() {}
 
@@ -22,27 +21,41 @@ final class Addresses {
     return INET4.equals(column.charsetName()) || INET6.equals(column.charsetName());
   }
 
-  /** The text of a value: the server's, or the bytes from the binlog, without the last zeros. */
-  static String text(Column column, Object value) {
-    if (!(value instanceof byte[] stored)) {
-      return value.toString();
+  static String inet4(byte[] stored) {
+    var text = new StringJoiner(".");
+    for (byte part : Arrays.copyOf(stored, 4)) {
+      text.add(String.valueOf(part & 0xFF));
     }
-    byte[] address = Arrays.copyOf(stored, INET4.equals(column.charsetName()) ? 4 : 16);
-    try {
-      String text = InetAddresses.toAddrString(InetAddress.getByAddress(address));
-      // Java makes an IPv4 address of those that are mapped into IPv6.
-      return address.length == 16 && isMapped(address) ? "::ffff:" + text : text;
-    } catch (UnknownHostException e) {
-      throw new IllegalStateException("4 or 16 bytes are an address", e);
-    }
+    return text.toString();
   }
 
-  private static boolean isMapped(byte[] address) {
-    for (int i = 0; i < MAPPED_ZEROS; i++) {
-      if (address[i] != 0) {
-        return false;
+  /** MariaDB's spelling, which unlike RFC 5952 also abbreviates a single zero group. */
+  static String inet6(byte[] stored) {
+    byte[] address = Arrays.copyOf(stored, 2 * GROUPS);
+    char[] groups = new char[GROUPS];
+    ByteBuffer.wrap(address).asCharBuffer().get(groups);
+    int gap = 0;
+    int gapLength = 0;
+    for (int i = 0, zeros = 0; i < GROUPS; i++) {
+      zeros = groups[i] == 0 ? zeros + 1 : 0;
+      if (zeros > gapLength) {
+        gap = i + 1 - zeros;
+        gapLength = zeros;
       }
     }
-    return address[MAPPED_ZEROS] == -1 && address[MAPPED_ZEROS + 1] == -1;
+    if (gap == 0 && (gapLength == 6 || (gapLength == 5 && groups[5] == 0xFFFF))) {
+      return (gapLength == 6 ? "::" : "::ffff:") + inet4(Arrays.copyOfRange(address, 12, 16));
+    }
+    return gapLength == 0
+        ? hex(groups, 0, GROUPS)
+        : hex(groups, 0, gap) + "::" + hex(groups, gap + gapLength, GROUPS);
+  }
+
+  private static String hex(char[] groups, int from, int to) {
+    var text = new StringJoiner(":");
+    for (int i = from; i < to; i++) {
+      text.add(Integer.toHexString(groups[i]));
+    }
+    return text.toString();
   }
 }

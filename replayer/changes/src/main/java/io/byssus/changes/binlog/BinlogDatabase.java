@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.apache.kafka.connect.errors.ConnectException;
 
@@ -131,7 +132,14 @@ public final class BinlogDatabase implements Database {
 
   @Override
   public TableReader reader() {
-    return new BinlogTableReader(config);
+    return new ServerTextReader(this::connect, columns("column.exclude.list"), columns(MASKED));
+  }
+
+  /** Tests a qualified column name against a setting with regular expressions between commas. */
+  private Predicate<String> columns(String setting) {
+    return Pattern.compile(
+            config.getOrDefault(setting, "").replace(',', '|'), Pattern.CASE_INSENSITIVE)
+        .asMatchPredicate();
   }
 
   /** Classifies a driver's exception. */
@@ -174,7 +182,7 @@ public final class BinlogDatabase implements Database {
     return config.get("database.hostname") + ":" + config.get("database.port");
   }
 
-  private Connection connect() throws SQLException {
+  Connection connect() throws SQLException {
     Map<String, String> driver =
         new HashMap<>(Configuration.from(config).subset(DRIVER, true).asMap());
     driver.put("user", config.get("database.user"));

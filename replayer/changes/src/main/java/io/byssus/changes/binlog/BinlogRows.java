@@ -3,6 +3,7 @@ package io.byssus.changes.binlog;
 import com.github.shyiko.mysql.binlog.event.EventType;
 import com.github.shyiko.mysql.binlog.event.RotateEventData;
 import com.github.shyiko.mysql.binlog.event.TableMapEventData;
+import com.github.shyiko.mysql.binlog.event.deserialization.ColumnType;
 import com.github.shyiko.mysql.binlog.event.deserialization.EventDeserializer;
 import com.github.shyiko.mysql.binlog.event.deserialization.RotateEventDataDeserializer;
 import com.github.shyiko.mysql.binlog.event.deserialization.TableMapEventDataDeserializer;
@@ -11,13 +12,11 @@ import io.debezium.config.CommonConnectorConfig.EventProcessingFailureHandlingMo
 import io.debezium.connector.binlog.event.RowDeserializers;
 import java.io.IOException;
 import java.io.Serializable;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 
-/**
- * Reads rows from the binlog as Debezium does, except for dates: a text keeps those that the
- * calendar does not have, such as 0000-00-00.
- */
+/** Reads rows from the binlog as Debezium does, except for dates and times; see {@link Times}. */
 final class BinlogRows {
   private static final EventProcessingFailureHandlingMode FAIL =
       EventProcessingFailureHandlingMode.FAIL;
@@ -60,55 +59,20 @@ final class BinlogRows {
     return events;
   }
 
-  private static String date(ByteArrayInputStream in) throws IOException {
-    int value = in.readInteger(3);
-    return String.format("%04d-%02d-%02d", value >> 9, (value >> 5) & 15, value & 31);
-  }
-
-  /** Before MariaDB 10.1, and with mysql56_temporal_format=OFF, without a fraction. */
-  private static String dateTime(ByteArrayInputStream in) throws IOException {
-    long value = in.readLong(8);
-    return dateTime(
-        (int) (value / 10_000_000_000L),
-        (int) (value / 100_000_000 % 100),
-        (int) (value / 1_000_000 % 100),
-        (int) (value / 10_000 % 100),
-        (int) (value / 100 % 100),
-        (int) (value % 100),
-        0);
-  }
-
-  /** A sign, 17 bits for year × 13 + month, then 5, 5, 6 and 6 bits; after it the fraction. */
-  private static String dateTime(int digits, ByteArrayInputStream in) throws IOException {
-    long value = bigEndian(in, 5);
-    int months = (int) (value >> 22) & 0x1FFFF;
-    int bytes = (digits + 1) / 2;
-    long fraction = bigEndian(in, bytes);
-    for (int i = bytes; i < 3; i++) {
-      fraction *= 100;
-    }
-    return dateTime(
-        months / 13,
-        months % 13,
-        (int) (value >> 17) & 31,
-        (int) (value >> 12) & 31,
-        (int) (value >> 6) & 63,
-        (int) value & 63,
-        fraction);
-  }
-
-  private static String dateTime(
-      int year, int month, int day, int hour, int minute, int second, long micros) {
-    return String.format(
-        "%04d-%02d-%02d %02d:%02d:%02d.%06d", year, month, day, hour, minute, second, micros);
-  }
-
-  private static long bigEndian(ByteArrayInputStream in, int bytes) throws IOException {
-    long value = 0;
-    for (int i = 0; i < bytes; i++) {
-      value = value << 8 | in.read();
-    }
-    return value;
+  /** Reads a cell if it holds a date or a time; otherwise reads nothing and returns null. */
+  private static Serializable time(ColumnType type, int digits, ByteArrayInputStream in)
+      throws IOException {
+    return switch (type) {
+      case DATE -> Times.readDate(in);
+      case TIME -> Times.readOldTime(in);
+      case TIME_V2 -> Times.readTime(digits, in);
+      case DATETIME -> Times.readOldDateTime(in);
+      case DATETIME_V2 -> Times.readDateTime(digits, in);
+      case TIMESTAMP -> Instant.ofEpochSecond(in.readLong(4));
+      case TIMESTAMP_V2 -> Times.readTimestamp(digits, in);
+      case YEAR -> Times.readYear(in);
+      default -> null;
+    };
   }
 
   private static final class Writes extends RowDeserializers.WriteRowsDeserializer {
@@ -117,19 +81,10 @@ final class BinlogRows {
     }
 
     @Override
-    protected Serializable deserializeDate(ByteArrayInputStream in) throws IOException {
-      return date(in);
-    }
-
-    @Override
-    protected Serializable deserializeDatetime(ByteArrayInputStream in) throws IOException {
-      return dateTime(in);
-    }
-
-    @Override
-    protected Serializable deserializeDatetimeV2(int digits, ByteArrayInputStream in)
-        throws IOException {
-      return dateTime(digits, in);
+    protected Serializable deserializeCell(
+        ColumnType type, int meta, int length, ByteArrayInputStream in) throws IOException {
+      Serializable time = time(type, meta, in);
+      return time == null ? super.deserializeCell(type, meta, length, in) : time;
     }
   }
 
@@ -139,19 +94,10 @@ final class BinlogRows {
     }
 
     @Override
-    protected Serializable deserializeDate(ByteArrayInputStream in) throws IOException {
-      return date(in);
-    }
-
-    @Override
-    protected Serializable deserializeDatetime(ByteArrayInputStream in) throws IOException {
-      return dateTime(in);
-    }
-
-    @Override
-    protected Serializable deserializeDatetimeV2(int digits, ByteArrayInputStream in)
-        throws IOException {
-      return dateTime(digits, in);
+    protected Serializable deserializeCell(
+        ColumnType type, int meta, int length, ByteArrayInputStream in) throws IOException {
+      Serializable time = time(type, meta, in);
+      return time == null ? super.deserializeCell(type, meta, length, in) : time;
     }
   }
 
@@ -161,19 +107,10 @@ final class BinlogRows {
     }
 
     @Override
-    protected Serializable deserializeDate(ByteArrayInputStream in) throws IOException {
-      return date(in);
-    }
-
-    @Override
-    protected Serializable deserializeDatetime(ByteArrayInputStream in) throws IOException {
-      return dateTime(in);
-    }
-
-    @Override
-    protected Serializable deserializeDatetimeV2(int digits, ByteArrayInputStream in)
-        throws IOException {
-      return dateTime(digits, in);
+    protected Serializable deserializeCell(
+        ColumnType type, int meta, int length, ByteArrayInputStream in) throws IOException {
+      Serializable time = time(type, meta, in);
+      return time == null ? super.deserializeCell(type, meta, length, in) : time;
     }
   }
 }

@@ -127,7 +127,8 @@ final class BinlogTask extends BinlogSourceTask<MariaDbPartition, MariaDbOffsetC
     @SuppressWarnings("unchecked")
     TopicNamingStrategy<TableId> topics =
         config.getTopicNamingStrategy(BinlogConnectorConfig.TOPIC_NAMING_STRATEGY);
-    var values = new ExactValues(config);
+    var values =
+        new ExactValues(config, new CharacterSets(new BinlogDatabase(settings.asMap())::connect));
     schema =
         new ExactSchema(
             config,

@@ -13,7 +13,6 @@ import io.debezium.relational.Table;
 import io.debezium.spi.schema.DataCollectionId;
 import java.sql.SQLException;
 import java.util.List;
-import java.util.Locale;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -43,16 +42,14 @@ final class ExactConnection extends MariaDbConnection {
   }
 
   /**
-   * How a column is selected: the server writes a FLOAT with six digits, and a DOUBLE with all.
+   * The expression with which a snapshot reads a column.
    *
    * @param quoted the column's name in backquotes
    */
   static String selected(Table table, String quoted) {
     String name = quoted.substring(1, quoted.length() - 1).replace("``", "`");
     Column column = table.columnWithName(name);
-    return column != null && column.typeName().toUpperCase(Locale.ROOT).startsWith("FLOAT")
-        ? "CAST(" + quoted + " AS DOUBLE) AS " + quoted
-        : quoted;
+    return column == null ? quoted : ValueType.of(column).selected(quoted);
   }
 
   /** Selects these columns of every row. */

@@ -6,14 +6,11 @@ import io.debezium.relational.Column;
 import io.debezium.relational.Table;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.time.LocalDateTime;
-import java.time.ZoneOffset;
-import java.util.Calendar;
-import java.util.TimeZone;
 
-/** Reads the columns of a table: dates and times as the texts that the server sends. */
+/** Reads the columns that {@link ValueType#selected} selects, as the server's text or bytes. */
 final class ExactFieldReader extends MariaDbFieldReader {
-  private final Calendar utc = Calendar.getInstance(TimeZone.getTimeZone("UTC"));
+  private Table table;
+  private ValueType[] types;
 
   ExactFieldReader(MariaDbConnectorConfig config) {
     super(config);
@@ -22,16 +19,16 @@ final class ExactFieldReader extends MariaDbFieldReader {
   @Override
   public Object readField(ResultSet row, int index, Column column, Table table)
       throws SQLException {
-    if (!Times.isTime(column)) {
-      return Addresses.isAddress(column)
-          ? row.getString(index)
-          : super.readField(row, index, column, table);
+    return type(table, column).isReadAsBytes() ? row.getBytes(index) : row.getString(index);
+  }
+
+  /** Called for every value, so the types of the current table are cached. */
+  @SuppressWarnings("ReferenceEquality")
+  private ValueType type(Table of, Column column) {
+    if (table != of) {
+      types = of.columns().stream().map(ValueType::of).toArray(ValueType[]::new);
+      table = of;
     }
-    String text = row.getString(index);
-    if (text == null || !Times.hasDateAndTime(column) || !Times.isInCalendar(text)) {
-      return text;
-    }
-    // The driver's text went through this process' time zone, which may lack an hour each spring.
-    return LocalDateTime.ofInstant(row.getTimestamp(index, utc).toInstant(), ZoneOffset.UTC);
+    return types[column.position() - 1];
   }
 }

@@ -4,21 +4,30 @@ import io.debezium.connector.mariadb.MariaDbConnectorConfig;
 import io.debezium.connector.mariadb.jdbc.MariaDbValueConverters;
 import io.debezium.relational.Column;
 import io.debezium.relational.ValueConverter;
+import java.math.BigDecimal;
 import java.nio.ByteBuffer;
-import java.sql.Types;
 import java.util.Arrays;
-import java.util.List;
+import java.util.BitSet;
 import java.util.Locale;
 import java.util.UUID;
 import java.util.function.Function;
 import org.apache.kafka.connect.data.Field;
 import org.apache.kafka.connect.data.SchemaBuilder;
 
-/** What column values become: texts where Debezium's own way loses something. */
+/**
+ * Converts column values to the forms in ops/docs/capture.md: a number, a string or bytes. The
+ * input is a cell from {@link BinlogRows}, or the server's text or bytes from {@link
+ * ExactFieldReader}. None of Debezium's own conversions is used.
+ */
 final class ExactValues extends MariaDbValueConverters {
   private static final int UUID_BYTES = 16;
 
-  ExactValues(MariaDbConnectorConfig config) {
+  /** Added to every SMALLINT by a test, to show that verification detects a wrong decoder. */
+  private final long plantedError = Long.getLong("byssus.test.smallint-error", 0);
+
+  private final CharacterSets characterSets;
+
+  ExactValues(MariaDbConnectorConfig config, CharacterSets characterSets) {
     super(
         config.getDecimalMode(),
         config.getTemporalPrecisionMode(),
@@ -27,46 +36,108 @@ final class ExactValues extends MariaDbValueConverters {
         time -> time,
         config.getEventConvertingFailureHandlingMode(),
         config.getServiceRegistry());
+    this.characterSets = characterSets;
   }
 
   @Override
   public SchemaBuilder schemaBuilder(Column column) {
-    return Times.isTime(column) || Addresses.isAddress(column)
-        ? SchemaBuilder.string()
-        : super.schemaBuilder(column);
+    return switch (ValueType.of(column)) {
+      case TINYINT, SMALLINT, MEDIUMINT, INT, YEAR -> SchemaBuilder.int64().optional();
+      case FLOAT -> SchemaBuilder.float32().optional();
+      case DOUBLE -> SchemaBuilder.float64().optional();
+      case BIT, BINARY, BYTES -> SchemaBuilder.bytes().optional();
+      default -> SchemaBuilder.string().optional();
+    };
   }
 
   @Override
   public ValueConverter converter(Column column, Field field) {
-    if (Times.isTime(column)) {
-      return text(value -> Times.text(column, value));
+    if (field.index() < 0) {
+      // Debezium is converting the column's default, which must never replace a NULL.
+      return value -> null;
     }
-    if (Addresses.isAddress(column)) {
-      return text(value -> Addresses.text(column, value));
-    }
-    if (column.typeName().toUpperCase(Locale.ROOT).equals("UUID")) {
-      return text(value -> value instanceof byte[] stored ? uuid(stored) : value.toString());
-    }
-    ValueConverter usual = super.converter(column, field);
-    // It turns the bytes of a BIT around where they are, and a key's are converted twice.
-    return column.jdbcType() == Types.BIT
-        ? value -> usual.convert(value instanceof byte[] bytes ? bytes.clone() : value)
-        : usual;
+    Function<Object, Object> convert = conversion(column);
+    return value -> value == null ? null : convert.apply(value);
   }
 
-  private static ValueConverter text(Function<Object, String> text) {
-    return value -> value == null ? null : text.apply(value);
+  private Function<Object, Object> conversion(Column column) {
+    String declared = column.typeName().toUpperCase(Locale.ROOT);
+    boolean unsigned = declared.contains("UNSIGNED") || declared.contains("ZEROFILL");
+    ValueType type = ValueType.of(column);
+    return switch (type) {
+      case TINYINT -> value -> integer(value, 8, unsigned);
+      case SMALLINT -> value -> integer(value, 16, unsigned) + plantedError;
+      case MEDIUMINT -> value -> integer(value, 24, unsigned);
+      case INT -> value -> integer(value, 32, unsigned);
+      case BIGINT -> value -> bigint(value, unsigned);
+      case YEAR -> value -> integer(value, 16, true) % (column.length() == 2 ? 100 : 10_000);
+      case DECIMAL -> ExactValues::decimal;
+      // Adding zero turns -0.0 into 0.0, as the server's text does.
+      case FLOAT -> value -> (float) floating(value) + 0f;
+      case DOUBLE -> value -> floating(value) + 0d;
+      case BIT -> value -> bits(value, column.length());
+      case DATE, TIME, DATETIME, TIMESTAMP -> value -> Times.text(type, value);
+      // The binlog omits the trailing zero bytes of fixed-length values.
+      case BINARY -> value -> padded((byte[]) value, column.length() < 0 ? 1 : column.length());
+      case BYTES -> value -> (byte[]) value;
+      case UUID -> value -> value instanceof byte[] stored ? uuid(stored) : value;
+      case INET4 -> value -> value instanceof byte[] stored ? Addresses.inet4(stored) : value;
+      case INET6 -> value -> value instanceof byte[] stored ? Addresses.inet6(stored) : value;
+      case GEOMETRY -> value -> WellKnownText.of((byte[]) value);
+      case ENUM, SET -> {
+        Options options = Options.of(column);
+        yield value -> value instanceof Number stored ? options.text(stored.longValue()) : value;
+      }
+      case TEXT -> {
+        Function<byte[], String> decoder =
+            characterSets.decoder(declared.equals("JSON") ? "utf8mb4" : column.charsetName());
+        yield value -> value instanceof byte[] stored ? decoder.apply(stored) : value;
+      }
+    };
   }
 
-  /** The binlog leaves out the last zeros. */
+  /** The binlog's integers are read as signed. */
+  private static long integer(Object value, int bits, boolean unsigned) {
+    if (value instanceof String text) {
+      return Long.parseLong(text);
+    }
+    long number = ((Number) value).longValue();
+    return unsigned ? number & ((1L << bits) - 1) : number;
+  }
+
+  private static String bigint(Object value, boolean unsigned) {
+    if (value instanceof Long number) {
+      return unsigned ? Long.toUnsignedString(number) : number.toString();
+    }
+    return decimal(value);
+  }
+
+  private static String decimal(Object value) {
+    // Parsing removes the zeros of ZEROFILL.
+    return (value instanceof String text ? new BigDecimal(text) : (BigDecimal) value)
+        .toPlainString();
+  }
+
+  private static double floating(Object value) {
+    return value instanceof String text ? Double.parseDouble(text) : ((Number) value).doubleValue();
+  }
+
+  /** Big-endian, as the server sends them. */
+  private static byte[] bits(Object value, int length) {
+    if (!(value instanceof BitSet bits)) {
+      return (byte[]) value;
+    }
+    byte[] bytes = new byte[(length + 7) / 8];
+    bits.stream().forEach(bit -> bytes[bytes.length - 1 - bit / 8] |= (byte) (1 << (bit % 8)));
+    return bytes;
+  }
+
+  private static byte[] padded(byte[] stored, int length) {
+    return stored.length < length ? Arrays.copyOf(stored, length) : stored;
+  }
+
   private static String uuid(byte[] stored) {
-    ByteBuffer bytes = ByteBuffer.wrap(Arrays.copyOf(stored, UUID_BYTES));
+    ByteBuffer bytes = ByteBuffer.wrap(padded(stored, UUID_BYTES));
     return new UUID(bytes.getLong(), bytes.getLong()).toString();
-  }
-
-  /** Debezium marks commas within an option, for lists that nobody reads here. */
-  @Override
-  protected List<String> extractEnumAndSetOptions(Column column) {
-    return super.extractEnumAndSetOptions(column).stream().map(o -> o.replace("\\,", ",")).toList();
   }
 }

@@ -1,6 +1,5 @@
 package io.byssus.changes.binlog;
 
-import io.debezium.connector.mariadb.antlr.MariaDbAntlrDdlParser;
 import io.debezium.relational.Column;
 import io.debezium.relational.Table;
 import java.math.BigDecimal;
@@ -21,18 +20,38 @@ import java.util.StringJoiner;
  * @param arguments of its question marks
  */
 record KeyCondition(String sql, List<Object> arguments) {
+  /**
+   * A column of a key.
+   *
+   * @param type begins with the name of its type
+   * @param options those of an ENUM or SET
+   */
+  record Part(String name, String type, List<String> options) {
+    private static Part of(Column column) {
+      ValueType type = ValueType.of(column);
+      boolean hasOptions = type == ValueType.ENUM || type == ValueType.SET;
+      return new Part(
+          column.name(), type.name(), hasOptions ? Options.of(column).labels() : List.of());
+    }
+  }
+
   /** Every row. */
   static final KeyCondition ALL = new KeyCondition("", List.of());
 
   /** No row. */
   static final KeyCondition NONE = new KeyCondition(" WHERE FALSE", List.of());
 
+  /** As {@link #of(List, Collection)}, for the key of a table. */
+  static KeyCondition of(Table table, Collection<List<String>> keys) {
+    return of(table.primaryKeyColumns().stream().map(Part::of).toList(), keys);
+  }
+
   /**
    * Some rows. A text that its column cannot hold is no row's.
    *
    * @param keys the texts of the key's columns each; of its first ones, where there are fewer
    */
-  static KeyCondition of(Table table, Collection<List<String>> keys) {
+  static KeyCondition of(List<Part> parts, Collection<List<String>> keys) {
     List<Object> arguments = new ArrayList<>();
     StringJoiner any = new StringJoiner(" OR ", " WHERE ", "");
     for (List<String> key : keys) {
@@ -40,8 +59,8 @@ record KeyCondition(String sql, List<Object> arguments) {
       List<Object> values = new ArrayList<>();
       try {
         for (int i = 0; i < key.size(); i++) {
-          all.add(quoted(column(table, i)) + " = ?");
-          values.add(argument(column(table, i), key.get(i)));
+          all.add(quoted(parts.get(i)) + " = ?");
+          values.add(argument(parts.get(i), key.get(i)));
         }
       } catch (IllegalArgumentException | IndexOutOfBoundsException | ArithmeticException e) {
         continue;
@@ -58,20 +77,20 @@ record KeyCondition(String sql, List<Object> arguments) {
    * @param last the texts of the key behind which they begin; empty: with the first row
    * @param most how many rows
    */
-  static KeyCondition after(Table table, List<String> last, int most) {
+  static KeyCondition after(List<Part> parts, List<String> last, int most) {
     List<Object> arguments = new ArrayList<>();
     // Conditions on whole tuples would not use the key's index.
     StringJoiner any = new StringJoiner(" OR ", " WHERE ", "");
     for (int greater = 0; greater < last.size(); greater++) {
       StringJoiner all = new StringJoiner(" AND ", "(", ")");
       for (int i = 0; i <= greater; i++) {
-        all.add(quoted(column(table, i)) + (i < greater ? " = ?" : " > ?"));
-        arguments.add(argument(column(table, i), last.get(i)));
+        all.add(quoted(parts.get(i)) + (i < greater ? " = ?" : " > ?"));
+        arguments.add(argument(parts.get(i), last.get(i)));
       }
       any.add(all.toString());
     }
     StringJoiner order = new StringJoiner(", ", " ORDER BY ", " LIMIT " + most);
-    table.primaryKeyColumns().forEach(column -> order.add(quoted(column)));
+    parts.forEach(column -> order.add(quoted(column)));
     return new KeyCondition((last.isEmpty() ? "" : any.toString()) + order, arguments);
   }
 
@@ -82,25 +101,20 @@ record KeyCondition(String sql, List<Object> arguments) {
     }
   }
 
-  private static Column column(Table table, int index) {
-    return table.primaryKeyColumns().get(index);
-  }
-
-  private static String quoted(Column column) {
+  private static String quoted(Part column) {
     return "`" + column.name().replace("`", "``") + "`";
   }
 
   /** The value of a column with which the server compares by the column's own order. */
-  private static Object argument(Column column, String text) {
-    String type = column.typeName().toUpperCase(Locale.ROOT).split("[ (]", 2)[0];
+  private static Object argument(Part column, String text) {
+    String type = column.type().toUpperCase(Locale.ROOT).split("[ (]", 2)[0];
     return switch (type) {
-      case "TINYINT", "SMALLINT", "MEDIUMINT", "INT", "INTEGER", "BIGINT", "YEAR" ->
+      case "TINYINT", "SMALLINT", "MEDIUMINT", "INT", "BIGINT", "YEAR", "DECIMAL" ->
           new BigDecimal(text);
-      case "DECIMAL", "NUMERIC", "DEC", "FIXED" -> new BigDecimal(text);
       case "FLOAT" -> (double) Float.parseFloat(text);
-      case "DOUBLE", "REAL" -> Double.parseDouble(text);
+      case "DOUBLE" -> Double.parseDouble(text);
       case "BIT" -> new BigDecimal(new BigInteger(text, 16));
-      case "BINARY", "VARBINARY", "TINYBLOB", "BLOB", "MEDIUMBLOB", "LONGBLOB" ->
+      case "BYTES", "BINARY", "VARBINARY", "TINYBLOB", "BLOB", "MEDIUMBLOB", "LONGBLOB" ->
           HexFormat.of().parseHex(text);
       // Texts would be compared by their letters, while the table orders by the options' numbers.
       case "ENUM" -> BigDecimal.valueOf(option(column, text));
@@ -110,7 +124,7 @@ record KeyCondition(String sql, List<Object> arguments) {
     };
   }
 
-  private static BigDecimal set(Column column, String text) {
+  private static BigDecimal set(Part column, String text) {
     BigInteger bits = BigInteger.ZERO;
     for (String option : text.isEmpty() ? new String[0] : text.split(",")) {
       bits = bits.setBit(option(column, option) - 1);
@@ -118,12 +132,13 @@ record KeyCondition(String sql, List<Object> arguments) {
     return new BigDecimal(bits);
   }
 
-  /** The option's number from 1 on; 0: none, as the empty text of a wrong value. */
-  private static int option(Column column, String text) {
-    return MariaDbAntlrDdlParser.extractEnumAndSetOptions(column.enumValues()).stream()
-            .map(option -> option.replace("\\,", ","))
-            .toList()
-            .indexOf(text)
-        + 1;
+  /** The option's number from 1 on, or 0 for the empty text that an invalid value has. */
+  private static int option(Part column, String text) {
+    int number = column.options().indexOf(text) + 1;
+    if (number == 0 && !text.isEmpty()) {
+      throw new IllegalArgumentException(
+          "the definition of key column " + column.name() + " has no option '" + text + "'");
+    }
+    return number;
   }
 }

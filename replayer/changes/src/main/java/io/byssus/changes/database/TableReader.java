@@ -3,11 +3,14 @@ package io.byssus.changes.database;
 import io.byssus.tables.TableName;
 import java.util.Collection;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import org.apache.kafka.connect.data.Schema;
-import org.apache.kafka.connect.data.Struct;
 
-/** Reads the current rows of one table at a time. A key is the texts of its columns. */
+/**
+ * Reads the current rows of one table at a time, for verification. A key is the texts of its
+ * columns, and a row is the JSON that its mirror must have. Both come from the server's own text,
+ * never from the code that decodes values for a {@link ChangeStream}.
+ */
 public interface TableReader extends AutoCloseable {
   /**
    * Selects a table and reads its current definition.
@@ -16,25 +19,21 @@ public interface TableReader extends AutoCloseable {
    */
   boolean open(TableName table) throws DatabaseException;
 
-  /** The schema of keys. */
-  Schema keySchema();
-
-  /** The schema of changes, which describes the columns. */
-  Schema envelopeSchema();
-
   /** The number of key columns. */
   int keyColumns();
 
   /**
    * Reads up to {@code limit} rows in key order, after {@code last} or, if empty, from the start.
    */
-  void after(List<String> last, int limit, Consumer<Row> rows) throws DatabaseException;
+  void after(List<String> last, int limit, BiConsumer<List<String>, byte[]> rows)
+      throws DatabaseException;
 
   /** Reads the rows that have these keys. */
-  void withKeys(Collection<List<String>> keys, Consumer<Row> rows) throws DatabaseException;
+  void withKeys(Collection<List<String>> keys, BiConsumer<List<String>, byte[]> rows)
+      throws DatabaseException;
 
   /** Reports which of these keys have a row. */
-  void keys(Collection<List<String>> keys, Consumer<Struct> present) throws DatabaseException;
+  void keys(Collection<List<String>> keys, Consumer<List<String>> present) throws DatabaseException;
 
   @Override
   void close();

@@ -18,8 +18,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Reads rows from a change source's database and writes them as the topics have them. For one
- * thread.
+ * Reads rows from a change source's database in the form that their mirrors must have. Not
+ * thread-safe.
  */
 public final class TableRows implements AutoCloseable {
   /**
@@ -31,7 +31,6 @@ public final class TableRows implements AutoCloseable {
   public record Row(RowKey key, ByteString json) {}
 
   private final TableReader reader;
-  private RowFormat format;
 
   private TableRows(TableReader reader) {
     this.reader = reader;
@@ -57,9 +56,7 @@ public final class TableRows implements AutoCloseable {
    * @return false where there is no such table any more, or it has no key
    */
   public boolean open(TableName table) throws DatabaseException {
-    boolean there = reader.open(table);
-    format = there ? new RowFormat(reader.keySchema(), reader.envelopeSchema()) : null;
-    return there;
+    return reader.open(table);
   }
 
   /**
@@ -70,18 +67,22 @@ public final class TableRows implements AutoCloseable {
    * @param rows takes each
    */
   public void after(Optional<RowKey> last, int most, Consumer<Row> rows) throws DatabaseException {
-    reader.after(last.map(this::columns).orElse(List.of()), most, row -> rows.accept(write(row)));
+    reader.after(
+        last.map(this::columns).orElse(List.of()),
+        most,
+        (key, json) -> rows.accept(row(key, json)));
   }
 
   /** Reads those of some rows that are there. */
   public void withKeys(Collection<RowKey> keys, Consumer<Row> rows) throws DatabaseException {
-    reader.withKeys(keys.stream().map(this::columns).toList(), row -> rows.accept(write(row)));
+    reader.withKeys(
+        keys.stream().map(this::columns).toList(), (key, json) -> rows.accept(row(key, json)));
   }
 
   /** Those of some rows that are there. */
   public Set<RowKey> present(Collection<RowKey> keys) throws DatabaseException {
     Set<RowKey> present = new HashSet<>();
-    reader.keys(keys.stream().map(this::columns).toList(), key -> present.add(format.rowKey(key)));
+    reader.keys(keys.stream().map(this::columns).toList(), key -> present.add(RowKey.of(key)));
     return present;
   }
 
@@ -89,9 +90,8 @@ public final class TableRows implements AutoCloseable {
     return key.columns(reader.keyColumns());
   }
 
-  private Row write(io.byssus.changes.database.Row row) {
-    return new Row(
-        format.rowKey(row.key()), UnsafeByteOperations.unsafeWrap(format.row(row.columns())));
+  private static Row row(List<String> key, byte[] json) {
+    return new Row(RowKey.of(key), UnsafeByteOperations.unsafeWrap(json));
   }
 
   @Override

@@ -35,6 +35,7 @@ final class Differences {
   private long compared;
   private long repaired;
   private long unsettled;
+  private boolean repairing;
 
   Differences(TableName table) {
     this.table = table;
@@ -56,6 +57,7 @@ final class Differences {
   /** Rows that differed do no more. */
   void repaired(int rows) {
     repaired += rows;
+    repairing = true;
   }
 
   /** Rows that changed each time they were looked at. */
@@ -99,6 +101,14 @@ final class Differences {
                       + (of.count > of.samples.size()
                           ? " and " + number(of.count - of.samples.size()) + " more"
                           : "")));
+    }
+    if (repairing && left() > 0) {
+      lines.add(
+          table
+              + ": "
+              + number(left())
+              + " still differ from the server's text after a new snapshot; compare one with"
+              + " 'byssus kv get' and report its column types as a fault of capture");
     }
     if (unsettled > 0) {
       lines.add(table + ": " + number(unsettled) + " changed all the time, and were not judged");

@@ -2,6 +2,7 @@ package io.byssus.changes.source;
 
 import io.byssus.mariadb.DatabaseServer;
 import io.byssus.mariadb.EmbeddedMariaDb;
+import io.byssus.proto.definitions.v1.PartStatus;
 import io.byssus.runtime.config.HostPort;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.tables.ChangeSourceSpec;
@@ -82,6 +83,12 @@ public final class Capture implements AutoCloseable {
         3);
   }
 
+  /** The reader with which a verification reads the tables of a spec. */
+  public static TableRows rows(ChangeSourceSpec spec) {
+    var kafka = new KafkaClients(Servers.kafka().bootstrapServers());
+    return TableRows.of("test", "rows", spec, EmbeddedMariaDb.CAPTURE_PASSWORD, kafka);
+  }
+
   private Capture(String name, ChangeSourceSpec spec) {
     String kafka = Servers.kafka().bootstrapServers();
     config = new HashMap<>(ChangeSourceConfig.of("test", name, 1, spec, new KafkaClients(kafka)));
@@ -96,7 +103,8 @@ public final class Capture implements AutoCloseable {
             new ByteArraySerializer());
   }
 
-  Map<String, String> config() {
+  /** The configuration of the next task; may be changed. */
+  public Map<String, String> config() {
     return config;
   }
 
@@ -132,6 +140,11 @@ public final class Capture implements AutoCloseable {
   /** The file of the binlog from which a successor would go on. */
   String file() {
     return (String) positions.get(Map.of("server", config.get("topic.prefix"))).get("file");
+  }
+
+  /** The status of the running task, as {@code byssus describe} shows it. */
+  public List<PartStatus> parts() {
+    return CaptureStatus.of(config.get(ChangeSourceConfig.TOPICS)).orElseThrow().parts();
   }
 
   /** One poll. */

@@ -128,7 +128,7 @@ class ColumnTypesTest {
       }
       assertEquals("", String.join("\n", problems));
       Map<String, String> read = new TreeMap<>();
-      try (TableRows rows = TableRowsTest.rows(Capture.spec(database.port(), "types.t"))) {
+      try (TableRows rows = Capture.rows(Capture.spec(database.port(), "types.t"))) {
         var table = new TableName("types", "t");
         assertTrue(rows.open(table));
         rows.after(

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.mariadb.EmbeddedMariaDb;
-import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.RowKey;
 import io.byssus.tables.TableName;
@@ -54,21 +53,12 @@ class TableRowsTest {
 
   private final EmbeddedMariaDb database = Servers.mariadb();
 
-  static TableRows rows(ChangeSourceSpec spec) {
-    return TableRows.of(
-        "test",
-        "rows",
-        spec,
-        EmbeddedMariaDb.CAPTURE_PASSWORD,
-        new KafkaClients(Servers.kafka().bootstrapServers()));
-  }
-
   @Test
   void rowsAreReadInPagesAndFoundByKeysOfEveryType() throws Exception {
     database.execute("CREATE DATABASE paged");
     List<String> problems = new ArrayList<>();
     int number = 0;
-    try (TableRows rows = rows(Capture.spec(database.port(), "paged.*"))) {
+    try (TableRows rows = Capture.rows(Capture.spec(database.port(), "paged.*"))) {
       for (Map.Entry<String, List<String>> type : KEYS.entrySet()) {
         String table = "t" + number++;
         create(table, type.getKey(), type.getValue());
@@ -124,7 +114,7 @@ class TableRowsTest {
             List.of("secretive.t.phone"),
             List.of("secretive.t.name"),
             open.partitions());
-    try (TableRows rows = rows(spec)) {
+    try (TableRows rows = Capture.rows(spec)) {
       assertFalse(rows.open(new TableName("secretive", "missing")));
       assertTrue(rows.open(new TableName("secretive", "t")));
       rows.after(

@@ -1,4 +1,4 @@
-package io.byssus.changes.source;
+package io.byssus.changes.binlog;
 
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -19,18 +19,15 @@ final class WellKnownText {
 
   private WellKnownText() {}
 
-  /**
-   * The text of a geometry.
-   *
-   * @param binary in the well-known binary form, with two dimensions
-   * @param srid the id of its reference system; null or 0: none
-   */
-  static String of(byte[] binary, Integer srid) {
-    var text = new StringBuilder();
-    if (srid != null && srid != 0) {
-      text.append("SRID=").append(srid).append(';');
+  /** The text of a stored geometry: its SRID, then the well-known binary form. */
+  static String of(byte[] stored) {
+    ByteBuffer in = ByteBuffer.wrap(stored).order(ByteOrder.LITTLE_ENDIAN);
+    if (!in.hasRemaining()) {
+      // The implicit default of a NOT NULL column, for which ST_AsText returns NULL.
+      return null;
     }
-    return text.append(geometry(ByteBuffer.wrap(binary), true)).toString();
+    int srid = in.getInt();
+    return (srid == 0 ? "" : "SRID=" + Integer.toUnsignedString(srid) + ";") + geometry(in, true);
   }
 
   private static String geometry(ByteBuffer in, boolean named) {
@@ -48,7 +45,7 @@ final class WellKnownText {
           case 5, 6 -> list(in, () -> geometry(in, false));
           default -> list(in, () -> geometry(in, true));
         };
-    return named ? NAMES[type] + body : body;
+    return named ? NAMES[type] + (body.equals("()") ? " EMPTY" : body) : body;
   }
 
   /** The points of a MULTIPOINT stand without parentheses. */

@@ -1,0 +1,184 @@
+package io.byssus.changes.binlog;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.byssus.changes.database.DatabaseException;
+import io.byssus.changes.database.TableReader;
+import io.byssus.tables.TableName;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Reads rows as {@link ServerTextColumn}s, with plain JDBC. Not thread-safe. */
+final class ServerTextReader implements TableReader {
+  /** Rows may be large. */
+  private static final int FETCHED_ROWS = 16;
+
+  /** No such database, or no such table. */
+  private static final Set<Integer> NOT_FOUND = Set.of(1049, 1146);
+
+  private static final JsonFactory JSON = new JsonFactory();
+
+  private final Connector connector;
+  private final Predicate<String> excluded;
+  private final Predicate<String> masked;
+  private final List<ServerTextColumn> key = new ArrayList<>();
+  private final List<ServerTextColumn> columns = new ArrayList<>();
+  private Connection connection;
+  private boolean mysql;
+  private String table;
+
+  /** The predicates test {@code DATABASE.TABLE.COLUMN}. */
+  ServerTextReader(Connector connector, Predicate<String> excluded, Predicate<String> masked) {
+    this.connector = connector;
+    this.excluded = excluded;
+    this.masked = masked;
+  }
+
+  @Override
+  public boolean open(TableName name) throws DatabaseException {
+    table = quoted(name.database()) + "." + quoted(name.table());
+    key.clear();
+    columns.clear();
+    try (Statement statement = connection().createStatement()) {
+      // In a table without a primary key, PRI marks the unique key that the server uses instead.
+      Map<String, ServerTextColumn> primary = new HashMap<>();
+      try (ResultSet rows = statement.executeQuery("SHOW COLUMNS FROM " + table)) {
+        while (rows.next()) {
+          String field = rows.getString("Field");
+          String type = rows.getString("Type");
+          if (rows.getString("Key").equals("PRI")) {
+            primary.put(field, new ServerTextColumn(field, type, false));
+          }
+          if (!excluded.test(name + "." + field)) {
+            columns.add(new ServerTextColumn(field, type, masked.test(name + "." + field)));
+          }
+        }
+      }
+      // That key is listed first.
+      try (ResultSet rows = statement.executeQuery("SHOW INDEX FROM " + table)) {
+        while (rows.next()) {
+          ServerTextColumn column = primary.remove(rows.getString("Column_name"));
+          if (column != null) {
+            key.add(column);
+          }
+        }
+      }
+      return !key.isEmpty();
+    } catch (SQLException e) {
+      if (NOT_FOUND.contains(e.getErrorCode())) {
+        return false;
+      }
+      throw BinlogDatabase.failure(e);
+    }
+  }
+
+  private static String quoted(String name) {
+    return "`" + name.replace("`", "``") + "`";
+  }
+
+  private Connection connection() throws SQLException {
+    if (connection == null || connection.isClosed()) {
+      connection = connector.connect();
+      mysql = !connection.getMetaData().getDatabaseProductVersion().contains("MariaDB");
+      try (Statement statement = connection.createStatement()) {
+        statement.execute("SET time_zone = '+00:00', sql_mode = 'ALLOW_INVALID_DATES'");
+      }
+    }
+    return connection;
+  }
+
+  @Override
+  public int keyColumns() {
+    return key.size();
+  }
+
+  @Override
+  public void after(List<String> last, int limit, BiConsumer<List<String>, byte[]> rows)
+      throws DatabaseException {
+    read(KeyCondition.after(keyParts(), last, limit), columns, rows);
+  }
+
+  @Override
+  public void withKeys(Collection<List<String>> keys, BiConsumer<List<String>, byte[]> rows)
+      throws DatabaseException {
+    read(KeyCondition.of(keyParts(), keys), columns, rows);
+  }
+
+  @Override
+  public void keys(Collection<List<String>> keys, Consumer<List<String>> present)
+      throws DatabaseException {
+    read(KeyCondition.of(keyParts(), keys), List.of(), (found, row) -> present.accept(found));
+  }
+
+  private List<KeyCondition.Part> keyParts() {
+    return key.stream()
+        .map(c -> new KeyCondition.Part(c.name(), c.declared(), Options.labels(c.declared())))
+        .toList();
+  }
+
+  private void read(
+      KeyCondition condition, List<ServerTextColumn> fields, BiConsumer<List<String>, byte[]> rows)
+      throws DatabaseException {
+    String select =
+        Stream.concat(key.stream(), fields.stream())
+            .map(column -> column.expression(mysql))
+            .collect(Collectors.joining(", ", "SELECT ", " FROM " + table + condition.sql()));
+    try (PreparedStatement statement = connection().prepareStatement(select)) {
+      statement.setFetchSize(FETCHED_ROWS);
+      condition.bind(statement);
+      try (ResultSet found = statement.executeQuery()) {
+        while (found.next()) {
+          List<String> texts = new ArrayList<>();
+          for (ServerTextColumn column : key) {
+            texts.add(column.keyText(column.read(found, texts.size() + 1)));
+          }
+          rows.accept(texts, json(found, fields));
+        }
+      }
+    } catch (SQLException e) {
+      throw BinlogDatabase.failure(e);
+    }
+  }
+
+  private byte[] json(ResultSet row, List<ServerTextColumn> fields) throws SQLException {
+    var bytes = new ByteArrayOutputStream();
+    try (JsonGenerator json = JSON.createGenerator(bytes)) {
+      json.writeStartObject();
+      for (int i = 0; i < fields.size(); i++) {
+        fields.get(i).write(fields.get(i).read(row, key.size() + i + 1), json);
+      }
+      json.writeEndObject();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return bytes.toByteArray();
+  }
+
+  @Override
+  public void close() {
+    try {
+      if (connection != null) {
+        connection.close();
+      }
+    } catch (SQLException e) {
+      throw new IllegalStateException("cannot close the connection to the database", e);
+    }
+  }
+}
