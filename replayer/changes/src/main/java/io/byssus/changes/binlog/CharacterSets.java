@@ -114,8 +114,8 @@ final class CharacterSets {
       String bytes = "UNHEX(CONCAT('" + prefix + "', high.d, low.d))";
       String query =
           ("SELECT CONCAT(high.d, low.d), HEX(CONVERT(%1$s USING utf8mb4)), (SELECT maxlen FROM"
-               + " information_schema.character_sets WHERE character_set_name = %4$s) FROM %3$s"
-               + " high, %3$s low WHERE HEX(%1$s) = HEX(%2$s) AND CHAR_LENGTH(%1$s) = 1")
+                  + " information_schema.character_sets WHERE character_set_name = %4$s) FROM %3$s"
+                  + " high, %3$s low WHERE HEX(%1$s) = HEX(%2$s) AND CHAR_LENGTH(%1$s) = 1")
               .formatted("CONVERT(" + bytes + " USING " + name + ")", bytes, HEX_DIGITS, name);
       try (Connection connection = connections.connect();
           Statement statement = connection.createStatement();
