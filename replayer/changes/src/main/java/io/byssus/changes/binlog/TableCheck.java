@@ -19,6 +19,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -29,6 +30,10 @@ final class TableCheck {
   private static final Logger log = LoggerFactory.getLogger(TableCheck.class);
   private static final int TINY_TEXT_BYTES = 255;
   private static final int TEXT_BYTES = 65_535;
+
+  /** Engines that do not store the rows themselves. */
+  private static final Set<String> INDIRECT_ENGINES =
+      Set.of("MRG_MYISAM", "FEDERATED", "SPIDER", "CONNECT", "BLACKHOLE");
 
   private final Statement statement;
   private final List<Pattern> excluded;
@@ -116,6 +121,14 @@ final class TableCheck {
       return;
     }
     result.tables().put(name.toString(), name);
+    String engine = definition.map(TableDefinition::engine).orElse("");
+    if (INDIRECT_ENGINES.contains(engine)) {
+      result
+          .warnings()
+          .add(
+              "%s has engine %s, whose rows need not match the binlog; capture the tables that store them"
+                  .formatted(name, engine));
+    }
     List<ForeignKey> keys = definition.map(TableDefinition::foreignKeys).orElse(List.of());
     if (!keys.isEmpty()) {
       result

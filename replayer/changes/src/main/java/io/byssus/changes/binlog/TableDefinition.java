@@ -42,6 +42,7 @@ final class TableDefinition {
   private final List<ForeignKey> foreignKeys = new ArrayList<>();
   private final Table table;
   private List<String> primaryKey = List.of();
+  private String engine = "";
   private String charset;
   private String rowEnd;
   private boolean sequence;
@@ -65,21 +66,29 @@ final class TableDefinition {
     while (!sql.atEnd()) {
       if (sql.accept("CHARSET", "=")) {
         charset = sql.name();
-      } else if (sql.accept("ENGINE", "=", "MEMORY")) {
-        hashedKeys.clear();
+      } else if (sql.accept("ENGINE", "=")) {
+        engine = sql.keyword();
       } else if (sql.accept("SEQUENCE", "=", "1")) {
         sequence = true;
       } else {
         sql.skip();
       }
     }
-    // Other engines emulate a hash index with a hidden column, and do not take it for the key.
-    hashedKeys.forEach(uniqueKeys::remove);
+    // Engines other than MEMORY emulate a hash index with a hidden column, and do not take it for
+    // the key.
+    if (!engine.equals("MEMORY")) {
+      hashedKeys.forEach(uniqueKeys::remove);
+    }
     table = build();
   }
 
   Table table() {
     return table;
+  }
+
+  /** The storage engine, in upper case. */
+  String engine() {
+    return engine;
   }
 
   List<ForeignKey> foreignKeys() {

@@ -135,7 +135,6 @@ final class TableTracker {
   /** Reports some tables as suspect, and those that their changes reach through foreign keys. */
   void suspect(Predicate<TableId> tables, String reason) throws InterruptedException {
     Set<TableId> all = new LinkedHashSet<>(schema.tableIds());
-    all.addAll(pending.keySet());
     all.removeIf(tables.negate());
     all.addAll(descendants(cascades.parents().stream().filter(tables).toList()));
     for (TableId id : all) {
@@ -374,8 +373,8 @@ final class TableTracker {
         || definition.filter(d -> TableDefinition.same(d.table(), before.table())).isEmpty()) {
       version++;
     }
-    if (isCaptured(id)) {
-      pending.putIfAbsent(id, new Reading(definition, lastReading));
+    if (schema.isSelected(id)) {
+      pending.putIfAbsent(id, new Reading(definition.filter(d -> !d.isSequence()), lastReading));
     }
   }
 }

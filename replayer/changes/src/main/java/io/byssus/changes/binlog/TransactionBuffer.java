@@ -64,6 +64,10 @@ final class TransactionBuffer implements AutoCloseable {
     return hasStatements;
   }
 
+  boolean hasRollback() {
+    return !rolledBack.isEmpty();
+  }
+
   long memoryBytes() {
     return memoryBytes;
   }

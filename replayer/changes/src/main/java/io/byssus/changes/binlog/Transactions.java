@@ -2,6 +2,7 @@ package io.byssus.changes.binlog;
 
 import com.github.shyiko.mysql.binlog.event.Event;
 import com.github.shyiko.mysql.binlog.event.EventType;
+import io.debezium.relational.TableId;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.Optional;
@@ -81,6 +82,10 @@ final class Transactions implements AutoCloseable {
 
   /** Takes the next event of the open transaction. */
   void add(Event next) throws IOException, InterruptedException {
+    if (next.getHeader().getEventType() == EventType.HEARTBEAT) {
+      // It is not in the binlog, so a later task would count the events differently.
+      return;
+    }
     RawEvent event = RawEvent.of(next, index++);
     EventType type = event.type();
     if (RawEvent.isRows(type)) {
@@ -142,14 +147,18 @@ final class Transactions implements AutoCloseable {
             release(event, event.index() == skipEvents ? skipRows : 0, last);
           }
         });
-    if (unknownSavepoint) {
+    if (open.hasRollback()) {
       out.at(last);
       tracker.suspect(
-          open.tables()::contains,
-          "the transaction that ends at " + out.where() + " rolled back to an unknown savepoint");
+          id -> open.tables().contains(id) && (unknownSavepoint || !canRollBack(id)),
+          "it is unknown which of its rows the transaction at " + out.where() + " rolled back");
     }
     open.close();
     end(last);
+  }
+
+  private boolean canRollBack(TableId table) {
+    return tracker.newest(table).map(d -> d.engine().equals("INNODB")).orElse(false);
   }
 
   private void release(RawEvent event, int skippedRows, RawEvent last) throws InterruptedException {

@@ -40,6 +40,8 @@ class SuspectTablesTest {
       INSERT INTO replaced VALUES (1);
       CREATE TABLE viewed(id INT PRIMARY KEY);
       INSERT INTO viewed VALUES (1);
+      CREATE TABLE counted SELECT * FROM viewed;
+      ALTER TABLE counted ADD PRIMARY KEY (id);
       """;
 
   private static final List<String> STEPS =
@@ -74,6 +76,8 @@ class SuspectTablesTest {
           INSERT INTO replaced VALUES (10, 10);
           RENAME TABLE viewed TO behind;
           CREATE VIEW viewed AS SELECT * FROM behind;
+          RENAME TABLE counted TO OTHER.counted;
+          CREATE SEQUENCE counted;
           CREATE TABLE selected(PRIMARY KEY (id)) SELECT * FROM grown;
           """);
 
