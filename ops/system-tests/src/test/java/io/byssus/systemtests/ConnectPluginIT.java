@@ -25,6 +25,8 @@ import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
@@ -110,6 +112,34 @@ final class ConnectPluginIT {
       await(() -> rows(client).equals(before));
       assertTrue(
           worker.status("again").tasks().stream().allMatch(task -> task.state().equals("RUNNING")));
+    }
+  }
+
+  @Test
+  void addedPartitionsFailTheTaskInsteadOfKeepingOldValues() throws Exception {
+    install();
+    String broker = kafka.bootstrapServers();
+    Map<String, Object> settings = Map.of("bootstrap.servers", broker);
+    try (Topics topics = new Topics(broker);
+        Admin admin = Admin.create(settings);
+        ByssusClient client = ByssusClient.connect(cluster.endpoint());
+        var producer =
+            new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
+        StandaloneConnect worker = new StandaloneConnect(broker, plugins)) {
+      topics.create("growing", 1);
+      producer.send(new ProducerRecord<>("growing", "{\"order\":1,\"line\":1}", "old")).get();
+      Map<String, String> configuration = configuration();
+      configuration.put("topics", "growing");
+      configuration.put("byssus.new.partitions.ms", "0");
+      configuration.put("consumer.override.metadata.max.age.ms", "200");
+      configuration.remove("errors.deadletterqueue.topic.name");
+      worker.start("growing", configuration);
+      await(() -> client.namespace("growing").get(Key.of("1", "1")).isPresent());
+      admin.createPartitions(Map.of("growing", NewPartitions.increaseTo(2))).all().get();
+      await(
+          () ->
+              worker.status("growing").tasks().stream()
+                  .anyMatch(task -> String.valueOf(task.trace()).contains("had 1 partitions")));
     }
   }
 

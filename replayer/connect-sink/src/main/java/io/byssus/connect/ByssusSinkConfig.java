@@ -18,6 +18,7 @@ final class ByssusSinkConfig {
   static final String NAMESPACE = "byssus.namespace";
   static final String PARTITION_KEY = "byssus.partition.key";
   static final String SORT_KEY = "byssus.sort.key";
+  static final String NEW_PARTITIONS = "byssus.new.partitions.ms";
 
   static final ConfigDef SETTINGS =
       new ConfigDef()
@@ -52,7 +53,15 @@ final class ByssusSinkConfig {
               "With "
                   + PARTITION_KEY
                   + ": the sort key in CEL, such as key.name + '/' + key.id; by default it is"
-                  + " empty.");
+                  + " empty.")
+          .define(
+              NEW_PARTITIONS,
+              ConfigDef.Type.LONG,
+              300_000L,
+              ConfigDef.Range.atLeast(0),
+              ConfigDef.Importance.LOW,
+              "For how long after a topic was first read further partitions of it are accepted."
+                  + " A partition that appears later fails the task, because keys may have moved.");
 
   private static final Pattern ENDPOINT = Pattern.compile("\\S+:[0-9]{1,5}");
 
@@ -72,6 +81,14 @@ final class ByssusSinkConfig {
 
   List<String> endpoints() {
     return config.getList(ENDPOINTS);
+  }
+
+  String namespacePattern() {
+    return config.getString(NAMESPACE);
+  }
+
+  long newPartitionsMillis() {
+    return config.getLong(NEW_PARTITIONS);
   }
 
   Optional<KeyExpression> partitionKey() {

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.errors.DataException;
 import org.apache.kafka.connect.errors.RetriableException;
@@ -44,6 +45,7 @@ public final class ByssusSinkTask extends SinkTask {
   private ByssusSinkConfig config;
   private RecordFormat format;
   private ByssusClient client;
+  private KnownPartitions partitions;
 
   /** A record that is being written. */
   private record Open(SinkRecord record, CompletableFuture<WriteResult> result) {}
@@ -65,11 +67,24 @@ public final class ByssusSinkTask extends SinkTask {
     format = new RecordFormat(config.partitionKey(), config.sortKey());
     client =
         ByssusClient.builder().endpoints(config.endpoints()).userAgent("kafka-connect").build();
+    partitions = new KnownPartitions(client, config);
+  }
+
+  @Override
+  public void open(Collection<TopicPartition> assigned) {
+    partitions.assigned(assigned);
   }
 
   /** Returns when all are acknowledged. */
   @Override
   public void put(Collection<SinkRecord> records) {
+    try {
+      partitions.check();
+    } catch (RefusedException e) {
+      throw new ConnectException(e.getMessage(), e);
+    } catch (ByssusClientException e) {
+      throw later(e);
+    }
     List<Open> open = new ArrayList<>();
     for (SinkRecord record : records) {
       open.add(new Open(record, write(record)));
