@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntFunction;
 
 /** A Redis server without persistence, on a free loopback port. */
 public final class RedisProcess implements AutoCloseable {
@@ -27,15 +28,25 @@ public final class RedisProcess implements AutoCloseable {
    * calling test as {@link Program} describes.
    */
   public static RedisProcess start() throws IOException {
+    return start(port -> List.of());
+  }
+
+  /**
+   * As {@link #start()}.
+   *
+   * @param options more options of the server, given its port; they override the usual ones
+   */
+  public static RedisProcess start(IntFunction<List<String>> options) throws IOException {
     String executable = Program.REDIS.require();
     List<String> log = new ArrayList<>();
     // Redis cannot choose a free port, and another process may take the one chosen here.
     for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
       int port = freePort();
-      Process process =
-          new ProcessBuilder(executable, "--bind", "127.0.0.1", "--port", "" + port, "--save", "")
-              .redirectErrorStream(true)
-              .start();
+      List<String> command =
+          new ArrayList<>(
+              List.of(executable, "--bind", "127.0.0.1", "--port", "" + port, "--save", ""));
+      command.addAll(options.apply(port));
+      Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
       if (awaitReady(process, log)) {
         return new RedisProcess(process, port);
       }
@@ -73,7 +84,8 @@ public final class RedisProcess implements AutoCloseable {
     }
   }
 
-  private static int freePort() throws IOException {
+  /** A loopback port that is free at this moment. */
+  public static int freePort() throws IOException {
     try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       return socket.getLocalPort();
     }

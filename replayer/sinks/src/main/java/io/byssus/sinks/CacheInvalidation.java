@@ -5,6 +5,7 @@ import io.byssus.tables.KeyExpression;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
@@ -37,6 +38,11 @@ final class CacheInvalidation implements SinkTarget {
      */
     void delete(List<String> names);
 
+    /** Why an entry with this name could exist but cannot be deleted; empty if it can. */
+    default Optional<String> problem(String name) {
+      return Optional.empty();
+    }
+
     @Override
     void close();
   }
@@ -61,7 +67,10 @@ final class CacheInvalidation implements SinkTarget {
     List<RefusedRow> refused = new ArrayList<>();
     for (RowChange row : changes.latest()) {
       try {
-        names.add(name.name(from.table(), row.columns()));
+        String key = name.name(from.table(), row.columns());
+        cache
+            .problem(key)
+            .ifPresentOrElse(why -> refused.add(new RefusedRow(row, why)), () -> names.add(key));
       } catch (IllegalArgumentException e) {
         refused.add(new RefusedRow(row, e.getMessage()));
       }

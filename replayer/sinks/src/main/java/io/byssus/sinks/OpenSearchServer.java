@@ -1,17 +1,12 @@
 package io.byssus.sinks;
 
 import io.byssus.expressions.JsonValues;
-import java.io.ByteArrayInputStream;
-import java.io.IOException;
+import io.byssus.tables.TrustedCertificates;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.Certificate;
-import java.security.cert.CertificateFactory;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.Map;
@@ -19,8 +14,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManagerFactory;
 
 /** An OpenSearch, asked over HTTP; connects when it is first used. Thread-safe. */
 final class OpenSearchServer {
@@ -53,29 +46,9 @@ final class OpenSearchServer {
         HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(CONNECT_LIMIT);
     spec.certificateFile()
         .map(secrets)
-        .map(OpenSearchServer::trusting)
+        .map(TrustedCertificates::sslContext)
         .ifPresent(builder::sslContext);
     this.http = builder.build();
-  }
-
-  private static SSLContext trusting(String pem) {
-    try {
-      KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
-      trusted.load(null, null);
-      var text = new ByteArrayInputStream(pem.getBytes(StandardCharsets.UTF_8));
-      for (Certificate one : CertificateFactory.getInstance("X.509").generateCertificates(text)) {
-        trusted.setCertificateEntry("" + trusted.size(), one);
-      }
-      TrustManagerFactory trust =
-          TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-      trust.init(trusted);
-      SSLContext context = SSLContext.getInstance("TLS");
-      context.init(null, trust.getTrustManagers(), null);
-      return context;
-    } catch (GeneralSecurityException | IOException e) {
-      throw new IllegalArgumentException(
-          "certificateFile holds no certificate as PEM: " + e.getMessage(), e);
-    }
   }
 
   /**

@@ -189,7 +189,9 @@ final class OpenSearchTarget implements SinkTarget {
 
   /** Deletes what this generation has written. */
   void remove() {
-    OpenSearchServer.Answer own = server.ask("GET", "/_alias/" + writes() + "*", Map.of(), 404);
+    // The pattern matches the aliases, and any index that a deletion has created in place of one.
+    OpenSearchServer.Answer own =
+        server.ask("GET", "/" + writes() + "*/_settings?expand_wildcards=all", Map.of(), 404);
     if (own.found()) {
       own.body().keySet().forEach(index -> server.ask("DELETE", "/" + index, Map.of(), 404));
     }

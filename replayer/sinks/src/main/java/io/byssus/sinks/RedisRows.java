@@ -4,8 +4,10 @@ import io.byssus.clustermap.Threads;
 import io.byssus.tables.KeyExpression;
 import io.byssus.tables.TableRecord;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -25,15 +27,24 @@ final class RedisRows implements SinkTarget {
   /** Rows of one call: Redis does nothing else meanwhile. */
   private static final int ROWS = 500;
 
-  /** KEYS: the sorted set, then the rows. ARGV: how long to remember, then version and row each. */
+  /**
+   * KEYS: the sorted set, then the rows. ARGV: how long to remember, then version and row each.
+   * Returns the names that hold a value of another writer, which it leaves unchanged.
+   */
   private static final String SCRIPT =
       """
+      local foreign = {}
       for i = 2, #KEYS do
         local version = ARGV[2 * i - 2]
         local row = ARGV[2 * i - 1]
         local offset = string.sub(version, -19)
-        local held = redis.call('HGET', KEYS[i], 'version')
-        if not held or held < version or (held == version and row == '') then
+        local held = redis.pcall('HGET', KEYS[i], 'version')
+        if type(held) == 'table' and not string.find(held.err, 'WRONGTYPE') then
+          return held
+        elseif type(held) == 'table' or (held and (#held ~= 30 or string.sub(held, 11, 11) ~= '.')) then
+          redis.call('ZREM', KEYS[1], KEYS[i])
+          foreign[#foreign + 1] = KEYS[i]
+        elseif not held or held < version or (held == version and row == '') then
           if row == '' then
             redis.call('DEL', KEYS[i])
             redis.call('HSET', KEYS[i], 'version', version)
@@ -51,6 +62,7 @@ final class RedisRows implements SinkTarget {
           end
         end
       end
+      return foreign
       """;
 
   private final RedisServer redis;
@@ -77,28 +89,41 @@ final class RedisRows implements SinkTarget {
           List<RowChange> rows = changes.latest();
           List<RefusedRow> refused = new ArrayList<>();
           for (int begin = 0; begin < rows.size(); begin += ROWS) {
-            Call call = new Call(from);
-            rows.subList(begin, Math.min(rows.size(), begin + ROWS))
-                .forEach(row -> add(from, row, call, refused));
-            call.run();
+            write(from, rows.subList(begin, Math.min(rows.size(), begin + ROWS)), refused);
           }
           return refused;
         },
         threads);
   }
 
-  private void add(TablePartition from, RowChange row, Call call, List<RefusedRow> refused) {
-    try {
+  private void write(TablePartition from, List<RowChange> rows, List<RefusedRow> refused) {
+    Call call = new Call(from);
+    Map<String, RowChange> named = new HashMap<>();
+    for (RowChange row : rows) {
+      String key;
+      try {
+        key = name.name(from.table(), row.columns());
+      } catch (IllegalArgumentException e) {
+        refused.add(new RefusedRow(row, e.getMessage()));
+        continue;
+      }
+      named.put(key, row);
       call.add(
-          name.name(from.table(), row.columns()),
+          key,
           row.version(),
           row.state() instanceof TableRecord.Written written ? written.row().toStringUtf8() : "");
-    } catch (IllegalArgumentException e) {
-      refused.add(new RefusedRow(row, e.getMessage()));
-      return;
+      if (row.state() instanceof TableRecord.TooLarge large) {
+        refused.add(new RefusedRow(row, "the row has " + large.bytes() + " bytes as JSON"));
+      }
     }
-    if (row.state() instanceof TableRecord.TooLarge large) {
-      refused.add(new RefusedRow(row, "the row has " + large.bytes() + " bytes as JSON"));
+    for (Object key : call.run()) {
+      refused.add(
+          new RefusedRow(
+              named.get(key.toString()),
+              "the Redis key '"
+                  + key
+                  + "' holds a value that this sink did not write; delete it, then replay the dead"
+                  + " letters"));
     }
   }
 
@@ -148,10 +173,11 @@ final class RedisRows implements SinkTarget {
       arguments.add(row);
     }
 
-    void run() {
-      if (keys.size() > 1) {
-        redis.call(open -> open.eval(SCRIPT, keys, arguments));
-      }
+    /** Returns the names that hold a value of another writer. */
+    List<?> run() {
+      return keys.size() == 1
+          ? List.of()
+          : (List<?>) redis.call(open -> open.eval(SCRIPT, keys, arguments));
     }
   }
 }

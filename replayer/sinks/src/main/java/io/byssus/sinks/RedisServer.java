@@ -1,57 +1,121 @@
 package io.byssus.sinks;
 
+import io.byssus.tables.TrustedCertificates;
 import java.util.List;
-import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import javax.net.ssl.SSLParameters;
 import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.HostAndPort;
+import redis.clients.jedis.JedisClientConfig;
+import redis.clients.jedis.JedisCluster;
 import redis.clients.jedis.JedisPooled;
 import redis.clients.jedis.exceptions.JedisException;
+import redis.clients.jedis.exceptions.JedisRedirectionException;
 
-/** A Redis; connects when it is first used. Thread-safe. */
+/** A Redis server, or for deletions a Redis Cluster. Connects on first use. Thread-safe. */
 final class RedisServer implements CacheInvalidation.Cache {
   private static final int TIMEOUT_MILLIS = 5_000;
 
-  private final String address;
+  private final HostAndPort address;
+  private final JedisClientConfig config;
   private final JedisPooled redis;
 
+  /** Set once the server has proved to be a node of a cluster. */
+  private volatile JedisCluster cluster;
+
   /**
-   * @param sink the sink's name, by which Redis knows its connections
+   * @param secrets returns the content of a file in the folder for secrets
+   * @param sink the name of the sink, which names the connections
    */
-  RedisServer(SinkSpec.Redis spec, Optional<String> password, String sink) {
-    DefaultJedisClientConfig.Builder config =
+  RedisServer(SinkSpec.Redis spec, UnaryOperator<String> secrets, String sink) {
+    DefaultJedisClientConfig.Builder builder =
         DefaultJedisClientConfig.builder()
             .connectionTimeoutMillis(TIMEOUT_MILLIS)
             .socketTimeoutMillis(TIMEOUT_MILLIS)
             .clientName("byssus-sink-" + sink);
-    spec.user().ifPresent(config::user);
-    password.ifPresent(config::password);
-    this.address = spec.address().toString();
-    this.redis =
-        new JedisPooled(
-            new HostAndPort(spec.address().host(), spec.address().port()), config.build());
+    spec.user().ifPresent(builder::user);
+    spec.passwordFile().map(secrets).ifPresent(builder::password);
+    if (spec.tls().isPresent()) {
+      SSLParameters verifyHostName = new SSLParameters();
+      verifyHostName.setEndpointIdentificationAlgorithm("HTTPS");
+      builder.ssl(true).sslParameters(verifyHostName);
+      spec.tls()
+          .get()
+          .certificateFile()
+          .map(secrets)
+          .map(TrustedCertificates::sslContext)
+          .ifPresent(context -> builder.sslSocketFactory(context.getSocketFactory()));
+    }
+    this.address = new HostAndPort(spec.address().host(), spec.address().port());
+    this.config = builder.build();
+    this.redis = new JedisPooled(address, config);
   }
 
   /**
-   * Makes a call.
+   * Runs commands on the server.
    *
-   * @throws IllegalStateException where it fails; names the address
+   * @throws IllegalStateException if they fail; the message names the address
    */
-  <T> T call(Function<JedisPooled, T> call) {
+  <T> T call(Function<JedisPooled, T> commands) {
     try {
-      return call.apply(redis);
+      return commands.apply(redis);
     } catch (JedisException e) {
-      throw new IllegalStateException("Redis at " + address + " refuses: " + e.getMessage(), e);
+      throw failure(
+          e, isFromCluster(e) ? "; Redis Cluster is supported only with mode: invalidate" : "");
     }
   }
 
   @Override
   public void delete(List<String> names) {
-    call(open -> open.del(names.toArray(String[]::new)));
+    try {
+      if (cluster != null || !deleteOnServer(names)) {
+        // One command cannot span hash slots.
+        names.forEach(cluster::del);
+      }
+    } catch (JedisException e) {
+      throw failure(e, "");
+    }
+  }
+
+  /** Returns false, after connecting to the cluster, if the server belongs to one. */
+  private boolean deleteOnServer(List<String> names) {
+    try {
+      redis.del(names.toArray(String[]::new));
+      return true;
+    } catch (JedisException e) {
+      if (!isFromCluster(e)) {
+        throw e;
+      }
+      connectToCluster();
+      return false;
+    }
+  }
+
+  private synchronized void connectToCluster() {
+    if (cluster == null) {
+      cluster = new JedisCluster(Set.of(address), config);
+    }
+  }
+
+  private static boolean isFromCluster(JedisException e) {
+    return e instanceof JedisRedirectionException
+        || String.valueOf(e.getMessage()).startsWith("CROSSSLOT");
+  }
+
+  private IllegalStateException failure(JedisException e, String advice) {
+    // After a fail-over, open connections still lead to the former primary, which is read-only.
+    redis.getPool().clear();
+    return new IllegalStateException(
+        "Redis at " + address + " failed: " + e.getMessage() + advice, e);
   }
 
   @Override
-  public void close() {
+  public synchronized void close() {
     redis.close();
+    if (cluster != null) {
+      cluster.close();
+    }
   }
 }

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
 
 /**
  * An index of OpenSearch that holds a table's rows, or the documents of a view.
@@ -29,7 +30,17 @@ final class SearchIndex {
   /** Each item's status stands in the answer, so that they can be counted. */
   private static final String ANSWER =
       "filter_path=errors,items.*.status,items.*.error.type,items.*.error.reason,"
-          + "items.*.error.caused_by";
+          + "items.*.error.caused_by,items.delete._index";
+
+  /** The errors that one document causes by its content. All others stall the sink. */
+  private static final Pattern DOCUMENT_ERROR_TYPES =
+      Pattern.compile("(mapper_parsing|document_parsing|strict_dynamic_mapping|mapper)_exception");
+
+  /** The same, among the errors that OpenSearch reports as an illegal argument. */
+  private static final Pattern DOCUMENT_ERROR_REASONS =
+      Pattern.compile(
+          "immense term|cannot be changed from type|can't merge a non object mapping"
+              + "|Limit of (total fields|mapping depth|nested fields)|DocValuesField .* too large");
 
   private final OpenSearchServer server;
   private final String name;
@@ -46,7 +57,19 @@ final class SearchIndex {
   }
 
   /** What is asked for one row, and the row. */
-  private record Operation(RowChange row, ByteString lines) {}
+  private record Operation(RowChange row, boolean deletes, ByteString lines) {
+    static Operation of(RowChange row) {
+      return row.state() instanceof TableRecord.Written written
+          ? new Operation(
+              row, false, action("index", row, "external").concat(written.row()).concat(END))
+          : deletion(row);
+    }
+
+    /** Of equal versions the deletion wins. */
+    static Operation deletion(RowChange row) {
+      return new Operation(row, true, action("delete", row, "external_gte"));
+    }
+  }
 
   /** Brings rows up to date; returns those that OpenSearch does not take. */
   CompletableFuture<List<RefusedRow>> write(List<RowChange> rows) {
@@ -62,28 +85,16 @@ final class SearchIndex {
       if (row.state() instanceof TableRecord.TooLarge large) {
         refused.add(new RefusedRow(row, "it has " + large.bytes() + " bytes as JSON"));
       }
-      operations.add(new Operation(row, lines(row)));
+      operations.add(Operation.of(row));
     }
     return send(operations)
         .thenCompose(
             bad -> {
               refused.addAll(bad);
               // An older state must not stay in their place.
-              return send(
-                  bad.stream().map(one -> new Operation(one.row(), deletion(one.row()))).toList());
+              return send(bad.stream().map(one -> Operation.deletion(one.row())).toList());
             })
         .thenApply(none -> List.copyOf(refused));
-  }
-
-  private static ByteString lines(RowChange row) {
-    return row.state() instanceof TableRecord.Written written
-        ? action("index", row, "external").concat(written.row()).concat(END)
-        : deletion(row);
-  }
-
-  /** Of equal versions the deletion wins. */
-  private static ByteString deletion(RowChange row) {
-    return action("delete", row, "external_gte");
   }
 
   private static ByteString action(String what, RowChange row, String rule) {
@@ -121,27 +132,35 @@ final class SearchIndex {
   }
 
   private List<RefusedRow> refused(List<Operation> operations, Map<String, Object> answer) {
-    if (Boolean.FALSE.equals(answer.get("errors"))) {
-      return List.of();
-    }
     List<RefusedRow> refused = new ArrayList<>();
     List<?> items = (List<?>) answer.get("items");
     for (int i = 0; i < operations.size(); i++) {
       Map<?, ?> item = (Map<?, ?>) ((Map<?, ?>) items.get(i)).values().iterator().next();
+      if (alias.equals(item.get("_index"))) {
+        // A deletion ignores require_alias, and has created an index with the alias's name.
+        throw deleted();
+      }
       if (!(item.get("error") instanceof Map<?, ?> error)) {
         continue;
       }
       long status = (Long) item.get("status");
       String reason = OpenSearchServer.reason(error);
-      if (status == BAD_DOCUMENT) {
+      if (status == BAD_DOCUMENT && !operations.get(i).deletes && isDocumentError(error)) {
         refused.add(new RefusedRow(operations.get(i).row, "OpenSearch refuses it: " + reason));
       } else if ("index_not_found_exception".equals(error.get("type"))) {
         throw deleted();
       } else if (status != CONFLICT) {
-        throw new IllegalStateException("OpenSearch does not write to " + name + ": " + reason);
+        throw new IllegalStateException(
+            "OpenSearch does not write to %s: %s (%s); the sink retries until that is fixed"
+                .formatted(name, reason, error.get("type")));
       }
     }
     return refused;
+  }
+
+  private static boolean isDocumentError(Map<?, ?> error) {
+    return DOCUMENT_ERROR_TYPES.matcher(String.valueOf(error.get("type"))).matches()
+        || DOCUMENT_ERROR_REASONS.matcher(OpenSearchServer.reason(error)).find();
   }
 
   IllegalStateException deleted() {
@@ -188,7 +207,7 @@ final class SearchIndex {
         RowChange row =
             new RowChange(
                 key, new TableRecord.Deleted(key), sweep.until() - 1, ByteString.EMPTY, 0);
-        deletions.add(new Operation(row, lines(row)));
+        deletions.add(Operation.of(row));
       }
     }
     send(deletions).join();

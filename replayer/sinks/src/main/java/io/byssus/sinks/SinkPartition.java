@@ -24,6 +24,9 @@ final class SinkPartition {
   /** As much as is carried while Kafka waits for news of the other partitions. */
   private static final int MOST_WAITING_BYTES = 1024 * 1024;
 
+  /** Kafka does not compact records younger than this. */
+  private static final Duration MAX_STALL = Duration.ofDays(7);
+
   private TablePartition table;
   private final Backoff backoff = new Backoff(FIRST_PAUSE, LONGEST_PAUSE, new Random());
 
@@ -48,10 +51,12 @@ final class SinkPartition {
   private long retryAt;
   private String error = "";
   private long records;
+  private boolean mayMissDeletions;
 
   /** A batch that is with the target. */
   private record Work(
       long first,
+      long firstTimestamp,
       OffsetAndMetadata next,
       int changes,
       long bytes,
@@ -121,7 +126,9 @@ final class SinkPartition {
     } catch (RuntimeException e) {
       result = CompletableFuture.failedFuture(e);
     }
-    works.add(new Work(batch.get(0).offset(), next(), changes, bytes, endsSnapshot, result));
+    ConsumerRecord<byte[], byte[]> first = batch.get(0);
+    works.add(
+        new Work(first.offset(), first.timestamp(), next(), changes, bytes, endsSnapshot, result));
     openBytes += bytes;
   }
 
@@ -144,7 +151,14 @@ final class SinkPartition {
       done = done == null ? null : next;
     } else {
       works.add(
-          new Work(next.offset(), next, 0, 0, false, CompletableFuture.completedFuture(null)));
+          new Work(
+              next.offset(),
+              Long.MAX_VALUE,
+              next,
+              0,
+              0,
+              false,
+              CompletableFuture.completedFuture(null)));
     }
   }
 
@@ -169,6 +183,9 @@ final class SinkPartition {
         waits = true;
         retryAt = nowNanos + backoff.nextNanos();
         error = reason(e);
+        mayMissDeletions |=
+            table.complete()
+                && ended.firstTimestamp < System.currentTimeMillis() - MAX_STALL.toMillis();
         return Optional.of(ended.first);
       }
       backoff.reset();
@@ -176,6 +193,7 @@ final class SinkPartition {
       records += ended.changes;
       if (ended.endsSnapshot) {
         table = table.completed();
+        mayMissDeletions = false;
       }
       done = ended.next;
     }
@@ -221,6 +239,11 @@ final class SinkPartition {
   /** Why it makes no progress; empty: it does. */
   String error() {
     return error;
+  }
+
+  /** Whether it stalled at a record so old that compaction may remove deletions after it. */
+  boolean mayMissDeletions() {
+    return mayMissDeletions;
   }
 
   /** How many changes of rows were carried since this process took it over. */

@@ -49,6 +49,12 @@ record SinkReport(List<PartStatus> parts, Set<TableName> complete, boolean ready
           if (!partition.error().isEmpty()) {
             part.setRunning(false).setError(partition.error());
           }
+          if (partition.mayMissDeletions() && part.getWarningsCount() == 0) {
+            part.addWarnings(
+                "stalled more than a week behind, so Kafka may have removed deletions unread; once"
+                    + " it runs again, take a snapshot of the table (byssus changes snapshot), or"
+                    + " for a view delete the sink and apply it again");
+          }
           if (!partition.isComplete()) {
             part.setProgress("first load");
           }

@@ -62,8 +62,7 @@ public final class SinkRun implements GenerationRun {
     }
     if (spec.target() instanceof SinkSpec.Redis redis) {
       KeyExpression name = new KeyExpression(redis.key());
-      RedisServer server =
-          new RedisServer(redis, redis.passwordFile().map(context.secrets()), names.sink());
+      RedisServer server = new RedisServer(redis, context.secrets()::apply, names.sink());
       return redis.mode() == SinkSpec.RedisMode.WRITE
           ? new RedisRows(server, name, names.sink(), source)
           : new CacheInvalidation(server, name, redis.fillTime());

@@ -158,6 +158,7 @@ public record SinkSpec(DefinitionName from, List<String> tables, Target target) 
    * @param mode what is written
    * @param fillTime with {@link RedisMode#INVALIDATE}: how long a reader may take from reading the
    *     database to writing the cache
+   * @param tls empty for unencrypted connections
    */
   public record Redis(
       HostPort address,
@@ -165,7 +166,8 @@ public record SinkSpec(DefinitionName from, List<String> tables, Target target) 
       Optional<String> passwordFile,
       String key,
       RedisMode mode,
-      Duration fillTime)
+      Duration fillTime,
+      Optional<DatabaseConnection.Tls> tls)
       implements Target {
     private static Redis read(Section r) {
       r.about("Redis, which holds the rows or is told which have changed");
@@ -179,7 +181,8 @@ public record SinkSpec(DefinitionName from, List<String> tables, Target target) 
           r.oneOf("mode", RedisMode.class)
               .about("write: Redis holds the rows; invalidate: changed rows are deleted there")
               .orElse(RedisMode.WRITE),
-          readFillTime(r));
+          readFillTime(r),
+          r.optionalSection("tls", DatabaseConnection.Tls::read));
     }
   }
 

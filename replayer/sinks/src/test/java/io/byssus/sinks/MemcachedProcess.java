@@ -13,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
@@ -38,7 +39,7 @@ final class MemcachedProcess implements AutoCloseable {
     try {
       address = new HostPort("127.0.0.1", port());
       for (String name : names) {
-        assertEquals("STORED", ask("set " + name + " 0 0 1\r\nx"));
+        assertEquals("HD", ask("ms " + encode(name) + " 1 b\r\nx"));
       }
     } catch (IOException | RuntimeException | AssertionError e) {
       process.destroy();
@@ -63,6 +64,10 @@ final class MemcachedProcess implements AutoCloseable {
     }
   }
 
+  private static String encode(String name) {
+    return Base64.getEncoder().encodeToString(name.getBytes(StandardCharsets.UTF_8));
+  }
+
   HostPort address() {
     return address;
   }
@@ -71,7 +76,7 @@ final class MemcachedProcess implements AutoCloseable {
   Set<String> held(Set<String> names) throws IOException {
     Set<String> held = new TreeSet<>();
     for (String name : names) {
-      if (ask("get " + name).startsWith("VALUE ")) {
+      if (ask("mg " + encode(name) + " b").equals("HD")) {
         held.add(name);
       }
     }

@@ -1,5 +1,6 @@
 package io.byssus.sinks;
 
+import static java.util.stream.Collectors.joining;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -19,6 +20,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -27,6 +29,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("integration")
 class OpenSearchTargetTest implements SinkTargetContract {
@@ -208,6 +212,66 @@ class OpenSearchTargetTest implements SinkTargetContract {
     target.close();
     target = target(node.url(), generation);
     assertEquals(deleted, failure(LATER));
+  }
+
+  @Test
+  void aClosedIndexStallsWritesAndDeletions() {
+    write(FIRST, row("1", "{\"text\":\"a\"}", 0), row("2", "{\"text\":\"b\"}", 1));
+    direct.ask("POST", "/" + index() + "/_close", Map.of());
+    assertTrue(failure(LATER).contains("index_closed_exception"));
+    assertThrows(CompletionException.class, () -> write(LATER, deletion("2", 51)));
+    direct.ask("POST", "/" + index() + "/_open", Map.of());
+    assertEquals(List.of(), write(LATER, row("1", "{\"text\":\"c\"}", 50), deletion("2", 51)));
+    assertEquals(Map.of("1", "c"), held());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"index.default_pipeline", "index.final_pipeline"})
+  void aMissingPipelineStallsAndDeletesNothing(String setting) {
+    write(FIRST, row("1", "{\"text\":\"a\"}", 0));
+    direct.ask("PUT", "/" + index() + "/_settings", Map.of(setting, "absent"));
+    assertTrue(failure(LATER).contains("pipeline with id [absent] does not exist"));
+    assertEquals(Map.of("1", "a"), held());
+  }
+
+  @Test
+  void documentsThatLuceneOrTheMappingCannotHoldAreDeadLetters() {
+    write(FIRST, row("1", "{\"text\":\"a\",\"object\":{\"a\":1}}", 0));
+    direct.ask(
+        "PUT",
+        "/" + index() + "/_mapping",
+        Map.of("properties", Map.of("tag", Map.of("type", "keyword"))));
+    String fields =
+        IntStream.range(0, 1_100).mapToObj(i -> "\"f" + i + "\":1").collect(joining(",", "{", "}"));
+    List<RefusedRow> refused =
+        write(
+            LATER,
+            row("2", "{\"tag\":\"" + "x".repeat(40_000) + "\"}", 1),
+            row("3", fields, 2),
+            row("4", "{\"mixed\":[1,\"x\"]}", 3),
+            row("5", "{\"object\":1}", 4),
+            row("6", "{\"_id\":1}", 5),
+            row("7", "{\"both\":[1,{\"a\":1}]}", 6),
+            row("8", "{\"\":1}", 7),
+            row("9", "{\"deep\":".repeat(30) + "1" + "}".repeat(30), 8));
+    assertEquals(8, refused.size(), refused::toString);
+    assertEquals(Map.of("1", "a"), held());
+  }
+
+  @Test
+  void deletionsInADeletedIndexFailAndLeaveNoIndexAfterRemoval() {
+    write(FIRST, row("1", "{\"text\":\"a\"}", 0));
+    direct.ask("DELETE", "/" + index(), Map.of());
+    Throwable failure =
+        assertThrows(CompletionException.class, () -> write(LATER, deletion("1", 1)));
+    assertTrue(failure.getMessage().contains("was deleted"), failure.getMessage());
+    ((OpenSearchTarget) target).remove();
+    assertEquals(Map.of(), direct.ask("GET", "/byssus-test-" + generation + "-*", Map.of()).body());
+  }
+
+  private static RowChange deletion(String id, long offset) {
+    RowKey key = RowKey.of(List.of(id));
+    return new RowChange(key, new TableRecord.Deleted(key), offset, ByteString.EMPTY, 0);
   }
 
   @Test

@@ -7,12 +7,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.byssus.runtime.config.HostPort;
+import io.byssus.tables.DatabaseConnection;
 import io.byssus.tables.KeyExpression;
 import io.byssus.tables.RowKey;
 import io.byssus.tables.TableRecord;
 import io.byssus.testkit.RedisProcess;
-import java.net.InetAddress;
-import java.net.ServerSocket;
+import io.byssus.testkit.TestCertificate;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +23,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -28,8 +33,12 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import redis.clients.jedis.HostAndPort;
+import redis.clients.jedis.Jedis;
+import redis.clients.jedis.JedisCluster;
 import redis.clients.jedis.JedisPooled;
+import redis.clients.jedis.Protocol;
 
 @Tag("integration")
 class RedisTargetTest implements SinkTargetContract {
@@ -111,29 +120,140 @@ class RedisTargetTest implements SinkTargetContract {
 
   @Test
   void aRedisThatIsAwayIsNamed() throws Exception {
-    int nobody = freePort();
+    int nobody = RedisProcess.freePort();
     try (SinkTarget away = target(nobody, SinkSpec.RedisMode.WRITE, 1)) {
-      String message =
-          Assertions.assertThrows(
-                  CompletionException.class,
-                  () -> away.write(PARTITION, new RowChanges(List.of(row("new", 1)))).join())
-              .getCause()
-              .getMessage();
+      String message = failure(away);
       assertTrue(message.startsWith("Redis at 127.0.0.1:" + nobody), message);
     }
   }
 
+  @Test
+  void aKeyOfAnotherWriterIsADeadLetterAndStallsNothing() {
+    direct.set("orders:1", "cached");
+    direct.hset("orders:2", "version", "3");
+    List<RefusedRow> refused =
+        target
+            .write(
+                PARTITION, new RowChanges(List.of(row(1, "a", 0), row(2, "b", 1), row(3, "c", 2))))
+            .join();
+    assertEquals(List.of(0L, 1L), refused.stream().map(one -> one.row().offset()).toList());
+    assertTrue(refused.get(0).why().contains("'orders:1'"), refused.get(0).why());
+    assertEquals("cached", direct.get("orders:1"));
+    assertEquals("c", direct.hget("orders:3", "row"));
+
+    direct.set("orders:3", "cached");
+    target.sweep(PARTITION, new Sweep(10, List.of())).join();
+    assertEquals("cached", direct.get("orders:3"));
+  }
+
+  @Test
+  void connectionsToADemotedPrimaryAreClosed() throws Exception {
+    try (RedisProcess demoted = RedisProcess.start();
+        Jedis admin = new Jedis("127.0.0.1", demoted.port());
+        RedisProcess promoted = RedisProcess.start();
+        SinkTarget sink = target(demoted.port(), SinkSpec.RedisMode.WRITE, 1)) {
+      sink.write(PARTITION, new RowChanges(List.of(row("a", 0)))).join();
+      assertTrue(admin.clientList().contains("byssus-sink-cache"));
+      admin.replicaof("127.0.0.1", promoted.port());
+      assertTrue(failure(sink).contains("READONLY"));
+      Awaitility.await().until(() -> !admin.clientList().contains("byssus-sink-cache"));
+    }
+  }
+
+  @Test
+  void aClusterIsInvalidatedAndRefusesRowsWithAdvice(@TempDir Path folder) throws Exception {
+    int bus = RedisProcess.freePort();
+    try (RedisProcess one = clusterNode(folder.resolve("one.conf"), bus);
+        RedisProcess two = clusterNode(folder.resolve("two.conf"), RedisProcess.freePort());
+        Jedis first = new Jedis("127.0.0.1", one.port());
+        Jedis second = new Jedis("127.0.0.1", two.port())) {
+      first.clusterAddSlotsRange(0, 8_191);
+      second.clusterAddSlotsRange(8_192, 16_383);
+      second.sendCommand(Protocol.Command.CLUSTER, "MEET", "127.0.0.1", "" + one.port(), "" + bus);
+      Awaitility.await()
+          .atMost(Duration.ofMinutes(1))
+          .until(
+              () -> Stream.of(first, second).allMatch(n -> n.clusterInfo().contains("state:ok")));
+      List<RowChange> rows = IntStream.range(0, 20).mapToObj(id -> row(id, "a", id)).toList();
+      try (var cluster = new JedisCluster(new HostAndPort("127.0.0.1", one.port()));
+          SinkTarget invalidation = target(one.port(), SinkSpec.RedisMode.INVALIDATE, 1);
+          SinkTarget writing = target(one.port(), SinkSpec.RedisMode.WRITE, 1)) {
+        IntStream.rangeClosed(0, 20).forEach(id -> cluster.set("orders:" + id, "old"));
+        assertTrue(first.dbSize() > 1 && second.dbSize() > 1);
+        invalidation.write(PARTITION, new RowChanges(rows)).join();
+        assertEquals(1, first.dbSize() + second.dbSize());
+        assertTrue(failure(writing).endsWith("only with mode: invalidate"));
+      }
+    }
+  }
+
+  private static RedisProcess clusterNode(Path state, int bus) throws IOException {
+    return RedisProcess.start(
+        port ->
+            List.of(
+                "--cluster-enabled",
+                "yes",
+                "--cluster-port",
+                "" + bus,
+                "--cluster-config-file",
+                state.toString()));
+  }
+
+  @Test
+  void tlsVerifiesTheCertificateAndTheHostName(@TempDir Path folder) throws Exception {
+    TestCertificate own = TestCertificate.create(folder, "ip:127.0.0.1");
+    String pem = Files.readString(own.certificate());
+    var trusted = Optional.of(new DatabaseConnection.Tls(Optional.of("ca.pem")));
+    var jvm = Optional.of(new DatabaseConnection.Tls(Optional.empty()));
+    var write = SinkSpec.RedisMode.WRITE;
+    try (RedisProcess secure =
+            RedisProcess.start(
+                port ->
+                    List.of(
+                        "--port",
+                        "0",
+                        "--tls-port",
+                        "" + port,
+                        "--tls-auth-clients",
+                        "no",
+                        "--tls-cert-file",
+                        own.certificate().toString(),
+                        "--tls-key-file",
+                        own.key().toString()));
+        SinkTarget right =
+            target(new HostPort("127.0.0.1", secure.port()), write, 1, trusted, pem);
+        SinkTarget otherName =
+            target(new HostPort("localhost", secure.port()), write, 1, trusted, pem);
+        SinkTarget untrusted =
+            target(new HostPort("127.0.0.1", secure.port()), write, 1, jvm, pem)) {
+      assertEquals(List.of(), right.write(PARTITION, new RowChanges(List.of(row("a", 0)))).join());
+      assertTrue(failure(otherName).contains("matching localhost"), failure(otherName));
+      assertTrue(failure(untrusted).contains("certification path"), failure(untrusted));
+    }
+  }
+
+  private static String failure(SinkTarget sink) {
+    return Assertions.assertThrows(
+            CompletionException.class,
+            () -> sink.write(PARTITION, new RowChanges(List.of(row("new", 1)))).join())
+        .getCause()
+        .getMessage();
+  }
+
   private static SinkTarget target(int port, SinkSpec.RedisMode mode, int source) {
+    return target(new HostPort("127.0.0.1", port), mode, source, Optional.empty(), "");
+  }
+
+  private static SinkTarget target(
+      HostPort address,
+      SinkSpec.RedisMode mode,
+      int source,
+      Optional<DatabaseConnection.Tls> tls,
+      String secret) {
     Duration fillTime = Duration.ofSeconds(1);
     SinkSpec.Redis spec =
-        new SinkSpec.Redis(
-            new HostPort("127.0.0.1", port),
-            Optional.empty(),
-            Optional.empty(),
-            "",
-            mode,
-            fillTime);
-    RedisServer redis = new RedisServer(spec, Optional.empty(), "cache");
+        new SinkSpec.Redis(address, Optional.empty(), Optional.empty(), "", mode, fillTime, tls);
+    RedisServer redis = new RedisServer(spec, file -> secret, "cache");
     KeyExpression name = new KeyExpression("table + ':' + key.id");
     return mode == SinkSpec.RedisMode.WRITE
         ? new RedisRows(redis, name, "cache", source)
@@ -141,18 +261,16 @@ class RedisTargetTest implements SinkTargetContract {
   }
 
   private static RowChange row(String text, long offset) {
-    RowKey key = RowKey.of(List.of("1"));
+    return row(1, text, offset);
+  }
+
+  private static RowChange row(int id, String text, long offset) {
+    RowKey key = RowKey.of(List.of("" + id));
     return new RowChange(
         key,
         new TableRecord.Written(key, ByteString.copyFromUtf8(text)),
         offset,
-        ByteString.copyFromUtf8("{\"id\":1}"),
+        ByteString.copyFromUtf8("{\"id\":" + id + "}"),
         0);
-  }
-
-  private static int freePort() throws Exception {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
-    }
   }
 }

@@ -4,16 +4,19 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.byssus.proto.definitions.v1.PartStatus;
 import io.byssus.tables.TableName;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.record.TimestampType;
 import org.junit.jupiter.api.Test;
@@ -118,5 +121,22 @@ class SinkPartitionTest {
     assertEquals(count, done);
     assertEquals(2_000, target.rows.get(1));
     assertEquals(0, partition.openBytes());
+  }
+
+  @Test
+  void aStallAtARecordOlderThanAWeekIsStillReportedAfterItEnds() {
+    var target = new SlowTarget();
+    var carrier = new BatchCarrier(target, null);
+    var partition = new SinkPartition(FIRST.completed(), new OffsetAndMetadata(0));
+    partition.take(row(0), new OffsetAndMetadata(1), carrier);
+    target.open.remove().completeExceptionally(new IllegalStateException("closed"));
+    partition.settle(0, carrier);
+    partition.take(row(0), new OffsetAndMetadata(1), carrier);
+    target.open.remove().complete(List.of());
+    partition.settle(0, carrier);
+    PartStatus part =
+        SinkReport.parts(Map.of(new TopicPartition("orders", 0), partition), lag -> 0).get(0);
+    assertTrue(part.getRunning());
+    assertTrue(part.getWarnings(0).contains("byssus changes snapshot"));
   }
 }
