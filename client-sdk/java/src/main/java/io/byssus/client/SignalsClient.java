@@ -6,6 +6,7 @@ import io.byssus.client.signals.MemberPage;
 import io.byssus.client.signals.Signal;
 import io.byssus.client.signals.SignalQuery;
 import io.byssus.client.signals.UserSignals;
+import io.byssus.proto.signals.v1.ForgetUsersRequest;
 import io.byssus.proto.signals.v1.ListMembersRequest;
 import io.byssus.proto.signals.v1.ListMembersResponse;
 import io.byssus.proto.signals.v1.QueryRequest;
@@ -14,6 +15,7 @@ import io.byssus.proto.signals.v1.SendEventsRequest;
 import io.byssus.proto.signals.v1.SignalServiceGrpc;
 import io.byssus.proto.signals.v1.UserResults;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -122,6 +124,24 @@ public final class SignalsClient {
         client.defaults().readDeadline(),
         SignalServiceGrpc.getSendEventsMethod(),
         SendEventsRequest.newBuilder().setTopic(topic).addAllEvents(events).build());
+  }
+
+  /**
+   * Deletes the results and state of users from all definitions. Returns when the request is
+   * stored; each definition follows within seconds of having caught up. It cannot be undone.
+   *
+   * @param users 1 to 1,000
+   * @return the time up to which their events never count again, about 3 seconds from now
+   * @throws RefusedException with code {@code FORMAT_NOT_RAISED} if the cluster's upgrade is not
+   *     finished
+   */
+  public Instant forget(Collection<String> users) {
+    ForgetUsersRequest request = ForgetUsersRequest.newBuilder().addAllUsers(users).build();
+    return Instant.ofEpochMilli(
+        client
+            .call(
+                client.defaults().readDeadline(), SignalServiceGrpc.getForgetUsersMethod(), request)
+            .getUntilMs());
   }
 
   private static UserSignals results(UserResults of) {

@@ -6,6 +6,8 @@ import io.byssus.definitions.family.Family;
 import io.byssus.definitions.family.GenerationRun;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.RunnableGeneration;
+import io.byssus.signals.forget.ForgetRequestWriter;
+import io.byssus.signals.forget.ForgottenUsers;
 import io.byssus.signals.run.SignalRun;
 import io.byssus.signals.service.EventTopics;
 import io.byssus.signals.service.SignalService;
@@ -13,11 +15,15 @@ import io.byssus.signals.spec.SegmentSpec;
 import io.byssus.signals.spec.SessionSpec;
 import io.byssus.signals.spec.SignalSpec;
 import io.grpc.BindableService;
+import java.time.Clock;
 import java.util.List;
 import java.util.Set;
 
 /** Registers signals, segments and sessions. */
 public final class SignalsFamily implements Family {
+  /** Shared by the generations in a replayer. */
+  private final ForgottenUsers forgotten = new ForgottenUsers();
+
   @Override
   public List<DefinitionKind<?>> kinds() {
     return List.of(SignalSpec.KIND, SegmentSpec.KIND, SessionSpec.KIND);
@@ -34,7 +40,12 @@ public final class SignalsFamily implements Family {
                     context.reads(),
                     context.kafka(),
                     context::clusterName,
-                    context.controlPlane())));
+                    context.controlPlane(),
+                    new ForgetRequestWriter(
+                        context.kafka(),
+                        context::clusterName,
+                        () -> context.map().get().format(),
+                        Clock.systemUTC()))));
   }
 
   @Override
@@ -44,7 +55,7 @@ public final class SignalsFamily implements Family {
 
   @Override
   public GenerationRun start(RunnableGeneration generation, ReplayerContext context) {
-    return SignalRun.start(generation, context);
+    return SignalRun.start(generation, context, forgotten);
   }
 
   @Override

@@ -16,6 +16,7 @@ public final class SignalsCommand {
         .addSubcommand(new SignalsSendCommand(streams))
         .addSubcommand(new SignalsQueryCommand(streams))
         .addSubcommand(new SignalsSessionCommand(streams))
-        .addSubcommand(new SignalsMembersCommand(streams));
+        .addSubcommand(new SignalsMembersCommand(streams))
+        .addSubcommand(new SignalsForgetCommand(streams));
   }
 }

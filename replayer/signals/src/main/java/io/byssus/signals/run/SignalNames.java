@@ -34,6 +34,11 @@ record SignalNames(String cluster, DefinitionName definition, int generation) {
     return application() + ".sink";
   }
 
+  /** The group whose offset is the position of the {@link ResultEraser}. */
+  String forgetGroup() {
+    return application() + ".forget";
+  }
+
   /** The topics of the results. */
   ChangeTopics topics() {
     return new ChangeTopics(application() + ".");

@@ -14,6 +14,7 @@ import io.byssus.replayer.streams.StreamsLoop;
 import io.byssus.replayer.streams.StreamsRemoval;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.signals.events.EventPlugins;
+import io.byssus.signals.forget.ForgottenUsers;
 import io.byssus.signals.spec.EventSpec;
 import io.byssus.signals.topology.EventCounts;
 import io.byssus.signals.topology.SignalPlan;
@@ -49,6 +50,8 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
   private final EventCounts counts = new EventCounts();
   private final StateCopies copies = new StateCopies();
   private final OffsetBackup backup;
+  private final ForgottenUsers forgotten;
+  private final ResultEraser eraser;
   private final ResultSink sink;
   private final StreamsLoop loop;
   private final Meters meters;
@@ -68,11 +71,13 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
 
   // Only for the loop's thread, and set again for each start of the application.
   private Topics topics;
+  private RunEnvironment environment;
   private List<TopicPartition> results;
   private boolean markedComplete;
   private long recheckAt = System.nanoTime();
 
-  private SignalRun(RunnableGeneration generation, ReplayerContext context) {
+  private SignalRun(
+      RunnableGeneration generation, ReplayerContext context, ForgottenUsers forgotten) {
     EventSpec spec = (EventSpec) generation.spec();
     this.context = context;
     this.inputs = generation.inputs();
@@ -86,6 +91,8 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
             names.deadLetters(),
             new EventPlugins(context.plugins(), context.secrets()));
     this.backup = new OffsetBackup(context.kafka(), context.clusterName(), names.application());
+    this.forgotten = forgotten;
+    this.eraser = new ResultEraser(names, plan, context, forgotten);
     this.loop = new StreamsLoop(names.application(), this, context);
     this.meters =
         new Meters(
@@ -102,8 +109,9 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
   }
 
   /** Starts the generation and returns at once. */
-  public static SignalRun start(RunnableGeneration generation, ReplayerContext context) {
-    SignalRun run = new SignalRun(generation, context);
+  public static SignalRun start(
+      RunnableGeneration generation, ReplayerContext context, ForgottenUsers forgotten) {
+    SignalRun run = new SignalRun(generation, context, forgotten);
     run.measure();
     run.loop.start();
     return run;
@@ -112,7 +120,8 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
   /** Removes the generation's topics, groups and namespaces. */
   public static void remove(RunnableGeneration generation, ReplayerContext context) {
     SignalNames names = names(generation, context);
-    List<String> groups = new ArrayList<>(List.of(names.application(), names.sinkGroup()));
+    List<String> groups =
+        new ArrayList<>(List.of(names.application(), names.sinkGroup(), names.forgetGroup()));
     groups.addAll(names.histories((EventSpec) generation.spec()).values());
     StreamsRemoval.remove(
         context,
@@ -157,8 +166,10 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
     topics = opened;
     markedComplete = false;
     clock = Optional.empty();
+    environment = new RunEnvironment(context, opened, forgotten, this::time);
+    environment.update();
     return new KafkaStreams(
-        SignalTopology.of(plan, this::time, counts),
+        SignalTopology.of(plan, environment, counts),
         settings,
         new BackupClients(context.kafka(), backup));
   }
@@ -171,6 +182,7 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
   public void look(KafkaStreams streams) throws ExecutionException, InterruptedException {
     copies.look(streams);
     try {
+      environment.update();
       if (clock.isEmpty()) {
         clock =
             new TopicFlow(topics, context.client().definitions())
@@ -180,6 +192,7 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
       if (clock.isPresent() && step(clock.get()) && !markedComplete && !sink.ready()) {
         markComplete();
       }
+      clock.ifPresent(known -> eraser.reached(streams, known.earliest()));
     } catch (ExecutionException | KafkaException e) {
       // For example while Kafka Streams creates its topics.
       if (!(e.getCause() instanceof RetriableException)) {
@@ -229,6 +242,7 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
             .setRecords(counts.all())
             .setLagRecords(lag)
             .addAllWarnings(backup.warnings());
+    eraser.warning().ifPresent(events::addWarnings);
     if (counts.deadLetters() > 0) {
       events.addWarnings(
           counts.deadLetters()
@@ -258,6 +272,7 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
   public void close() {
     meters.close();
     loop.close();
+    eraser.close();
     sink.close();
   }
 }

@@ -8,7 +8,10 @@ import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.model.FieldChecks;
 import io.byssus.model.GrpcErrors;
+import io.byssus.model.Limits;
 import io.byssus.model.NamespaceNames;
+import io.byssus.proto.signals.v1.ForgetUsersRequest;
+import io.byssus.proto.signals.v1.ForgetUsersResponse;
 import io.byssus.proto.signals.v1.ListMembersRequest;
 import io.byssus.proto.signals.v1.ListMembersResponse;
 import io.byssus.proto.signals.v1.QueryRequest;
@@ -17,6 +20,7 @@ import io.byssus.proto.signals.v1.SendEventsRequest;
 import io.byssus.proto.signals.v1.SendEventsResponse;
 import io.byssus.proto.signals.v1.SignalServiceGrpc.SignalServiceImplBase;
 import io.byssus.runtime.kafka.KafkaClients;
+import io.byssus.signals.forget.ForgetRequestWriter;
 import io.byssus.signals.spec.SignalKey;
 import io.grpc.stub.StreamObserver;
 import java.util.ArrayList;
@@ -37,13 +41,16 @@ public final class SignalService extends SignalServiceImplBase implements AutoCl
 
   private final StoreReads reads;
   private final EventSender sender;
+  private final ForgetRequestWriter forgetRequests;
 
   /** A service on top of the store, and of Kafka for events. */
   public SignalService(
       StoreReads reads,
       KafkaClients kafka,
       Supplier<String> clusterName,
-      ControlPlaneClient controlPlane) {
+      ControlPlaneClient controlPlane,
+      ForgetRequestWriter forgetRequests) {
+    this.forgetRequests = forgetRequests;
     this.reads = reads;
     this.sender = new EventSender(kafka, clusterName, new EventTopics(controlPlane));
   }
@@ -90,6 +97,23 @@ public final class SignalService extends SignalServiceImplBase implements AutoCl
       throw new ByssusException(ErrorCode.SHUTTING_DOWN, "this dispatcher is stopping", e);
     }
     caller.onNext(SendEventsResponse.getDefaultInstance());
+    caller.onCompleted();
+  }
+
+  @Override
+  public void forgetUsers(ForgetUsersRequest request, StreamObserver<ForgetUsersResponse> caller) {
+    FieldChecks fields = new FieldChecks();
+    count(fields, "users", request.getUsersCount(), MOST_USERS);
+    for (int i = 0; i < request.getUsersCount(); i++) {
+      String field = "users[" + i + "]";
+      if (request.getUsers(i).isEmpty()) {
+        fields.problem(field, "is empty");
+      }
+      fields.atMost(field, request.getUsersBytes(i).size(), Limits.MAX_KEY_BYTES, "bytes");
+    }
+    fields.finish();
+    long untilMs = forgetRequests.forget(request.getUsersList());
+    caller.onNext(ForgetUsersResponse.newBuilder().setUntilMs(untilMs).build());
     caller.onCompleted();
   }
 

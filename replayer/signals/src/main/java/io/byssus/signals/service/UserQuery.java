@@ -13,19 +13,33 @@ import io.byssus.proto.kv.v1.SortKeyRange;
 import io.byssus.proto.signals.v1.QueryRequest;
 import io.byssus.proto.signals.v1.Result;
 import io.byssus.proto.signals.v1.UserResults;
+import io.byssus.signals.spec.IdOrder;
 import io.byssus.signals.spec.SignalKey;
 import io.byssus.tables.RowKey;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeSet;
 
 /** The results of one user and definition, which are read page by page until there are enough. */
 final class UserQuery {
+  private static final Comparator<Result> OLDEST_FIRST =
+      Comparator.comparingLong(Result::getTimeMs).thenComparing(Result::getId, IdOrder.ORDER);
+
+  /**
+   * The store orders ids as text, so a full answer is final only at a result of another time. At
+   * most this many further results of the same time are read.
+   */
+  private static final int MAX_TIES = 1_000;
+
   private final String user;
   private final Optional<CelExpression> filter;
   private final ScanRequest scan;
   private final int wanted;
   private final UserResults.Builder answer;
+  private final TreeSet<Result> found;
+  private int ties;
   private ByteString next = ByteString.EMPTY;
   private boolean complete;
 
@@ -34,6 +48,7 @@ final class UserQuery {
     this.filter = filter;
     this.wanted = request.getLatest() > 0 ? request.getLatest() : SignalService.MOST_RESULTS;
     this.answer = UserResults.newBuilder().setName(name).setUser(user);
+    this.found = new TreeSet<>(request.getLatest() > 0 ? OLDEST_FIRST.reversed() : OLDEST_FIRST);
     SortKeyRange.Builder range = SortKeyRange.newBuilder();
     if (request.hasFromMs()) {
       range.setStart(ByteString.copyFromUtf8(SignalKey.time(request.getFromMs())));
@@ -58,7 +73,10 @@ final class UserQuery {
 
   /** The page that it needs next. */
   ScanRequest nextPage() {
-    return scan.toBuilder().setPageToken(next).build();
+    return scan.toBuilder()
+        .setPageToken(next)
+        .setLimit(ties > 0 ? MAX_TIES : scan.getLimit())
+        .build();
   }
 
   /**
@@ -75,16 +93,21 @@ final class UserQuery {
       if (filter.isPresent() && !matches(filter.get(), result, record, budget)) {
         continue;
       }
-      if (answer.getResultsCount() == wanted) {
+      if (found.size() == wanted) {
         answer.setMore(true);
-        complete = true;
-        return bytes;
+        if (result.getTimeMs() != found.last().getTimeMs() || ++ties > MAX_TIES) {
+          complete = true;
+          return bytes;
+        }
       }
       if (bytes + record.getSerializedSize() > room) {
         return room;
       }
-      answer.addResults(result);
+      found.add(result.build());
       bytes += record.getSerializedSize();
+      if (found.size() > wanted) {
+        bytes -= found.pollLast().getSerializedSize();
+      }
     }
     next = page.getNextPageToken();
     complete = next.isEmpty();
@@ -93,6 +116,7 @@ final class UserQuery {
 
   /** What was found; where it is not complete, there are more. */
   UserResults results() {
+    answer.addAllResults(found);
     return complete ? answer.build() : answer.setMore(true).build();
   }
 

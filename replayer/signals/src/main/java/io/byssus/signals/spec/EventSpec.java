@@ -12,9 +12,12 @@ public sealed interface EventSpec permits SignalSpec, SegmentSpec, SessionSpec {
   /** Among how many partitions the users are divided. */
   int partitions();
 
-  /** How long after its event a result is kept; empty: for ever. */
-  default Optional<Duration> age() {
-    return Optional.empty();
+  /** How long a result is kept after its event, session or membership; empty: forever. */
+  Optional<Duration> age();
+
+  /** Whether the state of a user's events is stored under that user, and not under join keys. */
+  default boolean isKeyedByUser() {
+    return true;
   }
 
   /** All sources: {@link #events}, and what is joined to it. */

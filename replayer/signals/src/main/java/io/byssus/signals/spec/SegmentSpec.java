@@ -13,10 +13,16 @@ import java.util.Optional;
  * @param enter which events make their user a member, in CEL
  * @param exit which events end that; empty: none
  * @param lasts how long a user is a member after the last event that makes him one
+ * @param age how long after its end a membership is kept; empty: forever
  * @param partitions of the topics of results; fixed for a generation
  */
 public record SegmentSpec(
-    List<EventSource> events, String enter, Optional<String> exit, Duration lasts, int partitions)
+    List<EventSource> events,
+    String enter,
+    Optional<String> exit,
+    Duration lasts,
+    Optional<Duration> age,
+    int partitions)
     implements EventSpec {
   /** The name of its kind. */
   public static final String NAME = "Segment";
@@ -42,6 +48,7 @@ public record SegmentSpec(
           spec.duration("lasts", Duration.ofMillis(1), LONGEST)
               .about("how long a user is a member after the last event that makes him one")
               .required(),
+          SignalSpec.keepFor(spec, "how long after its end a membership is kept"),
           SignalSpec.partitions(spec));
     }
   }

@@ -15,6 +15,7 @@ import java.util.Set;
  * @param gap a session ends when nothing has happened for so long; empty where there are windows
  * @param windows windows of a fixed size instead
  * @param values what is computed, beside the number of events
+ * @param age how long after its end a session is kept; empty: forever
  * @param partitions of the topic of results; fixed for a generation
  */
 public record SessionSpec(
@@ -22,6 +23,7 @@ public record SessionSpec(
     Optional<Duration> gap,
     Optional<Windows> windows,
     List<SessionValue> values,
+    Optional<Duration> age,
     int partitions)
     implements EventSpec {
   /** The name of its kind. */
@@ -85,6 +87,7 @@ public record SessionSpec(
               spec.sections("values", SessionValue::read)
                   .about("what is computed, beside the number of events")
                   .orElse(List.of()),
+              SignalSpec.keepFor(spec, "how long after its end a session is kept"),
               SignalSpec.partitions(spec));
       if (session.gap().isPresent() == session.windows().isPresent()) {
         spec.problem("gap", "one of gap and windows has to be there, and only one");

@@ -2,28 +2,40 @@ package io.byssus.signals.spec;
 
 import io.byssus.runtime.config.Section;
 import java.time.Duration;
+import java.util.Optional;
 
 /**
  * Other events that are joined to a signal's.
  *
  * @param source the other events; its {@code user} is what they are joined by
  * @param to what a signal's event has to have the same of, in CEL over {@code event}
- * @param within how far apart in time they may be
+ * @param within how far apart in time they may be; empty only with {@code latest}
+ * @param latest whether only the latest event at or before the signal's event is joined
  * @param unmatched whether an event that nothing is joined to makes a signal, too
  */
-public record SignalJoin(EventSource source, String to, Duration within, boolean unmatched) {
+public record SignalJoin(
+    EventSource source, String to, Optional<Duration> within, boolean latest, boolean unmatched) {
   private static final Duration LONGEST = Duration.ofDays(366);
 
   static SignalJoin read(Section r) {
     r.about("other events, which value knows as the list joined");
-    return new SignalJoin(
-        EventSource.read(r, "by", "what the other events are joined by"),
-        Expressions.read(r, "to", "what the signal's event has to have the same of", "event.user"),
-        r.duration("within", Duration.ZERO, LONGEST)
-            .about("how far apart in time they may be")
-            .required(),
-        r.flag("unmatched")
-            .about("whether an event that nothing is joined to makes a signal, too")
-            .orElse(false));
+    var join =
+        new SignalJoin(
+            EventSource.read(r, "by", "what the other events are joined by"),
+            Expressions.read(
+                r, "to", "what the signal's event has to have the same of", "event.user"),
+            r.duration("within", Duration.ZERO, LONGEST)
+                .about("how far apart in time they may be; optional with latest")
+                .optional(),
+            r.flag("latest")
+                .about("joins only the latest event at or before the signal's event")
+                .orElse(false),
+            r.flag("unmatched")
+                .about("whether an event that nothing is joined to makes a signal, too")
+                .orElse(false));
+    if (join.within().isEmpty() && !join.latest()) {
+      r.problem("within", "missing: how far apart in time they may be; or set 'latest: true'");
+    }
+    return join;
   }
 }

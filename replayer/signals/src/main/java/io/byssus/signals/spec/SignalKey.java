@@ -2,10 +2,10 @@ package io.byssus.signals.spec;
 
 import io.byssus.expressions.JsonValues;
 import io.byssus.tables.RowKey;
+import java.nio.charset.StandardCharsets;
 import java.time.DateTimeException;
 import java.time.Instant;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
+import java.time.LocalDate;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,9 +19,7 @@ import java.util.Map;
  * @param at the time, as {@link #time} writes it, then a slash and an id where there is one
  */
 public record SignalKey(String user, String at) {
-  private static final DateTimeFormatter TIME =
-      DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSS'Z'").withZone(ZoneOffset.UTC);
-
+  private static final long DAY_MS = 86_400_000;
   private static final int TIME_LETTERS = 24;
   private static final long EARLIEST = Instant.parse("0000-01-01T00:00:00Z").toEpochMilli();
   private static final long LATEST = Instant.parse("9999-12-31T23:59:59.999Z").toEpochMilli();
@@ -46,7 +44,24 @@ public record SignalKey(String user, String at) {
       throw new IllegalArgumentException(
           "the time " + timeMs + " ms is not within the years 0 to 9999; is it in milliseconds?");
     }
-    return TIME.format(Instant.ofEpochMilli(timeMs));
+    // Several times faster than a DateTimeFormatter, and called for every result.
+    LocalDate date = LocalDate.ofEpochDay(Math.floorDiv(timeMs, DAY_MS));
+    int ms = (int) Math.floorMod(timeMs, DAY_MS);
+    char[] text = "0000-00-00T00:00:00.000Z".toCharArray();
+    putDigits(text, 3, date.getYear());
+    putDigits(text, 6, date.getMonthValue());
+    putDigits(text, 9, date.getDayOfMonth());
+    putDigits(text, 12, ms / 3_600_000);
+    putDigits(text, 15, ms / 60_000 % 60);
+    putDigits(text, 18, ms / 1_000 % 60);
+    putDigits(text, 22, ms % 1_000);
+    return new String(text);
+  }
+
+  private static void putDigits(char[] text, int last, int number) {
+    for (int i = last, rest = number; rest > 0; i--, rest /= 10) {
+      text[i] = (char) ('0' + rest % 10);
+    }
   }
 
   /** The time of a sort key, milliseconds since 1970 UTC; 0 where it has none. */
@@ -73,9 +88,23 @@ public record SignalKey(String user, String at) {
 
   /** The key of its record in the topic of results. */
   public byte[] toJson() {
+    if (isPlain(user) && isPlain(at)) {
+      return ("{\"user\":\"" + user + "\",\"at\":\"" + at + "\"}").getBytes(StandardCharsets.UTF_8);
+    }
     Map<String, String> columns = new LinkedHashMap<>();
     columns.put("user", user);
     columns.put("at", at);
     return JsonValues.write(columns);
+  }
+
+  /** Whether JSON needs no escapes for a text. */
+  private static boolean isPlain(String text) {
+    for (int i = 0; i < text.length(); i++) {
+      char c = text.charAt(i);
+      if (c < ' ' || c > '~' || c == '"' || c == '\\') {
+        return false;
+      }
+    }
+    return true;
   }
 }

@@ -45,6 +45,17 @@ public record SignalSpec(
     return Stream.concat(events.stream(), join.map(SignalJoin::source).stream()).toList();
   }
 
+  @Override
+  public boolean isKeyedByUser() {
+    return join.isEmpty() || events.stream().allMatch(one -> one.user().equals(join.get().to()));
+  }
+
+  static Optional<Duration> keepFor(Section spec, String about) {
+    return spec.duration("keepFor", Duration.ofMillis(1), LONGEST)
+        .about(about + "; by default forever")
+        .optional();
+  }
+
   static int partitions(Section spec) {
     return spec.integer("partitions", 1, MOST_PARTITIONS)
         .about("among how many partitions users are divided; a change builds everything anew")
@@ -73,9 +84,7 @@ public record SignalSpec(
               events,
               join,
               value,
-              spec.duration("keepFor", Duration.ofMillis(1), LONGEST)
-                  .about("how long after its event a signal is kept, by default for ever")
-                  .optional(),
+              keepFor(spec, "how long after its event a signal is kept"),
               spec.integer("keepLast", 1, MOST_KEPT)
                   .about("how many signals of a user are kept, the newest; by default all")
                   .orElse(0),

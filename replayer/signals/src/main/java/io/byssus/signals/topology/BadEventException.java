@@ -17,6 +17,10 @@ final class BadEventException extends Exception {
         e instanceof BadEventException || e instanceof IllegalArgumentException
             ? String.valueOf(e.getMessage())
             : e.toString();
+    return shortened(why);
+  }
+
+  static String shortened(String why) {
     return why.length() > MOST_LETTERS ? why.substring(0, MOST_LETTERS) + "..." : why;
   }
 }

@@ -1,6 +1,5 @@
 package io.byssus.signals.topology;
 
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import org.apache.kafka.common.header.internals.RecordHeaders;
@@ -25,14 +24,11 @@ final class KeepStep extends ReadStep {
         .keeper()
         .keep(event)
         .map(
-            kept -> {
-              ByteBuffer value = ByteBuffer.allocate(kept.event().bytes());
-              kept.event().write(value);
-              return new Record<>(
-                  kept.by().getBytes(StandardCharsets.UTF_8),
-                  new Outgoing(ONWARD, kept.by(), value.array()),
-                  record.timestamp(),
-                  new RecordHeaders());
-            });
+            kept ->
+                new Record<>(
+                    kept.by().getBytes(StandardCharsets.UTF_8),
+                    new Outgoing(ONWARD, kept.by(), kept.event().toBytes()),
+                    record.timestamp(),
+                    new RecordHeaders()));
   }
 }

@@ -1,108 +1,78 @@
 package io.byssus.signals.topology;
 
 import io.byssus.expressions.CelExpression;
-import io.byssus.expressions.JsonValues;
+import io.byssus.model.Limits;
+import io.byssus.signals.spec.IdOrder;
 import io.byssus.signals.spec.SessionValue;
-import io.byssus.signals.spec.SignalKey;
-import io.byssus.signals.topology.UserRules.RowName;
-import java.math.BigDecimal;
+import io.byssus.signals.spec.SessionValue.Aggregate;
+import io.byssus.signals.state.SessionInputs;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.stream.Collectors;
 
 /**
- * Computes what the events of a session come to. An event keeps its values as JSON, a line for
- * each: they are compared and put together as they are.
+ * Evaluates what an event contributes to the values of its session. An input that is missing, null
+ * or unusable is left out of that value alone; the event still counts.
  */
 final class SessionValues {
-  private static final String LINE = "\n";
-  private static final int MOST_EVENT_BYTES = 16 << 10;
+  private static final int MAX_INPUT_BYTES = 16 << 10;
+
+  /** Covers the field names and the count of an entry of a list. */
+  private static final int ENTRY_BYTES = 64;
 
   private final List<SessionValue> values;
   private final List<CelExpression> expressions;
 
+  /** With inputs of this size in all lists, a session still fits into one record. */
+  private final int maxListedBytes;
+
   SessionValues(List<SessionValue> values) {
     this.values = List.copyOf(values);
     this.expressions = values.stream().map(value -> new CelExpression(value.of())).toList();
+    int listed = values.stream().filter(SessionValues::isList).mapToInt(SessionValue::most).sum();
+    this.maxListedBytes = Limits.MAX_VALUE_BYTES / (listed + 1) - ENTRY_BYTES;
   }
 
-  /** The row of what began at a time. */
-  static RowName row(String user, long startMs) {
-    return new RowName(0, user, SignalKey.time(startMs));
-  }
-
-  /** What an event keeps. */
-  String of(ReadEvent event) throws BadEventException {
+  /** The value of the event's {@code KeptEvent}. */
+  String of(ReadEvent event) {
     List<String> lines = new ArrayList<>();
     for (int i = 0; i < values.size(); i++) {
       SessionValue value = values.get(i);
-      Object of = expressions.get(i).evaluate(event.variables());
-      if (value.function() == SessionValue.Aggregate.SUM && !(of instanceof Number)) {
-        throw new BadEventException(value.name() + " sums up numbers, and " + of + " is none");
+      try {
+        lines.add(
+            expressions
+                .get(i)
+                .evaluateIfPresent(event.variables())
+                .map(input -> line(value, input, event))
+                .orElse(SessionInputs.ABSENT));
+      } catch (IllegalArgumentException e) {
+        lines.add(SessionInputs.problem(value.name() + ": " + BadEventException.why(e)));
       }
-      lines.add(new String(JsonValues.write(of), StandardCharsets.UTF_8));
     }
-    String kept = String.join(LINE, lines);
-    if (kept.length() > MOST_EVENT_BYTES) {
-      throw new BadEventException(
-          "its values have " + kept.length() + " characters; the limit is " + MOST_EVENT_BYTES);
-    }
-    return kept;
+    return new SessionInputs(lines).text();
   }
 
-  /**
-   * What events come to.
-   *
-   * @param endMs the time of the last one, or the end of their window
-   * @param open whether there may be more
-   */
-  String json(List<KeptEvent> events, long endMs, boolean open) {
-    var json = new StringBuilder("{\"end\":\"").append(SignalKey.time(endMs)).append('"');
-    json.append(",\"open\":").append(open).append(",\"count\":").append(events.size());
-    List<String[]> lines = events.stream().map(event -> event.value().split(LINE, -1)).toList();
-    for (int i = 0; i < values.size(); i++) {
-      int column = i;
-      List<String> of = lines.stream().map(line -> line[column]).toList();
-      json.append(",\"").append(values.get(i).name()).append("\":");
-      json.append(compute(values.get(i), of));
+  private String line(SessionValue value, Object input, ReadEvent event) {
+    String line = SessionInputs.line(input);
+    if (value.function() == Aggregate.SUM
+        && !(input instanceof Number)
+        && !line.equals(SessionInputs.ABSENT)) {
+      throw new IllegalArgumentException("sum needs a number, got " + line);
     }
-    return json.append('}').toString();
+    int bytes = line.getBytes(StandardCharsets.UTF_8).length;
+    // The state of last holds each input with the sort key of its event's id.
+    int idBytes = value.function() == Aggregate.LAST ? IdOrder.key(event.id()).length : 0;
+    int limit =
+        isList(value) ? Math.min(MAX_INPUT_BYTES, maxListedBytes - idBytes) : MAX_INPUT_BYTES;
+    if (bytes > limit) {
+      throw new IllegalArgumentException(
+          "it has %d bytes as JSON; the limit is %d: shorten it in 'of', or lower 'most'"
+              .formatted(bytes, limit));
+    }
+    return line;
   }
 
-  private static String compute(SessionValue value, List<String> of) {
-    return switch (value.function()) {
-      case DISTINCT -> String.valueOf(of.stream().distinct().count());
-      case SUM ->
-          // Exact, so that no order of the events makes a difference.
-          of.stream()
-              .map(BigDecimal::new)
-              .reduce(BigDecimal.ZERO, BigDecimal::add)
-              .stripTrailingZeros()
-              .toPlainString();
-      case TOP -> top(of, value.most());
-      case LAST -> {
-        List<String> last = new ArrayList<>();
-        for (int i = of.size() - 1; i >= Math.max(0, of.size() - value.most()); i--) {
-          last.add(of.get(i));
-        }
-        yield "[" + String.join(",", last) + "]";
-      }
-    };
-  }
-
-  private static String top(List<String> of, int most) {
-    Map<String, Integer> counts = new HashMap<>();
-    of.forEach(one -> counts.merge(one, 1, Integer::sum));
-    return counts.entrySet().stream()
-        .sorted(
-            Comparator.comparing((Map.Entry<String, Integer> entry) -> -entry.getValue())
-                .thenComparing(Map.Entry::getKey))
-        .limit(most)
-        .map(entry -> "{\"value\":" + entry.getKey() + ",\"count\":" + entry.getValue() + "}")
-        .collect(Collectors.joining(",", "[", "]"));
+  private static boolean isList(SessionValue value) {
+    return value.function() == Aggregate.TOP || value.function() == Aggregate.LAST;
   }
 }

@@ -3,6 +3,9 @@ package io.byssus.signals.topology;
 import io.byssus.signals.spec.EventSource;
 import io.byssus.signals.spec.EventSpec;
 import io.byssus.signals.spec.SignalSpec;
+import io.byssus.signals.state.Environment;
+import io.byssus.signals.state.PartitionState;
+import io.byssus.signals.state.Rules;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -10,7 +13,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.IntToLongFunction;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.streams.StreamsBuilder;
@@ -20,6 +24,7 @@ import org.apache.kafka.streams.kstream.KStream;
 import org.apache.kafka.streams.kstream.Named;
 import org.apache.kafka.streams.kstream.Produced;
 import org.apache.kafka.streams.kstream.Repartitioned;
+import org.apache.kafka.streams.state.KeyValueBytesStoreSupplier;
 import org.apache.kafka.streams.state.Stores;
 
 /**
@@ -30,12 +35,20 @@ public final class SignalTopology {
   /** The topic's name, behind that of the application and a hyphen. */
   public static final String BY_USER = "by-user-repartition";
 
-  /** A row is written with each event of its user. */
-  static final int MOST_ROW_BYTES = 256 << 10;
-
   private static final Serde<byte[]> BYTES = Serdes.ByteArray();
 
   private SignalTopology() {}
+
+  /**
+   * What differs between a replayer and a {@link TopologyTrial}.
+   *
+   * @param stores the supplier of the store with a name
+   * @param created receives each stateful step
+   */
+  record Options(
+      int stepBudget,
+      Function<String, KeyValueBytesStoreSupplier> stores,
+      Consumer<UserStep> created) {}
 
   /** The topics that Kafka Streams may create, named as {@link #BY_USER} is. */
   public static String[] internalTopics() {
@@ -44,45 +57,48 @@ public final class SignalTopology {
 
   /** Whether events go through {@link #BY_USER}. */
   public static boolean keepsEvents(EventSpec spec) {
-    return UserComputation.of(spec).isPresent();
+    return UserComputation.of(spec, user -> Long.MIN_VALUE).isPresent();
   }
 
   /**
    * The topology of a plan.
    *
-   * @param clock the time of a partition of {@link #BY_USER}: T, when all that there was at T is
-   *     processed; the smallest number while nobody knows
    * @param counts counts its events
    */
-  public static Topology of(SignalPlan plan, IntToLongFunction clock, EventCounts counts) {
-    return of(plan, clock, counts, MOST_ROW_BYTES);
+  public static Topology of(SignalPlan plan, Environment environment, EventCounts counts) {
+    var options =
+        new Options(PartitionState.STEP_BUDGET, Stores::persistentKeyValueStore, step -> {});
+    return of(plan, environment, counts, options);
   }
 
-  /** The topology of a plan that keeps so much of the events of a user. */
   static Topology of(
-      SignalPlan plan, IntToLongFunction clock, EventCounts counts, int mostRowBytes) {
+      SignalPlan plan, Environment environment, EventCounts counts, Options options) {
     var builder = new StreamsBuilder();
-    Optional<UserComputation> computation = UserComputation.of(plan.spec());
+    Optional<UserComputation> computation =
+        UserComputation.of(plan.spec(), environment::forgottenMs);
     if (computation.isEmpty()) {
-      send(signals(builder, plan, counts), "results");
+      send(signals(builder, plan, environment, counts), "results");
     } else {
       KStream<byte[], Outgoing> read = read(builder, plan, computation.get(), counts);
       send(read.filter((key, value) -> !value.topic().equals(KeepStep.ONWARD)), "dead-letters");
-      send(keep(builder, read, plan, clock, counts, mostRowBytes), "results");
+      var settings = settings(plan.spec(), computation.get().rules(), environment, options);
+      send(keep(builder, read, plan, settings, counts, options), "results");
     }
     return builder.build();
   }
 
   private static KStream<byte[], Outgoing> signals(
-      StreamsBuilder builder, SignalPlan plan, EventCounts counts) {
+      StreamsBuilder builder, SignalPlan plan, Environment environment, EventCounts counts) {
     SignalSpec spec = (SignalSpec) plan.spec();
     KStream<byte[], Outgoing> all = null;
     for (int i = 0; i < spec.events().size(); i++) {
       EventSource source = spec.events().get(i);
       KStream<byte[], Outgoing> read =
           source(builder, plan, plan.events().get(i))
+              // Outside the step, which would make a dead letter of a failure.
+              .peek((key, value) -> environment.refreshForgotten())
               .process(
-                  () -> new SignalStep(spec, source, plan, counts),
+                  () -> new SignalStep(spec, source, plan, environment, counts),
                   Named.as(i == 0 ? "read" : "read-" + i));
       all = all == null ? read : all.merge(read);
     }
@@ -105,18 +121,29 @@ public final class SignalTopology {
     return all;
   }
 
+  private static PartitionState.Settings settings(
+      EventSpec spec, Rules rules, Environment environment, Options options) {
+    long aheadMs =
+        spec.sources().stream()
+            .mapToLong(source -> source.time().maxAhead().toMillis())
+            .max()
+            .orElseThrow();
+    Clock clock = Clock.systemUTC();
+    return new PartitionState.Settings(
+        rules, environment, () -> clock.millis() + aheadMs, options.stepBudget());
+  }
+
   private static KStream<byte[], Outgoing> keep(
       StreamsBuilder builder,
       KStream<byte[], Outgoing> read,
       SignalPlan plan,
-      IntToLongFunction clock,
+      PartitionState.Settings settings,
       EventCounts counts,
-      int mostRowBytes) {
+      Options options) {
     for (String store : new String[] {UserStep.USERS, UserStep.TIMERS}) {
       builder.addStateStore(
-          Stores.keyValueStoreBuilder(Stores.persistentKeyValueStore(store), BYTES, BYTES));
+          Stores.keyValueStoreBuilder(options.stores().apply(store), BYTES, BYTES));
     }
-    UserRules rules = UserComputation.of(plan.spec()).orElseThrow().rules();
     return read.filter((key, value) -> value.topic().equals(KeepStep.ONWARD))
         .mapValues(Outgoing::value)
         .repartition(
@@ -124,7 +151,11 @@ public final class SignalTopology {
                 .withName("by-user")
                 .withNumberOfPartitions(plan.spec().partitions()))
         .process(
-            () -> new UserStep(rules, plan, clock, counts, mostRowBytes),
+            () -> {
+              UserStep step = new UserStep(settings, plan, counts);
+              options.created().accept(step);
+              return step;
+            },
             Named.as("keep"),
             UserStep.USERS,
             UserStep.TIMERS);

@@ -26,11 +26,11 @@ final class SignalValue {
    *
    * @throws IllegalArgumentException where there is no value
    */
-  String json(Map<String, Object> variables) throws BadEventException {
+  String json(Map<String, Object> variables) {
     Object result = value.evaluate(variables);
     byte[] json = JsonValues.write(result instanceof Map<?, ?> ? result : Map.of("value", result));
     if (json.length > Limits.MAX_VALUE_BYTES) {
-      throw new BadEventException(
+      throw new IllegalArgumentException(
           "its value has "
               + json.length
               + " bytes as JSON; the limit is "

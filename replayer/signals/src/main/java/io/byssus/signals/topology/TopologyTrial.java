@@ -1,8 +1,10 @@
 package io.byssus.signals.topology;
 
+import io.byssus.signals.state.Environment;
+import io.byssus.signals.state.KeptEvent;
+import io.byssus.signals.state.PartitionState;
 import io.byssus.tables.TableRecord;
 import io.byssus.tables.TableRecordReader;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,13 +21,13 @@ import org.apache.kafka.streams.StreamsConfig;
 import org.apache.kafka.streams.TestInputTopic;
 import org.apache.kafka.streams.TestOutputTopic;
 import org.apache.kafka.streams.TopologyTestDriver;
-import org.apache.kafka.streams.state.KeyValueIterator;
 import org.apache.kafka.streams.state.KeyValueStore;
 import org.apache.kafka.streams.test.TestRecord;
 
 /** Runs the topology of a plan in this thread, without Kafka. */
 public final class TopologyTrial implements AutoCloseable {
   private static final Duration TICK = Duration.ofSeconds(1);
+  private static final String APPLICATION = "trial";
 
   private final SignalPlan plan;
   private final TopologyTestDriver driver;
@@ -34,6 +36,11 @@ public final class TopologyTrial implements AutoCloseable {
   private final TestOutputTopic<byte[], byte[]> deadLetters;
   private long nowMs = Long.MIN_VALUE;
   private long wallMs;
+  private boolean keepsRows;
+  private final Map<String, Long> forgotten = new HashMap<>();
+
+  /** Null if the topology has no state. */
+  private UserStep stateful;
 
   /**
    * One change of the results.
@@ -51,16 +58,22 @@ public final class TopologyTrial implements AutoCloseable {
    * @param state an empty folder
    */
   public TopologyTrial(SignalPlan plan, Path state) {
-    this(plan, state, SignalTopology.MOST_ROW_BYTES);
+    this(plan, state, PartitionState.STEP_BUDGET, false);
   }
 
-  TopologyTrial(SignalPlan plan, Path state, int mostRowBytes) {
+  TopologyTrial(SignalPlan plan, Path state, int stepBudget, boolean keepsRows) {
+    this.keepsRows = keepsRows;
     this.plan = plan;
     var settings = new Properties();
+    settings.put(StreamsConfig.APPLICATION_ID_CONFIG, APPLICATION);
     settings.put(StreamsConfig.STATE_DIR_CONFIG, state.toString());
     driver =
         new TopologyTestDriver(
-            SignalTopology.of(plan, partition -> nowMs, new EventCounts(), mostRowBytes),
+            SignalTopology.of(
+                plan,
+                new TrialEnvironment(),
+                new EventCounts(),
+                new SignalTopology.Options(stepBudget, TrialStores::new, step -> stateful = step)),
             settings,
             Instant.EPOCH);
     var out = new ByteArraySerializer();
@@ -85,12 +98,20 @@ public final class TopologyTrial implements AutoCloseable {
 
   /** Says that everything is processed that there was at a time, which does what is due then. */
   public void reach(long timeMs) {
-    nowMs = timeMs;
     do {
-      long next = Math.max(wallMs + TICK.toMillis(), timeMs);
-      driver.advanceWallClockTime(Duration.ofMillis(next - wallMs));
-      wallMs = next;
-    } while (isDue());
+      tick(timeMs);
+    } while (isBehind());
+  }
+
+  /** Whether work is pending that needs neither an event nor a later time. */
+  boolean isBehind() {
+    return stateful != null && stateful.isBehind();
+  }
+
+  /** Like {@link #reach}, but may leave work pending. */
+  void tick(long timeMs) {
+    nowMs = timeMs;
+    rest(Duration.ofMillis(Math.max(wallMs + TICK.toMillis(), timeMs) - wallMs));
   }
 
   /** Lets time pass while nothing is processed, as in an outage. */
@@ -99,14 +120,25 @@ public final class TopologyTrial implements AutoCloseable {
     wallMs += time.toMillis();
   }
 
-  private boolean isDue() {
-    KeyValueStore<byte[], byte[]> timers = driver.getKeyValueStore(UserStep.TIMERS);
-    if (timers == null) {
-      return false;
+  /** Ends {@link Environment#keepsRows}. */
+  void finishUpgrade() {
+    keepsRows = false;
+  }
+
+  /** Forgets a user's events up to a time, and notifies the state as a replayer does. */
+  void forget(String user, long untilMs) {
+    forgotten.put(user, untilMs);
+    if (stateful != null) {
+      var bytes = new ByteArraySerializer();
+      driver
+          .createInputTopic(APPLICATION + "-" + SignalTopology.BY_USER, bytes, bytes)
+          .pipeInput(user.getBytes(StandardCharsets.UTF_8), KeptEvent.FORGET.toBytes());
     }
-    try (KeyValueIterator<byte[], byte[]> all = timers.all()) {
-      return all.hasNext() && ByteBuffer.wrap(all.peekNextKey()).getLong() <= nowMs;
-    }
+  }
+
+  /** One of the topology's stores; null if it has no state. */
+  KeyValueStore<byte[], byte[]> store(String name) {
+    return driver.getKeyValueStore(name);
   }
 
   /** What has changed in one of the plan's tables since the last call. */
@@ -147,5 +179,25 @@ public final class TopologyTrial implements AutoCloseable {
   @Override
   public void close() {
     driver.close();
+  }
+
+  private final class TrialEnvironment implements Environment {
+    @Override
+    public long time(int partition) {
+      return nowMs;
+    }
+
+    @Override
+    public boolean keepsRows() {
+      return keepsRows;
+    }
+
+    @Override
+    public void refreshForgotten() {}
+
+    @Override
+    public long forgottenMs(String user) {
+      return forgotten.getOrDefault(user, Long.MIN_VALUE);
+    }
   }
 }

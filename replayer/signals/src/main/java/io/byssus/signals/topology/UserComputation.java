@@ -1,14 +1,21 @@
 package io.byssus.signals.topology;
 
 import io.byssus.expressions.CelExpression;
+import io.byssus.expressions.MissingFieldException;
 import io.byssus.signals.spec.EventSource;
 import io.byssus.signals.spec.EventSpec;
 import io.byssus.signals.spec.SegmentSpec;
 import io.byssus.signals.spec.SessionSpec;
 import io.byssus.signals.spec.SignalJoin;
 import io.byssus.signals.spec.SignalSpec;
+import io.byssus.signals.state.JoinRules;
+import io.byssus.signals.state.KeptEvent;
+import io.byssus.signals.state.NewestRules;
+import io.byssus.signals.state.Rules;
+import io.byssus.signals.state.SegmentRules;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
 /**
@@ -17,7 +24,7 @@ import java.util.stream.Stream;
  * @param inputs what is kept of the events of each source
  * @param rules what follows from them
  */
-record UserComputation(List<Input> inputs, UserRules rules) {
+record UserComputation(List<Input> inputs, Rules rules) {
   /** What is kept of an event, and with which others. */
   record Kept(String by, KeptEvent event) {}
 
@@ -31,7 +38,7 @@ record UserComputation(List<Input> inputs, UserRules rules) {
   record Input(EventSource source, Keeper keeper) {}
 
   /** The computation of a definition; empty where each event stands for itself. */
-  static Optional<UserComputation> of(EventSpec spec) {
+  static Optional<UserComputation> of(EventSpec spec, ToLongFunction<String> forgottenMs) {
     if (spec instanceof SessionSpec session) {
       return Optional.of(session(session));
     }
@@ -40,20 +47,14 @@ record UserComputation(List<Input> inputs, UserRules rules) {
     }
     SignalSpec signal = (SignalSpec) spec;
     if (signal.join().isPresent()) {
-      return Optional.of(join(signal, signal.join().get()));
+      return Optional.of(join(signal, signal.join().get(), forgottenMs));
     }
     return signal.count() > 0 ? Optional.of(newest(signal)) : Optional.empty();
   }
 
   private static UserComputation session(SessionSpec spec) {
     SessionValues values = new SessionValues(spec.values());
-    UserRules rules =
-        spec.windows()
-            .<UserRules>map(
-                windows ->
-                    new WindowRules(windows.size().toMillis(), windows.step().toMillis(), values))
-            .orElseGet(() -> new SessionRules(spec.gap().orElseThrow().toMillis(), values));
-    return of(spec, event -> kept(event, 0, values.of(event)), rules);
+    return of(spec, event -> kept(event, 0, values.of(event)), Rules.of(spec));
   }
 
   private static UserComputation segment(SegmentSpec spec) {
@@ -62,40 +63,52 @@ record UserComputation(List<Input> inputs, UserRules rules) {
     return of(
         spec,
         event -> {
-          if (exit.isPresent() && exit.get().holds(event.variables())) {
+          if (exit.isPresent() && holds(exit.get(), event, spec)) {
             return kept(event, SegmentRules.EXIT, "");
           }
-          return enter.holds(event.variables())
-              ? kept(event, SegmentRules.ENTER, "")
-              : Optional.empty();
+          return holds(enter, event, spec) ? kept(event, SegmentRules.ENTER, "") : Optional.empty();
         },
-        new SegmentRules(spec.lasts().toMillis()));
+        new SegmentRules(spec));
+  }
+
+  /** With several sources, a condition is false for an event that lacks one of its fields. */
+  private static boolean holds(CelExpression condition, ReadEvent event, SegmentSpec spec) {
+    try {
+      return condition.holds(event.variables());
+    } catch (MissingFieldException e) {
+      if (spec.events().size() == 1) {
+        throw e;
+      }
+      return false;
+    }
   }
 
   private static UserComputation newest(SignalSpec spec) {
     SignalValue value = new SignalValue(spec);
-    return of(
-        spec,
-        event -> kept(event, 0, value.json(event.variables())),
-        new NewestRules(spec.count()));
+    return of(spec, event -> kept(event, 0, value.json(event.variables())), new NewestRules(spec));
   }
 
-  private static UserComputation join(SignalSpec spec, SignalJoin join) {
+  private static UserComputation join(
+      SignalSpec spec, SignalJoin join, ToLongFunction<String> forgottenMs) {
     CelExpression to = CelExpression.forKey(join.to());
     Keeper keeper =
         event ->
             Optional.of(
                 new Kept(
                     EventReader.text(join.to(), to.evaluate(event.variables())),
-                    kept(event, JoinRules.EVENT, JoinRules.valueOf(event)).get().event()));
+                    kept(event, JoinRules.EVENT, joinValue(event)).get().event()));
     Input joined =
-        new Input(join.source(), event -> kept(event, JoinRules.JOINED, JoinRules.valueOf(event)));
+        new Input(join.source(), event -> kept(event, JoinRules.JOINED, joinValue(event)));
     return new UserComputation(
         Stream.concat(inputs(spec, keeper).stream(), Stream.of(joined)).toList(),
-        new JoinRules(new SignalValue(spec), join.within().toMillis(), join.unmatched()));
+        new JoinRules(spec, new SignalValue(spec)::json, forgottenMs));
   }
 
-  private static UserComputation of(EventSpec spec, Keeper keeper, UserRules rules) {
+  private static String joinValue(ReadEvent event) {
+    return JoinRules.valueOf(event.user(), event.variables().get(CelExpression.EVENT));
+  }
+
+  private static UserComputation of(EventSpec spec, Keeper keeper, Rules rules) {
     return new UserComputation(inputs(spec, keeper), rules);
   }
 

@@ -4,6 +4,7 @@ import io.byssus.definitions.yaml.CheckedDefinition;
 import io.byssus.signals.events.EventPlugins;
 import io.byssus.signals.spec.EventSource;
 import io.byssus.signals.spec.EventSpec;
+import io.byssus.signals.spec.IdOrder;
 import io.byssus.signals.spec.SignalKey;
 import io.byssus.signals.topology.SignalPlan;
 import io.byssus.signals.topology.TopologyTrial;
@@ -18,13 +19,14 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.BiConsumer;
 
 /** Runs definitions by the topologies that replayers run, each on what those before it came to. */
 public final class DefinitionTrial {
-  private static final Comparator<RowKey> ORDER =
-      Comparator.comparing(RowKey::partitionKey).thenComparing(RowKey::sortKey);
+  private static final Comparator<TrialResult> ORDER =
+      Comparator.comparing(TrialResult::user)
+          .thenComparingLong(TrialResult::timeMs)
+          .thenComparing(TrialResult::id, IdOrder.ORDER);
 
   private final Map<String, List<byte[]>> events;
   private final long nowMs;
@@ -104,7 +106,7 @@ public final class DefinitionTrial {
   }
 
   private static List<TrialResult> rows(String name, List<Change> changes) {
-    Map<RowKey, TrialResult> rows = new TreeMap<>(ORDER);
+    Map<RowKey, TrialResult> rows = new HashMap<>();
     for (Change change : changes) {
       if (change.record() instanceof TableRecord.Written written) {
         String at = written.key().sortKey();
@@ -120,6 +122,6 @@ public final class DefinitionTrial {
         rows.remove(deleted.key());
       }
     }
-    return List.copyOf(rows.values());
+    return rows.values().stream().sorted(ORDER).toList();
   }
 }

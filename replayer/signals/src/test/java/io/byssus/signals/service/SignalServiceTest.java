@@ -8,6 +8,7 @@ import com.google.protobuf.ByteString;
 import io.byssus.clustermap.ControlPlaneClient;
 import io.byssus.definitions.family.StoreReads;
 import io.byssus.model.ByssusException;
+import io.byssus.model.ErrorCode;
 import io.byssus.proto.kv.v1.Key;
 import io.byssus.proto.kv.v1.MultiScanRequest;
 import io.byssus.proto.kv.v1.MultiScanResponse;
@@ -19,6 +20,7 @@ import io.byssus.proto.kv.v1.ScanResponse;
 import io.byssus.proto.kv.v1.ScanResult;
 import io.byssus.proto.kv.v1.ScanShardRequest;
 import io.byssus.proto.kv.v1.ScanShardResponse;
+import io.byssus.proto.signals.v1.ForgetUsersRequest;
 import io.byssus.proto.signals.v1.ListMembersRequest;
 import io.byssus.proto.signals.v1.ListMembersResponse;
 import io.byssus.proto.signals.v1.QueryRequest;
@@ -26,8 +28,10 @@ import io.byssus.proto.signals.v1.QueryResponse;
 import io.byssus.proto.signals.v1.Result;
 import io.byssus.proto.signals.v1.UserResults;
 import io.byssus.runtime.kafka.KafkaClients;
+import io.byssus.signals.forget.ForgetRequestWriter;
 import io.byssus.signals.spec.SignalKey;
 import io.grpc.stub.StreamObserver;
+import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -121,8 +125,14 @@ final class SignalServiceTest {
 
   private final FakeReads reads = new FakeReads();
   private final ControlPlaneClient nobody = new ControlPlaneClient(List.of("127.0.0.1:1"));
+  private final KafkaClients noKafka = new KafkaClients("127.0.0.1:1");
   private final SignalService service =
-      new SignalService(reads, new KafkaClients("127.0.0.1:1"), () -> "test", nobody);
+      new SignalService(
+          reads,
+          noKafka,
+          () -> "test",
+          nobody,
+          new ForgetRequestWriter(noKafka, () -> "test", () -> 2, Clock.systemUTC()));
 
   @AfterEach
   void close() {
@@ -158,6 +168,24 @@ final class SignalServiceTest {
                 .setLatest(3)
                 .setFilter("event.value % 2 == 0 && event.time < 8000")));
     assertEquals(List.of(), query(QueryRequest.newBuilder().setFilter("event.missing == 1")));
+  }
+
+  @Test
+  void resultsOfOneTimeAreOrderedByTheNumbersOfTheirIds() {
+    add("ada", 1);
+    for (int id = 7; id <= 12; id++) {
+      reads.records.put("ada " + SignalKey.at(2_000, "" + id), "{}");
+    }
+    assertEquals(List.of("1", "7", "8", "9", "10", "11", "12"), query(QueryRequest.newBuilder()));
+    assertEquals(List.of("12", "11"), query(QueryRequest.newBuilder().setLatest(2)));
+  }
+
+  @Test
+  void usersAreNotForgottenWhileAnOlderReplayerMayRun() {
+    ForgetUsersRequest request = ForgetUsersRequest.newBuilder().addUsers("ada").build();
+    ByssusException refusal =
+        assertThrows(ByssusException.class, () -> service.forgetUsers(request, new Answer<>()));
+    assertEquals(ErrorCode.FORMAT_NOT_RAISED, refusal.code());
   }
 
   @Test

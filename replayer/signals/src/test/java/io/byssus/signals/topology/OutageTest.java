@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class OutageTest {
   private static final int USERS = 50;
   private static final long MINUTE = 60_000;
-  private static final long BEGIN = 1_800_000_000_000L;
+  private static final long BEGIN = 1_768_464_000_000L;
 
   @TempDir private Path state;
 
@@ -41,12 +41,12 @@ final class OutageTest {
       process(run, BEGIN, BEGIN + hour);
       run.reach(BEGIN + hour);
       run.rest(Duration.ofHours(1));
-      assertEquals(Set.of("2027-01-15T08:00:00/entered"), moves(run));
+      assertEquals(Set.of("2026-01-15T08:00:00/entered"), moves(run));
       process(run, BEGIN + hour, BEGIN + 2 * hour);
       run.reach(BEGIN + 2 * hour);
-      assertEquals(Set.of("2027-01-15T08:00:00/entered"), moves(run));
+      assertEquals(Set.of("2026-01-15T08:00:00/entered"), moves(run));
       run.reach(BEGIN + 3 * hour);
-      assertEquals(Set.of("2027-01-15T08:00:00/entered", "2027-01-15T10:04:00/left"), moves(run));
+      assertEquals(Set.of("2026-01-15T08:00:00/entered", "2026-01-15T10:04:00/left"), moves(run));
       assertEquals(2 * USERS, run.rows(2).size());
     }
   }

@@ -71,6 +71,51 @@ final class RefusedEventsTest {
   }
 
   @Test
+  void anUnusableInputIsReportedAndItsEventStillCounts() {
+    String spec =
+        """
+        gap: 1m
+        values:
+          - {name: total, compute: sum, of: event.price}
+          - {name: pages, compute: last, of: event.page}
+        """;
+    try (var run = new TopologyRun("Session", spec, state)) {
+      run.add("{\"user\":\"ann\",\"time\":0,\"page\":\"a\"}");
+      run.add("{\"user\":\"ann\",\"time\":0,\"price\":null,\"page\":null}");
+      assertEquals(List.of(), run.problems());
+      run.add("{\"user\":\"ann\",\"time\":0,\"price\":\"free\",\"page\":\"b\"}");
+      run.add(
+          "{\"user\":\"ann\",\"time\":0,\"price\":2,\"page\":\"%s\"}"
+              .formatted("c".repeat(20_000)));
+      List<String> problems = run.problems();
+      assertEquals(2, problems.size(), problems::toString);
+      assertTrue(problems.get(0).endsWith("total: sum needs a number, got \"free\""));
+      assertTrue(problems.get(1).contains("pages: it has 20002 bytes as JSON; the limit is 16384"));
+      String session = run.rows().values().iterator().next();
+      assertTrue(session.endsWith("\"count\":4,\"total\":2,\"pages\":[\"b\",\"a\"]}"), session);
+    }
+  }
+
+  @Test
+  void aJoinThatFailsHasNoResultUntilItSucceeds() {
+    String spec =
+        """
+        where: has(event.click)
+        join: {topic: events, where: '!has(event.click)', latest: true}
+        value: joined[0].city
+        """;
+    try (var run = new TopologyRun("Signal", spec, state)) {
+      run.add("{\"user\":\"ann\",\"time\":9,\"click\":1}");
+      run.add("{\"user\":\"ann\",\"time\":1,\"city\":\"Porto\"}");
+      run.add("{\"user\":\"ann\",\"time\":2}");
+      assertEquals(Map.of(), run.rows());
+      assertTrue(run.problems().get(0).contains("joined[0].city"));
+      run.add("{\"user\":\"ann\",\"time\":3,\"city\":\"Lisbon\"}");
+      assertEquals(List.of("{\"value\":\"Lisbon\"}"), List.copyOf(run.rows().values()));
+    }
+  }
+
+  @Test
   void deadLettersAreNeverTooLargeToBeWritten() {
     String nulls = "null,".repeat(200_000) + "null";
     byte[] event = "{\"user\":[%s],\"time\":0}".formatted(nulls).getBytes(UTF_8);

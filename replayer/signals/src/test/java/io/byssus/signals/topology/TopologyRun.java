@@ -3,6 +3,7 @@ package io.byssus.signals.topology;
 import io.byssus.definitions.yaml.Definitions;
 import io.byssus.signals.events.EventPlugins;
 import io.byssus.signals.spec.EventSpec;
+import io.byssus.signals.state.PartitionState;
 import io.byssus.tables.RowKey;
 import io.byssus.tables.TableRecord;
 import java.nio.charset.StandardCharsets;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.apache.kafka.streams.KeyValue;
 import org.apache.kafka.streams.test.TestRecord;
 
 /** A definition's topology, and the tables that its results come to. */
@@ -34,16 +36,17 @@ final class TopologyRun implements AutoCloseable {
     this(kind, spec, state, new EventPlugins(Optional.empty()));
   }
 
-  TopologyRun(String kind, String spec, Path state, int mostRowBytes) {
-    this(kind, spec, state, new EventPlugins(Optional.empty()), mostRowBytes);
+  TopologyRun(String kind, String spec, Path state, EventPlugins plugins) {
+    this(kind, spec, state, plugins, false);
   }
 
-  TopologyRun(String kind, String spec, Path state, EventPlugins plugins) {
-    this(kind, spec, state, plugins, SignalTopology.MOST_ROW_BYTES);
+  /** A topology in a cluster whose upgrade from format 2 is not finished. */
+  static TopologyRun upgrading(String kind, String spec, Path state) {
+    return new TopologyRun(kind, spec, state, new EventPlugins(Optional.empty()), true);
   }
 
   private TopologyRun(
-      String kind, String spec, Path state, EventPlugins plugins, int mostRowBytes) {
+      String kind, String spec, Path state, EventPlugins plugins, boolean keepsRows) {
     String yaml =
         "apiVersion: byssus/v1\nkind: "
             + kind
@@ -61,7 +64,8 @@ final class TopologyRun implements AutoCloseable {
                 "dead",
                 plugins),
             state,
-            mostRowBytes);
+            PartitionState.STEP_BUDGET,
+            keepsRows);
     TABLES.forEach(table -> tables.add(new TreeMap<>()));
   }
 
@@ -79,6 +83,21 @@ final class TopologyRun implements AutoCloseable {
 
   void rest(Duration time) {
     trial.rest(time);
+  }
+
+  TopologyTrial trial() {
+    return trial;
+  }
+
+  /** All entries of both stores. */
+  List<KeyValue<byte[], byte[]>> state() {
+    List<KeyValue<byte[], byte[]>> all = new ArrayList<>();
+    for (String store : List.of(UserStep.USERS, UserStep.TIMERS)) {
+      try (var entries = trial.store(store).all()) {
+        entries.forEachRemaining(all::add);
+      }
+    }
+    return all;
   }
 
   /** The first table: by user and sort key. */

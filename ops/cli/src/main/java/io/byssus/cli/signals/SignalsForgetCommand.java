@@ -1,0 +1,108 @@
+package io.byssus.cli.signals;
+
+import io.byssus.cli.core.Connection;
+import io.byssus.cli.core.DurationText;
+import io.byssus.cli.core.ExitCodes;
+import io.byssus.cli.core.Streams;
+import io.byssus.client.ByssusClient;
+import io.byssus.client.NamespaceNotFoundException;
+import io.byssus.client.definitions.DefinitionDescription;
+import io.byssus.client.signals.SignalQuery;
+import io.byssus.runtime.Await;
+import io.byssus.signals.spec.SegmentSpec;
+import io.byssus.signals.spec.SessionSpec;
+import io.byssus.signals.spec.SignalKey;
+import io.byssus.signals.spec.SignalSpec;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code byssus signals forget}: deletes what was computed from the events of users. */
+@Command(
+    name = "forget",
+    description = {
+      "Deletes the results and state of users from all definitions.",
+      "Their events so far never count again, not even in a rebuild; later events do. The events"
+          + " stay in their topics. This cannot be undone."
+    },
+    footer = {"", "Example:", "  byssus signals forget visitor-7"})
+final class SignalsForgetCommand implements Callable<Integer> {
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
+
+  private final Streams streams;
+
+  @Mixin private Connection connection;
+
+  @Parameters(arity = "1..*", paramLabel = "USER", description = "The users, at most 1,000.")
+  private List<String> users;
+
+  @Option(
+      names = "--wait",
+      paramLabel = "TIME",
+      defaultValue = "2m",
+      converter = DurationText.class,
+      description = "How long to wait until no result is served. Default: ${DEFAULT-VALUE}.")
+  private Duration wait;
+
+  SignalsForgetCommand(Streams streams) {
+    this.streams = streams;
+  }
+
+  @Override
+  public Integer call() throws InterruptedException {
+    try (ByssusClient client = connection.open()) {
+      Instant until = client.signals().forget(users);
+      Duration ahead = Duration.between(Instant.now(), until);
+      Await.pause(ahead.compareTo(wait) < 0 ? ahead : wait);
+      List<SignalQuery> remaining = new ArrayList<>();
+      client.definitions().list().forEach(one -> remaining.addAll(queries(one, until)));
+      Await.until(
+          wait,
+          POLL_INTERVAL,
+          () -> {
+            remaining.removeIf(query -> findsNothing(client, query));
+            return remaining.isEmpty();
+          });
+      if (!remaining.isEmpty()) {
+        streams
+            .err()
+            .println(
+                "The request is stored, but results are still served by "
+                    + String.join(", ", remaining.stream().map(q -> q.names().get(0)).toList())
+                    + ". They are deleted once these have caught up; see 'byssus describe'.");
+        return ExitCodes.UNAVAILABLE;
+      }
+      streams.out().println("forgotten: the events up to " + until + " and their results");
+      return ExitCodes.OK;
+    }
+  }
+
+  /** Queries for results that only events up to a time can have produced. */
+  private List<SignalQuery> queries(DefinitionDescription definition, Instant until) {
+    String time = SignalKey.time(until.toEpochMilli());
+    SignalQuery results =
+        SignalQuery.of(List.of(definition.name()), users).to(until.plusMillis(1)).latest(1);
+    SignalQuery members = SignalQuery.of(List.of(definition.name() + "-members"), users);
+    return switch (definition.kind()) {
+      case SignalSpec.NAME -> List.of(results);
+      case SessionSpec.NAME -> List.of(results.where("event.end <= '" + time + "'"));
+      case SegmentSpec.NAME -> List.of(results, members.where("event.since <= '" + time + "'"));
+      default -> List.of();
+    };
+  }
+
+  private static boolean findsNothing(ByssusClient client, SignalQuery query) {
+    try {
+      return client.signals().query(query).stream().allMatch(user -> user.signals().isEmpty());
+    } catch (NamespaceNotFoundException e) {
+      // The definition does not serve yet, or was just deleted.
+      return true;
+    }
+  }
+}

@@ -1,0 +1,74 @@
+package io.byssus.signals.run;
+
+import io.byssus.client.ByssusClientException;
+import io.byssus.definitions.family.ReplayerContext;
+import io.byssus.runtime.kafka.Topics;
+import io.byssus.signals.forget.ForgottenUsers;
+import io.byssus.signals.state.Environment;
+import java.time.Duration;
+import java.util.function.IntToLongFunction;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The environment of a topology in a replayer, for one start of its application. */
+final class RunEnvironment implements Environment {
+  private static final Logger log = LoggerFactory.getLogger(RunEnvironment.class);
+
+  /** The first cluster format whose replayers keep an entry per event. */
+  private static final int ENTRIES_FORMAT = 3;
+
+  private static final Duration FORMAT_INTERVAL = Duration.ofSeconds(5);
+
+  /** Short enough that {@link #refreshForgotten} normally finds the list current. */
+  private static final Duration REFRESH_AGE = ForgottenUsers.MAX_AGE.dividedBy(4);
+
+  private final ReplayerContext context;
+  private final Topics topics;
+  private final ForgottenUsers forgotten;
+  private final IntToLongFunction clock;
+  private volatile boolean keepsRows = true;
+  private long nextFormatCheck = System.nanoTime();
+
+  RunEnvironment(
+      ReplayerContext context, Topics topics, ForgottenUsers forgotten, IntToLongFunction clock) {
+    this.context = context;
+    this.topics = topics;
+    this.forgotten = forgotten;
+    this.clock = clock;
+  }
+
+  /** Reads the forgotten users and the cluster's format. For one thread. */
+  void update() {
+    forgotten.refresh(REFRESH_AGE, context.kafka(), topics, context.clusterName());
+    if (keepsRows && System.nanoTime() - nextFormatCheck >= 0) {
+      nextFormatCheck = System.nanoTime() + FORMAT_INTERVAL.toNanos();
+      try {
+        keepsRows = context.client().admin().describeCluster().format() < ENTRIES_FORMAT;
+      } catch (ByssusClientException e) {
+        log.info("Failed to read the cluster's format; will retry: {}", e.getMessage());
+      }
+    }
+  }
+
+  @Override
+  public long time(int partition) {
+    return clock.applyAsLong(partition);
+  }
+
+  @Override
+  public boolean keepsRows() {
+    return keepsRows;
+  }
+
+  @Override
+  public void refreshForgotten() {
+    if (!forgotten.isYoungerThan(ForgottenUsers.MAX_AGE)) {
+      forgotten.refresh(ForgottenUsers.MAX_AGE, context.kafka(), topics, context.clusterName());
+    }
+  }
+
+  @Override
+  public long forgottenMs(String user) {
+    return forgotten.untilMs(user);
+  }
+}

@@ -1,0 +1,22 @@
+package io.byssus.signals.state;
+
+/** What a topology needs from the process that runs it. Thread-safe. */
+public interface Environment {
+  /**
+   * The time of a partition of the repartition topic: T, once all input that existed at T is
+   * processed. {@link Long#MIN_VALUE} while it is unknown.
+   */
+  long time(int partition);
+
+  /**
+   * Whether a replayer of release 262c6f7 may still take over, so that {@link LegacyRow}s must be
+   * written too. Never true again once it was false.
+   */
+  boolean keepsRows();
+
+  /** Makes {@link #forgottenMs} current. Call it before each record; it rarely blocks. */
+  void refreshForgotten();
+
+  /** Up to which time a user's events must not count; {@link Long#MIN_VALUE} if all count. */
+  long forgottenMs(String user);
+}

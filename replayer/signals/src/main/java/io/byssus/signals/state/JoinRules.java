@@ -1,0 +1,331 @@
+package io.byssus.signals.state;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.byssus.expressions.CelExpression;
+import io.byssus.expressions.JsonValues;
+import io.byssus.model.Limits;
+import io.byssus.model.XxHash64;
+import io.byssus.signals.spec.SignalJoin;
+import io.byssus.signals.spec.SignalKey;
+import io.byssus.signals.spec.SignalSpec;
+import io.byssus.signals.state.Section.Entry;
+import io.byssus.signals.state.Step.Result;
+import io.byssus.signals.state.Step.Row;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.function.ToLongFunction;
+
+/**
+ * Joins other events to a signal's events: all that lie within a time, or the latest earlier one.
+ * Each event has at most one result, which is computed again if a joined event arrives later.
+ */
+public final class JoinRules extends Rules {
+  /** The kind of an event that makes a signal, and the section of these. */
+  public static final int EVENT = 0;
+
+  /** The kind of an event that is joined to others, and the section of these. */
+  public static final int JOINED = 1;
+
+  /** The {@link Backlog} of events whose results are out of date. */
+  private static final int OUTDATED = 2;
+
+  /** The {@link Backlog} of events that may belong to forgotten users. */
+  private static final int UNSCRUBBED = 3;
+
+  /** The list {@code joined} is held in memory, at about ten times its size as JSON. */
+  private static final int MAX_JOINED_BYTES = 8 << 20;
+
+  /** Longer than the time between any two events. */
+  private static final long UNLIMITED_MS = Duration.ofDays(366 * 10_000).toMillis();
+
+  private static final String USER = "user";
+
+  // The outcome of an event is one of these, or the hash of its result.
+  private static final long NO_RESULT = 0;
+  private static final long FAILED = 1;
+  private static final long UNKNOWN = 2;
+
+  private final SignalJoin join;
+  private final long withinMs;
+  private final boolean keyedByUser;
+  private final Retention retention;
+  private final Function<Map<String, Object>, String> value;
+  private final ToLongFunction<String> forgottenMs;
+
+  /**
+   * An entry of the section {@link #EVENT}.
+   *
+   * @param knownMs the earlier of its time and its Kafka timestamp
+   * @param outcome what was last sent for it
+   */
+  private record Stored(String user, long knownMs, long outcome, KeptEvent event) {
+    static Stored read(byte[] bytes) {
+      ByteBuffer in = ByteBuffer.wrap(bytes);
+      return new Stored(Encoder.getText(in), in.getLong(), in.getLong(), KeptEvent.read(in));
+    }
+
+    byte[] key() {
+      return Keys.concat(event.position(), user.getBytes(UTF_8));
+    }
+
+    byte[] toBytes(long newOutcome) {
+      Encoder out = new Encoder().putText(user).putLong(knownMs).putLong(newOutcome);
+      return event.write(out).toBytes();
+    }
+  }
+
+  /**
+   * The rules of a signal with a join.
+   *
+   * @param value computes a result from the variables, or throws IllegalArgumentException
+   * @param forgottenMs see {@link Environment#forgottenMs}
+   */
+  public JoinRules(
+      SignalSpec spec,
+      Function<Map<String, Object>, String> value,
+      ToLongFunction<String> forgottenMs) {
+    this.join = spec.join().orElseThrow();
+    this.withinMs = join.within().map(Duration::toMillis).orElse(UNLIMITED_MS);
+    this.keyedByUser = spec.isKeyedByUser();
+    this.retention = Retention.of(spec);
+    this.value = value;
+    this.forgottenMs = forgottenMs;
+  }
+
+  /**
+   * The value of a {@link KeptEvent}.
+   *
+   * @throws IllegalArgumentException if the event is too large or too deep
+   */
+  public static String valueOf(String user, Object event) {
+    byte[] json = JsonValues.write(Map.of(USER, user, CelExpression.EVENT, event));
+    if (json.length > Limits.MAX_VALUE_BYTES) {
+      throw new IllegalArgumentException(
+          ("it has %d bytes; events of more than %d cannot be joined: have a Signal keep the"
+                  + " fields that you need, and join that")
+              .formatted(json.length, Limits.MAX_VALUE_BYTES));
+    }
+    // An event that is too deep to be read again would fail all that it is joined to.
+    JsonValues.readWrapped(json);
+    return new String(json, UTF_8);
+  }
+
+  @Override
+  void add(KeyState state, KeptEvent event, Step step) {
+    if (event.kind() == JOINED) {
+      addJoined(state, event, step);
+      return;
+    }
+    Map<String, Object> parsed = parse(event);
+    long knownMs = Math.min(event.timeMs(), step.timestampMs());
+    Stored stored = new Stored((String) parsed.get(USER), knownMs, NO_RESULT, event);
+    if (isForgotten(stored)) {
+      return;
+    }
+    Section events = state.section(EVENT);
+    byte[] key = stored.key();
+    byte[] earlier = events.get(key);
+    long sent = earlier == null ? NO_RESULT : Stored.read(earlier).outcome();
+    events.put(key, stored.toBytes(compute(state, stored, parsed, sent, step)));
+    retention.schedule(event.timeMs(), step);
+  }
+
+  private void addJoined(KeyState state, KeptEvent event, Step step) {
+    Section joined = state.section(JOINED);
+    byte[] position = event.position();
+    byte[] json = event.value().getBytes(UTF_8);
+    if (Arrays.equals(json, joined.get(position))) {
+      return;
+    }
+    long timeMs = event.timeMs();
+    long endMs = timeMs + withinMs + 1;
+    Entry next = join.latest() ? joined.ceiling(Keys.after(position)) : null;
+    joined.put(position, json);
+    outdated(state, step)
+        .add(
+            Keys.of(join.latest() ? timeMs : timeMs - withinMs),
+            Keys.of(next == null ? endMs : Math.min(endMs, next.timeMs())),
+            step);
+    retention.schedule(join.latest() ? timeMs : timeMs + withinMs, step);
+  }
+
+  private Backlog outdated(KeyState state, Step step) {
+    Section events = state.section(EVENT);
+    return new Backlog(
+        state.section(OUTDATED),
+        events,
+        entry -> {
+          Stored stored = Stored.read(entry.value());
+          if (isForgotten(stored)) {
+            events.delete(entry.key());
+          } else if (isComputable(state, stored.event())) {
+            long outcome = compute(state, stored, parse(stored.event()), stored.outcome(), step);
+            if (outcome != stored.outcome()) {
+              events.put(entry.key(), stored.toBytes(outcome));
+            }
+          }
+        });
+  }
+
+  /** Sends the result of an event if it differs from {@code sent}; returns the new outcome. */
+  private long compute(
+      KeyState state, Stored stored, Map<String, Object> parsed, long sent, Step step) {
+    KeptEvent event = stored.event();
+    Row row = new Row(0, SignalKey.of(stored.user(), event.timeMs(), event.id()));
+    long outcome = NO_RESULT;
+    try {
+      List<Object> joined = joined(state, event.timeMs(), step);
+      if (join.unmatched() || !joined.isEmpty()) {
+        Object fields = parsed.get(CelExpression.EVENT);
+        String json = value.apply(Map.of(CelExpression.EVENT, fields, SignalSpec.JOINED, joined));
+        long hash = XxHash64.hash(json.getBytes(UTF_8), 0) | Long.MIN_VALUE;
+        if (hash != sent) {
+          step.put(row, new Result(json, event.timeMs()));
+          step.raiseTimestamp(stored.knownMs());
+        }
+        return hash;
+      }
+    } catch (IllegalArgumentException e) {
+      outcome = FAILED;
+      if (sent != FAILED) {
+        String why = "it has no signal until a joined event changes this: " + e.getMessage();
+        step.report(state.key, event, why);
+      }
+    }
+    if (sent != NO_RESULT && sent != FAILED) {
+      step.delete(row);
+    }
+    return outcome;
+  }
+
+  private List<Object> joined(KeyState state, long timeMs, Step step) {
+    Section section = state.section(JOINED);
+    List<Entry> entries = new ArrayList<>();
+    if (join.latest()) {
+      Entry latest = section.floor(Keys.of(timeMs + 1));
+      if (latest != null && latest.timeMs() >= timeMs - withinMs) {
+        entries.add(latest);
+      }
+    } else {
+      int bytes = 0;
+      for (Entry entry :
+          section.range(Keys.of(timeMs - withinMs), Keys.of(timeMs + withinMs + 1))) {
+        entries.add(entry);
+        step.spend(entry.value().length);
+        bytes += entry.value().length;
+        if (bytes > MAX_JOINED_BYTES) {
+          throw new IllegalArgumentException(
+              "the list joined has more than "
+                  + MAX_JOINED_BYTES
+                  + " bytes; shorten 'within', or set 'latest: true'");
+        }
+      }
+    }
+    return entries.stream()
+        .map(entry -> JsonValues.readWrapped(entry.value()).get(CelExpression.EVENT))
+        .toList();
+  }
+
+  @Override
+  void advance(KeyState state, long nowMs, Step step) {
+    unscrubbed(state).resume(step);
+    outdated(state, step).resume(step);
+    Section events = state.section(EVENT);
+    Section joined = state.section(JOINED);
+    if (retention.appliesAt(nowMs)) {
+      long horizonMs = retention.horizon(nowMs);
+      events.deleteBefore(Keys.of(horizonMs), step);
+      Entry current = join.latest() ? joined.floor(Keys.of(horizonMs)) : null;
+      if (current != null) {
+        joined.deleteBefore(current.key(), step);
+      }
+      joined.deleteBefore(Keys.of(horizonMs - withinMs), step);
+    }
+    events.tightenBounds();
+    Entry event = events.first();
+    if (event != null) {
+      retention.schedule(event.timeMs(), step);
+    }
+    Entry oldest = joined.first();
+    if (oldest != null) {
+      retention.schedule(oldest.timeMs() + withinMs, step);
+      Entry successor = join.latest() ? joined.ceiling(Keys.after(oldest.key())) : null;
+      if (successor != null) {
+        retention.schedule(successor.timeMs(), step);
+      }
+    }
+  }
+
+  @Override
+  boolean isKeyedByUser() {
+    return keyedByUser;
+  }
+
+  @Override
+  void scrub(KeyState state, Step step) {
+    unscrubbed(state).add(Keys.FIRST, Keys.LAST, step);
+    state.section(EVENT).tightenBounds();
+  }
+
+  private Backlog unscrubbed(KeyState state) {
+    Section events = state.section(EVENT);
+    return new Backlog(
+        state.section(UNSCRUBBED),
+        events,
+        entry -> {
+          if (isForgotten(Stored.read(entry.value()))) {
+            events.delete(entry.key());
+          }
+        });
+  }
+
+  /** Whether the state has all events that are joined to this one. */
+  private boolean isComputable(KeyState state, KeptEvent event) {
+    return event.timeMs() + withinMs > state.sealedMs;
+  }
+
+  private boolean isForgotten(Stored stored) {
+    return stored.knownMs() <= forgottenMs.applyAsLong(stored.user());
+  }
+
+  @Override
+  String userInRow(KeptEvent event) {
+    return (String) parse(event).get(USER);
+  }
+
+  /** Every result is sent again, since the one that was sent may hold an error message. */
+  @Override
+  void addRow(KeyState state, List<KeptEvent> events, Step step) {
+    for (KeptEvent event : events) {
+      if (event.kind() == JOINED) {
+        state.section(JOINED).put(event.position(), event.value().getBytes(UTF_8));
+      } else {
+        long knownMs = Math.min(event.timeMs(), step.timestampMs());
+        Stored stored = new Stored(userInRow(event), knownMs, UNKNOWN, event);
+        state.section(EVENT).put(stored.key(), stored.toBytes(UNKNOWN));
+      }
+    }
+    outdated(state, step).add(Keys.FIRST, Keys.LAST, step);
+  }
+
+  /** Only the keys matter: those of dropped events are deleted. */
+  @Override
+  void replayRow(KeyState state, List<KeptEvent> events, Step step) {
+    for (KeptEvent event : events) {
+      if (event.kind() == EVENT && isComputable(state, event)) {
+        SignalKey key = SignalKey.of(userInRow(event), event.timeMs(), event.id());
+        step.put(new Row(0, key), new Result("", Step.NEVER));
+      }
+    }
+  }
+
+  private static Map<String, Object> parse(KeptEvent event) {
+    return JsonValues.readWrapped(event.value().getBytes(UTF_8));
+  }
+}

@@ -1,0 +1,72 @@
+package io.byssus.signals.state;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.byssus.signals.spec.SignalKey;
+import io.byssus.signals.spec.SignalSpec;
+import io.byssus.signals.state.Section.Entry;
+import io.byssus.signals.state.Step.Result;
+import io.byssus.signals.state.Step.Row;
+import java.util.Optional;
+
+/** Keeps the newest signals of each user. {@link KeyState#counter} is their number. */
+public final class NewestRules extends Rules {
+  /** From the position of an event to its id. */
+  private static final int EVENTS = 0;
+
+  private final int count;
+  private final Retention retention;
+
+  /** The rules of a signal with {@code keepLast}. */
+  public NewestRules(SignalSpec spec) {
+    this.count = spec.count();
+    this.retention = Retention.of(spec);
+  }
+
+  @Override
+  void add(KeyState state, KeptEvent event, Step step) {
+    Section events = state.section(EVENTS);
+    byte[] position = event.position();
+    if (events.get(position) == null) {
+      if (state.counter < count) {
+        state.counter++;
+      } else {
+        Entry oldest = events.first();
+        if (Keys.less(position, oldest.key())) {
+          return;
+        }
+        events.delete(oldest.key());
+        step.delete(row(state, oldest.timeMs(), new String(oldest.value(), UTF_8)));
+      }
+      events.put(position, event.id().getBytes(UTF_8));
+    }
+    step.put(row(state, event.timeMs(), event.id()), new Result(event.value(), event.timeMs()));
+    retention.schedule(event.timeMs(), step);
+  }
+
+  private static Row row(KeyState state, long timeMs, String id) {
+    return new Row(0, SignalKey.of(state.key, timeMs, id));
+  }
+
+  @Override
+  void advance(KeyState state, long nowMs, Step step) {
+    Section events = state.section(EVENTS);
+    if (retention.appliesAt(nowMs)) {
+      state.counter -= events.deleteBefore(Keys.of(retention.horizon(nowMs)), step);
+    }
+    Entry oldest = events.first();
+    if (oldest != null) {
+      retention.schedule(oldest.timeMs(), step);
+    }
+  }
+
+  @Override
+  Optional<KeptEvent> toRow(KeptEvent event) {
+    return Optional.of(event.withValue(""));
+  }
+
+  @Override
+  int maxEventsInRow() {
+    return count;
+  }
+}

@@ -1,0 +1,318 @@
+package io.byssus.signals.state;
+
+import io.byssus.model.XxHash64;
+import io.byssus.signals.spec.SignalKey;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.apache.kafka.streams.state.KeyValueIterator;
+import org.apache.kafka.streams.state.KeyValueStore;
+
+/**
+ * The state of all keys of one partition. Applies events and timers to their keys, converts {@link
+ * LegacyRow}s, and deletes the state of forgotten users. For one thread.
+ */
+public final class PartitionState {
+  /** How many entries one step may process; a step then takes a few milliseconds. */
+  public static final int STEP_BUDGET = 500;
+
+  /** No UTF-8 text, and so no key of a {@link LegacyRow}, begins with this byte or a later one. */
+  private static final byte[] AFTER_ROWS = {(byte) 0xFD};
+
+  /** While it exists, all keys are scrubbed; holds the next key, and whether to start again. */
+  private static final byte[] SCRUB = {(byte) 0xFE};
+
+  private static final long FORMAT_CHECK_MS = Duration.ofSeconds(10).toMillis();
+
+  private final Settings settings;
+  private final Rules rules;
+  private final Environment environment;
+  private final int partition;
+  private final KeyValueStore<byte[], byte[]> store;
+  private final Timers timers;
+  private final Consumer<Step> output;
+
+  /** False once all rows are converted and no more are written. */
+  private boolean hasRows = true;
+
+  /** The key at which the conversion of rows continues; null after a pass. */
+  private byte[] nextRow = Keys.FIRST;
+
+  /** Whether the current or last pass leaves the rows in place. */
+  private boolean passKeepsRows;
+
+  private boolean scrubbing;
+
+  /**
+   * What all partitions of a definition share.
+   *
+   * @param latestMs the latest time that an event may have now
+   * @param stepBudget {@link #STEP_BUDGET}, except in tests
+   */
+  public record Settings(
+      Rules rules, Environment environment, LongSupplier latestMs, int stepBudget) {}
+
+  /**
+   * Opens the state.
+   *
+   * @param output receives each step after its state is written
+   */
+  public PartitionState(
+      Settings settings,
+      int partition,
+      KeyValueStore<byte[], byte[]> store,
+      KeyValueStore<byte[], byte[]> timers,
+      Consumer<Step> output) {
+    this.settings = settings;
+    this.rules = settings.rules();
+    this.environment = settings.environment();
+    this.partition = partition;
+    this.store = store;
+    this.timers = new Timers(timers);
+    this.output = output;
+    this.passKeepsRows = environment.keepsRows();
+    this.scrubbing = store.get(SCRUB) != null;
+    if (firstKey(nextRow, AFTER_ROWS) == null) {
+      endPass();
+    }
+  }
+
+  /** Applies an event. If it is refused, it changes nothing and becomes a dead letter. */
+  public void add(byte[] key, KeptEvent event, long timestampMs) {
+    environment.refreshForgotten();
+    if (event.kind() == KeptEvent.FORGET.kind()) {
+      forget(key, timestampMs);
+      return;
+    }
+    if (Math.min(event.timeMs(), timestampMs) <= forgottenMs(key)) {
+      return;
+    }
+    Update update = new Update(key, timestampMs);
+    try {
+      check(update.state, event);
+      rules.add(update.state, event, update.step);
+    } catch (IllegalArgumentException e) {
+      Step refusal = new Step(0, timestampMs);
+      refusal.report(update.state.key, event, String.valueOf(e.getMessage()));
+      output.accept(refusal);
+      return;
+    }
+    if (update.row != null) {
+      rules.toRow(event).ifPresent(kept -> update.row.add(kept, rules));
+    }
+    update.commit();
+  }
+
+  private void check(KeyState state, KeptEvent event) {
+    if (event.timeMs() > settings.latestMs().getAsLong()) {
+      throw new IllegalArgumentException(LegacyRow.tooFarAhead(event));
+    }
+    if (event.timeMs() <= state.sealedMs) {
+      throw new IllegalArgumentException(
+          "an earlier release dropped the events of its key up to "
+              + SignalKey.time(state.sealedMs)
+              + "; apply a changed definition to compute all results again");
+    }
+  }
+
+  private void forget(byte[] key, long timestampMs) {
+    if (rules.isKeyedByUser()) {
+      new Update(key, timestampMs).commitOrDelete();
+    } else {
+      byte[] next = scrubbing ? Encoder.getBytes(ByteBuffer.wrap(store.get(SCRUB))) : null;
+      saveScrub(scrubbing ? next : KeyState.PREFIX, scrubbing);
+    }
+  }
+
+  /** Whether {@link #work} has something to do without the partition's time advancing. */
+  public boolean isBehind() {
+    return scrubbing || isConverting() || timers.firstMs() <= Math.max(Step.AT_ONCE, time());
+  }
+
+  /** When {@link #work} is needed if it is not behind; {@link Step#NEVER} if not at all. */
+  public long dueMs(long systemTimeMs) {
+    return Math.min(timers.firstMs(), hasRows ? systemTimeMs + FORMAT_CHECK_MS : Step.NEVER);
+  }
+
+  /** Fires timers and continues pending work, at least one step of each and then while it may. */
+  public void work(long systemTimeMs, BooleanSupplier mayContinue) {
+    environment.refreshForgotten();
+    long nowMs = time();
+    do {
+      for (Timers.Timer timer : timers.due(Math.max(Step.AT_ONCE, nowMs))) {
+        fire(timer, nowMs, systemTimeMs);
+        if (!mayContinue.getAsBoolean()) {
+          break;
+        }
+      }
+      if (isConverting()) {
+        convertNextRow(systemTimeMs);
+      }
+      if (scrubbing) {
+        scrubNextKeys(systemTimeMs, mayContinue);
+      }
+    } while ((scrubbing || isConverting() || timers.firstMs() <= Math.max(Step.AT_ONCE, nowMs))
+        && mayContinue.getAsBoolean());
+  }
+
+  private void fire(Timers.Timer timer, long nowMs, long systemTimeMs) {
+    Update update = new Update(timer.key(), systemTimeMs);
+    timers.move(timer.key(), timer.dueMs(), Step.NEVER);
+    if (update.state.timerMs != timer.dueMs()) {
+      // The conversion of its row has moved the timer.
+      timers.move(timer.key(), update.state.timerMs, Step.NEVER);
+    }
+    update.state.timerMs = Step.NEVER;
+    rules.advance(update.state, Math.max(nowMs, update.state.reachedMs), update.step);
+    update.state.collectGarbage(update.step);
+    update.commitOrDelete();
+  }
+
+  private boolean isConverting() {
+    if (hasRows && nextRow == null && !environment.keepsRows()) {
+      nextRow = Keys.FIRST;
+      passKeepsRows = false;
+    }
+    return nextRow != null;
+  }
+
+  private void convertNextRow(long systemTimeMs) {
+    byte[] key = firstKey(nextRow, AFTER_ROWS);
+    if (key == null) {
+      endPass();
+    } else {
+      new Update(key, systemTimeMs).commitOrDelete();
+      nextRow = Keys.after(key);
+    }
+  }
+
+  private void endPass() {
+    nextRow = null;
+    hasRows = passKeepsRows;
+  }
+
+  private void scrubNextKeys(long systemTimeMs, BooleanSupplier mayContinue) {
+    ByteBuffer saved = ByteBuffer.wrap(store.get(SCRUB));
+    byte[] next = Encoder.getBytes(saved);
+    do {
+      byte[] found = firstKey(next, null);
+      if (found == null) {
+        saveScrub(saved.get() == 1 ? KeyState.PREFIX : null, false);
+        return;
+      }
+      byte[] key = KeyState.keyOf(found);
+      Update update = new Update(key, systemTimeMs);
+      rules.scrub(update.state, update.step);
+      update.commitOrDelete();
+      next = Keys.afterPrefix(KeyState.headKey(key));
+    } while (mayContinue.getAsBoolean());
+    saveScrub(next, saved.get() == 1);
+  }
+
+  private void saveScrub(byte[] next, boolean again) {
+    scrubbing = next != null;
+    store.put(
+        SCRUB, scrubbing ? new Encoder().putBytes(next).putByte(again ? 1 : 0).toBytes() : null);
+  }
+
+  private byte[] firstKey(byte[] from, byte[] to) {
+    try (KeyValueIterator<byte[], byte[]> entries = store.range(from, to)) {
+      return entries.hasNext() ? entries.peekNextKey() : null;
+    }
+  }
+
+  private long time() {
+    return environment.time(partition);
+  }
+
+  private long forgottenMs(byte[] key) {
+    return rules.isKeyedByUser()
+        ? environment.forgottenMs(new String(key, StandardCharsets.UTF_8))
+        : Long.MIN_VALUE;
+  }
+
+  /** One step of one key. It begins with the key's row converted, and its user forgotten if due. */
+  private final class Update {
+    private final byte[] key;
+    private KeyState state;
+    private Step step;
+
+    /** Null unless rows are still written. */
+    private LegacyRow row;
+
+    Update(byte[] key, long timestampMs) {
+      this.key = key;
+      begin(timestampMs);
+      long forgottenMs = forgottenMs(key);
+      if (hasRows) {
+        readRow(timestampMs, forgottenMs != Long.MIN_VALUE);
+      }
+      if (forgottenMs > state.forgottenMs && !state.isNew()) {
+        rules.withdraw(state, forgottenMs, step);
+        state.clear();
+        step.continueLater();
+      }
+      state.forgottenMs = Math.max(forgottenMs, state.forgottenMs);
+    }
+
+    private void begin(long timestampMs) {
+      state = new KeyState(store, key, time());
+      step = new Step(settings.stepBudget(), timestampMs);
+    }
+
+    private void readRow(long timestampMs, boolean forgotten) {
+      boolean keep = environment.keepsRows();
+      byte[] stored = store.get(key);
+      LegacyRow read = stored == null ? new LegacyRow() : LegacyRow.read(stored);
+      row = keep ? read : null;
+      if (stored == null) {
+        return;
+      }
+      if (state.isNew() || state.rowHash != XxHash64.hash(stored, 0)) {
+        KeyState scratch = new KeyState(store, key, time());
+        read.convert(rules, scratch, state, settings.latestMs().getAsLong(), step);
+        if (forgotten) {
+          step.results().values().removeIf(Objects::nonNull);
+          step.problems().clear();
+        }
+        commit();
+        begin(timestampMs);
+      }
+      if (!keep) {
+        store.put(key, null);
+      }
+    }
+
+    void commit() {
+      if (step.dueMs() < state.timerMs) {
+        timers.move(key, state.timerMs, step.dueMs());
+        state.timerMs = step.dueMs();
+      }
+      if (row != null) {
+        byte[] bytes = row.toBytes(state);
+        long hash = XxHash64.hash(bytes, 0);
+        if (hash != state.rowHash) {
+          store.put(key, bytes);
+          state.rowHash = hash;
+        }
+      }
+      state.commit();
+      output.accept(step);
+    }
+
+    /** Like {@link #commit}, but leaves nothing of a key that has no entries. */
+    void commitOrDelete() {
+      if (row != null || state.hasEntries()) {
+        commit();
+      } else {
+        timers.move(key, state.timerMs, Step.NEVER);
+        state.commitEmpty();
+        output.accept(step);
+      }
+    }
+  }
+}

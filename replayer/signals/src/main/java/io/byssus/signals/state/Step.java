@@ -1,0 +1,128 @@
+package io.byssus.signals.state;
+
+import io.byssus.signals.spec.SignalKey;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The output and the budget of one update of one key.
+ *
+ * <p>A Kafka transaction must end within seconds, but one event can affect a million entries. Such
+ * work stops when the budget is spent, stores its position, and continues from the key's timer.
+ */
+public final class Step {
+  /** The due time of a timer that is not set, and the anchor of a result that does not expire. */
+  public static final long NEVER = Long.MAX_VALUE;
+
+  /** The due time of work that continues even while the partition's time is unknown. */
+  static final long AT_ONCE = 0;
+
+  private static final int BYTES_PER_UNIT = 1 << 10;
+
+  private final Map<Row, Result> results = new LinkedHashMap<>();
+  private final List<Problem> problems = new ArrayList<>();
+  private long timestampMs;
+  private long dueMs = NEVER;
+  private int budget;
+
+  /**
+   * Identifies a result.
+   *
+   * @param table the index of its table in the definition
+   */
+  public record Row(int table, SignalKey key) {
+    static Row of(int table, String user, String at) {
+      return new Row(table, new SignalKey(user, at));
+    }
+  }
+
+  /**
+   * The value of a result.
+   *
+   * @param anchorMs the time from which {@code keepFor} counts, or {@link #NEVER}
+   */
+  public record Result(String json, long anchorMs) {}
+
+  /** An event for the dead letters. */
+  public record Problem(String key, KeptEvent event, String why) {}
+
+  Step(int budget, long timestampMs) {
+    this.budget = budget;
+    this.timestampMs = timestampMs;
+  }
+
+  /** The results that changed; a null value is a deletion. */
+  public Map<Row, Result> results() {
+    return results;
+  }
+
+  /** The dead letters. */
+  public List<Problem> problems() {
+    return problems;
+  }
+
+  /** The Kafka timestamp of the output. */
+  public long timestampMs() {
+    return timestampMs;
+  }
+
+  void put(Row row, Result result) {
+    results.put(row, result);
+  }
+
+  void delete(Row row) {
+    results.put(row, null);
+  }
+
+  /** Outputs the difference between the results that were sent and those that are right now. */
+  void replace(Map<Row, Result> sent, Map<Row, Result> wanted) {
+    sent.keySet().stream().filter(row -> !wanted.containsKey(row)).forEach(this::delete);
+    wanted.forEach(
+        (row, result) -> {
+          if (!result.equals(sent.get(row))) {
+            results.put(row, result);
+          }
+        });
+  }
+
+  void report(String key, KeptEvent event, String why) {
+    problems.add(new Problem(key, event, why));
+  }
+
+  void raiseTimestamp(long timeMs) {
+    timestampMs = Math.max(timestampMs, timeMs);
+  }
+
+  /** Requests a call of {@link Rules#advance} once the partition has reached a time. */
+  void dueAt(long timeMs) {
+    dueMs = Math.min(dueMs, Math.max(AT_ONCE + 1, timeMs));
+  }
+
+  /** Requests a call of {@link Rules#advance} as soon as possible. */
+  void continueLater() {
+    dueMs = AT_ONCE;
+  }
+
+  long dueMs() {
+    return dueMs;
+  }
+
+  /** Accounts for the work on one entry of this size. */
+  void spend(int bytes) {
+    budget -= 1 + bytes / BYTES_PER_UNIT;
+  }
+
+  int remaining() {
+    return budget;
+  }
+
+  /** Whether the budget is spent. Call it only if work remains: it schedules the continuation. */
+  boolean mustYield() {
+    if (budget <= 0) {
+      continueLater();
+    }
+    return budget <= 0;
+  }
+}

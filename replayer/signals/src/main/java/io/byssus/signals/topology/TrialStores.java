@@ -1,0 +1,32 @@
+package io.byssus.signals.topology;
+
+import java.util.Map;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.utils.Bytes;
+import org.apache.kafka.streams.state.KeyValueBytesStoreSupplier;
+import org.apache.kafka.streams.state.KeyValueStore;
+import org.apache.kafka.streams.state.internals.RocksDBStore;
+
+/**
+ * Supplies a RocksDB store that is never opened again. Kafka's test driver commits after each
+ * record, and an ordinary store would write to disk each time.
+ */
+record TrialStores(String name) implements KeyValueBytesStoreSupplier {
+  @Override
+  public KeyValueStore<Bytes, byte[]> get() {
+    return new RocksDBStore(name, metricsScope()) {
+      @Override
+      public synchronized void commit(Map<TopicPartition, Long> offsets) {}
+
+      @Override
+      public boolean persistent() {
+        return false;
+      }
+    };
+  }
+
+  @Override
+  public String metricsScope() {
+    return "rocksdb";
+  }
+}
