@@ -196,10 +196,15 @@ public final class BranchAudit {
     if (!repository.fetch(head)) {
       return "the repository no longer has the change's commit " + EventText.brief(head);
     }
-    repository
-        .recompute(commit, head, settings.get(report.getVersion()).getMethod())
-        .ifPresent(problems::add);
-    return "";
+    try {
+      repository
+          .recompute(commit, head, settings.get(report.getVersion()).getMethod())
+          .ifPresent(problems::add);
+      return "";
+    } catch (GitException e) {
+      // For example, this file system cannot hold the commit's paths.
+      return e.getMessage();
+    }
   }
 
   private void keptPasses(

@@ -198,14 +198,17 @@ final class CheckIsolationTest {
     assertThrows(IllegalArgumentException.class, () -> new CheckIsolation("", List.of("A B")));
   }
 
-  @Test
-  void aCheckOfAnotherUserCanUseItsCloneButNotTheWorkersCopy() throws Exception {
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "runuser -u nobody --",
+        "setpriv --reuid=65534 --regid=65534 --clear-groups env -i PATH=$PATH"
+      })
+  void aCheckOfAnotherUserCanUseItsCloneButNotTheWorkersCopy(String prefix) throws Exception {
     assumeTrue(System.getProperty("user.name").equals("root"), "only root can change the user");
     Files.setPosixFilePermissions(
         Files.createFile(folder.resolve("lock")), PosixFilePermissions.fromString("rw-rw-rw-"));
-    var isolation =
-        new CheckIsolation(
-            "setpriv --reuid=65534 --regid=65534 --clear-groups env -i PATH=$PATH", List.of());
+    var isolation = new CheckIsolation(prefix, List.of("LANG"));
     String printed =
         check(
             DAEMONS

@@ -3,6 +3,7 @@ package io.byssus.mergequeue.worker;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -97,11 +98,30 @@ final class RandomHistory {
 
   /** Adds some commits, and returns the head of a topic to land. */
   Commit nextChange() {
-    for (int steps = random.nextInt(2, 8); steps > 0 || topics.isEmpty(); steps--) {
+    for (int steps = random.nextInt(1, 6); steps > 0 || topics.isEmpty(); steps--) {
       step();
     }
     // Mostly the oldest, so that the lower part of a stack usually lands first.
-    return topics.remove(random.nextInt(3) > 0 ? 0 : random.nextInt(topics.size()));
+    Commit head = topics.remove(random.nextInt(4) > 0 ? 0 : random.nextInt(topics.size()));
+    // Often the branch reverts something that the change contains.
+    List<Commit> shared =
+        main.stream()
+            .skip(1)
+            .filter(
+                c ->
+                    head.ancestors.contains(c) || !Collections.disjoint(head.ancestors, c.replaces))
+            .toList();
+    if (!shared.isEmpty() && random.nextBoolean()) {
+      main.add(
+          commit(
+              edits.revert(shared.get(Math.max(0, shared.size() - 1 - random.nextInt(2))).added()),
+              tip()));
+    }
+    // Often the next change is already stacked on this one.
+    if (random.nextInt(3) == 0) {
+      stack(head, 0);
+    }
+    return head;
   }
 
   private void step() {
@@ -109,13 +129,7 @@ final class RandomHistory {
     int kind = topics.isEmpty() ? 0 : random.nextInt(shortBranches ? 11 : 18);
     switch (kind) {
       case 0, 1 -> topics.add(commit(edits.next(), pick(main)));
-      case 2, 3 -> {
-        topics.add(commit(edits.next(), topics.get(topic)));
-        if (!shortBranches && random.nextBoolean()) {
-          main.add(commit(edits.next(), tip()));
-          merge(topics.size() - 1, tip());
-        }
-      }
+      case 2, 3 -> stack(topics.get(topic), topics.size());
       case 4 -> {
         // A stack on a commit below the head, as after a review fix in the lower change.
         topics.add(commit(edits.next(), topics.get(topic).parents.get(0)));
@@ -135,6 +149,14 @@ final class RandomHistory {
         Commit head = topics.get(topic);
         topics.set(topic, commit(edits.revert(head.added()), head));
       }
+    }
+  }
+
+  private void stack(Commit below, int position) {
+    topics.add(position, commit(edits.next(), below));
+    if (!shortBranches && random.nextInt(3) > 0) {
+      main.add(commit(edits.next(), tip()));
+      merge(position, tip());
     }
   }
 
