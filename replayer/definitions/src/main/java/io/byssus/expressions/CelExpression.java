@@ -245,6 +245,6 @@ public final class CelExpression {
         .replaceFirst("^(ERROR: <input>:1:|evaluation error at <input>:)", "character ")
         .replaceFirst(
             "No matching overload for function '_?@?(.+?)_?'.*",
-            "the operands of $1 have types that it does not take");
+            "$1 does not take these types; is an operand null, or a number written as text?");
   }
 }

@@ -13,6 +13,11 @@ public final class CostBudget {
     this.limit = steps;
   }
 
+  /** Gives steps back, up to the limit. */
+  public void refill(long steps) {
+    spent = Math.max(0, spent - steps);
+  }
+
   long remaining() {
     return limit - spent;
   }

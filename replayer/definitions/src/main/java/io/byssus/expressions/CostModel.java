@@ -8,15 +8,15 @@ import dev.cel.common.navigation.CelNavigableAst;
 import dev.cel.common.navigation.CelNavigableExpr;
 import dev.cel.common.values.CelByteString;
 import dev.cel.runtime.CelEvaluationListener;
+import java.util.Arrays;
 import java.util.Collection;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Counts the steps of an evaluation. Every operation is one step. One that walks or copies a value
@@ -25,14 +25,14 @@ import java.util.regex.Pattern;
  */
 final class CostModel {
   /** Sizes are in characters; an item of a list or map counts as {@link #ITEM_SIZE} of them. */
-  private static final int SIZE_PER_STEP = 128;
+  private static final int SIZE_PER_STEP = 64;
 
-  private static final int ITEM_SIZE = 16;
+  private static final int ITEM_SIZE = 32;
 
   /** An operation that fails builds an exception, and is not reported to the listener. */
   private static final int STEPS_PER_FAILURE = 100;
 
-  private static final Set<String> WALK_OPERANDS = Set.of("_==_", "_!=_", "_+_", "@in", "sum");
+  private static final Set<String> WALK_OPERANDS = Set.of("_==_", "_!=_", "_+_", "sum");
 
   /** The work, or the result, grows with the product of the operands' sizes. */
   private static final Set<String> MULTIPLY_OPERANDS =
@@ -43,61 +43,72 @@ final class CostModel {
 
   private static final Pattern REPEAT = Pattern.compile("\\{(?:\\d*,)?(\\d{1,4}),?}");
 
-  private final Set<Long> walked = new HashSet<>();
-  private final Set<Long> searched = new HashSet<>();
-  private final Set<Long> patterns = new HashSet<>();
+  /** By the ids of the expression's operations. */
+  private final Rule[] rules;
 
-  /** The first operand of a multiplying call, by each of its other operands. */
-  private final Map<Long, Long> firstOperands = new HashMap<>();
+  private boolean linear = true;
 
-  /** Operations whose failure CEL may discard, and the operation that runs after each. */
-  private final Map<Long, Long> successors = new HashMap<>();
+  /** What an operation pays for beyond its one step. */
+  private static final class Rule {
+    boolean walked;
+    boolean searched;
+    boolean pattern;
 
-  private final Set<Long> afterFallible = new HashSet<>();
-  private boolean hasLoop;
+    /** It runs after an operation whose failure CEL may discard. */
+    boolean afterFallible;
+
+    /** For such a fallible operation, the id of the one after it; else 0. */
+    int successor;
+
+    /** For an operand of a multiplying call, the id of the call's first operand; else 0. */
+    int firstOperand;
+  }
 
   CostModel(CelAbstractSyntaxTree syntax) {
-    CelNavigableAst.fromAst(syntax)
-        .getRoot()
-        .allNodes()
-        .map(CelNavigableExpr::expr)
-        .forEach(this::add);
+    List<CelExpr> nodes =
+        CelNavigableAst.fromAst(syntax).getRoot().allNodes().map(CelNavigableExpr::expr).toList();
+    rules = new Rule[(int) nodes.stream().mapToLong(CelExpr::id).max().orElseThrow() + 1];
+    Arrays.setAll(rules, id -> new Rule());
+    nodes.forEach(this::add);
+  }
+
+  private Rule rule(CelExpr node) {
+    return rules[(int) node.id()];
   }
 
   private void add(CelExpr node) {
     switch (node.getKind()) {
       case COMPREHENSION -> {
-        hasLoop = true;
+        linear = false;
         addFallible(node.comprehension().accuInit(), node.comprehension().loopCondition());
         addFallible(node.comprehension().loopStep(), node.comprehension().loopCondition());
       }
-      case LIST, MAP -> walked.add(node.id());
+      case LIST, MAP -> rule(node).walked = true;
       case CALL -> addCall(node, node.call());
       default -> {}
     }
   }
 
   private void addFallible(CelExpr fallible, CelExpr successor) {
-    successors.put(fallible.id(), successor.id());
-    afterFallible.add(successor.id());
+    rule(fallible).successor = (int) successor.id();
+    rule(successor).afterFallible = true;
   }
 
   private void addCall(CelExpr node, CelCall call) {
+    List<CelExpr> operands = Stream.concat(call.target().stream(), call.args().stream()).toList();
     if (call.function().equals("_||_") || call.function().equals("_&&_")) {
-      addFallible(call.args().get(0), node);
+      addFallible(operands.get(0), node);
     } else if (call.function().equals("@in")) {
-      searched.add(call.args().get(1).id());
+      rule(operands.get(1)).searched = true;
     } else if (WALK_OPERANDS.contains(call.function())) {
       // Appending to the accumulator of map() or filter() does not copy it.
-      call.args().stream().filter(one -> !isAccumulator(one)).forEach(one -> walked.add(one.id()));
+      operands.forEach(operand -> rule(operand).walked = !isAccumulator(operand));
     } else if (MULTIPLY_OPERANDS.contains(call.function())) {
-      List<CelExpr> others =
-          call.args().subList(call.target().isPresent() ? 0 : 1, call.args().size());
-      long first = call.target().orElseGet(() -> call.args().get(0)).id();
-      walked.add(first);
-      others.forEach(other -> firstOperands.put(other.id(), first));
-      if (call.function().equals("matches")) {
-        patterns.add(others.get(0).id());
+      linear = false;
+      rule(operands.get(0)).walked = true;
+      for (CelExpr other : operands.subList(1, operands.size())) {
+        rule(other).firstOperand = (int) operands.get(0).id();
+        rule(other).pattern = call.function().equals("matches");
       }
     }
   }
@@ -108,33 +119,27 @@ final class CostModel {
 
   /** Whether the cost is at most the size of the expression times that of its input. */
   boolean isLinear() {
-    return !hasLoop && firstOperands.isEmpty();
+    return linear;
   }
 
   /** Returns a listener for one evaluation. */
   CelEvaluationListener charge(CostBudget budget) {
-    Map<Long, Long> sizes = new HashMap<>();
-    Set<Long> precededBySuccess = new HashSet<>();
+    long[] sizes = new long[rules.length];
+    boolean[] afterSuccess = new boolean[rules.length];
     return (node, value) -> {
-      Long id = node.id();
-      long size = 0;
-      if (walked.contains(id) || (value instanceof List && searched.contains(id))) {
-        size = size(value, budget.remaining() * SIZE_PER_STEP);
-        sizes.put(id, size);
-      } else if (value instanceof String text) {
-        size = text.length();
-      }
-      long steps =
-          afterFallible.contains(id) && !precededBySuccess.remove(id) ? STEPS_PER_FAILURE : 1;
-      Long successor = successors.get(id);
-      if (successor != null) {
-        precededBySuccess.add(successor);
-      }
-      Long first = firstOperands.get(id);
-      if (first != null && value instanceof String text) {
-        size *= Math.max(1, sizes.getOrDefault(first, 1L));
+      int id = (int) node.id();
+      Rule rule = rules[id];
+      long steps = (rule.afterFallible && !afterSuccess[id]) ? STEPS_PER_FAILURE : 1;
+      afterSuccess[id] = false;
+      afterSuccess[rule.successor] = true;
+      boolean sized =
+          rule.walked || value instanceof String || (rule.searched && value instanceof List);
+      long size = sized ? size(value, budget.remaining() * SIZE_PER_STEP) : 0;
+      sizes[id] = size;
+      if (rule.firstOperand != 0 && value instanceof String text) {
+        size *= Math.max(1, sizes[rule.firstOperand]);
         // A pattern is compiled for each call.
-        steps += patterns.contains(id) ? text.length() + repetitions(text) : 0;
+        steps += rule.pattern ? text.length() + repetitions(text) : 0;
       }
       budget.spend(steps + size / SIZE_PER_STEP);
     };

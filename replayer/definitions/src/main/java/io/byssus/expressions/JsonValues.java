@@ -78,8 +78,14 @@ public final class JsonValues {
   }
 
   private static IllegalArgumentException invalid(IOException e) {
-    String message = String.valueOf(e.getMessage());
-    return new IllegalArgumentException("it is no JSON: " + message.lines().findFirst().get(), e);
+    String reason =
+        String.valueOf(e.getMessage())
+            .lines()
+            .findFirst()
+            .orElse("")
+            // Jackson's advice is about its own options.
+            .replaceFirst("(: enable `| \\(not recognized as| \\(start marker at).*", "");
+    return new IllegalArgumentException("it is no JSON: " + reason, e);
   }
 
   private static Map<String, Object> readObject(byte[] json, int depth) {

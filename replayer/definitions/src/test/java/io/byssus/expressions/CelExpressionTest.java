@@ -140,7 +140,7 @@ class CelExpressionTest {
         assertThrows(IllegalArgumentException.class, () -> json("event.half / 0")).getMessage());
     String mixed =
         assertThrows(IllegalArgumentException.class, () -> json("event.name > 1")).getMessage();
-    assertTrue(mixed.endsWith("the operands of > have types that it does not take"), mixed);
+    assertTrue(mixed.contains("> does not take these types"), mixed);
   }
 
   static Stream<String> costlyExpressions() {
@@ -179,7 +179,10 @@ class CelExpressionTest {
   void evaluationsShareABudget() {
     var filter = new CelExpression("event.items.exists(i, i.price > 2)");
     var budget = new CostBudget(100);
-    assertTrue(filter.holds(variables(JSON), budget));
+    for (int i = 0; i < 100; i++) {
+      budget.refill(50);
+      assertTrue(filter.holds(variables(JSON), budget));
+    }
     assertThrows(
         CostLimitException.class,
         () -> IntStream.range(0, 10).forEach(i -> filter.holds(variables(JSON), budget)));

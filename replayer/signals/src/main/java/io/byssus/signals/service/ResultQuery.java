@@ -24,7 +24,7 @@ import java.util.concurrent.CompletableFuture;
  */
 final class ResultQuery {
   private static final int MOST_BYTES = 3 << 20;
-  private static final long MAX_FILTER_STEPS = 5_000_000;
+  private static final long MAX_FILTER_STEPS = 500_000;
 
   private final StoreReads reads;
   private final QueryRequest request;

@@ -33,6 +33,9 @@ final class UserQuery {
    */
   private static final int MAX_TIES = 1_000;
 
+  /** What a filter may cost on average, however many results a query reads. */
+  private static final long FILTER_STEPS_PER_RESULT = 500;
+
   private final String user;
   private final Optional<CelExpression> filter;
   private final ScanRequest scan;
@@ -135,10 +138,11 @@ final class UserQuery {
     event.put("user", user);
     event.put("time", result.getTimeMs());
     event.put("id", result.getId());
+    budget.refill(FILTER_STEPS_PER_RESULT);
     try {
       return wanted.holds(Map.of(CelExpression.EVENT, event), budget);
     } catch (CostLimitException e) {
-      throw ByssusException.invalid("filter", e.getMessage() + ", or query fewer results");
+      throw ByssusException.invalid("filter", e.getMessage());
     } catch (IllegalArgumentException e) {
       return false;
     }
