@@ -248,7 +248,7 @@ final class DispatcherAssembly implements NodeRuntime.Assembly {
     rarelyCalled.addAll(
         List.of(
             new AdminService(leader, sizer, eventTopics),
-            new DefinitionService(leader),
+            new DefinitionService(leader, context::clusterName),
             operations));
     GrpcListener listener = listen(node, kv, new MapService(watches), rarelyCalled, loops);
     try {

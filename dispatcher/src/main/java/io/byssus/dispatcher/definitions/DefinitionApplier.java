@@ -2,6 +2,7 @@ package io.byssus.dispatcher.definitions;
 
 import io.byssus.definitions.DefinitionKind;
 import io.byssus.definitions.DefinitionName;
+import io.byssus.definitions.ReadsTopics;
 import io.byssus.definitions.yaml.CheckedDefinition;
 import io.byssus.definitions.yaml.DefinitionKinds;
 import io.byssus.definitions.yaml.Definitions;
@@ -15,6 +16,7 @@ import io.byssus.runtime.config.ConfigException;
 import io.byssus.runtime.config.ConfigProblem;
 import io.byssus.runtime.config.SettingReference;
 import io.byssus.runtime.config.Spelling;
+import io.byssus.runtime.kafka.Topics;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -47,6 +49,28 @@ final class DefinitionApplier {
       throw DefinitionProblems.refusal(e.problems());
     }
     definitions.forEach(each -> specs.put(each.name(), Optional.of(each.spec())));
+  }
+
+  /** Throws INVALID_REQUEST if a definition would read one of the cluster's own topics. */
+  void refuseInternalTopics(String clusterName) {
+    List<ConfigProblem> problems = new ArrayList<>();
+    for (CheckedDefinition definition : definitions) {
+      if (definition.spec() instanceof ReadsTopics reader) {
+        for (String topic : reader.topics()) {
+          if (Topics.isInternal(clusterName, topic)) {
+            String text =
+                "topic: "
+                    + topic
+                    + " belongs to the cluster; name a topic of events, or read a Signal's"
+                    + " results with 'signal'";
+            problems.add(new ConfigProblem(definition.line(), 1, text));
+          }
+        }
+      }
+    }
+    if (!problems.isEmpty()) {
+      throw DefinitionProblems.refusal(problems);
+    }
   }
 
   /** What became of each document, in the order of the text. */

@@ -25,13 +25,16 @@ import io.byssus.runtime.config.Spelling;
 import io.grpc.stub.StreamObserver;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Supplier;
 
 /** The definitions API. */
 public final class DefinitionService extends DefinitionServiceImplBase {
   private final StoredDefinitions stored;
+  private final Supplier<String> clusterName;
 
   /** A service that keeps nothing itself. */
-  public DefinitionService(LeaderCalls leader) {
+  public DefinitionService(LeaderCalls leader, Supplier<String> clusterName) {
+    this.clusterName = clusterName;
     stored = new StoredDefinitions(leader);
   }
 
@@ -39,6 +42,7 @@ public final class DefinitionService extends DefinitionServiceImplBase {
   public void applyDefinitions(
       ApplyDefinitionsRequest request, StreamObserver<ApplyDefinitionsResponse> caller) {
     DefinitionApplier text = new DefinitionApplier(stored, request.getYaml());
+    text.refuseInternalTopics(clusterName.get());
     answer(
         caller,
         ApplyDefinitionsResponse.newBuilder()

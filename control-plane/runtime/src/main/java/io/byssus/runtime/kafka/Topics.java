@@ -12,6 +12,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
@@ -64,6 +65,17 @@ public final class Topics implements AutoCloseable {
   /** The name of a cluster's log. */
   public static String log(String clusterName) {
     return clusterName + ".wal";
+  }
+
+  /**
+   * Whether a topic belongs to a cluster or to Kafka itself, so that users must not write to it.
+   * Other topics may start with the cluster's name, too.
+   */
+  public static boolean isInternal(String clusterName, String topic) {
+    String families = "(connect|changes|sink|signals|views|merge-queue)\\..+";
+    return topic.matches(
+            "__(consumer_offsets|transaction_state|share_group_state|cluster_metadata)")
+        || topic.matches(Pattern.quote(clusterName + ".") + "(wal|" + families + ")");
   }
 
   /** The admin client, for calls that have no method here; see {@link #get}. */

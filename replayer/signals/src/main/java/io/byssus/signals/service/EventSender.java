@@ -85,6 +85,11 @@ final class EventSender implements AutoCloseable {
   }
 
   private void check(String topic) {
+    // Earlier releases accepted definitions that read such topics.
+    if (Topics.isInternal(clusterName.get(), topic)) {
+      throw ByssusException.invalid(
+          "topic", "'" + topic + "' belongs to the cluster; send events to a topic of your own");
+    }
     if (!topics.find().contains(topic)) {
       throw ByssusException.invalid(
           "topic", "'" + topic + "' is read by no definition: apply one that does, then try again");

@@ -9,7 +9,6 @@ import io.byssus.proto.internal.v1.DefinitionStoreServiceGrpc;
 import io.byssus.proto.internal.v1.ListStoredDefinitionsRequest;
 import io.byssus.proto.internal.v1.ListStoredDefinitionsResponse;
 import io.byssus.proto.internal.v1.StoredDefinition;
-import io.byssus.signals.spec.EventSource;
 import io.byssus.signals.spec.EventSpec;
 import io.byssus.signals.spec.SegmentSpec;
 import io.byssus.signals.spec.SessionSpec;
@@ -64,10 +63,7 @@ public final class EventTopics {
       Set<String> topics, DefinitionKind<? extends EventSpec> kind, StoredDefinition definition) {
     for (Generation generation : definition.getGenerationsList()) {
       if (generation.getState() != GenerationState.REMOVING) {
-        Definitions.readStored(generation.getYaml(), kind).sources().stream()
-            .map(EventSource::topic)
-            .filter(topic -> !topic.isEmpty())
-            .forEach(topics::add);
+        topics.addAll(Definitions.readStored(generation.getYaml(), kind).topics());
       }
     }
   }

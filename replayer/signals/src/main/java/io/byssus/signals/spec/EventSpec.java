@@ -1,11 +1,12 @@
 package io.byssus.signals.spec;
 
+import io.byssus.definitions.ReadsTopics;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
 /** What the definitions have in common that compute something from events. */
-public sealed interface EventSpec permits SignalSpec, SegmentSpec, SessionSpec {
+public sealed interface EventSpec extends ReadsTopics permits SignalSpec, SegmentSpec, SessionSpec {
   /** Where the events come from: one source or several. */
   List<EventSource> events();
 
@@ -18,6 +19,11 @@ public sealed interface EventSpec permits SignalSpec, SegmentSpec, SessionSpec {
   /** Whether the state of a user's events is stored under that user, and not under join keys. */
   default boolean isKeyedByUser() {
     return true;
+  }
+
+  @Override
+  default List<String> topics() {
+    return sources().stream().map(EventSource::topic).filter(name -> !name.isEmpty()).toList();
   }
 
   /** All sources: {@link #events}, and what is joined to it. */
