@@ -33,3 +33,10 @@ groups:
         annotations:
           summary: "{{ $value }} events of {{ $labels.kind }} {{ $labels.definition }} could not be read"
           description: "Why, and where they are kept: byssus describe {{ $labels.kind }} {{ $labels.definition }}"
+      - alert: ByssusSignalsEventsDeletedUnread
+        expr: max by (kind, definition) (byssus_signals_deleted_unread) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "Kafka deleted {{ $value }} offsets before {{ $labels.kind }} {{ $labels.definition }} read them"
+          description: "Raise the topic's retention. Partition and offsets: byssus describe {{ $labels.kind }} {{ $labels.definition }}"

@@ -80,7 +80,7 @@ public final class RegistryDecoder {
       return json.apply(record);
     }
     byte[] payload = Arrays.copyOfRange(record, HEADER_BYTES, record.length);
-    return reader(ByteBuffer.wrap(record).getInt(1)).read(payload, json, exactDecimals);
+    return reader(schemaId(record)).read(payload, json, exactDecimals);
   }
 
   /** Decodes a record into JSON text, with all digits of decimals. JSON is not checked. */
@@ -102,15 +102,30 @@ public final class RegistryDecoder {
    * @throws RegistryUnavailableException and nothing else; a bad record fails when it is decoded
    */
   public void prefetch(byte[] record) {
-    if (record != null && isFramed(record)) {
-      var unused = reader(ByteBuffer.wrap(record).getInt(1));
+    if (!isCached(record)) {
+      var unused = reader(schemaId(record));
     }
   }
 
-  private PayloadReader reader(int id) {
+  /** Whether decoding a record makes no request. */
+  public boolean isCached(byte[] record) {
+    return record == null || !isFramed(record) || cached(schemaId(record)) != null;
+  }
+
+  private static int schemaId(byte[] record) {
+    return ByteBuffer.wrap(record).getInt(1);
+  }
+
+  private PayloadReader cached(int id) {
     PayloadReader reader = readers.get(id);
-    if (reader == null
-        || (reader instanceof Refusal refusal && System.nanoTime() - refusal.untilNanos() > 0)) {
+    boolean expired =
+        reader instanceof Refusal refusal && System.nanoTime() - refusal.untilNanos() > 0;
+    return expired ? null : reader;
+  }
+
+  private PayloadReader reader(int id) {
+    PayloadReader reader = cached(id);
+    if (reader == null) {
       try {
         reader = compile(id, client.fetch(id));
       } catch (IllegalArgumentException e) {

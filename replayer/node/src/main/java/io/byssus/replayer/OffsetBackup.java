@@ -4,8 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.runtime.kafka.Topics;
+import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,7 +17,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.ListOffsetsResult;
@@ -42,7 +46,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A record's key is {@code GROUP TOPIC TOPIC_ID PARTITION} and its value {@code OFFSET
  * METADATA}, in UTF-8. The id keeps the offsets of a deleted topic from being applied to a new one
- * of the same name. Thread-safe; holds no client between calls.
+ * of the same name. Offsets that Kafka deleted unread are stored as {@code #gap GROUP
+ * TOPIC-PARTITION START} with the value {@code END FOUND_MS}, so that the warning outlasts a
+ * restart. Thread-safe; holds no client between calls.
  */
 public final class OffsetBackup {
   private static final Logger log = LoggerFactory.getLogger(OffsetBackup.class);
@@ -58,6 +64,11 @@ public final class OffsetBackup {
   /** Closing a consumer waits for its last fetch, which finds no records. */
   private static final Map<String, Integer> SCAN_SETTINGS = Map.of("fetch.max.wait.ms", 10);
 
+  /** No group's name starts like this. */
+  private static final String GAP = "#gap ";
+
+  private static final Duration WARNING_LIFETIME = Duration.ofDays(7);
+  private static final Clock CLOCK = Clock.systemUTC();
   private static final int RETENTION_CHECK_TIMEOUT_MILLIS = 2_000;
   private static final int TRANSACTION_TIMEOUT_MILLIS = 8_000;
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
@@ -66,7 +77,17 @@ public final class OffsetBackup {
   private final String clusterName;
   private final TopicPartition copy;
   private final Map<String, Uuid> topicIds = new ConcurrentHashMap<>();
-  private final Map<String, String> warnings = new ConcurrentSkipListMap<>();
+  private final Map<String, Gap> gaps = new ConcurrentHashMap<>();
+
+  /** Offsets that Kafka deleted before a group read them; {@code end} is exclusive. */
+  private record Gap(String group, String partition, long start, long end, long foundMs) {
+    @Override
+    public String toString() {
+      return ("Kafka deleted offsets %d to %d of %s before group %s read them (found %s), so"
+              + " results may be incomplete; raise the topic's retention")
+          .formatted(start, end - 1, partition, group, Instant.ofEpochSecond(foundMs / 1_000));
+    }
+  }
 
   /**
    * Does not connect to Kafka yet.
@@ -97,6 +118,7 @@ public final class OffsetBackup {
     try (Topics topics = kafka.topics(clusterName)) {
       assigned.stream().map(TopicPartition::topic).distinct().forEach(t -> identify(topics, t));
       Map<String, OffsetAndMetadata> saved = read(topics);
+      saved.forEach(this::loadGap);
       ListOffsetsResult earliest =
           topics
               .admin()
@@ -149,13 +171,40 @@ public final class OffsetBackup {
       log.warn("Cannot check whether group {} has missed records: {}", group, e.getMessage());
       return;
     }
-    if (next < earliest) {
-      String warning =
-          ("Kafka deleted offsets %d to %d of %s before group %s read them, so results may be"
-                  + " incomplete; raise the topic's retention")
-              .formatted(next, earliest - 1, partition, group);
-      log.warn("{}", warning);
-      warnings.put(group + " " + partition.topic(), warning);
+    checkRetained(group, partition, next, earliest);
+  }
+
+  /**
+   * Stores a warning if Kafka has deleted records that a group has not read.
+   *
+   * @param next the next offset that the group wants
+   * @param earliest the first offset that the partition has
+   * @throws KafkaException if the warning could not be stored; the group must not skip them then
+   */
+  public void checkRetained(String group, TopicPartition partition, long next, long earliest) {
+    String key = GAP + group + " " + partition + " " + next;
+    Gap known = gaps.get(key);
+    if (next >= earliest || (known != null && known.end() >= earliest)) {
+      return;
+    }
+    var gap = new Gap(group, partition.toString(), next, earliest, CLOCK.millis());
+    log.warn("{}", gap);
+    var value = new OffsetAndMetadata(earliest, String.valueOf(gap.foundMs()));
+    try (Producer<byte[], byte[]> producer = kafka.producer(copy.topic() + ".gap", Map.of())) {
+      producer.send(record(key, value)).get();
+    } catch (ExecutionException e) {
+      throw new KafkaException("Failed to store a warning in " + copy.topic(), e.getCause());
+    } catch (InterruptedException e) {
+      throw new InterruptException(e);
+    }
+    gaps.put(key, gap);
+  }
+
+  private void loadGap(String key, OffsetAndMetadata value) {
+    if (key.startsWith(GAP)) {
+      String[] parts = key.substring(GAP.length()).split(" ", -1);
+      long foundMs = Long.parseLong(value.metadata());
+      gaps.put(key, new Gap(parts[0], parts[1], Long.parseLong(parts[2]), value.offset(), foundMs));
     }
   }
 
@@ -192,14 +241,13 @@ public final class OffsetBackup {
   public List<ProducerRecord<byte[], byte[]>> records(
       String group, Map<TopicPartition, OffsetAndMetadata> offsets) {
     return offsets.entrySet().stream()
-        .map(
-            offset ->
-                new ProducerRecord<>(
-                    copy.topic(),
-                    copy.partition(),
-                    key(group, offset.getKey()).getBytes(UTF_8),
-                    value(offset.getValue()).getBytes(UTF_8)))
+        .map(offset -> record(key(group, offset.getKey()), offset.getValue()))
         .toList();
+  }
+
+  private ProducerRecord<byte[], byte[]> record(String key, OffsetAndMetadata offset) {
+    return new ProducerRecord<>(
+        copy.topic(), copy.partition(), key.getBytes(UTF_8), value(offset).getBytes(UTF_8));
   }
 
   /**
@@ -213,9 +261,27 @@ public final class OffsetBackup {
     }
   }
 
-  /** Unread records that {@link #restore} found deleted; at most one line per group and topic. */
+  /** One line about the records that were found deleted unread in the last week; else empty. */
   public List<String> warnings() {
-    return List.copyOf(warnings.values());
+    List<Gap> recent = recentGaps();
+    if (recent.isEmpty()) {
+      return List.of();
+    }
+    Gap last = Collections.max(recent, Comparator.comparingLong(Gap::foundMs));
+    return List.of(
+        recent.size() == 1
+            ? last.toString()
+            : "%s (%d gaps of %d offsets in all)".formatted(last, recent.size(), deletedUnread()));
+  }
+
+  /** The number of offsets that {@link #warnings} is about. */
+  public long deletedUnread() {
+    return recentGaps().stream().mapToLong(gap -> gap.end() - gap.start()).sum();
+  }
+
+  private List<Gap> recentGaps() {
+    long since = CLOCK.millis() - WARNING_LIFETIME.toMillis();
+    return gaps.values().stream().filter(gap -> gap.foundMs() > since).toList();
   }
 
   private Map<String, OffsetAndMetadata> read(Topics topics) {

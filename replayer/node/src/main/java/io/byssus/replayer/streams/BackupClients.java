@@ -6,28 +6,34 @@ import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
 import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
+import org.apache.kafka.clients.consumer.ConsumerRecords;
+import org.apache.kafka.clients.consumer.LogTruncationException;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.streams.KafkaClientSupplier;
 
 /**
  * Supplies Kafka Streams with clients that keep an {@link OffsetBackup} of its group. Streams has
- * no hook for commits or assignments, so two methods of its clients are intercepted. The topology
+ * no hook for commits or assignments, so three methods of its clients are intercepted. The topology
  * is not affected.
  */
 public final class BackupClients implements KafkaClientSupplier {
   private final KafkaClients kafka;
   private final OffsetBackup backup;
+  private final RecordGate gate;
 
-  /** Clients whose offsets are copied to {@code backup}. */
-  public BackupClients(KafkaClients kafka, OffsetBackup backup) {
+  /** Clients whose offsets are copied to {@code backup}, and whose records pass {@code gate}. */
+  public BackupClients(KafkaClients kafka, OffsetBackup backup, RecordGate gate) {
+    this.gate = gate;
     this.kafka = kafka;
     this.backup = backup;
   }
@@ -55,11 +61,39 @@ public final class BackupClients implements KafkaClientSupplier {
     return proxy(
         Consumer.class,
         (proxy, method, args) -> {
+          if (method.getName().equals("poll")) {
+            return poll(consumer, (Duration) args[0]);
+          }
           if (method.getName().equals("subscribe")) {
             args[1] = restoringFirst(consumer, (ConsumerRebalanceListener) args[1]);
           }
           return invoke(consumer, method, args);
         });
+  }
+
+  /**
+   * If a source of the topology has an offset reset policy, Streams resets offsets itself, and the
+   * consumer throws instead of silently skipping deleted records.
+   */
+  private ConsumerRecords<byte[], byte[]> poll(
+      Consumer<byte[], byte[]> consumer, Duration timeout) {
+    try {
+      return gate.filter(consumer, consumer.poll(timeout));
+    } catch (LogTruncationException e) {
+      // Streams would start again at the beginning.
+      if (e.divergentOffsets().isEmpty()) {
+        throw e;
+      }
+      e.divergentOffsets().forEach(consumer::seek);
+      return ConsumerRecords.empty();
+    } catch (OffsetOutOfRangeException e) {
+      String group = consumer.groupMetadata().groupId();
+      Map<TopicPartition, Long> positions = e.offsetOutOfRangePartitions();
+      consumer
+          .beginningOffsets(positions.keySet())
+          .forEach((at, earliest) -> backup.checkRetained(group, at, positions.get(at), earliest));
+      throw e;
+    }
   }
 
   /** If the restore fails, the poll throws and Streams replaces the thread and its consumer. */

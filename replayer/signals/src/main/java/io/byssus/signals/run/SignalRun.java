@@ -52,6 +52,7 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
   private final OffsetBackup backup;
   private final ForgottenUsers forgotten;
   private final ResultEraser eraser;
+  private final SchemaPrefetch schemas;
   private final ResultSink sink;
   private final StreamsLoop loop;
   private final Meters meters;
@@ -93,6 +94,7 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
     this.backup = new OffsetBackup(context.kafka(), context.clusterName(), names.application());
     this.forgotten = forgotten;
     this.eraser = new ResultEraser(names, plan, context, forgotten);
+    this.schemas = new SchemaPrefetch(plan);
     this.loop = new StreamsLoop(names.application(), this, context);
     this.meters =
         new Meters(
@@ -143,6 +145,10 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
         .gauge("byssus.signals.state.parts", "Active and standby store partitions", copies::parts)
         .gauge("byssus.signals.state.lag", "Changelog offsets that standbys lack", copies::lag)
         .gauge("byssus.signals.running", "1 if it runs here", () -> problem().isEmpty() ? 1 : 0)
+        .gauge(
+            "byssus.signals.deleted.unread",
+            "Offsets that Kafka deleted before they were read, found in the last week",
+            backup::deletedUnread)
         .gauge("byssus.signals.lag", "Unprocessed events, in all processes", () -> lag)
         .seconds(
             "byssus.signals.behind",
@@ -171,7 +177,7 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
     return new KafkaStreams(
         SignalTopology.of(plan, environment, counts),
         settings,
-        new BackupClients(context.kafka(), backup));
+        new BackupClients(context.kafka(), backup, schemas.gate()));
   }
 
   private long time(int partition) {
@@ -227,7 +233,8 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
   }
 
   private String problem() {
-    return progress.isEmpty() ? loop.problem() : "";
+    String stopped = progress.isEmpty() ? loop.problem() : "";
+    return stopped.isEmpty() ? schemas.problem() : stopped;
   }
 
   @Override

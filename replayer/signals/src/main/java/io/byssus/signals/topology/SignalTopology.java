@@ -17,6 +17,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.serialization.Serdes;
+import org.apache.kafka.streams.AutoOffsetReset;
 import org.apache.kafka.streams.StreamsBuilder;
 import org.apache.kafka.streams.Topology;
 import org.apache.kafka.streams.kstream.Consumed;
@@ -169,6 +170,8 @@ public final class SignalTopology {
         topics,
         Consumed.with(BYTES, BYTES)
             .withName("events-" + topic)
+            // Makes the consumer report deleted events; see BackupClients.
+            .withOffsetResetPolicy(AutoOffsetReset.earliest())
             .withTimestampExtractor(
                 new RecordTime(Set.copyOf(plan.histories().values()), Clock.systemUTC())));
   }

@@ -1,0 +1,89 @@
+package io.byssus.signals.run;
+
+import io.byssus.events.RegistryDecoder;
+import io.byssus.events.RegistryUnavailableException;
+import io.byssus.replayer.streams.RecordGate;
+import io.byssus.signals.spec.EventSource;
+import io.byssus.signals.topology.SignalPlan;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Fetches the schemas of events before the topology gets them. While a registry is unavailable,
+ * partitions wait at their first event with a new schema. Thread-safe.
+ */
+final class SchemaPrefetch {
+  private static final Logger log = LoggerFactory.getLogger(SchemaPrefetch.class);
+  private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /** A failure that is not repeated for this long concerned a partition that has moved away. */
+  private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(15);
+
+  private final SignalPlan plan;
+  private final Map<RegistryDecoder, Failure> failures = new ConcurrentHashMap<>();
+
+  private record Failure(String reason, long atNanos) {
+    boolean isWithin(long nanos) {
+      return System.nanoTime() - atNanos < nanos;
+    }
+  }
+
+  SchemaPrefetch(SignalPlan plan) {
+    this.plan = plan;
+  }
+
+  RecordGate gate() {
+    Map<String, Predicate<ConsumerRecord<byte[], byte[]>>> ready = new HashMap<>();
+    for (EventSource source : plan.spec().sources()) {
+      source
+          .registry()
+          .ifPresent(
+              registry -> {
+                RegistryDecoder decoder = plan.plugins().registry(registry);
+                ready.merge(
+                    source.topic(),
+                    record ->
+                        fetch(decoder, record.value())
+                            && (!registry.keys() || fetch(decoder, record.key())),
+                    Predicate::and);
+              });
+    }
+    return new RecordGate(ready);
+  }
+
+  private boolean fetch(RegistryDecoder decoder, byte[] bytes) {
+    if (decoder.isCached(bytes)) {
+      return true;
+    }
+    Failure last = failures.get(decoder);
+    if (last != null && last.isWithin(RETRY_NANOS)) {
+      return false;
+    }
+    try {
+      decoder.prefetch(bytes);
+      failures.remove(decoder);
+      return true;
+    } catch (RegistryUnavailableException e) {
+      if (last == null) {
+        log.warn("Events wait for their schema: {}", e.getMessage());
+      }
+      failures.put(decoder, new Failure(e.getMessage(), System.nanoTime()));
+      return false;
+    }
+  }
+
+  /** Why events are waiting; empty if none are. */
+  String problem() {
+    return failures.values().stream()
+        .filter(failure -> failure.isWithin(REPORT_NANOS))
+        .map(failure -> "events wait for their schema: " + failure.reason())
+        .findFirst()
+        .orElse("");
+  }
+}
