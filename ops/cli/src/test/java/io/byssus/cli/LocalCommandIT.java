@@ -55,8 +55,10 @@ class LocalCommandIT {
     assertFalse(second.logTail(9).contains("\tat "), second.logTail(9));
 
     first.kill();
-    ChildProcess third = local("third");
+    String kafkaPort = first.logTail(1).strip().replaceFirst(".* Kafka at 127.0.0.1:", "");
+    ChildProcess third = local("third", "--kafka-port", kafkaPort);
     endpoint = awaitReady(third);
+    assertTrue(third.logTail(1).strip().endsWith("Kafka at 127.0.0.1:" + kafkaPort));
     assertEquals(0, run(endpoint, "kv", "get", "places", "JP/東京\\0" + "01"));
     assertEquals("首都", out.toString(StandardCharsets.UTF_8));
     assertEquals(0, run(endpoint, "kv", "scan", "places", "JP", "--json"));

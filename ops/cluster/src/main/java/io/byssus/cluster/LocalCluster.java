@@ -125,12 +125,14 @@ public final class LocalCluster implements AutoCloseable {
     FreePorts ports = parts.closeAtStop("ports", new FreePorts(new SplittableRandom()));
     LocalShape shape = LocalShape.settle(directory, config, ports);
     refuseTaken(config.port(), "choose another");
+    refuseTaken(config.kafkaPort(), "choose another for Kafka");
     refuseTaken(shape.raftPort(), "it belongs to the cluster in " + config.data());
     refuseTaken(shape.controlPlanePort(), "it belongs to the cluster in " + config.data());
 
     progress.accept("Kafka to start");
     EmbeddedKafka kafka =
-        parts.closeAtStop("kafka", EmbeddedKafka.start(config.data().resolve("kafka")));
+        parts.closeAtStop(
+            "kafka", EmbeddedKafka.start(config.data().resolve("kafka"), config.kafkaPort()));
     kafka.fault().thenAccept(onFault);
     place(config, shape, ports, kafka.port());
     Files.createDirectories(config.data().resolve(NodeSettings.PLUGINS));

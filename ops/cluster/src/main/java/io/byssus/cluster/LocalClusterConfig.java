@@ -12,8 +12,10 @@ import java.util.OptionalInt;
  * @param shards how many shards, 1 to 1,024; empty: as many as before, at first 16. Fixed by the
  *     first start
  * @param port the dispatcher's port; 0: any free one
+ * @param kafkaPort Kafka's port; 0: any free one
  */
-public record LocalClusterConfig(Path data, OptionalInt servers, OptionalInt shards, int port) {
+public record LocalClusterConfig(
+    Path data, OptionalInt servers, OptionalInt shards, int port, int kafkaPort) {
   private static final int MOST_SERVERS = 9;
   private static final int MOST_SHARDS = 1_024;
 
@@ -27,9 +29,19 @@ public record LocalClusterConfig(Path data, OptionalInt servers, OptionalInt sha
       throw new ClusterFailure(
           "a local cluster has 1 to " + MOST_SHARDS + " shards, not " + shards.getAsInt());
     }
-    if (port < 0 || port > 65_535) {
-      throw new ClusterFailure("a port is 0 to 65535, not " + port);
+    for (int one : new int[] {port, kafkaPort}) {
+      if (one < 0 || one > 65_535) {
+        throw new ClusterFailure("a port is 0 to 65535, not " + one);
+      }
     }
+    if (port != 0 && port == kafkaPort) {
+      throw new ClusterFailure("the dispatcher and Kafka cannot both have port " + port);
+    }
+  }
+
+  /** With Kafka on any free port. */
+  public LocalClusterConfig(Path data, OptionalInt servers, OptionalInt shards, int port) {
+    this(data, servers, shards, port, 0);
   }
 
   /** The usual numbers, on any free port. */

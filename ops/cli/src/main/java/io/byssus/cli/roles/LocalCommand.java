@@ -5,6 +5,7 @@ import io.byssus.cli.core.Logging;
 import io.byssus.cli.core.Streams;
 import io.byssus.cluster.LocalCluster;
 import io.byssus.cluster.LocalClusterConfig;
+import io.byssus.cluster.NodeRole;
 import io.byssus.runtime.ExitWithStdin;
 import io.byssus.runtime.ProcessLifecycle;
 import io.byssus.runtime.Readiness;
@@ -23,10 +24,11 @@ import picocli.CommandLine.Option;
     description = {
       "Runs a cluster in one process on this machine, until Ctrl-C.",
       "It has Kafka, a control plane, servers, a dispatcher and a replayer, all on loopback. When"
-          + " it can be used, one line with 'ready' and the dispatcher's address is printed."
-          + " Everything is kept in the data directory, and is there again at the next start,"
-          + " however this one ended. The log of all parts is byssus.log there. Definitions read"
-          + " their secrets from files in secrets, and connectors of others are put into plugins."
+          + " it can be used, one line with 'ready' and the addresses of the dispatcher and Kafka"
+          + " is printed. Everything is kept in the data directory, and is there again at the next"
+          + " start, however this one ended. The log of all parts is byssus.log there. Definitions"
+          + " read their secrets from files in secrets, and connectors of others are put into"
+          + " plugins."
     },
     footer = {
       "",
@@ -66,6 +68,12 @@ public final class LocalCommand implements Callable<Integer> {
   private int port;
 
   @Option(
+      names = "--kafka-port",
+      paramLabel = "PORT",
+      description = "Kafka's port, for your producers. Default: any free one")
+  private int kafkaPort;
+
+  @Option(
       names = "--exit-with-stdin",
       hidden = true,
       description = "End when standard input does, and so with the process that holds it.")
@@ -86,14 +94,17 @@ public final class LocalCommand implements Callable<Integer> {
     }
     LocalCluster cluster = start(lifecycle);
     tellHalted(cluster.halted());
-    streams.out().println("ready " + cluster.endpoint() + " (data in " + data + ")");
+    String kafka = cluster.addresses(NodeRole.KAFKA).get(0);
+    streams
+        .out()
+        .println("ready " + cluster.endpoint() + " (data in " + data + ") Kafka at " + kafka);
     lifecycle.awaitStopped();
     return ExitCodes.OK;
   }
 
   private LocalCluster start(ProcessLifecycle lifecycle) throws IOException, InterruptedException {
     LocalClusterConfig config =
-        new LocalClusterConfig(data, optional(servers), optional(shards), port);
+        new LocalClusterConfig(data, optional(servers), optional(shards), port, kafkaPort);
     try {
       return lifecycle.closeAtStop(
           "local cluster",

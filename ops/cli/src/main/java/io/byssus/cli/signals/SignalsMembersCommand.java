@@ -3,8 +3,8 @@ package io.byssus.cli.signals;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.byssus.cli.core.Connection;
 import io.byssus.cli.core.ExitCodes;
-import io.byssus.cli.core.InstantText;
 import io.byssus.cli.core.Output;
+import io.byssus.cli.core.PastInstantText;
 import io.byssus.cli.core.Streams;
 import io.byssus.cli.text.Table;
 import io.byssus.client.ByssusClient;
@@ -45,8 +45,10 @@ final class SignalsMembersCommand implements Callable<Integer> {
   @Option(
       names = "--at",
       paramLabel = "TIME",
-      converter = InstantText.class,
-      description = "Whether USER was a member then. Default: now")
+      converter = PastInstantText.class,
+      description =
+          "Whether USER was a member then: 2026-11-22T10:00:00Z, or 10m for so long ago. Default:"
+              + " now")
   private Instant at;
 
   @Parameters(index = "0", paramLabel = "SEGMENT", description = "The name of the Segment.")

@@ -5,8 +5,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.util.RawValue;
 import io.byssus.cli.core.Connection;
 import io.byssus.cli.core.ExitCodes;
-import io.byssus.cli.core.InstantText;
 import io.byssus.cli.core.Output;
+import io.byssus.cli.core.PastInstantText;
 import io.byssus.cli.core.Streams;
 import io.byssus.cli.text.DisplayWidth;
 import io.byssus.cli.text.Table;
@@ -54,15 +54,16 @@ final class SignalsQueryCommand implements Callable<Integer> {
   @Option(
       names = "--from",
       paramLabel = "TIME",
-      converter = InstantText.class,
-      description = "Only results of this time and later.")
+      converter = PastInstantText.class,
+      description =
+          "Only results of this time and later: 2026-11-22T10:00:00Z, or 10m for so long ago.")
   private Instant from;
 
   @Option(
       names = "--to",
       paramLabel = "TIME",
-      converter = InstantText.class,
-      description = "Only results before this time.")
+      converter = PastInstantText.class,
+      description = "Only results before this time, written like --from.")
   private Instant to;
 
   @Option(

@@ -4,10 +4,11 @@ import io.byssus.cli.core.Connection;
 import io.byssus.cli.core.ExitCodes;
 import io.byssus.cli.core.Streams;
 import io.byssus.client.ByssusClient;
-import java.io.BufferedReader;
+import io.byssus.expressions.JsonValues;
+import io.byssus.signals.events.JsonLines;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.InputStreamReader;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,7 +17,10 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** {@code byssus signals send}: writes events into a topic. */
 @Command(
@@ -33,10 +37,11 @@ import picocli.CommandLine.Parameters;
     })
 final class SignalsSendCommand implements Callable<Integer> {
   private static final int MOST_EVENTS = 1_000;
-  private static final int MOST_CHARACTERS = 1 << 20;
+  private static final int MAX_BATCH_BYTES = 1 << 20;
 
   private final Streams streams;
 
+  @Spec private CommandSpec spec;
   @Mixin private Connection connection;
 
   @Parameters(index = "0", paramLabel = "TOPIC", description = "The topic.")
@@ -56,21 +61,20 @@ final class SignalsSendCommand implements Callable<Integer> {
   public Integer call() throws IOException {
     long sent = 0;
     try (ByssusClient client = connection.openToWrite();
-        InputStream in = file.equals("-") ? streams.in() : Files.newInputStream(Path.of(file));
-        var lines = new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8))) {
+        var lines =
+            new JsonLines(file.equals("-") ? streams.in() : Files.newInputStream(Path.of(file)))) {
       List<String> some = new ArrayList<>();
-      int characters = 0;
-      for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-        if (line.isBlank()) {
-          continue;
-        }
-        if (some.size() == MOST_EVENTS || characters + line.length() > MOST_CHARACTERS) {
+      int bytes = 0;
+      for (byte[] event = lines.next(); event != null; event = lines.next()) {
+        String line = checked(event, lines.line(), sent - some.size());
+        if (some.size() == MOST_EVENTS
+            || (!some.isEmpty() && bytes + event.length > MAX_BATCH_BYTES)) {
           client.signals().send(topic, some);
           some.clear();
-          characters = 0;
+          bytes = 0;
         }
         some.add(line);
-        characters += line.length();
+        bytes += event.length;
         sent++;
       }
       if (!some.isEmpty()) {
@@ -79,5 +83,26 @@ final class SignalsSendCommand implements Callable<Integer> {
     }
     streams.out().println(sent + (sent == 1 ? " event is stored" : " events are stored"));
     return ExitCodes.OK;
+  }
+
+  /** The dispatcher checks events too, but cannot name their lines. */
+  private String checked(byte[] event, long line, long stored) {
+    String problem;
+    try {
+      String text = StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(event)).toString();
+      JsonValues.readObject(event);
+      return text;
+    } catch (CharacterCodingException e) {
+      problem = "it is not UTF-8; convert the file";
+    } catch (IllegalArgumentException e) {
+      problem = e.getMessage();
+    }
+    throw new ParameterException(
+        spec.commandLine(),
+        "line %d cannot be read: %s (%d events before it are stored)"
+            .formatted(
+                line,
+                event.length >= JsonLines.MOST_EVENT_BYTES ? "it has more than 1 MiB" : problem,
+                stored));
   }
 }

@@ -15,7 +15,6 @@ import io.byssus.definitions.yaml.Definitions;
 import io.byssus.runtime.config.ConfigException;
 import io.byssus.signals.events.EventPlugins;
 import io.byssus.signals.events.HistoryFile;
-import io.byssus.signals.spec.EventSource;
 import io.byssus.signals.spec.EventSpec;
 import io.byssus.signals.trial.DefinitionTrial;
 import io.byssus.signals.trial.TrialResult;
@@ -131,9 +130,7 @@ final class SignalsTestCommand implements Callable<Integer> {
   private Map<String, List<byte[]>> read(List<CheckedDefinition> definitions) throws IOException {
     List<String> topics =
         definitions.stream()
-            .flatMap(definition -> ((EventSpec) definition.spec()).sources().stream())
-            .map(EventSource::topic)
-            .filter(topic -> !topic.isEmpty())
+            .flatMap(definition -> ((EventSpec) definition.spec()).topics().stream())
             .distinct()
             .toList();
     Map<String, List<byte[]>> read = new HashMap<>();

@@ -1,6 +1,7 @@
 package io.byssus.signals.events;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** Events in a file, one after the other. For one thread. */
@@ -10,11 +11,11 @@ public interface HistoryFile extends AutoCloseable {
    */
   int MOST_EVENT_BYTES = 1 << 20;
 
-  /**
-   * Opens a file: Parquet where its name ends so, else JSON lines, compressed where it ends in .gz.
-   */
+  /** Opens a file: Parquet where its name ends so, else {@link JsonLines}. */
   static HistoryFile open(Path file) throws IOException {
-    return file.toString().endsWith(".parquet") ? new ParquetEvents(file) : new JsonLines(file);
+    return file.toString().endsWith(".parquet")
+        ? new ParquetEvents(file)
+        : new JsonLines(Files.newInputStream(file));
   }
 
   /** The next event as JSON; null at the end. */

@@ -1,51 +1,96 @@
 package io.byssus.signals.events;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.BufferedInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import java.io.InputStreamReader;
+import java.io.Reader;
+import java.util.HexFormat;
 import java.util.zip.GZIPInputStream;
 
-/** An event on each line; empty lines are none. */
-final class JsonLines implements HistoryFile {
-  private static final int BUFFER_BYTES = 1 << 16;
+/**
+ * An event on each line; blank lines are skipped. The text is UTF-8, or UTF-16 with a byte order
+ * mark, and may be compressed with gzip. Bytes that are not UTF-8 are passed on unchanged, so that
+ * the event is rejected and not altered.
+ */
+public final class JsonLines implements HistoryFile {
+  private static final int BUFFER_SIZE = 1 << 16;
 
-  private final InputStream in;
+  private final Reader in;
+  private final boolean utf16;
+  private final char[] buffer = new char[BUFFER_SIZE];
+  private int position;
+  private int limit;
+  private boolean afterReturn;
+  private long line;
 
-  JsonLines(Path file) throws IOException {
-    InputStream raw = Files.newInputStream(file);
+  /** Takes ownership of the stream. */
+  public JsonLines(InputStream raw) throws IOException {
     try {
-      in =
-          new BufferedInputStream(
-              file.toString().endsWith(".gz") ? new GZIPInputStream(raw, BUFFER_BYTES) : raw,
-              BUFFER_BYTES);
+      InputStream bytes = new BufferedInputStream(raw);
+      if (startsWith(bytes, "1f8b")) {
+        bytes = new BufferedInputStream(new GZIPInputStream(bytes, BUFFER_SIZE));
+      }
+      if (startsWith(bytes, "efbbbf")) {
+        bytes.skipNBytes(3);
+      }
+      utf16 = startsWith(bytes, "fffe") || startsWith(bytes, "feff");
+      // ISO 8859-1 maps each byte to one character and back.
+      in = new InputStreamReader(bytes, (utf16 ? UTF_16 : ISO_8859_1).newDecoder());
     } catch (IOException e) {
       raw.close();
       throw e;
     }
   }
 
+  private static boolean startsWith(InputStream bytes, String hex) throws IOException {
+    bytes.mark(hex.length());
+    String start = HexFormat.of().formatHex(bytes.readNBytes(hex.length() / 2));
+    bytes.reset();
+    return start.equals(hex);
+  }
+
   @Override
   public byte[] next() throws IOException {
-    var line = new ByteArrayOutputStream();
+    var text = new StringBuilder();
     while (true) {
-      int next = in.read();
-      if (next == '\n' || next < 0) {
-        if (!line.toString(UTF_8).isBlank()) {
-          return line.toByteArray();
+      int next = read();
+      boolean restOfLineEnd = afterReturn && next == '\n';
+      afterReturn = next == '\r';
+      if (restOfLineEnd) {
+        continue;
+      }
+      if (next == '\n' || next == '\r' || next < 0) {
+        line++;
+        String event = text.toString();
+        if (!event.isBlank()) {
+          return event.getBytes(utf16 ? UTF_8 : ISO_8859_1);
         }
         if (next < 0) {
           return null;
         }
-        line.reset();
-      } else if (line.size() < MOST_EVENT_BYTES) {
-        line.write(next);
+        text.setLength(0);
+      } else if (text.length() < MOST_EVENT_BYTES) {
+        text.append((char) next);
       }
     }
+  }
+
+  private int read() throws IOException {
+    if (position >= limit) {
+      position = 0;
+      limit = in.read(buffer);
+    }
+    return limit < 0 ? -1 : buffer[position++];
+  }
+
+  /** The number of the line that {@link #next} returned last, from 1. */
+  public long line() {
+    return line;
   }
 
   @Override

@@ -73,7 +73,7 @@ final class HistoryFolderTest {
         new GZIPOutputStream(Files.newOutputStream(folder.resolve("a.jsonl.gz")))) {
       out.write("{\"a\":1}\r\n\n{\"a\":\"ü\"}".getBytes(StandardCharsets.UTF_8));
     }
-    assertEquals(List.of("{\"a\":1}\r", "{\"a\":\"ü\"}"), read("a.jsonl.gz"));
+    assertEquals(List.of("{\"a\":1}", "{\"a\":\"ü\"}"), read("a.jsonl.gz"));
     Files.write(folder.resolve("b"), new byte[3 << 20]);
     assertEquals(HistoryFile.MOST_EVENT_BYTES, read("b").get(0).length());
   }

@@ -1,0 +1,24 @@
+package io.byssus.cli.core;
+
+import java.time.Clock;
+import java.time.Instant;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.TypeConversionException;
+
+/** A time as {@link InstantText} reads it, or a duration before now, such as {@code 10m}. */
+public final class PastInstantText implements ITypeConverter<Instant> {
+  @Override
+  public Instant convert(String text) {
+    try {
+      return text.matches("\\d+[a-z]+")
+          ? Clock.systemUTC().instant().minus(new DurationText().convert(text))
+          : new InstantText().convert(text);
+    } catch (TypeConversionException e) {
+      throw new TypeConversionException(
+          "'"
+              + text
+              + "' is no moment; write it as in 2026-11-22T10:00:00Z, or as 30s, 10m, 2h or 7d"
+              + " for so long ago");
+    }
+  }
+}
