@@ -1,0 +1,317 @@
+package io.byssus.systemtests.signals;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.byssus.client.ByssusClient;
+import io.byssus.client.ByssusClientException;
+import io.byssus.client.definitions.GenerationDescription;
+import io.byssus.client.definitions.PartDescription;
+import io.byssus.client.signals.Signal;
+import io.byssus.client.signals.SignalQuery;
+import io.byssus.cluster.LocalCluster;
+import io.byssus.cluster.LocalClusterConfig;
+import io.byssus.cluster.NodeRole;
+import io.byssus.kafka.EmbeddedKafka;
+import io.byssus.runtime.kafka.KafkaClients;
+import io.byssus.runtime.kafka.Topics;
+import io.byssus.testkit.FakeSchemaRegistry;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The examples and failure cases of the manual's page on events, in a cluster. */
+@Tag("faults")
+final class EventSourcesTest {
+  private static final String CLICK =
+      """
+      {"type":"record","name":"Click","fields":[
+        {"name":"user","type":"string"}, {"name":"n","type":"int"}]}\
+      """;
+
+  @TempDir private static Path folder;
+  private static LocalCluster cluster;
+  private static ByssusClient client;
+  private static KafkaClients kafka;
+
+  @BeforeAll
+  static void installAndStart() throws Exception {
+    Path plugin = Files.createDirectories(folder.resolve("local/plugins/mirror"));
+    try (Stream<Path> jars = Files.list(Path.of("target", "mirror-plugin"))) {
+      for (Path jar : jars.toList()) {
+        Files.copy(jar, plugin.resolve(jar.getFileName()));
+      }
+    }
+    start();
+  }
+
+  private static void start() throws Exception {
+    cluster =
+        LocalCluster.start(
+            new LocalClusterConfig(
+                folder.resolve("local"), OptionalInt.of(1), OptionalInt.of(2), 0));
+    client = ByssusClient.connect(cluster.endpoint());
+    kafka = new KafkaClients(cluster.addresses(NodeRole.KAFKA).get(0));
+  }
+
+  @AfterAll
+  static void stop() {
+    client.close();
+    cluster.close();
+  }
+
+  private static ConditionFactory await() {
+    return Awaitility.await()
+        .atMost(Duration.ofSeconds(90))
+        .pollInterval(Duration.ofMillis(300))
+        .ignoreExceptions();
+  }
+
+  private static String example(String name) throws IOException {
+    return Pattern.compile("(?s)```yaml\n(.*?)```")
+        .matcher(Files.readString(Path.of("..", "docs", "events.md")))
+        .results()
+        .map(block -> block.group(1))
+        .filter(yaml -> yaml.contains("{name: " + name + "}"))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  private static void apply(String kind, String name, String spec) {
+    client
+        .definitions()
+        .apply(
+            "apiVersion: byssus/v1\nkind: %s\nmetadata: {name: %s}\nspec: %s\n"
+                .formatted(kind, name, spec));
+  }
+
+  private static List<String> values(String name, String user) {
+    return client.signals().query(SignalQuery.of(name, user)).get(0).signals().stream()
+        .map(Signal::value)
+        .toList();
+  }
+
+  private static List<PartDescription> parts(String kind, String name) {
+    GenerationDescription current = client.definitions().get(kind, name).current().orElseThrow();
+    return current.parts();
+  }
+
+  @Test
+  void aSearchEntersASegmentAndABookingInAnotherTopicLeavesIt() throws IOException {
+    try (Topics topics = kafka.topics("local")) {
+      topics.create("searches", 3, Map.of());
+      topics.create("bookings", 1, Map.of());
+    }
+    client.definitions().apply(example("searchers"));
+    Instant searched = Instant.now().minusSeconds(60);
+    String search = "{\"visitor\":%d,\"time\":\"%s\"}";
+    client
+        .signals()
+        .send("searches", List.of(search.formatted(1, searched), search.formatted(2, searched)));
+    await()
+        .until(
+            () ->
+                client.signals().isMember("searchers", "1")
+                    && client.signals().isMember("searchers", "2"));
+    long booked = searched.getEpochSecond() + 30;
+    client
+        .signals()
+        .send("bookings", List.of("{\"guest\":{\"id\":1.0},\"booked\":" + booked + "}"));
+    await().until(() -> !client.signals().isMember("searchers", "1"));
+    assertTrue(client.signals().isMember("searchers", "2"));
+    client.definitions().delete("Segment", "searchers");
+  }
+
+  @Test
+  void theClustersOwnTopicsAreRefused() {
+    for (String topic : List.of("local.wal", "local.connect.config", "__consumer_offsets")) {
+      for (Runnable refused :
+          List.<Runnable>of(
+              () -> apply("Signal", "own", "{topic: " + topic + "}"),
+              () -> apply("Signal", "own", "{topic: a, join: {within: 1m, topic: " + topic + "}}"),
+              () -> client.signals().send(topic, List.of("{}")))) {
+        String message = assertThrows(ByssusClientException.class, refused::run).getMessage();
+        assertTrue(message.contains("belongs to the cluster"), message);
+      }
+    }
+    client
+        .definitions()
+        .validate(
+            "{apiVersion: byssus/v1, kind: Signal, metadata: {name: own}, spec: {topic:"
+                + " local.walks}}");
+  }
+
+  @Test
+  void mirrorMakerBringsTheCommittedEventsOfAnotherCluster() throws Exception {
+    try (EmbeddedKafka remote = EmbeddedKafka.start(folder.resolve("remote"))) {
+      var web = new KafkaClients(remote.bootstrapServers());
+      try (Topics topics = web.topics("web");
+          var producer = web.producer("web", Map.of("transactional.id", "web"))) {
+        topics.create("clicks", 2, Map.of());
+        producer.initTransactions();
+        long time = Instant.now().minusSeconds(60).toEpochMilli();
+        for (String page : List.of("/aborted", "/kept")) {
+          producer.beginTransaction();
+          byte[] click = ("{\"page\":\"" + page + "\"}").getBytes(UTF_8);
+          var record = new ProducerRecord<>("clicks", 1, time, "ada".getBytes(UTF_8), click);
+          record.headers().add("trace-id", "007".getBytes(UTF_8));
+          producer.send(record).get();
+          if (page.equals("/kept")) {
+            producer.commitTransaction();
+          } else {
+            producer.abortTransaction();
+          }
+        }
+        client
+            .definitions()
+            .apply(
+                example("from-web")
+                    .replace("kafka.example.org:9092", remote.bootstrapServers())
+                    .replace("replication.factor: 3", "replication.factor: 1"));
+        await()
+            .untilAsserted(
+                () ->
+                    assertEquals(
+                        List.of("{\"page\":\"/kept\",\"trace\":\"007\"}"),
+                        values("clicks", "ada"),
+                        () -> parts("Connector", "from-web").toString()));
+        assertEquals(
+            time, client.signals().latest("clicks", "ada", 1).get(0).time().toEpochMilli());
+        assertEquals(List.of("clicks"), List.copyOf(topics.admin().listTopics().names().get()));
+        var costly =
+            SignalQuery.of("clicks", "ada")
+                .where("[0,1,2,3,4,5,6,7,8,9].all(a, ".repeat(9) + "true" + ")".repeat(9));
+        String message =
+            assertThrows(ByssusClientException.class, () -> client.signals().query(costly))
+                .getMessage();
+        assertTrue(message.contains("exceeds the cost limit"), message);
+      } finally {
+        client.definitions().delete("Signal", "clicks");
+        client.definitions().delete("Connector", "from-web");
+      }
+    }
+  }
+
+  /** Avro: the length and bytes of "ada", then a small int. */
+  private static void sendClicks(int schema, int... numbers) {
+    try (var producer = kafka.producer("test", Map.of())) {
+      for (int n : numbers) {
+        byte[] click =
+            FakeSchemaRegistry.frame(schema, new byte[] {6, 'a', 'd', 'a', (byte) (2 * n)});
+        Topics.get(producer.send(new ProducerRecord<>("avro", click)), "send");
+      }
+    }
+  }
+
+  private static void awaitSum(int count, int sum) {
+    await()
+        .untilAsserted(
+            () -> {
+              String sessions = values("sums", "ada").toString();
+              assertTrue(
+                  sessions.endsWith("\"count\":" + count + ",\"n\":" + sum + "}]"), sessions);
+            });
+  }
+
+  private static void awaitStall(String reason) {
+    await()
+        .untilAsserted(
+            () -> {
+              List<PartDescription> parts = parts("Session", "sums");
+              assertTrue(parts.stream().anyMatch(p -> p.error().contains(reason)), parts::toString);
+            });
+  }
+
+  private static List<String> warnings() {
+    return parts("Session", "sums").stream().flatMap(part -> part.warnings().stream()).toList();
+  }
+
+  private static void awaitDeletedUnread() {
+    await()
+        .untilAsserted(
+            () -> {
+              URI metrics =
+                  URI.create(
+                      "http://" + cluster.metricsAddresses(NodeRole.REPLAYER).get(0) + "/metrics");
+              try (InputStream page = metrics.toURL().openStream()) {
+                assertTrue(
+                    new String(page.readAllBytes(), UTF_8)
+                        .lines()
+                        .anyMatch(
+                            line -> line.matches("byssus_signals_deleted_unread.*sums.* 2.0")));
+              }
+              assertTrue(warnings().toString().contains("deleted offsets 5 to 6 of avro-0"));
+            });
+  }
+
+  @Test
+  void eventsWaitForTheRegistryAndThoseDeletedMeanwhileAreReported() throws Exception {
+    try (var registry = new FakeSchemaRegistry()) {
+      try (Topics topics = kafka.topics("local")) {
+        topics.create("avro", 1, Map.of());
+      }
+      Path password = Files.writeString(folder.resolve("local/secrets/registry"), "old\n");
+      registry.requireLogin("byssus", "old");
+      int first = registry.register("AVRO", CLICK);
+      apply(
+          "Session",
+          "sums",
+          ("{topic: avro, time: kafka.timestamp, gap: 1h, partitions: 1,"
+                  + " values: [{name: n, compute: sum, of: event.n}],"
+                  + " schemaRegistry: {url: '%s', user: byssus, passwordFile: registry}}")
+              .formatted(registry.url()));
+      sendClicks(first, 1);
+      awaitSum(1, 1);
+
+      registry.requireLogin("byssus", "new");
+      sendClicks(first, 2);
+      sendClicks(registry.register("AVRO", CLICK), 3, 4);
+      sendClicks(first, 5);
+      awaitStall("responded with 401");
+      awaitSum(2, 3);
+      Files.writeString(password, "new\n");
+      awaitSum(5, 15);
+      await().until(() -> parts("Session", "sums").stream().allMatch(p -> p.error().isEmpty()));
+      assertEquals(List.of(), warnings());
+
+      registry.failWith(503);
+      sendClicks(registry.register("AVRO", CLICK), 6, 7, 8);
+      awaitStall("responded with 503");
+      try (Topics topics = kafka.topics("local")) {
+        var before = Map.of(new TopicPartition("avro", 0), RecordsToDelete.beforeOffset(7));
+        Topics.get(topics.admin().deleteRecords(before).all(), "delete records");
+      }
+      awaitDeletedUnread();
+      registry.failWith(0);
+      awaitSum(6, 23);
+      assertFalse(warnings().toString().contains("could not be read"), warnings()::toString);
+
+      stop();
+      start();
+      awaitDeletedUnread();
+      client.definitions().delete("Session", "sums");
+    }
+  }
+}
