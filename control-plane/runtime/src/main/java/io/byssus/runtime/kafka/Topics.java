@@ -75,7 +75,8 @@ public final class Topics implements AutoCloseable {
     String families = "(connect|changes|sink|signals|views|merge-queue)\\..+";
     return topic.matches(
             "__(consumer_offsets|transaction_state|share_group_state|cluster_metadata)")
-        || topic.matches(Pattern.quote(clusterName + ".") + "(wal|" + families + ")");
+        || topic.matches(
+            Pattern.quote(clusterName + ".") + "(wal|forgotten-users|" + families + ")");
   }
 
   /** The admin client, for calls that have no method here; see {@link #get}. */

@@ -146,7 +146,9 @@ final class EventSourcesTest {
 
   @Test
   void theClustersOwnTopicsAreRefused() {
-    for (String topic : List.of("local.wal", "local.connect.config", "__consumer_offsets")) {
+    for (String topic :
+        List.of(
+            "local.wal", "local.forgotten-users", "local.connect.config", "__consumer_offsets")) {
       for (Runnable refused :
           List.<Runnable>of(
               () -> apply("Signal", "own", "{topic: " + topic + "}"),
