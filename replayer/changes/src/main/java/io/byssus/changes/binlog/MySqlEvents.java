@@ -74,11 +74,6 @@ final class MySqlEvents {
         checksum = event.<FormatDescriptionEventData>getData().getChecksumType();
         next.accept(event);
       }
-      case PARTIAL_UPDATE_ROWS_EVENT -> {
-        // JsonCells has completed its rows.
-        event.<EventHeaderV4>getHeader().setEventType(EventType.EXT_UPDATE_ROWS);
-        next.accept(event);
-      }
       default -> {
         if (gtid == null || !begin(event)) {
           next.accept(event);
