@@ -16,11 +16,12 @@ import java.util.stream.Stream;
 /** The server's process. A shell stands between it and this JVM, and kills it when the JVM ends. */
 final class ServerProcess {
   /**
-   * Prints the server's process id and waits for the end of its own input. It ignores signals to the
-   * process group, after which MySQL may never finish its shutdown.
+   * Prints the server's process id and waits for the end of its own input. It ignores signals to
+   * the process group, after which MySQL may never finish its shutdown.
    */
   private static final String GUARD =
-      "\"$@\" </dev/null >/dev/null 2>&1 & trap '' INT TERM; echo $!; cat >/dev/null; kill -9 $! 2>/dev/null; wait";
+      "\"$@\" </dev/null >/dev/null 2>&1 & trap '' INT TERM; echo $!; cat >/dev/null; kill -9 $!"
+          + " 2>/dev/null; wait";
 
   private static final int LOGGED_LINES = 10;
 

@@ -163,7 +163,11 @@ final class MySqlJson {
       case 7, 12 -> '"' + date(packed(value)) + ' ' + time(packed(value), 0x1F) + '"';
       case 253 -> quote(new String(value, StandardCharsets.UTF_8));
       default ->
-          quote("base64:type" + type + ":" + Base64.getMimeEncoder(76, new byte[] {'\n'}).encodeToString(value));
+          quote(
+              "base64:type"
+                  + type
+                  + ":"
+                  + Base64.getMimeEncoder(76, new byte[] {'\n'}).encodeToString(value));
     };
   }
 

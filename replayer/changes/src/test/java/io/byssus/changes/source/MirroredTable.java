@@ -21,7 +21,7 @@ import org.apache.kafka.connect.errors.ConnectException;
 /** Compares a captured table with the server. Its key is {@code id}; no column is NULL. */
 final class MirroredTable {
   private static final ObjectMapper JSON = new ObjectMapper();
-  private static final Duration TIMEOUT = Duration.ofSeconds(Long.getLong("wait", 40));
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private final Capture capture;
   private final TableName table;
@@ -74,7 +74,7 @@ final class MirroredTable {
 
   /** The number of completed snapshots of the table. */
   long snapshots() {
-    return records().stream().filter(r -> r.isEnd() && r.partition() == 2).count();
+    return records().stream().filter(r -> r.isEnd() && r.partition() == 0).count();
   }
 
   /** The keys of the inserts that came from the binlog, in order. */

@@ -1,0 +1,64 @@
+package io.byssus.changes.binlog;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.byssus.changes.source.Servers;
+import io.byssus.mariadb.DatabaseServer;
+import io.byssus.tables.DatabaseConnection;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+@Tag("integration")
+class ConsistentReadTest {
+  private final DatabaseServer mysql = Servers.mysql();
+
+  @ParameterizedTest
+  @CsvSource({"watching, *.*, 0", "locking, locking.*, 1"})
+  void aCopyContainsATransactionThatIsLoggedButNotYetVisible(
+      String name, String readable, int flushes) throws Exception {
+    mysql.execute(
+        "CREATE DATABASE " + name,
+        "CREATE TABLE " + name + ".t(id INT PRIMARY KEY)",
+        "CREATE USER " + name,
+        "GRANT RELOAD, REPLICATION CLIENT ON *.* TO " + name,
+        "GRANT SELECT ON " + readable + " TO " + name);
+    String count = "SELECT COUNT(*) FROM " + name + ".t";
+    try (Connection copy =
+        DatabaseConnection.connect("127.0.0.1", mysql.port(), Map.of("user", name))) {
+      var server = new ServerState(copy);
+      BinlogPosition before = server.binlogEnd();
+      mysql.execute("SET GLOBAL sync_binlog = 0, GLOBAL binlog_group_commit_sync_delay = 1000000");
+      var insert =
+          CompletableFuture.runAsync(() -> mysql.execute("INSERT INTO " + name + ".t VALUES (1)"));
+      await()
+          .pollInterval(Duration.ofMillis(5))
+          .until(() -> server.binlogEnd().compareTo(before) > 0);
+      assertEquals(0, number(copy, count));
+
+      assertTrue(ConsistentRead.start(copy).compareTo(before) > 0);
+      assertEquals(1, number(copy, count));
+      assertEquals(flushes, number(copy, "SHOW SESSION STATUS LIKE 'Com_flush'"));
+      insert.get();
+    } finally {
+      mysql.execute("SET GLOBAL sync_binlog = DEFAULT, GLOBAL binlog_group_commit_sync_delay = 0");
+    }
+  }
+
+  private static int number(Connection connection, String query) throws SQLException {
+    try (Statement statement = connection.createStatement();
+        ResultSet row = statement.executeQuery(query)) {
+      row.next();
+      return row.getInt(row.getMetaData().getColumnCount());
+    }
+  }
+}
