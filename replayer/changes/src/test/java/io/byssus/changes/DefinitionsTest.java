@@ -72,6 +72,20 @@ class DefinitionsTest {
   }
 
   @Test
+  void tlsTrustsAFileOrTheJvm() {
+    assertEquals(Optional.of(new DatabaseConnection.Tls(Optional.empty())), tls("{}"));
+    assertEquals(tls("{}"), tls(""));
+    assertEquals(
+        Optional.of(new DatabaseConnection.Tls(Optional.of("ca.pem"))),
+        tls("{certificateFile: ca.pem}"));
+  }
+
+  private static Optional<DatabaseConnection.Tls> tls(String yaml) {
+    String source = SOURCE.replace("  tables:", "    tls: " + yaml + "\n  tables:");
+    return ((ChangeSourceSpec) Definitions.read(source).get(0).spec()).database().tls();
+  }
+
+  @Test
   void whatMeansTheSameIsEqual() {
     Object spec = Definitions.read(SOURCE).get(0).spec();
     String commented = SOURCE.replace("spec:", "# where\nspec:") + "  partitions: 4\n";

@@ -41,6 +41,13 @@ public record DatabaseConnection(
    *     store
    */
   public record Tls(Optional<String> certificateFile) {
+    /** Reads the key {@code tls} of a section. Without a value it means {@code {}}, not "off". */
+    public static Optional<Tls> of(Section parent) {
+      return parent
+          .optionalSection("tls", Tls::read)
+          .or(() -> Optional.of(new Tls(Optional.empty())).filter(tls -> parent.hasKey("tls")));
+    }
+
     /** Reads a {@code tls} section. */
     public static Tls read(Section r) {
       r.about("connects with TLS and verifies the server's certificate and host name");
@@ -111,6 +118,6 @@ public record DatabaseConnection(
         r.matching("passwordFile", FILE_NAME, "a file name without folders")
             .about("a file with the password, in the replayers' folder for secrets")
             .required(),
-        r.optionalSection("tls", Tls::read));
+        Tls.of(r));
   }
 }

@@ -215,6 +215,11 @@ public final class Section {
         : Optional.ofNullable(group(key, reader));
   }
 
+  /** Whether the key is written, even without a value. */
+  public boolean hasKey(String key) {
+    return present.containsKey(key);
+  }
+
   /** Takes a setting without a look at what it holds. */
   public void skip(String key) {
     schema.ask(key, SettingSchema.any());

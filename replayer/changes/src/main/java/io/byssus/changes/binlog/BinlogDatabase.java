@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import org.apache.kafka.connect.errors.ConnectException;
 
@@ -49,10 +50,10 @@ public final class BinlogDatabase implements Database {
     this.config = config;
   }
 
-  /** The settings of a connector that concern the connection; secrets are references. */
-  public static Map<String, String> settings(DatabaseConnection database) {
-    Map<String, String> driver =
-        new HashMap<>(database.driverSettings(file -> "${file:" + file + "}"));
+  /** The settings of a connector that concern the connection. */
+  public static Map<String, String> settings(
+      DatabaseConnection database, UnaryOperator<String> secrets) {
+    Map<String, String> driver = new HashMap<>(database.driverSettings(secrets));
     Map<String, String> config = new HashMap<>();
     config.put("database.hostname", database.address().host());
     config.put("database.port", String.valueOf(database.address().port()));

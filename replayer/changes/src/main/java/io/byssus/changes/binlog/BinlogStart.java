@@ -11,8 +11,8 @@ import org.apache.kafka.connect.source.SourceRecord;
 final class BinlogStart {
   private final FileStamps stamps = new FileStamps();
 
-  /** The GTIDs that the binlog was requested by; null if it was requested by file. */
-  private String requested;
+  /** If the binlog was requested by GTIDs, the server may skip transactions up to here. */
+  private BinlogPosition skipsUntil;
 
   /**
    * Prepares a client that is not connected yet.
@@ -40,8 +40,8 @@ final class BinlogStart {
           "the database changed while the task started: " + resumption.obstacle());
     }
     if (resumption != Resumption.BY_FILE) {
-      requested = position.gtidSet();
-      binlog.startAfter(requested);
+      skipsUntil = server.binlogEnd();
+      binlog.startAfter(position.gtidSet());
     }
     if (resumption == Resumption.FAIL_OVER) {
       // A replica may divide rows into events differently, so a partial transaction is repeated.
@@ -55,11 +55,9 @@ final class BinlogStart {
     @SuppressWarnings("unchecked")
     Map<String, Object> offset = (Map<String, Object>) record.sourceOffset();
     stamps.stamp(offset);
-    if (requested != null && offset.get("gtids") instanceof String gtids) {
-      if (Gtids.isAtOrBefore(gtids, requested)) {
+    if (skipsUntil != null && offset.get("file") instanceof String file) {
+      if (skipsUntil.compareTo(new BinlogPosition(file, (Long) offset.get("pos"))) > 0) {
         offset.put(Resumption.GTID_ONLY, true);
-      } else {
-        requested = null;
       }
     }
   }

@@ -53,10 +53,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.apache.kafka.connect.data.Struct;
-import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -70,10 +68,6 @@ final class BinlogTask extends BinlogSourceTask<MariaDbPartition, MariaDbOffsetC
     implements ChangeStream {
   private static final Logger log = LoggerFactory.getLogger(BinlogTask.class);
   private static final String LOGGED_AS = "mariadb-connector-task";
-  private static final long LOOK_NANOS = TimeUnit.SECONDS.toNanos(1);
-
-  /** What the SQL state begins with where there is no connection. */
-  private static final String UNREACHABLE = "08";
 
   private final Set<TableId> rechecks = ConcurrentHashMap.newKeySet();
   private MariaDbConnectorConfig config;
@@ -84,12 +78,12 @@ final class BinlogTask extends BinlogSourceTask<MariaDbPartition, MariaDbOffsetC
   private ErrorHandler errorHandler;
   private ExactSchema schema;
   private Configuration jdbc;
+  private ServerConnections server;
   private BinlogProgress progress;
   private BinlogClient binlog;
   private BinlogStart start;
   private HistoryOrder historyOrder;
   private boolean away;
-  private long lookAt = System.nanoTime();
 
   @Override
   public CdcSourceTaskContext<? extends CommonConnectorConfig> preStart(Configuration settings) {
@@ -114,9 +108,10 @@ final class BinlogTask extends BinlogSourceTask<MariaDbPartition, MariaDbOffsetC
             .withDefault("database.fetchSize", 10_000)
             .withDefault("database.useCursorFetch", config.useCursorFetch())
             .build();
+    server = new ServerConnections(jdbc, config);
     var connections =
         new DefaultMainConnectionProvidingConnectionFactory<BinlogConnectorConnection>(
-            () -> new ExactConnection(jdbc, config));
+            server::open);
     connection = connections.mainConnection();
     Offsets<MariaDbPartition, MariaDbOffsetContext> positions =
         getPreviousOffsets(
@@ -150,9 +145,9 @@ final class BinlogTask extends BinlogSourceTask<MariaDbPartition, MariaDbOffsetC
     Map<String, Object> stored =
         context.offsetStorageReader().offset(positions.getTheOnlyPartition().getSourcePartition());
     try {
-      ServerState server = new ServerState(connection.connection());
-      historyOrder = new HistoryOrder(server.supportsGtids());
-      start = new BinlogStart(binlog, server, jdbc, stored, positions.getTheOnlyOffset());
+      ServerState state = new ServerState(connection.connection());
+      historyOrder = new HistoryOrder(state.supportsGtids());
+      start = new BinlogStart(binlog, state, jdbc, stored, positions.getTheOnlyOffset());
     } catch (SQLException e) {
       throw new DebeziumException("the database cannot be reached: " + e.getMessage(), e);
     }
@@ -221,10 +216,7 @@ final class BinlogTask extends BinlogSourceTask<MariaDbPartition, MariaDbOffsetC
             metadata,
             new HeartbeatFactory<>()
                 .getScheduledHeartbeat(
-                    config,
-                    () -> new ExactConnection(jdbc, config),
-                    new BinlogHeartbeatErrorHandler(),
-                    queue),
+                    config, server::open, new BinlogHeartbeatErrorHandler(), queue),
             config.schemaNameAdjuster(),
             signals,
             config.getServiceRegistry().tryGetService(DebeziumHeaderProducer.class));
@@ -316,7 +308,7 @@ final class BinlogTask extends BinlogSourceTask<MariaDbPartition, MariaDbOffsetC
     if (!schema.isSelected(id)) {
       return Optional.empty();
     }
-    var copy = new BinlogTableCopy(new ExactConnection(jdbc, config), progress, queue, schema, id);
+    var copy = new BinlogTableCopy(server.open(), progress, queue, schema, id);
     boolean open = false;
     try {
       open = copy.open(config, condition);
@@ -337,27 +329,8 @@ final class BinlogTask extends BinlogSourceTask<MariaDbPartition, MariaDbOffsetC
     List<SourceRecord> records = queue.poll().stream().map(DataChangeEvent::getRecord).toList();
     records.forEach(start::complete);
     away = records.isEmpty() && progress.hasEnded();
-    if (away && answers()) {
-      // Connected anew, the server would send the last transaction from its beginning; a successor
-      // knows which of its rows were written.
-      throw new ConnectException("the connection to the binlog was lost");
-    }
+    server.check(away);
     return records;
-  }
-
-  /** Whether the database can be reached again; looks every now and then. */
-  private boolean answers() {
-    if (System.nanoTime() - lookAt < 0) {
-      return false;
-    }
-    try (var probe = new ExactConnection(jdbc, config)) {
-      probe.connect();
-      return true;
-    } catch (SQLException e) {
-      return e.getSQLState() == null || !e.getSQLState().startsWith(UNREACHABLE);
-    } finally {
-      lookAt = System.nanoTime() + LOOK_NANOS;
-    }
   }
 
   @Override

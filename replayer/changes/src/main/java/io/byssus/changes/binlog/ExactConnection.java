@@ -17,7 +17,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** A connection whose queries return every column exactly. */
-final class ExactConnection extends MariaDbConnection {
+class ExactConnection extends MariaDbConnection {
   ExactConnection(Configuration jdbc, MariaDbConnectorConfig config) {
     super(new MariaDbConnectionConfiguration(jdbc), new ExactFieldReader(config));
   }

@@ -4,11 +4,14 @@ import org.apache.kafka.connect.data.Schema;
 
 /**
  * The rows of a table at one position of a {@link ChangeStream}. A row may be emitted only after
- * all changes before that position, and only if it has not changed since. Used by the thread that
- * polls the stream.
+ * all changes before that position, and only if it has not changed since the copy was opened. Used
+ * by the thread that polls the stream.
  */
 public interface TableCopy extends AutoCloseable {
-  /** The position at which the rows were current. */
+  /**
+   * The copy contains no change after this position. It contains every change that the stream had
+   * returned when it was opened, and possibly some between the two.
+   */
   LogPosition position();
 
   /** The schema of keys; null if the table has no key. */

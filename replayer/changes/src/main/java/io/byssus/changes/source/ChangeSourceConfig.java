@@ -6,10 +6,12 @@ import io.byssus.model.XxHash64;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.ChangeTopics;
+import io.byssus.tables.DatabaseConnection;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.config.ConfigDef;
 
@@ -71,10 +73,17 @@ public final class ChangeSourceConfig {
     config.put("topic.prefix", identity);
     config.put("database.server.id", String.valueOf(serverId(identity)));
     config.put(TASK, RELEASED_TASK);
-    config.putAll(BinlogDatabase.settings(spec.database()));
+    // Replayers resolve the references.
+    config.putAll(connection(spec.database(), file -> "${file:" + file + "}"));
     tables(config, spec);
     kafka(config, prefix, kafka);
     return config;
+  }
+
+  /** The settings that concern the connection, with the given text for each secret file. */
+  static Map<String, String> connection(
+      DatabaseConnection database, UnaryOperator<String> secrets) {
+    return BinlogDatabase.settings(database, secrets);
   }
 
   /** The database that a connector's configuration names. */

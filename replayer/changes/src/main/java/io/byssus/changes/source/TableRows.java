@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 
 /**
  * Reads rows from a change source's database in the form that their mirrors must have. Not
@@ -39,14 +40,18 @@ public final class TableRows implements AutoCloseable {
   /**
    * The rows of a change source; connects when the first table is opened.
    *
-   * @param password of the database's user
+   * @param secrets returns the content of a file in the folder for secrets
    */
   public static TableRows of(
-      String cluster, String source, ChangeSourceSpec spec, String password, KafkaClients kafka) {
+      String cluster,
+      String source,
+      ChangeSourceSpec spec,
+      UnaryOperator<String> secrets,
+      KafkaClients kafka) {
     // It writes no topic, so that the generation makes no difference.
     Map<String, String> config =
         new HashMap<>(ChangeSourceConfig.of(cluster, source, 0, spec, kafka));
-    config.put("database.password", password);
+    config.putAll(ChangeSourceConfig.connection(spec.database(), secrets));
     return new TableRows(ChangeSourceConfig.database(config).reader());
   }
 

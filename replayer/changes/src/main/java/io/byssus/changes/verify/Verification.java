@@ -99,7 +99,7 @@ public final class Verification {
             context.clusterName(),
             spec().from().name(),
             database,
-            context.secrets().apply(database.database().passwordFile()),
+            context.secrets()::apply,
             context.kafka())) {
       for (TableName table : tables) {
         compare(table, rows);

@@ -86,7 +86,7 @@ public final class Capture implements AutoCloseable {
   /** The reader with which a verification reads the tables of a spec. */
   public static TableRows rows(ChangeSourceSpec spec) {
     var kafka = new KafkaClients(Servers.kafka().bootstrapServers());
-    return TableRows.of("test", "rows", spec, EmbeddedMariaDb.CAPTURE_PASSWORD, kafka);
+    return TableRows.of("test", "rows", spec, file -> EmbeddedMariaDb.CAPTURE_PASSWORD, kafka);
   }
 
   private Capture(String name, ChangeSourceSpec spec) {

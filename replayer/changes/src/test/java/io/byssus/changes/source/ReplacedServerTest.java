@@ -13,6 +13,7 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -131,11 +132,18 @@ class ReplacedServerTest {
       MirroredTable table = createTable(first, capture);
       first.execute(insert(2));
       table.awaitEqual(first);
+      // To capture, this is a switch-over that leaves the old connection open.
+      first.execute("SET GLOBAL server_id = 5", "ALTER TABLE shop.t ADD w INT DEFAULT 7");
+      String failure =
+          await().pollInSameThread().until(table::poll, Optional::isPresent).get().getMessage();
+      assertTrue(failure.contains("server_id 5 instead of 1"), failure);
+      table.awaitSnapshots(2);
+      table.awaitEqual(first);
       first.kill();
       try (DatabaseServer restarted = start(engine, "data", first.port(), 1, false)) {
         restarted.execute(insert(3));
         table.awaitEqual(restarted);
-        assertEquals(1, table.snapshots());
+        assertEquals(2, table.snapshots());
       }
       try (DatabaseServer fresh = start(engine, "fresh", first.port(), 1, false)) {
         fresh.execute(

@@ -1,20 +1,25 @@
 package io.byssus.changes.source;
 
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.mariadb.DatabaseServer;
 import io.byssus.runtime.config.HostPort;
+import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.DatabaseConnection;
 import io.byssus.tables.DatabaseConnection.Engine;
+import io.byssus.tables.TableName;
 import io.byssus.testkit.TestCertificate;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.sql.Connection;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
+import javax.net.ssl.SSLHandshakeException;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
@@ -54,11 +59,19 @@ class TlsTest {
         server.execute("INSERT INTO shop.t VALUES (3, 3)");
         table.awaitEqual(server);
       }
-      try (Connection connection =
-          database(server, "127.0.0.1", true)
-              .connect(file -> file.equals("ca") ? trusted : DatabaseServer.CAPTURE_PASSWORD)) {
-        assertTrue(connection.isValid(5));
+      UnaryOperator<String> secrets =
+          file -> file.equals("ca") ? trusted : DatabaseServer.CAPTURE_PASSWORD;
+      try (TableRows rows =
+          TableRows.of(
+              "test",
+              "tls",
+              spec(server, "127.0.0.1", true),
+              secrets,
+              new KafkaClients("none:1"))) {
+        assertTrue(rows.open(new TableName("shop", "t")));
       }
+      assertBinlogRefused(capture(server, "localhost", Optional.of(trusted)));
+      assertBinlogRefused(capture(server, "127.0.0.1", Optional.empty()));
       assertRefused("TLS to the database", capture(server, "localhost", Optional.of(trusted)));
       assertRefused(
           "TLS to the database",
@@ -92,11 +105,25 @@ class TlsTest {
         Optional.of(new DatabaseConnection.Tls(file ? Optional.of("ca") : Optional.empty())));
   }
 
+  private static ChangeSourceSpec spec(DatabaseServer server, String host, boolean file) {
+    return new ChangeSourceSpec(
+        database(server, host, file), List.of("shop.t"), List.of(), List.of(), 3);
+  }
+
+  /** Lets JDBC accept any certificate, so that the binlog connection is reached. */
+  private static void assertBinlogRefused(Capture capture) {
+    try (capture) {
+      capture.config().put("driver.sslMode", "trust");
+      Map<String, ?> offset =
+          Map.of("file", "binlog.000001", "pos", 4L, "byssus_file_stamp", "1@1");
+      var database = ChangeSourceConfig.database(capture.config());
+      var failure = assertThrows(ConnectException.class, () -> database.obstacle(offset));
+      assertInstanceOf(SSLHandshakeException.class, failure.getCause().getCause());
+    }
+  }
+
   private static Capture capture(DatabaseServer server, String host, Optional<String> pem) {
-    var spec =
-        new ChangeSourceSpec(
-            database(server, host, pem.isPresent()), List.of("shop.t"), List.of(), List.of(), 3);
-    Capture capture = Capture.of("tls-" + server.port(), spec);
+    Capture capture = Capture.of("tls-" + server.port(), spec(server, host, pem.isPresent()));
     pem.ifPresent(
         text -> capture.config().replaceAll((name, value) -> value.replace("${file:ca}", text)));
     return capture;

@@ -121,7 +121,7 @@ class TableComparisonTest {
                 "test",
                 "compared",
                 Capture.spec(database.port(), "compared.t"),
-                EmbeddedMariaDb.CAPTURE_PASSWORD,
+                file -> EmbeddedMariaDb.CAPTURE_PASSWORD,
                 kafka);
         TopicWindow window = new TopicWindow(kafka, topics, TABLE, group, waits)) {
       return new TableComparison(
