@@ -12,6 +12,7 @@ import io.byssus.client.StreamedWriter;
 import io.byssus.client.WriteResult;
 import io.byssus.client.admin.ConflictRule;
 import io.byssus.client.admin.NamespaceSettings;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -67,7 +68,7 @@ public final class ByssusSinkTask extends SinkTask {
     format = new RecordFormat(config.partitionKey(), config.sortKey());
     client =
         ByssusClient.builder().endpoints(config.endpoints()).userAgent("kafka-connect").build();
-    partitions = new KnownPartitions(client, config);
+    partitions = new KnownPartitions(client, config, Clock.systemUTC());
   }
 
   @Override

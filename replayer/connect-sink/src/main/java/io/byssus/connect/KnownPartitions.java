@@ -14,6 +14,7 @@ import io.byssus.client.ReadOptions;
 import io.byssus.client.StoredRecord;
 import io.byssus.client.WriteOptions;
 import io.byssus.client.admin.NamespaceSettings;
+import java.time.Clock;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashSet;
@@ -36,9 +37,11 @@ final class KnownPartitions {
 
   private final ByssusClient client;
   private final ByssusSinkConfig config;
+  private final Clock clock;
   private final Set<TopicPartition> unchecked = new HashSet<>();
 
-  KnownPartitions(ByssusClient client, ByssusSinkConfig config) {
+  KnownPartitions(ByssusClient client, ByssusSinkConfig config, Clock clock) {
+    this.clock = clock;
     this.client = client;
     this.config = config;
   }
@@ -73,7 +76,7 @@ final class KnownPartitions {
     while (true) {
       // The value is the partition count and the time of the first assignment.
       Optional<StoredRecord> stored = known.get(key, LATEST);
-      long now = System.currentTimeMillis();
+      long now = clock.millis();
       String[] fields = stored.map(StoredRecord::valueUtf8).orElse("0 " + now).split(" ", 2);
       int count = Integer.parseInt(fields[0]);
       if (highest < count) {

@@ -5,6 +5,7 @@ import io.byssus.runtime.ServiceLoop;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.tables.ChangeTopics;
 import io.byssus.tables.TableName;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -195,7 +196,9 @@ final class SinkLoop implements AutoCloseable {
           .table(source.topic())
           .map(table -> partition(source, table, committed.get(source)))
           .ifPresent(
-              table -> partitions.put(source, new SinkPartition(table, committed.get(source))));
+              table ->
+                  partitions.put(
+                      source, new SinkPartition(table, committed.get(source), Clock.systemUTC())));
     }
     assigned.clear();
     pauseAndResume();

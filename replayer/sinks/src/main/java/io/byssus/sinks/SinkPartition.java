@@ -2,6 +2,7 @@ package io.byssus.sinks;
 
 import io.byssus.clustermap.Backoff;
 import io.byssus.tables.ControlRecords;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -27,6 +28,7 @@ final class SinkPartition {
   /** Kafka does not compact records younger than this. */
   private static final Duration MAX_STALL = Duration.ofDays(7);
 
+  private final Clock clock;
   private TablePartition table;
   private final Backoff backoff = new Backoff(FIRST_PAUSE, LONGEST_PAUSE, new Random());
 
@@ -66,7 +68,8 @@ final class SinkPartition {
   /**
    * @param committed what the group committed last; null: nothing
    */
-  SinkPartition(TablePartition table, OffsetAndMetadata committed) {
+  SinkPartition(TablePartition table, OffsetAndMetadata committed, Clock clock) {
+    this.clock = clock;
     this.table = table;
     this.done = committed;
     this.committed = committed;
@@ -184,8 +187,7 @@ final class SinkPartition {
         retryAt = nowNanos + backoff.nextNanos();
         error = reason(e);
         mayMissDeletions |=
-            table.complete()
-                && ended.firstTimestamp < System.currentTimeMillis() - MAX_STALL.toMillis();
+            table.complete() && ended.firstTimestamp < clock.millis() - MAX_STALL.toMillis();
         return Optional.of(ended.first);
       }
       backoff.reset();

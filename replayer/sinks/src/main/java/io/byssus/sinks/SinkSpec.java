@@ -182,7 +182,7 @@ public record SinkSpec(DefinitionName from, List<String> tables, Target target) 
               .about("write: Redis holds the rows; invalidate: changed rows are deleted there")
               .orElse(RedisMode.WRITE),
           readFillTime(r),
-          r.optionalSection("tls", DatabaseConnection.Tls::read));
+          DatabaseConnection.Tls.of(r));
     }
   }
 

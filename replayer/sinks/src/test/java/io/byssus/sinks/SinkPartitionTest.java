@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.byssus.proto.definitions.v1.PartStatus;
 import io.byssus.tables.TableName;
 import java.nio.charset.StandardCharsets;
+import java.time.Clock;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -28,11 +29,11 @@ class SinkPartitionTest {
   /** As after a source that died in its first transaction. */
   @Test
   void whatHoldsNoRecordIsCommittedOnlyBehindOneThatWasCarried() {
-    var fresh = new SinkPartition(FIRST, null);
+    var fresh = new SinkPartition(FIRST, null, Clock.systemUTC());
     fresh.passed(new OffsetAndMetadata(5));
     assertEquals(Optional.empty(), fresh.toCommit());
 
-    var begun = new SinkPartition(FIRST, new OffsetAndMetadata(3));
+    var begun = new SinkPartition(FIRST, new OffsetAndMetadata(3), Clock.systemUTC());
     begun.passed(new OffsetAndMetadata(5));
     assertEquals(5, begun.toCommit().orElseThrow().offset());
   }
@@ -80,7 +81,7 @@ class SinkPartitionTest {
   void whatIsReadMeanwhileIsTheNextBatch() {
     var target = new SlowTarget();
     var carrier = new BatchCarrier(target, null);
-    var partition = new SinkPartition(FIRST, null);
+    var partition = new SinkPartition(FIRST, null, Clock.systemUTC());
     for (int offset = 0; offset < 4; offset++) {
       partition.take(row(offset), new OffsetAndMetadata(offset + 1), carrier);
     }
@@ -105,7 +106,7 @@ class SinkPartitionTest {
   void noMoreIsReadThanMayWaitAndItGoesInBatches() {
     var target = new SlowTarget();
     var carrier = new BatchCarrier(target, null);
-    var partition = new SinkPartition(FIRST, null);
+    var partition = new SinkPartition(FIRST, null, Clock.systemUTC());
     int count = 0;
     while (!partition.rests()) {
       partition.take(row(count), new OffsetAndMetadata(count + 1), carrier);
@@ -127,7 +128,8 @@ class SinkPartitionTest {
   void aStallAtARecordOlderThanAWeekIsStillReportedAfterItEnds() {
     var target = new SlowTarget();
     var carrier = new BatchCarrier(target, null);
-    var partition = new SinkPartition(FIRST.completed(), new OffsetAndMetadata(0));
+    var partition =
+        new SinkPartition(FIRST.completed(), new OffsetAndMetadata(0), Clock.systemUTC());
     partition.take(row(0), new OffsetAndMetadata(1), carrier);
     target.open.remove().completeExceptionally(new IllegalStateException("closed"));
     partition.settle(0, carrier);

@@ -49,7 +49,7 @@ public record DatabaseConnection(
     }
 
     /** Reads a {@code tls} section. */
-    public static Tls read(Section r) {
+    private static Tls read(Section r) {
       r.about("connects with TLS and verifies the server's certificate and host name");
       return new Tls(
           r.matching("certificateFile", FILE_NAME, "a file name without folders")
