@@ -120,8 +120,8 @@ public final class ChangeSourceConfig {
     config.put("event.converting.failure.handling.mode", "fail");
     // A transaction ends that often at the most, and an idle task wakes up that often.
     config.put("poll.interval.ms", "20");
-    // TIMESTAMP comes in the session's time zone.
-    config.put("database.initial.statements", "SET time_zone = '+00:00'");
+    // TIMESTAMP comes in the session's time zone, and some modes make SHOW CREATE TABLE incomplete.
+    config.put("database.initial.statements", "SET time_zone = '+00:00', sql_mode = ''");
     config.put("max.batch.size", "8192");
     config.put("max.queue.size", "32768");
     // What a capture takes of the heap at the most, however wide the rows are, is a few times this.

@@ -37,6 +37,9 @@ final class DueCopies {
   /** Limits a table that is read again and again to an average of 1,000 rows a second. */
   private static final long PAUSE_PER_ROW_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
+  /** How many rows of a table may be read again before that limit applies. */
+  private static final long BURST_ROWS = 1_000_000;
+
   private static final Duration MIN_RETRY = Duration.ofMillis(100);
   private static final Duration MAX_RETRY = Duration.ofSeconds(10);
 
@@ -146,7 +149,10 @@ final class DueCopies {
     due.removeAll(new HashSet<>(satisfied));
     retries.remove(first.table);
     if (first.isWholeTable()) {
-      pausedUntil.put(first.table, nanos.getAsLong() + rows * PAUSE_PER_ROW_NANOS);
+      long rested = nanos.getAsLong() - BURST_ROWS * PAUSE_PER_ROW_NANOS;
+      long earlier = pausedUntil.getOrDefault(first.table, rested);
+      pausedUntil.put(
+          first.table, (earlier - rested > 0 ? earlier : rested) + rows * PAUSE_PER_ROW_NANOS);
     } else if (due.stream().noneMatch(d -> !d.isWatermark() && d.table.equals(first.table))) {
       waiting.remove(first.table);
     }

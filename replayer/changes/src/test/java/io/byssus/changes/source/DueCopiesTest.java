@@ -44,8 +44,12 @@ class DueCopiesTest {
   }
 
   @Test
-  void aRecurringCauseWaitsAMillisecondPerRowButAUserDoesNot() {
-    due.done(due.start(request(A)), 5_000);
+  void afterABurstARecurringCauseWaitsAMillisecondPerRowButAUserDoesNot() {
+    due.done(due.start(request(A)), 1_000_000);
+    due.need(A, true);
+    Due burst = request(A);
+    assertEquals(Optional.of(burst), due.next());
+    due.done(due.start(burst), 5_000);
     due.need(A, true);
     Due recurring = request(A);
     nanos += TimeUnit.MILLISECONDS.toNanos(4_999);
