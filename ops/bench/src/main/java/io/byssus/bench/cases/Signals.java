@@ -12,6 +12,8 @@ import io.byssus.bench.stage.EventTopic;
 import io.byssus.bench.stage.ReadyProcess;
 import io.byssus.bench.stage.SignalCluster;
 import io.byssus.bench.stage.Stage;
+import io.byssus.bench.stage.StatefulCluster;
+import io.byssus.bench.stage.StatefulCluster.Computation;
 import io.byssus.cluster.JavaCommand;
 import io.byssus.cluster.JvmShape;
 import io.byssus.clustermap.Threads;
@@ -26,14 +28,18 @@ import org.HdrHistogram.Histogram;
 
 /**
  * Events in a topic until their signals can be read from a namespace, against the same job written
- * for Kafka Streams until its results can be read from a topic.
+ * for Kafka Streams until its results can be read from a topic. Also sessions and joins, and one
+ * busy key against many ordinary ones.
  */
 final class Signals {
   private static final int REPLAYER_HEAP = 512;
   private static final int BATCH = 200_000;
   private static final int LOAD_EVENTS = 100;
   private static final int P99 = 99;
-  private static final double SECOND_MILLIS = 1_000;
+  private static final double MAX_P99_MILLIS = 500;
+  private static final int HISTORY = 1_000_000;
+  private static final int KEYS = 10_000;
+  private static final String ORDINARY = "10,000 keys";
   private static final double NANOS_OF_MILLI = 1e6;
   private static final String RESULTS = "results";
   private static final Duration LIMIT = Duration.ofMinutes(2);
@@ -43,6 +49,8 @@ final class Signals {
 
   /** Longer, so that the slowest in a hundred are more than a few. */
   private static final Conduct LATENCIES = new Conduct(4, 1, 3, true);
+
+  private static final Conduct STATE = new Conduct(1, 2, 1, true);
 
   private final Stage stage;
 
@@ -70,8 +78,75 @@ final class Signals {
             new Contender("a signal in a namespace", signals::probed),
             List.of(
                 new Ceiling(
-                    new Contender("a second", () -> length -> SECOND_MILLIS), Target.atMost(1))),
-            LATENCIES));
+                    new Contender("half a second", () -> length -> MAX_P99_MILLIS),
+                    Target.atMost(1))),
+            LATENCIES),
+        signals.stateful(
+            "sessions",
+            "sessions with a sum, a distinct count and the last values",
+            Computation.SESSION),
+        signals.stateful(
+            "joins", "events joined with the latest value of their listings", Computation.JOIN),
+        signals.busy("busy-session", Computation.SESSION),
+        signals.busy("busy-join", Computation.JOIN),
+        new BenchCase(
+            "busy-changelog",
+            "what an event adds to the changelog of a session that has a million events",
+            "bytes",
+            new Contender("one user", () -> signals.changelog(1)),
+            List.of(
+                new Ceiling(
+                    new Contender(ORDINARY, () -> signals.changelog(KEYS)), Target.atMost(1.5))),
+            STATE));
+  }
+
+  private BenchCase stateful(String name, String measured, Computation computation) {
+    return new BenchCase(
+        name,
+        measured + ", until all can be read",
+        "events/s",
+        new Contender(ORDINARY, () -> rate(computation, KEYS)),
+        List.of(new Ceiling(new Contender("a signal in a namespace", this::served), Target.none())),
+        STATE);
+  }
+
+  private BenchCase busy(String name, Computation computation) {
+    return new BenchCase(
+        name,
+        "events of a key that has a million already, until all results can be read",
+        "events/s",
+        new Contender("one key", () -> rate(computation, 1)),
+        List.of(
+            new Ceiling(
+                new Contender(ORDINARY, () -> rate(computation, KEYS)), Target.atLeast(0.5))),
+        STATE);
+  }
+
+  private Running rate(Computation computation, int keys) throws Exception {
+    StatefulCluster cluster = withHistory(computation, keys);
+    return Running.of(
+        length -> eventsPerSecond(cluster.events(), cluster::awaitReadable, length), cluster);
+  }
+
+  private Running changelog(int keys) throws Exception {
+    StatefulCluster cluster = withHistory(Computation.SESSION, keys);
+    return Running.of(length -> cluster.changelogBytesPerEvent(BATCH), cluster);
+  }
+
+  /** Both sides get the same number of events first, which also warms up their JVMs. */
+  private StatefulCluster withHistory(Computation computation, int keys) throws Exception {
+    StatefulCluster cluster =
+        StatefulCluster.start(stage, JvmShape.longLived(REPLAYER_HEAP), computation, keys);
+    try {
+      while (cluster.events().count() < HISTORY) {
+        eventsPerSecond(cluster.events(), cluster::awaitReadable, Duration.ZERO);
+      }
+      return cluster;
+    } catch (Exception e) {
+      try (cluster) {
+        throw e;
+      }
+    }
   }
 
   /** Knows when results can be read. */

@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
+import java.util.function.LongFunction;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
@@ -23,10 +24,17 @@ public final class EventTopic implements AutoCloseable {
   private static final int USERS = 10_000;
 
   private final KafkaProducer<byte[], byte[]> producer;
+  private final LongFunction<String> events;
   private long count;
 
   /** Creates the topic. */
   public EventTopic(String bootstrap) {
+    this(bootstrap, EventTopic::event);
+  }
+
+  /** Creates the topic, for events that a function makes from their numbers. */
+  EventTopic(String bootstrap, LongFunction<String> events) {
+    this.events = events;
     create(bootstrap, NAME);
     producer =
         new KafkaClients(bootstrap)
@@ -53,7 +61,10 @@ public final class EventTopic implements AutoCloseable {
       synchronized (this) {
         number = count++;
       }
-      last = producer.send(new ProducerRecord<>(NAME, event(number)));
+      last =
+          producer.send(
+              new ProducerRecord<>(
+                  NAME, this.events.apply(number).getBytes(StandardCharsets.UTF_8)));
     }
     producer.flush();
     if (last != null) {
@@ -67,15 +78,14 @@ public final class EventTopic implements AutoCloseable {
     return count;
   }
 
-  private static byte[] event(long number) {
-    return ("{\"user\":\""
-            + user(number)
-            + "\",\"time\":\""
-            + TIME
-            + "\",\"id\":"
-            + number
-            + ",\"status\":200,\"url\":\"/history/apollo/apollo-13.html\",\"bytes\":6245}")
-        .getBytes(StandardCharsets.UTF_8);
+  private static String event(long number) {
+    return "{\"user\":\""
+        + user(number)
+        + "\",\"time\":\""
+        + TIME
+        + "\",\"id\":"
+        + number
+        + ",\"status\":200,\"url\":\"/history/apollo/apollo-13.html\",\"bytes\":6245}";
   }
 
   @Override

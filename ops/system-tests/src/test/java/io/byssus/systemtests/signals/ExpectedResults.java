@@ -34,6 +34,27 @@ final class ExpectedResults {
     return rows;
   }
 
+  /** Each leave with the last film at or before its time. */
+  Map<String, String> previous() {
+    Map<String, String> rows = new TreeMap<>();
+    users.forEach(
+        (user, visits) -> {
+          TreeMap<Long, Visit> films = new TreeMap<>();
+          visits.stream()
+              .filter(visit -> visit.kind().equals("film"))
+              .forEach(film -> films.put(film.time(), film));
+          for (Visit visit : visits) {
+            Map.Entry<Long, Visit> film = films.floorEntry(visit.time());
+            if (visit.kind().equals("leave") && film != null) {
+              rows.put(
+                  "%s %s/%07d".formatted(user, time(visit.time()), visit.id()),
+                  "{\"value\":" + film.getValue().bytes() + "}");
+            }
+          }
+        });
+    return rows;
+  }
+
   Map<String, String> sessions() {
     Map<String, String> rows = new TreeMap<>();
     users.forEach(

@@ -59,6 +59,16 @@ final class SignalsRun {
         enter: event.kind == 'film'
         exit: event.kind == 'leave'
         lasts: 15m
+      ---
+      apiVersion: byssus/v1
+      kind: Signal
+      metadata: {name: previous}
+      spec:
+        topic: visits
+        id: event.id
+        where: event.kind == 'leave'
+        join: {topic: visits, id: event.id, where: event.kind == 'film', latest: true}
+        value: joined[0].bytes
       """;
 
   private final TestCluster cluster;
@@ -99,6 +109,7 @@ final class SignalsRun {
       ExpectedResults expected = new ExpectedResults(visits);
       return compare(client, "films", expected.films())
           + compare(client, "sessions", expected.sessions())
+          + compare(client, "previous", expected.previous())
           + compare(client, "fans", expected.fans())
           + compare(client, "fans-members", Map.of());
     } finally {

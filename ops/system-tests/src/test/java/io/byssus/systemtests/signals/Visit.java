@@ -22,7 +22,8 @@ record Visit(String user, long time, int id, String kind, int bytes) {
     for (int id = 0; id < count; id++) {
       visits.add(
           new Visit(
-              "visitor-" + random.nextInt(users),
+              // A fifth of all events is of one bot.
+              "visitor-" + (random.nextInt(5) == 0 ? 0 : random.nextInt(users)),
               BEGIN + random.nextInt(48) * HOUR + random.nextInt(1_500) * 1_000L,
               id,
               KINDS.get(random.nextInt(KINDS.size())),

@@ -1,0 +1,179 @@
+package io.byssus.bench.stage;
+
+import io.byssus.client.Key;
+import io.byssus.client.signals.SignalQuery;
+import io.byssus.cluster.JvmShape;
+import io.byssus.replayer.PartitionScan;
+import io.byssus.runtime.kafka.KafkaClients;
+import io.byssus.runtime.kafka.Topics;
+import io.byssus.signals.spec.SignalKey;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.apache.kafka.common.TopicPartition;
+
+/** A cluster with a replayer that computes sessions or a join, for one key or for many. */
+public final class StatefulCluster implements AutoCloseable {
+  private static final String NAME = "results";
+  private static final int LAST_EVENTS = 200;
+  private static final int EVENTS_PER_MILLI = 50;
+  private static final int MAX_SENT = 1_000;
+
+  /** What is computed. */
+  public enum Computation {
+    /** One session per user, with a sum, a distinct count and the last values. */
+    SESSION(
+        "Session",
+        """
+        gap: 30m, values: [{name: bytes, compute: sum, of: event.bytes},
+          {name: pages, compute: distinct, of: event.url},
+          {name: recent, compute: last, of: event.url, most: 3}]
+        """),
+    /** Each event with the latest value of its listing. */
+    JOIN(
+        "Signal",
+        """
+        value: 'joined[0].city',
+          join: {topic: listings, by: event.listing, to: event.listing, latest: true}
+        """);
+
+    private final String kind;
+    private final String settings;
+
+    Computation(String kind, String settings) {
+      this.kind = kind;
+      this.settings = settings;
+    }
+  }
+
+  private final ReplayerCluster cluster;
+  private final Computation computation;
+  private final int keys;
+  private final EventTopic events;
+  private final long beginMs = System.currentTimeMillis();
+
+  private StatefulCluster(ReplayerCluster cluster, Computation computation, int keys)
+      throws Exception {
+    this.cluster = cluster;
+    this.computation = computation;
+    this.keys = keys;
+    this.events = cluster.add(new EventTopic(cluster.kafka(), this::event));
+    EventTopic.create(cluster.kafka(), "listings");
+    cluster.serve(
+        computation.kind,
+        NAME,
+        1,
+        "{apiVersion: byssus/v1, kind: %s, metadata: {name: %s}, spec: {topic: %s, id: event.id, %s}}"
+            .formatted(computation.kind, NAME, EventTopic.NAME, computation.settings));
+    for (int from = 0; computation == Computation.JOIN && from < keys; from += MAX_SENT) {
+      List<String> listings =
+          IntStream.range(from, Math.min(keys, from + MAX_SENT))
+              .mapToObj("{\"listing\":%d,\"city\":\"Lisbon\",\"time\":0,\"id\":1}"::formatted)
+              .toList();
+      cluster.client().signals().send("listings", listings);
+    }
+  }
+
+  /**
+   * Starts all; returns when the definition is served.
+   *
+   * @param keys among how many users (sessions) or listings (join) the events are divided
+   */
+  public static StatefulCluster start(
+      Stage stage, JvmShape replayer, Computation computation, int keys) throws Exception {
+    return ReplayerCluster.start(
+        stage, replayer, cluster -> new StatefulCluster(cluster, computation, keys));
+  }
+
+  /** The topic of the events. */
+  public EventTopic events() {
+    return events;
+  }
+
+  private String event(long number) {
+    return "{\"user\":\""
+        + user(number)
+        + "\",\"time\":"
+        + timeMs(number)
+        + ",\"id\":"
+        + number
+        + ",\"listing\":"
+        + number % keys
+        + ",\"url\":\"/history/apollo/apollo-"
+        + number % 997
+        + ".html\",\"bytes\":6245}";
+  }
+
+  private String user(long number) {
+    return EventTopic.user(computation == Computation.SESSION ? number % keys : number);
+  }
+
+  private long timeMs(long number) {
+    return beginMs + number / EVENTS_PER_MILLI;
+  }
+
+  /** Waits until the results of the last of {@code count} events can be read. */
+  public void awaitReadable(long count) throws Exception {
+    if (computation == Computation.JOIN) {
+      List<Key> last =
+          LongStream.range(count - LAST_EVENTS, count)
+              .mapToObj(number -> Key.of(user(number), SignalKey.at(timeMs(number), "" + number)))
+              .toList();
+      cluster.awaitReadable(cluster.client().namespace(NAME), last);
+      return;
+    }
+    // Events are written in multiples of the number of keys, so all sessions have the same count.
+    List<String> users =
+        LongStream.range(count - LAST_EVENTS, count).mapToObj(this::user).distinct().toList();
+    List<String> missing = new ArrayList<>(users);
+    String complete = "\"count\":" + count / keys + ",";
+    ReplayerCluster.await(
+        () -> {
+          cluster.client().signals().query(SignalQuery.of(List.of(NAME), missing)).stream()
+              .filter(user -> user.signals().stream().anyMatch(s -> s.value().contains(complete)))
+              .forEach(user -> missing.remove(user.user()));
+          return missing.isEmpty();
+        },
+        "sessions are incomplete");
+  }
+
+  /** Writes events; returns the bytes of keys and values that each adds to the changelogs. */
+  public double changelogBytesPerEvent(int count) throws Exception {
+    KafkaClients kafka = new KafkaClients(cluster.kafka());
+    try (Topics topics = kafka.topics("bench");
+        var reader = kafka.consumer("bench-changelog", Map.of())) {
+      List<TopicPartition> changelogs =
+          topics.names().stream()
+              .filter(topic -> topic.contains(".signals.") && topic.endsWith("-changelog"))
+              .flatMap(topic -> topics.partitions(topic).stream())
+              .toList();
+      Map<TopicPartition, Long> before = topics.ends(changelogs);
+      events.write(count);
+      awaitReadable(events.count());
+      LongAdder bytes = new LongAdder();
+      topics
+          .ends(changelogs)
+          .forEach(
+              (partition, end) ->
+                  PartitionScan.scan(
+                      reader,
+                      partition,
+                      before.get(partition),
+                      end,
+                      record -> {
+                        bytes.add(record.serializedKeySize());
+                        bytes.add(Math.max(0, record.serializedValueSize()));
+                        return true;
+                      }));
+      return bytes.doubleValue() / count;
+    }
+  }
+
+  @Override
+  public void close() throws Exception {
+    cluster.close();
+  }
+}
