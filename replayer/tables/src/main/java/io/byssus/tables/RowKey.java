@@ -18,7 +18,7 @@ public record RowKey(String partitionKey, String sortKey) {
   /** The key of the row whose primary key has these texts, in the key's order. */
   public static RowKey of(List<String> columns) {
     String first = columns.get(0);
-    String partitionKey = first.chars().allMatch(c -> c == '~') ? first + "~" : first;
+    String partitionKey = isTildes(first) ? first + "~" : first;
     return new RowKey(
         partitionKey,
         switch (columns.size()) {
@@ -48,7 +48,7 @@ public record RowKey(String partitionKey, String sortKey) {
 
   /** The text of the primary key's first column, by a partition key. */
   public static String firstColumn(String partitionKey) {
-    return partitionKey.chars().allMatch(c -> c == '~') ? partitionKey.substring(1) : partitionKey;
+    return isTildes(partitionKey) ? partitionKey.substring(1) : partitionKey;
   }
 
   /**
@@ -68,6 +68,10 @@ public record RowKey(String partitionKey, String sortKey) {
   public int bytes() {
     return partitionKey.getBytes(StandardCharsets.UTF_8).length
         + sortKey.getBytes(StandardCharsets.UTF_8).length;
+  }
+
+  private static boolean isTildes(String text) {
+    return text.isEmpty() || (text.charAt(0) == '~' && text.chars().allMatch(c -> c == '~'));
   }
 
   private static String escaped(String text) {

@@ -7,6 +7,7 @@ import io.byssus.replayer.PartitionScan;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.signals.spec.SignalKey;
+import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -53,7 +54,7 @@ public final class StatefulCluster implements AutoCloseable {
   private final Computation computation;
   private final int keys;
   private final EventTopic events;
-  private final long beginMs = System.currentTimeMillis();
+  private final long beginMs = Clock.systemUTC().millis();
 
   private StatefulCluster(ReplayerCluster cluster, Computation computation, int keys)
       throws Exception {

@@ -10,6 +10,7 @@ import io.byssus.signals.spec.EventSource;
 import io.byssus.signals.spec.EventSpec;
 import io.byssus.signals.spec.SignalSpec;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -46,7 +47,7 @@ final class LostEvents {
         continue;
       }
       String topic = names.events(source, inputs);
-      if (isLost(topic, spec)) {
+      if (isLost(topic, spec.lifetime(source))) {
         lost.add("the topic " + topic + " has lost its oldest events");
       } else if (source.input().isPresent()
           && keepsSome(source.input().get(), inputs)
@@ -91,15 +92,15 @@ final class LostEvents {
   }
 
   /** Whether events are gone whose results would still be kept. */
-  private boolean isLost(String topic, EventSpec spec) {
+  private boolean isLost(String topic, Optional<Duration> lifetime) {
     List<TopicPartition> partitions = topics.partitions(topic);
     boolean any =
         offsets(partitions, OffsetSpec.earliest()).values().stream()
             .anyMatch(first -> first.offset() > 0);
-    if (!any || spec.age().isEmpty()) {
+    if (!any || lifetime.isEmpty()) {
       return any;
     }
-    long kept = clock.millis() - spec.age().get().toMillis();
+    long kept = clock.millis() - lifetime.get().toMillis();
     // Of a partition without records nobody knows how old they were.
     return offsets(partitions, OffsetSpec.forTimestamp(0)).values().stream()
         .anyMatch(first -> first.timestamp() < 0 || first.timestamp() > kept);

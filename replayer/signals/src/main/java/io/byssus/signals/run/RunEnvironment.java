@@ -10,7 +10,7 @@ import java.util.function.IntToLongFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The environment of a topology in a replayer, for one start of its application. */
+/** The environment of a topology in a replayer. */
 final class RunEnvironment implements Environment {
   private static final Logger log = LoggerFactory.getLogger(RunEnvironment.class);
 
@@ -23,30 +23,33 @@ final class RunEnvironment implements Environment {
   private static final Duration REFRESH_AGE = ForgottenUsers.MAX_AGE.dividedBy(4);
 
   private final ReplayerContext context;
-  private final Topics topics;
   private final ForgottenUsers forgotten;
   private final IntToLongFunction clock;
+  private volatile Topics topics;
   private volatile boolean keepsRows = true;
   private long nextFormatCheck = System.nanoTime();
 
-  RunEnvironment(
-      ReplayerContext context, Topics topics, ForgottenUsers forgotten, IntToLongFunction clock) {
+  RunEnvironment(ReplayerContext context, ForgottenUsers forgotten, IntToLongFunction clock) {
     this.context = context;
-    this.topics = topics;
     this.forgotten = forgotten;
     this.clock = clock;
   }
 
-  /** Reads the forgotten users and the cluster's format. For one thread. */
-  void update() {
+  /**
+   * Reads the forgotten users and the cluster's format. For one thread.
+   *
+   * @param opened stays open while the application runs
+   */
+  void update(Topics opened) {
+    topics = opened;
     forgotten.refresh(REFRESH_AGE, context.kafka(), topics, context.clusterName());
     if (keepsRows && System.nanoTime() - nextFormatCheck >= 0) {
-      nextFormatCheck = System.nanoTime() + FORMAT_INTERVAL.toNanos();
       try {
         keepsRows = context.client().admin().describeCluster().format() < ENTRIES_FORMAT;
       } catch (ByssusClientException e) {
         log.info("Failed to read the cluster's format; will retry: {}", e.getMessage());
       }
+      nextFormatCheck = System.nanoTime() + FORMAT_INTERVAL.toNanos();
     }
   }
 

@@ -50,7 +50,7 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
   private final EventCounts counts = new EventCounts();
   private final StateCopies copies = new StateCopies();
   private final OffsetBackup backup;
-  private final ForgottenUsers forgotten;
+  private final RunEnvironment environment;
   private final ResultEraser eraser;
   private final SchemaPrefetch schemas;
   private final ResultSink sink;
@@ -72,7 +72,6 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
 
   // Only for the loop's thread, and set again for each start of the application.
   private Topics topics;
-  private RunEnvironment environment;
   private List<TopicPartition> results;
   private boolean markedComplete;
   private long recheckAt = System.nanoTime();
@@ -92,7 +91,7 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
             names.deadLetters(),
             new EventPlugins(context.plugins(), context.secrets()));
     this.backup = new OffsetBackup(context.kafka(), context.clusterName(), names.application());
-    this.forgotten = forgotten;
+    this.environment = new RunEnvironment(context, forgotten, this::time);
     this.eraser = new ResultEraser(names, plan, context, forgotten);
     this.schemas = new SchemaPrefetch(plan);
     this.loop = new StreamsLoop(names.application(), this, context);
@@ -172,8 +171,7 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
     topics = opened;
     markedComplete = false;
     clock = Optional.empty();
-    environment = new RunEnvironment(context, opened, forgotten, this::time);
-    environment.update();
+    environment.update(opened);
     return new KafkaStreams(
         SignalTopology.of(plan, environment, counts),
         settings,
@@ -188,7 +186,7 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
   public void look(KafkaStreams streams) throws ExecutionException, InterruptedException {
     copies.look(streams);
     try {
-      environment.update();
+      environment.update(topics);
       if (clock.isEmpty()) {
         clock =
             new TopicFlow(topics, context.client().definitions())

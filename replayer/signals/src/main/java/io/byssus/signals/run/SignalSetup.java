@@ -33,7 +33,8 @@ record SignalSetup(SignalNames names, SignalPlan plan, ReplayerContext context, 
       }
     }
     topics.create(names.deadLetters(), 1, StreamsSettings.KEPT);
-    Map<String, String> settings = ResultTopics.settings(plan.spec().age());
+    Map<String, String> settings =
+        ResultTopics.settings(plan.spec().lifetime(plan.spec().events().get(0)));
     return plan.tables().stream()
         .flatMap(table -> topics.create(table, plan.spec().partitions(), settings).stream())
         .toList();

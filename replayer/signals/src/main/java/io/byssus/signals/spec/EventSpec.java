@@ -16,6 +16,12 @@ public sealed interface EventSpec extends ReadsTopics permits SignalSpec, Segmen
   /** How long a result is kept after its event, session or membership; empty: forever. */
   Optional<Duration> age();
 
+  /**
+   * How long after its time an event of a source has a part in a result that is kept; empty if
+   * there is no bound. Later events can prolong a session or membership beyond that.
+   */
+  Optional<Duration> lifetime(EventSource source);
+
   /** Whether the state of a user's events is stored under that user, and not under join keys. */
   default boolean isKeyedByUser() {
     return true;

@@ -32,6 +32,11 @@ public record SegmentSpec(
 
   private static final Duration LONGEST = Duration.ofDays(36_500);
 
+  @Override
+  public Optional<Duration> lifetime(EventSource source) {
+    return age.map(lasts::plus);
+  }
+
   private static final class Kind implements DefinitionKind<SegmentSpec> {
     @Override
     public String name() {

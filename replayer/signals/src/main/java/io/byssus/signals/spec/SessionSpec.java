@@ -68,6 +68,11 @@ public record SessionSpec(
     }
   }
 
+  @Override
+  public Optional<Duration> lifetime(EventSource source) {
+    return age.map(kept -> kept.plus(gap.orElseGet(() -> windows.orElseThrow().size())));
+  }
+
   private static final class Kind implements DefinitionKind<SessionSpec> {
     @Override
     public String name() {

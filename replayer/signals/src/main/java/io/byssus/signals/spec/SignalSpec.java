@@ -46,6 +46,13 @@ public record SignalSpec(
   }
 
   @Override
+  public Optional<Duration> lifetime(EventSource source) {
+    return join.filter(other -> other.source().equals(source))
+        .map(other -> other.within().flatMap(within -> age.map(within::plus)))
+        .orElse(age);
+  }
+
+  @Override
   public boolean isKeyedByUser() {
     return join.isEmpty() || events.stream().allMatch(one -> one.user().equals(join.get().to()));
   }

@@ -21,8 +21,8 @@ final class UserStep implements Processor<byte[], byte[], byte[], Outgoing> {
   static final String USERS = "users";
   static final String TIMERS = "timers";
 
-  /** All tasks of a thread share one transaction, which must end within its timeout. */
-  private static final long MAX_WORK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+  /** For all partitions together: they may share one transaction, which must not time out. */
+  private static final long MAX_WORK_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
   private static final long BEHIND_WAKE_MILLIS = 20;
   private static final long MIN_WAKE_MILLIS = 500;
@@ -108,7 +108,7 @@ final class UserStep implements Processor<byte[], byte[], byte[], Outgoing> {
   private void work(long systemTimeMs) {
     wake.cancel();
     wakeMs = Step.NEVER;
-    long end = System.nanoTime() + MAX_WORK_NANOS;
+    long end = System.nanoTime() + MAX_WORK_NANOS / plan.spec().partitions();
     state.work(systemTimeMs, () -> System.nanoTime() - end < 0);
     scheduleWork(BEHIND_WAKE_MILLIS);
   }

@@ -14,9 +14,10 @@ import io.byssus.tables.TableRecord;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
@@ -76,7 +77,10 @@ public final class DefinitionTrial {
         .forEach(source -> samples.put(source.topic(), source.topic() + ".samples"));
     var plan = new SignalPlan(spec, sources, samples, tables, "dead-letters", plugins);
     try (var trial = new TopologyTrial(plan, state.resolve(definition.name().toString()))) {
-      for (String source : new HashSet<>(sources)) {
+      // Joined events come first, so that no value fails only because they are still missing.
+      List<String> joinedFirst = new ArrayList<>(sources);
+      Collections.rotate(joinedFirst, sources.size() - spec.events().size());
+      for (String source : new LinkedHashSet<>(joinedFirst)) {
         int line = 0;
         for (byte[] event : events.getOrDefault(source, List.of())) {
           line++;
