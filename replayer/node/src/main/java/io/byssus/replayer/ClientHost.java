@@ -1,6 +1,7 @@
 package io.byssus.replayer;
 
 import io.byssus.client.ByssusClient;
+import io.byssus.client.RetryPolicy;
 import io.byssus.clustermap.ClusterImage;
 import io.byssus.proto.admin.v1.NodeRole;
 import io.byssus.proto.internal.v1.Node;
@@ -16,6 +17,12 @@ import java.util.stream.Collectors;
  */
 final class ClientHost implements AutoCloseable {
   private static final Duration CLOSE_LIMIT = Duration.ofSeconds(2);
+
+  /**
+   * A dispatcher gives each replica a third of an attempt. With the SDK's default of 3 s, a busy
+   * store cancels and repeats every batch that takes a second, which adds load and no progress.
+   */
+  private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(10);
 
   private Optional<ByssusClient> client = Optional.empty();
   private Set<String> endpoints = Set.of();
@@ -34,6 +41,7 @@ final class ClientHost implements AutoCloseable {
           Optional.of(
               ByssusClient.builder()
                   .endpoints(dispatchers)
+                  .retryPolicy(RetryPolicy.defaults().withAttemptTimeout(ATTEMPT_TIMEOUT))
                   .closeTimeout(CLOSE_LIMIT)
                   .userAgent("byssus-replayer")
                   .build());

@@ -17,7 +17,7 @@ import java.util.random.RandomGenerator;
  * transaction. Every written row gets a higher revision.
  */
 final class OrderWriter implements Callable<Long> {
-  private static final List<String> PARENTS = List.of("customer", "product");
+  private static final List<String> PARENTS = List.of("region", "customer", "product");
   private static final int REGIONS = 10;
 
   private final Orders database;
@@ -74,9 +74,7 @@ final class OrderWriter implements Callable<Long> {
     revision++;
     int order = key(orders);
     int some = key(orders / 10);
-    // A region shows in a tenth of all documents: the more those are, the more seldom it changes.
-    String parent =
-        random.nextInt(orders / 100) == 0 ? "region" : PARENTS.get(random.nextInt(PARENTS.size()));
+    String parent = PARENTS.get(random.nextInt(PARENTS.size()));
     int key = parent.equals("region") ? key(REGIONS) : some;
     return switch (random.nextInt(12)) {
       case 0, 1 ->

@@ -77,7 +77,7 @@ final class ViewsSurviveTest {
               ViewsRun.Report report =
                   run(
                       config -> config.withNodes(1, 2, 1).withReplayers(2),
-                      new ViewsRun.Size(20_000, 200, 100_000, kills),
+                      new ViewsRun.Size(20_000, 800, 100_000, kills),
                       seed);
               assertTrue(report.changes() >= 100_000);
               Map<String, Integer> faults = new TreeMap<>();

@@ -137,15 +137,24 @@ final class DocumentSearch {
     for (int i = 0; i < to.size(); i++) {
       Place place = to.get(i);
       List<String> referring = found.get(i);
+      boolean more = referring.size() == limit(place, share);
+      if (more && place.origin.isEmpty()) {
+        // Nothing paces an indexer, so it leaves such a row to a walk altogether. Walks of one row
+        // merge; following the first references here would repeat that work for every change.
+        leave(place, "");
+        continue;
+      }
       referring.forEach(text -> up(place, place.node.link().key(text)));
-      if (referring.size() == limit(place, share)) {
-        pages
-            .computeIfAbsent(place.origin, none -> new ArrayList<>())
-            .add(
-                new ReferencePage(
-                    place.node.number(), place.row, referring.get(referring.size() - 1)));
+      if (more) {
+        leave(place, referring.get(referring.size() - 1));
       }
     }
+  }
+
+  private void leave(Place place, String after) {
+    pages
+        .computeIfAbsent(place.origin, none -> new ArrayList<>())
+        .add(new ReferencePage(place.node.number(), place.row, after));
   }
 
   /** Leaves room for the next level: one page here is cheaper than one for each row above. */

@@ -100,6 +100,21 @@ class PageFollowerTest {
   }
 
   @Test
+  void aChangeOfARowInManyDocumentsCostsTheIndexerOnePage() {
+    var shop = new Shop();
+    for (int customer = 0; customer < 200; customer++) {
+      shop.view.put("customer", customer, Map.of("r", 1), PAGE);
+      shop.orders(customer, 10 * customer, 10);
+    }
+
+    Affected affected = shop.view.put("region", 1, Map.of(), 1_000);
+
+    assertEquals(
+        "0 documents, 1 pages",
+        affected.documents().size() + " documents, " + affected.pages().size() + " pages");
+  }
+
+  @Test
   void aShortWalkDoesNotWaitForALongOne() {
     var shop = new Shop();
     shop.orders(1, 0, 300);
@@ -107,8 +122,8 @@ class PageFollowerTest {
     CompletableFuture<?> many = shop.change("customer", 1);
     shop.follower.step();
     CompletableFuture<?> few = shop.change("customer", 2);
-    shop.follower.step();
-    shop.follower.step();
+    // Its two pages, and between them the steps of the oldest walk.
+    IntStream.range(0, 4).forEach(step -> shop.follower.step());
 
     assertTrue(few.isDone());
     assertFalse(many.isDone());
