@@ -79,6 +79,13 @@ public final class OffsetBackup {
   private final Map<String, Uuid> topicIds = new ConcurrentHashMap<>();
   private final Map<String, Gap> gaps = new ConcurrentHashMap<>();
 
+  /**
+   * The copy of a committed offset.
+   *
+   * @param timestampMs when it was written
+   */
+  public record Saved(OffsetAndMetadata offset, long timestampMs) {}
+
   /** Offsets that Kafka deleted before a group read them; {@code end} is exclusive. */
   private record Gap(String group, String partition, long start, long end, long foundMs) {
     @Override
@@ -109,16 +116,29 @@ public final class OffsetBackup {
    *     otherwise start at the beginning
    */
   public void restore(Consumer<?, ?> consumer, Collection<TopicPartition> assigned) {
+    restore(consumer, assigned, current -> {});
+  }
+
+  /**
+   * Like {@link #restore(Consumer, Collection)}.
+   *
+   * @param check receives the copies from which the group continues, before any is written again
+   */
+  public void restore(
+      Consumer<?, ?> consumer,
+      Collection<TopicPartition> assigned,
+      java.util.function.Consumer<Map<TopicPartition, Saved>> check) {
     if (assigned.isEmpty()) {
       return;
     }
     ConsumerGroupMetadata group = consumer.groupMetadata();
     Map<TopicPartition, OffsetAndMetadata> committed = consumer.committed(Set.copyOf(assigned));
     Map<TopicPartition, OffsetAndMetadata> differing = new HashMap<>();
+    Map<TopicPartition, Saved> current = new HashMap<>();
     try (Topics topics = kafka.topics(clusterName)) {
       assigned.stream().map(TopicPartition::topic).distinct().forEach(t -> identify(topics, t));
-      Map<String, OffsetAndMetadata> saved = read(topics);
-      saved.forEach(this::loadGap);
+      Map<String, Saved> saved = read(topics);
+      saved.forEach((key, value) -> loadGap(key, value.offset()));
       ListOffsetsResult earliest =
           topics
               .admin()
@@ -127,10 +147,14 @@ public final class OffsetBackup {
                   new ListOffsetsOptions().timeoutMs(RETENTION_CHECK_TIMEOUT_MILLIS));
       for (TopicPartition partition : assigned) {
         OffsetAndMetadata inGroup = committed.get(partition);
-        OffsetAndMetadata inCopy = saved.get(key(group.groupId(), partition));
+        Saved copied = saved.get(key(group.groupId(), partition));
+        OffsetAndMetadata inCopy = copied == null ? null : copied.offset();
         OffsetAndMetadata offset = inGroup == null ? inCopy : inGroup;
         if (offset == null) {
           continue;
+        }
+        if (inCopy != null && inCopy.offset() == offset.offset()) {
+          current.put(partition, copied);
         }
         if (inGroup == null) {
           log.info(
@@ -145,6 +169,7 @@ public final class OffsetBackup {
         checkRetained(group.groupId(), partition, offset.offset(), earliest);
       }
     }
+    check.accept(current);
     if (!differing.isEmpty()) {
       commit(differing, group);
     }
@@ -284,10 +309,10 @@ public final class OffsetBackup {
     return gaps.values().stream().filter(gap -> gap.foundMs() > since).toList();
   }
 
-  private Map<String, OffsetAndMetadata> read(Topics topics) {
+  private Map<String, Saved> read(Topics topics) {
     topics.create(copy.topic(), 1, TOPIC_SETTINGS);
     long end = topics.ends(List.of(copy)).get(copy);
-    Map<String, OffsetAndMetadata> saved = new HashMap<>();
+    Map<String, Saved> saved = new HashMap<>();
     try (var reader = kafka.consumer(copy.topic() + "." + UUID.randomUUID(), SCAN_SETTINGS)) {
       PartitionScan.scan(
           reader,
@@ -298,7 +323,8 @@ public final class OffsetBackup {
             String[] value = new String(record.value(), UTF_8).split(" ", 2);
             saved.put(
                 new String(record.key(), UTF_8),
-                new OffsetAndMetadata(Long.parseLong(value[0]), value[1]));
+                new Saved(
+                    new OffsetAndMetadata(Long.parseLong(value[0]), value[1]), record.timestamp()));
             return true;
           });
     }

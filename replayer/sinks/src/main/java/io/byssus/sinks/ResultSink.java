@@ -5,6 +5,7 @@ import io.byssus.proto.definitions.v1.PartStatus;
 import io.byssus.replayer.OffsetBackup;
 import io.byssus.tables.ChangeTopics;
 import io.byssus.tables.TableName;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -53,7 +54,8 @@ public final class ResultSink implements AutoCloseable {
             backup,
             topics,
             tables,
-            new BatchCarrier(this.target, this.deadLetters));
+            new BatchCarrier(this.target, this.deadLetters),
+            Clock.systemUTC());
   }
 
   ResultSink start() {

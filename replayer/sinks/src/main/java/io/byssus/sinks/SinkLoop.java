@@ -69,6 +69,8 @@ final class SinkLoop implements AutoCloseable {
   private final ChangeTopics topics;
   private final Predicate<TableName> wanted;
   private final BatchCarrier carrier;
+  private final Clock clock;
+  private final MissedDeletions missed;
   private final ServiceLoop loop;
   private final Map<TopicPartition, SinkPartition> partitions = new HashMap<>();
 
@@ -97,7 +99,8 @@ final class SinkLoop implements AutoCloseable {
       OffsetBackup backup,
       ChangeTopics topics,
       Predicate<TableName> wanted,
-      BatchCarrier carrier) {
+      BatchCarrier carrier,
+      Clock clock) {
     this.kafka = kafka;
     this.group = group;
     this.backup = backup;
@@ -106,6 +109,8 @@ final class SinkLoop implements AutoCloseable {
     this.topics = topics;
     this.wanted = wanted;
     this.carrier = carrier;
+    this.clock = clock;
+    this.missed = new MissedDeletions(kafka, topics, clock);
     this.loop =
         ServiceLoop.named("sink-" + group)
             .backoff(Duration.ofMillis(500), Duration.ofSeconds(30))
@@ -197,8 +202,10 @@ final class SinkLoop implements AutoCloseable {
           .map(table -> partition(source, table, committed.get(source)))
           .ifPresent(
               table ->
-                  partitions.put(
-                      source, new SinkPartition(table, committed.get(source), Clock.systemUTC())));
+                  partitions.put(source, new SinkPartition(table, committed.get(source), clock)));
+      if (missed.isUnrepaired(source)) {
+        partitions.get(source).missedDeletions();
+      }
     }
     assigned.clear();
     pauseAndResume();
@@ -364,7 +371,7 @@ final class SinkLoop implements AutoCloseable {
   private final class Rebalances implements ConsumerRebalanceListener {
     @Override
     public void onPartitionsAssigned(Collection<TopicPartition> added) {
-      backup.restore(consumer, added);
+      backup.restore(consumer, added, saved -> missed.check(consumer, saved));
       assigned.addAll(added);
       consumer.pause(added);
     }

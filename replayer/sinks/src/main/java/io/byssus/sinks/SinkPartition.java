@@ -26,7 +26,7 @@ final class SinkPartition {
   private static final int MOST_WAITING_BYTES = 1024 * 1024;
 
   /** Kafka does not compact records younger than this. */
-  private static final Duration MAX_STALL = Duration.ofDays(7);
+  static final Duration MAX_STALL = Duration.ofDays(7);
 
   private final Clock clock;
   private TablePartition table;
@@ -241,6 +241,11 @@ final class SinkPartition {
   /** Why it makes no progress; empty: it does. */
   String error() {
     return error;
+  }
+
+  /** Sets {@link #mayMissDeletions}, after a stop. */
+  void missedDeletions() {
+    mayMissDeletions = table.complete();
   }
 
   /** Whether it stalled at a record so old that compaction may remove deletions after it. */

@@ -51,9 +51,10 @@ record SinkReport(List<PartStatus> parts, Set<TableName> complete, boolean ready
           }
           if (partition.mayMissDeletions() && part.getWarningsCount() == 0) {
             part.addWarnings(
-                "stalled more than a week behind, so Kafka may have removed deletions unread; once"
-                    + " it runs again, take a snapshot of the table (byssus changes snapshot), or"
-                    + " for a view delete the sink and apply it again");
+                "fell more than a week behind, so Kafka may have removed deletions unread; once it"
+                    + " runs again, for a table run byssus changes snapshot, for a view's own"
+                    + " documents byssus views verify --repair, and for a sink of a view delete the"
+                    + " sink and apply it again");
           }
           if (!partition.isComplete()) {
             part.setProgress("first load");

@@ -11,6 +11,7 @@ import io.byssus.runtime.kafka.Topics;
 import io.byssus.tables.ChangeTopics;
 import io.byssus.tables.TableName;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -20,6 +21,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.RecordsToDelete;
@@ -48,6 +50,7 @@ class SinkLoopTest {
 
   private final InMemoryMirror mirror = new InMemoryMirror();
   private final Buried buried = new Buried();
+  private Clock clock = Clock.systemUTC();
   private SinkNames names;
   private ChangeTopics topics;
 
@@ -267,6 +270,37 @@ class SinkLoopTest {
     }
   }
 
+  /** A change source's table gets a snapshot; results, which have none, get a warning. */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  @Tag("faults")
+  void unreadChangesAfterAStopOfWeeksAreRepairedOrReported(boolean captured) throws Exception {
+    try (SourceTopic orders = source(ORDERS);
+        Topics admin = admin()) {
+      List<TopicPartition> requests =
+          captured ? admin.create(topics.requests(), 1, Map.of()) : List.of();
+      Function<SinkReport, String> outcome =
+          report ->
+              admin.ends(requests).values().stream().mapToLong(end -> end).sum()
+                  + " requests, "
+                  + report.parts().get(0).getWarningsCount()
+                  + " warnings";
+      carryHistory(orders);
+      orders.put(20);
+      assertEquals("0 requests, 0 warnings", outcome.apply(catchUp(admin)), "a short stop");
+
+      clock = Clock.offset(clock, Duration.ofDays(15));
+      assertEquals("0 requests, 0 warnings", outcome.apply(catchUp(admin)), "an idle table");
+
+      admin.deleteGroups(List.of(names.group()));
+      orders.delete(1);
+      orders.delete(2);
+      assertEquals(
+          captured ? "1 requests, 0 warnings" : "0 requests, 1 warnings",
+          outcome.apply(catchUp(admin)));
+    }
+  }
+
   /**
    * Carries a deletion (5), a dead letter (9) and a sweep (6 to 8), which leave the rows 1 to 4.
    * Then stops, for so long that the target forgets its deletions.
@@ -320,7 +354,8 @@ class SinkLoopTest {
             new OffsetBackup(clients, "test", names.group()),
             topics,
             table -> true,
-            new BatchCarrier(mirror, buried));
+            new BatchCarrier(mirror, buried),
+            clock);
     loop.start();
     return loop;
   }
