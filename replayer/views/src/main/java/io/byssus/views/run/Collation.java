@@ -23,7 +23,7 @@ record Collation(String name, boolean pads) {
 
   /** The server's {@code WEIGHT_STRING} and {@code =} disagree under these. */
   private static final Pattern UNRELIABLE_WEIGHTS =
-      Pattern.compile("big5_chinese_.*|latin2_czech_cs|tis620_thai_nopad_ci|.*_nopad_ai_cs");
+      Pattern.compile("(big5|gb18030)_chinese_.*|tis620_thai_.*|.*_czech_cs|.*_nopad_ai_cs");
 
   Collation {
     if (!name.matches("\\w*")) {

@@ -189,7 +189,9 @@ final class RandomView {
     String on =
         IntStream.range(0, relation.by().size())
             .mapToObj(i -> "h." + relation.by().get(i) + " = t." + relation.references().get(i))
-            .collect(Collectors.joining(" AND "));
+            // IF keeps the server from using an index: MariaDB's lookups in a CHAR column with a
+            // NO PAD collation miss rows for which its = is true.
+            .collect(Collectors.joining(" AND ", "IF(", ", 1, 0)"));
     String joined = join.many ? "h." : "t.";
     List<String> order = new ArrayList<>(join.table().primaryKey());
     if (!join.orderBy.isEmpty()) {
