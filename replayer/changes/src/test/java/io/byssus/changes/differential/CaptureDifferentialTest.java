@@ -62,6 +62,7 @@ class CaptureDifferentialTest {
     long began = System.nanoTime();
     for (int i = 0; i < seeds.size(); i += SEEDS_PER_CAPTURE) {
       run(seeds.subList(i, Math.min(seeds.size(), i + SEEDS_PER_CAPTURE)));
+      closeWorkloads();
       System.out.printf(
           "%s: %d seeds in %d s, %s%n",
           name,
@@ -116,13 +117,15 @@ class CaptureDifferentialTest {
       if (seeds.size() > 1 || Session.IS_REPLAY) {
         e.printStackTrace(System.out);
       }
-    } finally {
-      for (Workload workload : workloads.values()) {
-        workload.endRound(findings);
-        workload.close();
-      }
-      workloads.clear();
     }
+  }
+
+  private void closeWorkloads() throws SQLException {
+    for (Workload workload : workloads.values()) {
+      workload.endRound(findings);
+      workload.close();
+    }
+    workloads.clear();
   }
 
   /**

@@ -52,6 +52,9 @@ final class ComparedCapture implements AutoCloseable {
     }
   }
 
+  /** The prefix of a database that holds an application's schema. */
+  static final String APPLICATION = "app_";
+
   private static final Duration STALL_TIMEOUT = Duration.ofSeconds(Long.getLong("stall", 60));
   private static final AtomicInteger CAPTURES = new AtomicInteger();
 
@@ -185,6 +188,9 @@ final class ComparedCapture implements AutoCloseable {
       var name = new TableName(database, table.name());
       if (table.key().isEmpty()) {
         keyless.add(name);
+      } else if (isKeyTooLong(name)) {
+        System.out.println(name + " is left out with an error: its key may be too long");
+        keyless.add(name);
       } else {
         captured.add(name);
         compare(name, table);
@@ -207,7 +213,7 @@ final class ComparedCapture implements AutoCloseable {
   void verify(String database) throws DatabaseException {
     for (Map.Entry<TableName, TopicMirror> mirror : mirrors.entrySet()) {
       TableName table = mirror.getKey();
-      if (!table.database().equals(database) || !verification.open(table)) {
+      if (!table.database().equals(database) || isKeyTooLong(table) || !verification.open(table)) {
         continue;
       }
       Map<RowKey, String> stored = new HashMap<>();
@@ -247,6 +253,16 @@ final class ComparedCapture implements AutoCloseable {
             paged.size() + " in pages and " + present + " of " + stored.keySet());
       }
     }
+  }
+
+  /** Only an application's tables can have such a key; those of the generator are short. */
+  private boolean isKeyTooLong(TableName table) {
+    return table.database().startsWith(APPLICATION)
+        && capture.parts().stream()
+            .anyMatch(
+                p ->
+                    p.getPart().equals(table.toString())
+                        && p.getError().contains("the store takes"));
   }
 
   private void compare(TableName name, Table table) throws SQLException {

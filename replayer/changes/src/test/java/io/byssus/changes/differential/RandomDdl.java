@@ -89,6 +89,7 @@ final class RandomDdl {
           case 5 -> "%s, id " + types.key() + ", CONSTRAINT pk PRIMARY KEY USING BTREE (ID)";
           case 6 ->
               "id INT PRIMARY KEY, %s, g BIGINT AS (id * 2) " + choose.of("VIRTUAL", "STORED");
+          case 7 -> "id " + choose.of("TINYTEXT", "TINYBLOB") + ", %s, PRIMARY KEY (id(5))";
           default -> "id " + types.key() + " PRIMARY KEY, %s";
         };
     String options =
@@ -148,7 +149,8 @@ final class RandomDdl {
       return;
     }
     Table table = choose.of(tables);
-    switch (choose.between(0, 19)) {
+    switch (choose.between(0, 21)) {
+      case 20, 21 -> createChild(table, choose.oneIn(4) ? other : database);
       case 0 -> createTable(database);
       case 1, 2, 3 -> alter(table, key(table));
       case 4, 5, 6 -> replaceTable(table, choose.of(tables), other);
@@ -261,10 +263,11 @@ final class RandomDdl {
         execute("DROP TABLE IF EXISTS " + other + ".old, " + away);
       }
       case 8 -> {
-        session.require("DROP DATABASE " + table.database());
-        createDatabase(table.database());
-        session.require("USE " + table.database());
-        createTable(table.database());
+        if (session.attempt("DROP DATABASE " + table.database())) {
+          createDatabase(table.database());
+          session.require("USE " + table.database());
+          createTable(table.database());
+        }
       }
       default -> {
         execute("DROP TABLE " + name);
@@ -297,6 +300,21 @@ final class RandomDdl {
         }
         alter(table, "EXCHANGE PARTITION " + partition + " WITH TABLE " + plain);
       }
+    }
+  }
+
+  /** The binlog lacks what a foreign key does to the rows of this table. */
+  private void createChild(Table parent, String database) throws SQLException {
+    if (parent.key().size() != 1) {
+      return;
+    }
+    Column key = parent.key().get(0);
+    String child = freeName(database);
+    String select = "SELECT " + key.quoted() + " AS parent FROM " + parent.quoted();
+    if (execute("CREATE TABLE " + child + " (id INT AUTO_INCREMENT PRIMARY KEY) " + select)) {
+      execute(
+          "ALTER TABLE %s ADD FOREIGN KEY (parent) REFERENCES %s (%s) ON DELETE CASCADE ON UPDATE %s"
+              .formatted(child, parent.quoted(), key.quoted(), choose.of("CASCADE", "RESTRICT")));
     }
   }
 

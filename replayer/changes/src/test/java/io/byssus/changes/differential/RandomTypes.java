@@ -30,6 +30,7 @@ final class RandomTypes {
           "line\\nbreak",
           "tab\\t",
           "100%",
+          "😀",
           "NULL",
           "a`b",
           "/* c */");
@@ -66,8 +67,10 @@ final class RandomTypes {
       case 0, 1 -> integer();
       case 2 -> choose.of("VARCHAR(20)", "CHAR(8)") + charset();
       case 3 -> choose.of("BINARY(16)", "VARBINARY(12)", "BIT(20)", "DECIMAL(12,3)");
-      case 4 -> temporal();
+      // The text of YEAR(2) is the same for 2055 and 2155.
+      case 4 -> temporal().replace("YEAR(2)", "YEAR");
       case 5 -> choose.mysql() ? "CHAR(36)" : choose.of("UUID", "INET6", "INET4");
+      case 6 -> choose.of("ENUM('z', 'it''s', 'a')", "SET('b', 'a')", "DOUBLE", "INT");
       default -> "INT";
     };
   }

@@ -47,7 +47,7 @@ final class Session implements AutoCloseable {
       require(sql);
       return true;
     } catch (SQLException e) {
-      if (connection.isClosed()) {
+      if (String.valueOf(e.getSQLState()).startsWith("08")) {
         throw new SQLException("connection lost during " + sql, e);
       }
       rejected++;

@@ -64,7 +64,8 @@ class SqlFilesTest {
     try (Stream<Path> all = Files.list(directory)) {
       files = all.filter(file -> file.toString().endsWith(".sql")).sorted().toList();
     }
-    String database = "app_" + directory.getFileName().toString().replaceAll("\\W", "_");
+    String database =
+        ComparedCapture.APPLICATION + directory.getFileName().toString().replaceAll("\\W", "_");
     ComparedCapture.Listener listener =
         (table, kind, detail) -> findings.add(kind, table + ": " + detail + "; after " + step);
     try (var migrations = new Session(server.connect());

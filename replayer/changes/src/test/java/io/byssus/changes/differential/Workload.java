@@ -62,6 +62,15 @@ final class Workload implements AutoCloseable {
       writes.change(table);
     }
     writes.transaction(tables);
+    if (!tables.isEmpty() && choose.oneIn(12)) {
+      session.require(
+          choose.of(
+              "SET binlog_format = STATEMENT",
+              "SET binlog_row_image = MINIMAL",
+              "SET binlog_row_image = NOBLOB"));
+      writes.change(choose.of(tables));
+      session.require("SET binlog_format = ROW, binlog_row_image = FULL");
+    }
   }
 
   void changeSchema() throws SQLException {
@@ -101,6 +110,7 @@ final class Workload implements AutoCloseable {
   public void close() throws SQLException {
     try (session) {
       writes.finishPrepared();
+      session.require("SET foreign_key_checks = 0");
       session.require("DROP DATABASE IF EXISTS " + database);
       session.require("DROP DATABASE IF EXISTS " + uncaptured);
     }
