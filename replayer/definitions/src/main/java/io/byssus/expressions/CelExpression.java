@@ -1,5 +1,7 @@
 package io.byssus.expressions;
 
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
 import com.google.protobuf.NullValue;
 import dev.cel.bundle.Cel;
 import dev.cel.bundle.CelBuilder;
@@ -54,6 +56,17 @@ public final class CelExpression {
   /** By their variables, of which the product has a few combinations. */
   private static final Map<List<String>, Cel> ENVIRONMENTS = new ConcurrentHashMap<>();
 
+  private static final int MAX_CACHED_CHARACTERS = 20_000;
+
+  /** Checking takes milliseconds, and every task and every query would repeat it. */
+  private static final Cache<Source, CelAbstractSyntaxTree> CHECKED =
+      CacheBuilder.newBuilder()
+          .maximumWeight(MAX_CACHED_CHARACTERS)
+          .weigher((Source source, CelAbstractSyntaxTree checked) -> source.text().length())
+          .build();
+
+  private record Source(String text, List<String> variables) {}
+
   /** An equals sign alone, outside of texts. */
   private static final Pattern ASSIGNMENT =
       Pattern.compile("^(?:[^'\"]|'[^']*'|\"[^\"]*\")*?[^=!<>'\"]=(?!=)");
@@ -89,7 +102,13 @@ public final class CelExpression {
     this.text = text;
     Cel cel = ENVIRONMENTS.computeIfAbsent(variables, CelExpression::environment);
     try {
-      syntax = NumberOverloads.rewrite(cel.compile(text).getAst(), truncates);
+      Source source = new Source(text, variables);
+      CelAbstractSyntaxTree checked = CHECKED.getIfPresent(source);
+      if (checked == null) {
+        checked = cel.compile(text).getAst();
+        CHECKED.put(source, checked);
+      }
+      syntax = NumberOverloads.rewrite(checked, truncates);
       program = cel.createProgram(syntax);
     } catch (CelValidationException | CelEvaluationException e) {
       String hint = ASSIGNMENT.matcher(text).find() ? "; two values are compared by ==" : "";

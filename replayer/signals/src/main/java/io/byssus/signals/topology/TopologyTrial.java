@@ -73,7 +73,7 @@ public final class TopologyTrial implements AutoCloseable {
                 plan,
                 new TrialEnvironment(),
                 new EventCounts(),
-                new SignalTopology.Options(stepBudget, TrialStores::new, step -> stateful = step)),
+                new SignalTopology.Options(stepBudget, TrialStores::of, step -> stateful = step)),
             settings,
             Instant.EPOCH);
     var out = new ByteArraySerializer();

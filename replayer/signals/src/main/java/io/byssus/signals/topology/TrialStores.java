@@ -5,6 +5,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.utils.Bytes;
 import org.apache.kafka.streams.state.KeyValueBytesStoreSupplier;
 import org.apache.kafka.streams.state.KeyValueStore;
+import org.apache.kafka.streams.state.Stores;
 import org.apache.kafka.streams.state.internals.RocksDBStore;
 
 /**
@@ -12,6 +13,13 @@ import org.apache.kafka.streams.state.internals.RocksDBStore;
  * record, and an ordinary store would write to disk each time.
  */
 record TrialStores(String name) implements KeyValueBytesStoreSupplier {
+  /** Timers are small and rarely scanned, so they are not worth opening a database. */
+  static KeyValueBytesStoreSupplier of(String name) {
+    return name.equals(UserStep.TIMERS)
+        ? Stores.inMemoryKeyValueStore(name)
+        : new TrialStores(name);
+  }
+
   @Override
   public KeyValueStore<Bytes, byte[]> get() {
     return new RocksDBStore(name, metricsScope()) {
