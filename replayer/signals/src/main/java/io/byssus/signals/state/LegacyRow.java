@@ -61,7 +61,10 @@ final class LegacyRow {
     } else {
       events.add(-index - 1, event);
     }
-    events.subList(0, Math.max(0, events.size() - rules.maxEventsInRow())).clear();
+    if (events.size() > rules.maxEventsInRow()) {
+      // Not the first in the row's order: the row must list the results that exist.
+      events.remove(Collections.min(events, Comparator.comparing(KeptEvent::position, Keys.ORDER)));
+    }
   }
 
   /**

@@ -136,6 +136,23 @@ final class LegacyRowTest {
   }
 
   @Test
+  void bothReleasesAgreeOnWhichResultsAreKept() {
+    try (var run = TopologyRun.upgrading("Signal", "id: event.id\nkeepLast: 1", state)) {
+      run.reach(NOW);
+      add(run, NOW, 9);
+      add(run, NOW, 10);
+      var users = run.trial().store(UserStep.USERS);
+      assertArrayEquals(row(Long.MAX_VALUE, NONE, event(NOW, "10")), users.get(ANN));
+      changes(run, 0);
+
+      // The older release prefers 8 to 10.
+      store(run, NONE, event(NOW, "8"));
+      add(run, NOW + 1, 11);
+      assertEquals("deleted", changes(run, 0).get(SignalKey.at(NOW, "8")));
+    }
+  }
+
+  @Test
   void bothReleasesTakeTurnsUntilTheUpgradeIsFinished() {
     try (var run = TopologyRun.upgrading("Session", SESSION, state)) {
       run.reach(NOW);
