@@ -53,6 +53,8 @@ final class UserStep implements Processor<byte[], byte[], byte[], Outgoing> {
             context.getStateStore(USERS),
             context.getStateStore(TIMERS),
             this::send);
+    // After an aborted transaction, Streams initializes the same instance again.
+    wakeMs = Step.NEVER;
     scheduleWork(BEHIND_WAKE_MILLIS);
   }
 
