@@ -59,7 +59,7 @@ final class JoinKeysTest {
   private static final String SQL =
       """
       SELECT LOWER(HEX(i.id)), JSON_OBJECT('customer', c.name, 'percent', p.percent,
-        'items', (SELECT COUNT(*) FROM shop.item WHERE invoice_id = i.id),
+        'items', (SELECT IFNULL(SUM(1), 0) FROM shop.item WHERE invoice_id = i.id),
         'total', (SELECT IFNULL(SUM(n), 0) FROM shop.item WHERE invoice_id = i.id))
       FROM shop.invoice i LEFT JOIN shop.customer c ON c.number = i.customer_no
         LEFT JOIN shop.coupon p ON p.code = i.code
@@ -130,7 +130,7 @@ final class JoinKeysTest {
       }
     }
     Awaitility.await()
-        .atMost(Duration.ofMinutes(2))
+        .atMost(Duration.ofSeconds(90))
         .pollInterval(Duration.ofMillis(500))
         .ignoreExceptions()
         .untilAsserted(() -> assertEquals(expected, ViewsRun.documents(client, "invoices")));
