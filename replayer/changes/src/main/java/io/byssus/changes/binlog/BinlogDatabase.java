@@ -99,6 +99,10 @@ public final class BinlogDatabase implements Database {
     try (Connection connection = connect();
         Statement statement = connection.createStatement()) {
       ServerCheck.run(statement, config.get("database.user"), result);
+      if (usesTls(config) && result.problems().isEmpty()) {
+        // MariaDB's driver also accepts an untrusted certificate if the password vouches for it.
+        FileStamps.read(Configuration.from(config), new ServerState(connection).binlogEnd().file());
+      }
       TableCheck.run(statement, config, result);
     } catch (SQLException e) {
       result.problems().add(unreachable(e));

@@ -82,7 +82,7 @@ class TlsTest {
           capture(server, "127.0.0.1", Optional.of("text")));
       assertRefused(
           "without 'tls'", Capture.of("plain-" + server.port(), Capture.spec(server, "shop.t")));
-      server.execute("SET GLOBAL require_secure_transport = ON");
+      server.execute("ALTER USER capture REQUIRE NONE", "SET GLOBAL require_secure_transport = ON");
       assertRefused(
           "add 'tls'", Capture.of("plain-" + server.port(), Capture.spec(server, "shop.t")));
     }
