@@ -45,6 +45,12 @@ final class BinlogReader extends MariaDbStreamingChangeEventSource {
   }
 
   @Override
+  public void init(MariaDbOffsetContext offset) {
+    super.init(offset);
+    setEffectiveOffsetContext(new StreamOffset(getOffsetContext()));
+  }
+
+  @Override
   public void execute(
       ChangeEventSourceContext context, MariaDbPartition partition, MariaDbOffsetContext stored)
       throws InterruptedException {
@@ -107,6 +113,7 @@ final class BinlogReader extends MariaDbStreamingChangeEventSource {
       } else if (type == EventType.INCIDENT) {
         transactions.incident();
       } else if (transactions.isOpen() && type != EventType.ROTATE) {
+        ((StreamOffset) offset).read(header.getNextPosition());
         transactions.add(event);
       } else {
         transactions.abandon();

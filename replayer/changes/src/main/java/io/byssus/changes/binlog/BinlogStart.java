@@ -44,7 +44,7 @@ final class BinlogStart {
       binlog.startAfter(position.gtidSet());
     }
     if (resumption == Resumption.FAIL_OVER) {
-      // A replica may divide rows into events differently, so a partial transaction is repeated.
+      // A replica may divide rows into events differently, so the offset's transaction is repeated.
       position.setInitialSkips(0, 0);
     }
   }

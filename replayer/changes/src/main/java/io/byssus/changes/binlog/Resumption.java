@@ -41,8 +41,10 @@ enum Resumption {
     String stamp = (String) offset.get(FileStamps.KEY);
     String gtids = (String) offset.get("gtids");
     Map<String, Long> sizes = server.binlogSizes();
-    boolean reachesOffset =
-        sizes.getOrDefault(file, -1L) >= ((Number) offset.get("pos")).longValue();
+    var readTo =
+        (Number)
+            offset.get(offset.containsKey(StreamOffset.READ_TO) ? StreamOffset.READ_TO : "pos");
+    boolean reachesOffset = sizes.getOrDefault(file, -1L) >= readTo.longValue();
     if (stamp != null && sizes.containsKey(file) && stamp.equals(FileStamps.read(config, file))) {
       if (!reachesOffset) {
         return RESTORED;
@@ -58,7 +60,8 @@ enum Resumption {
       return RESTORED;
     }
     if (gtids != null && server.supportsGtids()) {
-      if (!Gtids.isExecuted(gtids, server.gtidHistory())) {
+      String captured = new Gtids(gtids).add((String) offset.get(StreamOffset.GTID));
+      if (!Gtids.isExecuted(captured, server.gtidHistory())) {
         return RESTORED;
       }
       return sameServer ? BY_GTID : FAIL_OVER;
