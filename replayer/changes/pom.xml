@@ -64,6 +64,12 @@
       <groupId>io.debezium</groupId>
       <artifactId>debezium-connector-mariadb</artifactId>
     </dependency>
+    <!-- MySQL's compressed transactions. The version is that of Kafka's clients. -->
+    <dependency>
+      <groupId>com.github.luben</groupId>
+      <artifactId>zstd-jni</artifactId>
+      <version>1.5.6-10</version>
+    </dependency>
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-core</artifactId>
