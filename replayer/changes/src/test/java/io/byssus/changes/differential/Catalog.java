@@ -25,7 +25,6 @@ final class Catalog {
       String charset,
       boolean nullable,
       boolean key,
-      boolean unique,
       boolean generated) {
     String quoted() {
       return quote(name);
@@ -48,8 +47,7 @@ final class Catalog {
   }
 
   /** A table; its key is empty if it has neither a primary key nor a unique key without NULLs. */
-  record Table(
-      String database, String name, String engine, boolean partitioned, List<Column> columns) {
+  record Table(String database, String name, String engine, List<Column> columns) {
     String quoted() {
       return quote(database) + "." + quote(name);
     }
@@ -74,20 +72,13 @@ final class Catalog {
     Map<String, Table> tables = new TreeMap<>();
     try (PreparedStatement query =
         connection.prepareStatement(
-            "SELECT table_name, engine, create_options FROM information_schema.tables WHERE"
+            "SELECT table_name, engine FROM information_schema.tables WHERE"
                 + " table_schema = ? AND table_type IN ('BASE TABLE', 'SYSTEM VERSIONED')")) {
       query.setString(1, database);
       try (ResultSet rows = query.executeQuery()) {
         while (rows.next()) {
           String name = rows.getString(1);
-          tables.put(
-              name,
-              new Table(
-                  database,
-                  name,
-                  rows.getString(2),
-                  String.valueOf(rows.getString(3)).contains("partitioned"),
-                  new ArrayList<>()));
+          tables.put(name, new Table(database, name, rows.getString(2), new ArrayList<>()));
         }
       }
     }
@@ -117,7 +108,6 @@ final class Catalog {
         row.getString(5),
         row.getString(6).equals("YES"),
         row.getString(7).equals("PRI"),
-        row.getString(7).equals("UNI"),
         String.valueOf(row.getString(8)).matches(".*(VIRTUAL|STORED) GENERATED.*"));
   }
 }

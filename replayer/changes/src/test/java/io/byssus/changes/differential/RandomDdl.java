@@ -290,10 +290,8 @@ final class RandomDdl {
     switch (choose.between(0, 5)) {
       case 0 -> alter(table, "TRUNCATE PARTITION " + partition);
       case 1 -> alter(table, choose.of("DROP PARTITION p0", "COALESCE PARTITION 1"));
-      case 2 ->
-          alter(
-              table,
-              choose.mysql() ? "REMOVE PARTITIONING" : "CONVERT PARTITION p0 TO TABLE " + plain);
+      // Not CONVERT PARTITION: MariaDB 11.4.5 can crash on later writes to the table.
+      case 2 -> alter(table, "REMOVE PARTITIONING");
       default -> {
         if (execute("CREATE TABLE " + plain + " LIKE " + name)) {
           execute("ALTER TABLE " + plain + " REMOVE PARTITIONING");

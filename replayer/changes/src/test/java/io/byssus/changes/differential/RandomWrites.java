@@ -27,19 +27,7 @@ final class RandomWrites {
   }
 
   void insert(Table table, int rows) throws SQLException {
-    session.attempt(
-        insert(
-            choose.oneIn(2) && mayReplace(table) ? "REPLACE" : "INSERT IGNORE",
-            table,
-            rows,
-            values::of));
-  }
-
-  /** MariaDB 11.4.5 crashes on some duplicates in tables with partitions or further unique keys. */
-  private boolean mayReplace(Table table) {
-    return choose.mysql()
-        || (!table.partitioned()
-            && table.columns().stream().noneMatch(c -> c.unique() && !c.type().endsWith("int")));
+    session.attempt(insert(choose.oneIn(2) ? "REPLACE" : "INSERT IGNORE", table, rows, values::of));
   }
 
   private String insert(String verb, Table table, int rows, Function<Column, String> value) {
@@ -82,12 +70,9 @@ final class RandomWrites {
       case 0 -> session.attempt("DELETE FROM " + table.quoted() + limit);
       case 1, 2 ->
           session.attempt("UPDATE IGNORE " + table.quoted() + " SET " + assignment + limit);
-      case 3 -> {
-        if (mayReplace(table)) {
+      case 3 ->
           session.attempt(
               insert("INSERT", table, 2, values::of) + " ON DUPLICATE KEY UPDATE " + assignment);
-        }
-      }
       default -> insert(table, choose.between(1, 4));
     }
   }

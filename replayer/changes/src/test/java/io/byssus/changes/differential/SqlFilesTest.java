@@ -137,7 +137,7 @@ class SqlFilesTest {
           // The generated rows violate a new constraint.
           for (Table table : session.tables(database)) {
             if (sql.contains(table.name())) {
-              session.require("DELETE FROM " + table.quoted());
+              session.require("TRUNCATE " + table.quoted());
             }
           }
           session.require(sql);
