@@ -49,7 +49,7 @@ class ExactConnection extends MariaDbConnection {
   static String selected(Table table, String quoted) {
     String name = quoted.substring(1, quoted.length() - 1).replace("``", "`");
     Column column = table.columnWithName(name);
-    return column == null ? quoted : ValueType.of(column).selected(quoted);
+    return column == null ? quoted : ValueType.selected(column, quoted);
   }
 
   /** Selects these columns of every row. */

@@ -70,7 +70,8 @@ final class ExactValues extends MariaDbValueConverters {
       case MEDIUMINT -> value -> integer(value, 24, unsigned);
       case INT -> value -> integer(value, 32, unsigned);
       case BIGINT -> value -> bigint(value, unsigned);
-      case YEAR -> value -> integer(value, 16, true) % (column.length() == 2 ? 100 : 10_000);
+      // A YEAR(2) has no zero value; the server reads that byte as 1900.
+      case YEAR -> value -> Math.max(integer(value, 16, true), column.length() == 2 ? 1900 : 0);
       case DECIMAL -> ExactValues::decimal;
       // Adding zero turns -0.0 into 0.0, as the server's text does.
       case FLOAT -> value -> (float) floating(value) + 0f;

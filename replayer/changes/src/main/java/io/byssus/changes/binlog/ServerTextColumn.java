@@ -83,6 +83,8 @@ final class ServerTextColumn {
     String value =
         switch (form) {
           case BYTES -> column;
+          // The plain text of a YEAR(2) lacks the century.
+          case INTEGER -> declared.equals("year(2)") ? "YEAR(" + column + ")" : column;
           case GEOMETRY ->
               ("CONCAT(IF(ST_SRID(%1$s) = 0, '', CONCAT('SRID=', ST_SRID(%1$s), ';')),"
                       + " ST_AsText(%1$s%2$s))")

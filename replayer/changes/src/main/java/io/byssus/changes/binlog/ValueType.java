@@ -76,11 +76,14 @@ enum ValueType {
   }
 
   /** The expression with which a snapshot reads a column, so that the driver converts nothing. */
-  String selected(String quoted) {
-    return switch (this) {
+  static String selected(Column column, String quoted) {
+    return switch (of(column)) {
       // The plain text of a FLOAT has only six digits.
       case FLOAT, DOUBLE -> quoted + " + 0e0 AS " + quoted;
-      case YEAR, DATE, TIME, DATETIME, TIMESTAMP, ENUM, SET ->
+      // The plain text of a YEAR(2) lacks the century.
+      case YEAR ->
+          (column.length() == 2 ? "YEAR(" + quoted + ")" : quoted + " + 0") + " AS " + quoted;
+      case DATE, TIME, DATETIME, TIMESTAMP, ENUM, SET ->
           "CONVERT(" + quoted + " USING utf8mb4) AS " + quoted;
       default -> quoted;
     };

@@ -67,7 +67,7 @@ final class RandomTypes {
       case 0, 1 -> integer();
       case 2 -> choose.of("VARCHAR(20)", "CHAR(8)") + charset();
       case 3 -> choose.of("BINARY(16)", "VARBINARY(12)", "BIT(20)", "DECIMAL(12,3)");
-      // The text of YEAR(2) is the same for 2055 and 2155.
+      // The server compares a YEAR(2) without its century.
       case 4 -> temporal().replace("YEAR(2)", "YEAR");
       case 5 -> choose.mysql() ? "CHAR(36)" : choose.of("UUID", "INET6", "INET4");
       case 6 -> choose.of("ENUM('z', 'it''s', 'a')", "SET('b', 'a')", "DOUBLE", "INT");

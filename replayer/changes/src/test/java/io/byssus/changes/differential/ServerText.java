@@ -79,6 +79,9 @@ final class ServerText {
     if (isBytes(column)) {
       return "CAST(" + value + " AS BINARY)";
     }
+    if (column.declared().equals("year(2)")) {
+      return "CONCAT(YEAR(" + value + "))";
+    }
     if (GEOMETRIES.contains(column.type())) {
       return "CONCAT(IF(ST_SRID(%1$s) = 0, '', CONCAT('SRID=', ST_SRID(%1$s), ';')), ST_AsText(%1$s%2$s))"
           .formatted(value, mysql ? ", 'axis-order=long-lat'" : "");
