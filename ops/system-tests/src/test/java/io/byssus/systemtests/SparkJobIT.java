@@ -55,21 +55,7 @@ final class SparkJobIT {
           .put(Key.of("k0"), "own", WriteOptions.defaults().withVersion(Long.MAX_VALUE));
       String kafka = cluster.addresses(NodeRole.KAFKA).get(0);
       fill(kafka);
-      List<String> command = TestJvm.command(512);
-      command.addAll(
-          List.of(
-              "--add-opens=java.base/java.nio=ALL-UNNAMED",
-              "-Djava.io.tmpdir=" + data,
-              "-Dspark.master=local[2]",
-              "-Dspark.ui.enabled=false",
-              "-Dspark.driver.host=127.0.0.1",
-              "-Dspark.driver.bindAddress=127.0.0.1",
-              "-Dspark.sql.shuffle.partitions=2",
-              "io.byssus.example.spark.Tour",
-              kafka,
-              cluster.endpoint(),
-              data.toString()));
-      job.start(command, Map.of("CLASSPATH", classPath()));
+      start(job, data, "io.byssus.example.spark.Tour", kafka, cluster.endpoint(), data.toString());
       Awaitility.await().atMost(LIMIT).until(() -> !job.isAlive());
       assertEquals(0, job.exitCode().orElseThrow(), () -> job.logTail(60));
       String output = Files.readString(job.log());
@@ -80,6 +66,22 @@ final class SparkJobIT {
               "clicks: 100 of 180 records, 100 ids"),
           output.lines().filter(line -> line.matches("\\w+: \\d+ .*")).toList());
     }
+  }
+
+  /** Starts a main class or source file in a local Spark that has the packed data sources. */
+  static void start(ChildProcess job, Path folder, String... mainAndArguments) throws IOException {
+    List<String> command = TestJvm.command(512);
+    command.addAll(
+        List.of(
+            "--add-opens=java.base/java.nio=ALL-UNNAMED",
+            "-Djava.io.tmpdir=" + folder,
+            "-Dspark.master=local[2]",
+            "-Dspark.ui.enabled=false",
+            "-Dspark.driver.host=127.0.0.1",
+            "-Dspark.driver.bindAddress=127.0.0.1",
+            "-Dspark.sql.shuffle.partitions=2"));
+    command.addAll(List.of(mainAndArguments));
+    job.start(command, Map.of("CLASSPATH", classPath()));
   }
 
   /** Colours thrice for each key, the last one counts; clicks with copies, some an hour later. */

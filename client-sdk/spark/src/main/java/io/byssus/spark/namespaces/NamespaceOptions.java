@@ -2,6 +2,7 @@ package io.byssus.spark.namespaces;
 
 import io.byssus.client.ByssusClient;
 import java.io.Serializable;
+import java.time.Duration;
 import java.util.List;
 import org.apache.spark.sql.util.CaseInsensitiveStringMap;
 
@@ -26,10 +27,13 @@ record NamespaceOptions(List<String> endpoints, String namespace) implements Ser
     return value.strip();
   }
 
-  /** A client of its own for each task: it holds the order of writes. */
+  /**
+   * A client of its own for each task: it holds the order of writes. Closing it drops open writes.
+   */
   ByssusClient connect() {
     return ByssusClient.builder()
         .endpoints(endpoints.stream().map(String::strip).toList())
+        .closeTimeout(Duration.ZERO)
         .userAgent("spark")
         .build();
   }

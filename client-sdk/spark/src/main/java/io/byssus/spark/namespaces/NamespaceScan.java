@@ -3,12 +3,17 @@ package io.byssus.spark.namespaces;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.Consistency;
 import io.byssus.client.Key;
+import io.byssus.client.Namespace;
 import io.byssus.client.ReadOptions;
 import io.byssus.client.ScanAll;
 import io.byssus.client.ScanAllCursor;
+import io.byssus.client.ScanCursor;
 import io.byssus.client.StoredRecord;
 import io.byssus.client.admin.ShardDescription;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.catalyst.expressions.GenericInternalRow;
 import org.apache.spark.sql.connector.read.Batch;
@@ -19,9 +24,23 @@ import org.apache.spark.sql.connector.read.Scan;
 import org.apache.spark.sql.types.StructType;
 import org.apache.spark.unsafe.types.UTF8String;
 
-/** Reads a namespace, each shard by a task of its own and from a replica that is caught up. */
-record NamespaceScan(NamespaceOptions where) implements Scan, Batch {
+/**
+ * Reads a namespace, each shard by a task of its own and from a replica that is caught up.
+ *
+ * @param keys if present, only these partition keys are read
+ */
+record NamespaceScan(NamespaceOptions where, Optional<List<UTF8String>> keys)
+    implements Scan, Batch {
+  /** Each task opens a client, which costs more than scanning a few small partition keys. */
+  private static final int MIN_KEYS_PER_TASK = 16;
+
+  /** Includes every write acknowledged before: the task's client has written nothing itself. */
+  private static final ReadOptions LATEST =
+      ReadOptions.defaults().withConsistency(Consistency.LINEARIZABLE);
+
   private record Shard(int number) implements InputPartition {}
+
+  private record Keys(List<UTF8String> keys) implements InputPartition {}
 
   @Override
   public StructType readSchema() {
@@ -30,7 +49,9 @@ record NamespaceScan(NamespaceOptions where) implements Scan, Batch {
 
   @Override
   public String description() {
-    return "byssus " + where.namespace();
+    return "byssus "
+        + where.namespace()
+        + keys.map(some -> ", partition keys: " + some.size()).orElse("");
   }
 
   @Override
@@ -48,11 +69,23 @@ record NamespaceScan(NamespaceOptions where) implements Scan, Batch {
     try (ByssusClient client = where.connect()) {
       // An unknown namespace is named here, once, not by every task.
       client.admin().describeNamespace(where.namespace());
-      return client.admin().listShards().stream()
+      List<ShardDescription> shards = client.admin().listShards();
+      if (keys.isPresent()) {
+        return split(keys.get(), shards.size());
+      }
+      return shards.stream()
           .map(ShardDescription::shard)
           .map(Shard::new)
           .toArray(InputPartition[]::new);
     }
+  }
+
+  private static InputPartition[] split(List<UTF8String> keys, int maxTasks) {
+    int size = Math.max(MIN_KEYS_PER_TASK, (keys.size() + maxTasks - 1) / maxTasks);
+    return IntStream.iterate(0, from -> from < keys.size(), from -> from + size)
+        .mapToObj(from -> keys.subList(from, Math.min(keys.size(), from + size)))
+        .map(some -> new Keys(List.copyOf(some)))
+        .toArray(InputPartition[]::new);
   }
 
   @Override
@@ -63,7 +96,9 @@ record NamespaceScan(NamespaceOptions where) implements Scan, Batch {
   private record Readers(NamespaceOptions where) implements PartitionReaderFactory {
     @Override
     public PartitionReader<InternalRow> createReader(InputPartition partition) {
-      return new ShardReader(where, ((Shard) partition).number());
+      return partition instanceof Keys some
+          ? new KeyReader(where, some.keys())
+          : new ShardReader(where, ((Shard) partition).number());
     }
   }
 
@@ -76,10 +111,7 @@ record NamespaceScan(NamespaceOptions where) implements Scan, Batch {
       records =
           client
               .namespace(where.namespace())
-              .scanAll(
-                  ScanAll.defaults().withShards(List.of(shard)),
-                  // All that was acknowledged before: this client has written nothing itself.
-                  ReadOptions.defaults().withConsistency(Consistency.LINEARIZABLE));
+              .scanAll(ScanAll.defaults().withShards(List.of(shard)), LATEST);
     }
 
     @Override
@@ -89,15 +121,7 @@ record NamespaceScan(NamespaceOptions where) implements Scan, Batch {
 
     @Override
     public InternalRow get() {
-      StoredRecord record = records.next();
-      Key key = record.key();
-      return new GenericInternalRow(
-          new Object[] {
-            UTF8String.fromBytes(key.partitionKey()),
-            UTF8String.fromBytes(key.sortKey()),
-            UTF8String.fromBytes(record.value()),
-            record.version()
-          });
+      return row(records.next());
     }
 
     @Override
@@ -105,5 +129,59 @@ record NamespaceScan(NamespaceOptions where) implements Scan, Batch {
       records.close();
       client.close();
     }
+  }
+
+  private static final class KeyReader implements PartitionReader<InternalRow> {
+    private final ByssusClient client;
+    private final Namespace namespace;
+    private final Iterator<UTF8String> keys;
+    private ScanCursor records;
+
+    KeyReader(NamespaceOptions where, List<UTF8String> keys) {
+      this.client = where.connect();
+      this.namespace = client.namespace(where.namespace());
+      this.keys = keys.iterator();
+    }
+
+    @Override
+    public boolean next() {
+      while (records == null || !records.hasNext()) {
+        closeCursor();
+        if (!keys.hasNext()) {
+          return false;
+        }
+        records = namespace.scan(io.byssus.client.Scan.of(keys.next().getBytes()), LATEST);
+      }
+      return true;
+    }
+
+    @Override
+    public InternalRow get() {
+      return row(records.next());
+    }
+
+    private void closeCursor() {
+      if (records != null) {
+        records.close();
+        records = null;
+      }
+    }
+
+    @Override
+    public void close() {
+      closeCursor();
+      client.close();
+    }
+  }
+
+  private static InternalRow row(StoredRecord record) {
+    Key key = record.key();
+    return new GenericInternalRow(
+        new Object[] {
+          UTF8String.fromBytes(key.partitionKey()),
+          UTF8String.fromBytes(key.sortKey()),
+          UTF8String.fromBytes(record.value()),
+          record.version()
+        });
   }
 }

@@ -91,8 +91,7 @@ public final class NamespaceSource implements TableProvider, DataSourceRegister 
 
     @Override
     public ScanBuilder newScanBuilder(CaseInsensitiveStringMap options) {
-      NamespaceOptions where = where(options);
-      return () -> new NamespaceScan(where);
+      return new NamespaceScanBuilder(where(options));
     }
 
     @Override

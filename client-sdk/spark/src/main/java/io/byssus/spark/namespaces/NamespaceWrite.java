@@ -14,8 +14,8 @@ import org.apache.spark.sql.connector.write.streaming.StreamingDataWriterFactory
 import org.apache.spark.sql.connector.write.streaming.StreamingWrite;
 
 /**
- * Merges rows into a namespace. There is nothing to commit in the end: each record is written as
- * its row comes, and a task that runs again writes the same records again.
+ * Merges rows into a namespace. Each task writes its records when it commits, so the job has
+ * nothing to commit; a task that runs again writes the same records again.
  */
 record NamespaceWrite(NamespaceOptions where, RecordColumns columns) implements Write {
   /** No record has it. */
