@@ -36,6 +36,10 @@
       <artifactId>byssus-cluster-map</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.byssus</groupId>
+      <artifactId>byssus-events</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-clients</artifactId>
     </dependency>
@@ -87,6 +91,13 @@
       <artifactId>byssus-testkit</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <!-- An independent reader of the tables, and the oracle of the differential test. -->
+      <groupId>org.duckdb</groupId>
+      <artifactId>duckdb_jdbc</artifactId>
+      <version>1.5.6.0</version>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
@@ -108,6 +119,8 @@
                   <include>io.byssus:byssus-spark-4.1_2.13</include>
                   <include>io.byssus:byssus-client</include>
                   <include>io.byssus:byssus-cluster-map</include>
+                  <!-- Uses Spark's own Avro and Jackson. -->
+                  <include>io.byssus:byssus-events</include>
                   <include>io.byssus:byssus-proto</include>
                   <include>io.grpc:*</include>
                   <include>io.perfmark:*</include>
@@ -173,19 +186,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <profile>
-      <!-- A reader of tables that knows neither Spark nor Iceberg; its libraries of all systems have 100 MB. -->
-      <id>faults</id>
-      <dependencies>
-        <dependency>
-          <groupId>org.duckdb</groupId>
-          <artifactId>duckdb_jdbc</artifactId>
-          <version>1.5.6.0</version>
-          <scope>test</scope>
-        </dependency>
-      </dependencies>
-    </profile>
-  </profiles>
 </project>

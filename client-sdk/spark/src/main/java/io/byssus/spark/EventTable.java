@@ -1,122 +1,138 @@
 package io.byssus.spark;
 
 import static org.apache.spark.sql.functions.col;
-import static org.apache.spark.sql.functions.expr;
 import static org.apache.spark.sql.functions.lit;
 import static org.apache.spark.sql.functions.min;
+import static org.apache.spark.sql.functions.not;
 import static org.apache.spark.sql.functions.struct;
 
+import io.byssus.spark.IcebergTable.History;
+import io.byssus.spark.IcebergTable.Snapshot;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.spark.sql.Column;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
-import org.apache.spark.sql.catalyst.analysis.NoSuchTableException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The two tables of a topic's events. All that a run must know of the ones before stands in the
- * tables' snapshots, and is so committed together with the rows that it speaks of.
+ * The tables of a topic's events: raw records, closed hours, {@link PublishedIds}, and unreadable
+ * records.
+ *
+ * <p>The progress of earlier runs is stored in snapshot properties, so it is committed together
+ * with the rows that it describes. It only saves work: if its snapshots have expired, a run
+ * compares the whole raw table with the published ids and reaches the same result.
  */
 final class EventTable {
   private static final Logger log = LoggerFactory.getLogger(EventTable.class);
 
-  /** Of a snapshot of the raw table: which batch of which query it is. */
+  /** Property of a snapshot of raw or unreadable records: the query and batch that wrote it. */
   private static final String BATCH = "byssus.batch";
 
-  /** Of a snapshot of the table of hours: the raw table's snapshot up to which it has all. */
+  /** Property of an hourly snapshot: the raw snapshot up to which its closed hours are complete. */
   private static final String RAW_SNAPSHOT = "byssus.raw-snapshot";
 
-  /** Of the same: hours that had events by then and were not over. */
+  /** Property of an hourly snapshot: the hours that had events by then and were not over. */
   private static final String OPEN_HOURS = "byssus.open-hours";
+
+  private static final String RAW_SUFFIX = "_raw";
+  private static final String IDS_SUFFIX = "_published_ids";
+  private static final String UNREADABLE_SUFFIX = "_unreadable";
 
   private static final String COLUMNS =
       "event_id string, event_time timestamp, value string, key string, topic string,"
           + " partition int, offset bigint, written_at timestamp";
 
-  /** The table's own hours, those of UTC: the session's may begin at another minute. */
-  private static final String HOUR =
-      "unix_seconds(event_time) - pmod(unix_seconds(event_time), 3600)";
+  private static final String UNREADABLE_COLUMNS =
+      "reason string, value binary, key string, topic string, partition int, offset bigint,"
+          + " written_at timestamp";
 
   private final SparkSession spark;
-  private final String name;
-  private final String raw;
+  private final IcebergTable hourly;
+  private final IcebergTable raw;
+  private final IcebergTable unreadable;
+  private final PublishedIds published;
 
-  private EventTable(SparkSession spark, String name) {
+  /** Creates the tables that are missing. */
+  EventTable(SparkSession spark, String name) {
     this.spark = spark;
-    this.name = quoted(name);
-    this.raw = quoted(raw(name));
+    this.hourly = new IcebergTable(spark, name);
+    this.raw = new IcebergTable(spark, name + RAW_SUFFIX);
+    this.unreadable = new IcebergTable(spark, name + UNREADABLE_SUFFIX);
+    unreadable.createIfMissing(UNREADABLE_COLUMNS, "days(written_at)");
+    raw.createIfMissing(COLUMNS, "hours(event_time)");
+    hourly.createIfMissing(COLUMNS, "hours(event_time)");
+    this.published = new PublishedIds(new IcebergTable(spark, name + IDS_SUFFIX));
   }
 
-  /** For topics such as 2026, whose names are none in SQL. */
-  private static String quoted(String name) {
-    return Arrays.stream(name.replace("`", "").split("\\."))
-        .map(part -> "`" + part + "`")
-        .collect(Collectors.joining("."));
-  }
-
-  /** The name of the table that has all records of a table's topics. */
-  static String raw(String name) {
-    return name + "_raw";
-  }
-
-  static boolean exists(SparkSession spark, String name) {
-    return spark.catalog().tableExists(quoted(name));
-  }
-
-  /** Creates the tables where they are missing. */
-  static EventTable open(SparkSession spark, String name) {
-    EventTable table = new EventTable(spark, name);
-    for (String one : List.of(table.raw, table.name)) {
-      spark.sql(
-          "create table if not exists %s (%s) using iceberg partitioned by (hours(event_time))"
-              .formatted(one, COLUMNS));
-    }
-    return table;
+  /** The names of the tables that accompany an hourly table. */
+  static List<String> companions(String name) {
+    return List.of(name + RAW_SUFFIX, name + IDS_SUFFIX, name + UNREADABLE_SUFFIX);
   }
 
   /**
-   * Adds a batch to the raw table, unless it is there: Spark brings a batch again after a crash.
+   * Stores a batch, and logs a warning if some of its records have no usable time.
+   *
+   * @param records as {@link EventColumns} returns them; they are read several times
    */
-  void append(Dataset<Row> events, long batch) {
+  void append(Dataset<Row> records, long batch) {
+    Row counts =
+        records
+            .selectExpr("count(1)", "count(reason)", "min(reason)", "count_if(time_missing)")
+            .first();
+    long rejected = counts.getLong(1);
+    if (rejected > 0) {
+      appendOnce(
+          unreadable,
+          records
+              .where("reason is not null")
+              .selectExpr(
+                  "reason",
+                  "binary(value) as value",
+                  "key",
+                  "topic",
+                  "partition",
+                  "offset",
+                  "written_at"),
+          batch);
+      log.warn(
+          "{} records are unreadable and are kept in {}, for example: {}",
+          rejected,
+          unreadable,
+          counts.getString(2));
+    }
+    if (counts.getLong(3) > 0) {
+      log.warn(
+          "{} events of {} have no time and take their Kafka timestamp; set option time to the"
+              + " field that has it, or to timestamp if this is intended",
+          counts.getLong(3),
+          hourly);
+    }
+    if (counts.getLong(0) > rejected) {
+      appendOnce(raw, records.where("reason is null").drop("reason", "time_missing"), batch);
+    }
+  }
+
+  /** Skips a batch that the table has: Spark repeats a batch after a crash. */
+  private void appendOnce(IcebergTable table, Dataset<Row> rows, long batch) {
     String query = spark.sparkContext().getLocalProperty("sql.streaming.queryId");
     String key = query + "/" + batch;
-    refresh();
-    if (!snapshots(raw).where(col("summary").getItem(BATCH).equalTo(key)).isEmpty()) {
-      log.info("batch {} is in {} already", key, raw);
+    if (table.history().snapshots().stream()
+        .anyMatch(one -> key.equals(one.summary().get(BATCH)))) {
+      log.info("batch {} is in {} already", key, table);
       return;
     }
-    try {
-      events.writeTo(raw).option("snapshot-property." + BATCH, key).append();
-    } catch (NoSuchTableException e) {
-      throw new IllegalStateException("table " + raw + " was dropped", e);
-    }
-    log.info("appended batch {} to {}", key, raw);
-  }
-
-  /** A session keeps tables for some seconds, and batches are written by another session. */
-  private void refresh() {
-    spark.catalog().refreshTable(raw);
-    spark.catalog().refreshTable(name);
-  }
-
-  /** Those that made the table what it is; not one that a user has rolled back. */
-  private Dataset<Row> snapshots(String table) {
-    return spark.sql(
-        """
-        select * from %1$s.snapshots where snapshot_id in
-            (select snapshot_id from %1$s.history where is_current_ancestor)
-        """
-            .formatted(table));
+    table.append(rows, Map.of(BATCH, key));
+    log.info("appended batch {} to {}", key, table);
   }
 
   /**
@@ -125,159 +141,127 @@ final class EventTable {
    * @param now hours that end later stay open
    */
   void closeHours(Instant now, Optional<IngestConfig.Seen> seen) {
-    refresh();
-    Optional<Long> last = current(raw);
-    if (last.isEmpty()) {
+    // Read first: a concurrent run's ids must not be mistaken for those of a rolled back snapshot.
+    Optional<Long> listed = published.completeUpTo();
+    // All that follows is based on this state, or another run's work could be overwritten.
+    History history = hourly.history();
+    History rawHistory = raw.history();
+    Optional<Snapshot> lastRun = history.latestWith(RAW_SNAPSHOT);
+    Optional<Progress> before =
+        lastRun.map(Progress::of).filter(progress -> rawHistory.contains(progress.rawSnapshot()));
+    Optional<Snapshot> anchor = lastRun.or(history::oldest);
+    if (!listed.equals(anchor.map(Snapshot::id))) {
+      repairIds(anchor, before);
+    }
+    if (rawHistory.current().isEmpty()) {
       return;
     }
-    // All that follows is of this state, or another run's work could be overwritten unseen.
-    Optional<Long> base = current(name);
-    Progress before = progress();
-    Dataset<Row> news = since(before.rawSnapshot(), last.get());
-    SortedSet<Instant> due = hours(news);
-    due.addAll(before.open());
-    SortedSet<Instant> open =
-        due.stream()
-            .filter(hour -> hour.plus(1, ChronoUnit.HOURS).isAfter(now))
-            .collect(Collectors.toCollection(TreeSet::new));
-    due.removeAll(open);
-    if (due.isEmpty()) {
+    long last = rawHistory.current().get().id();
+    if (before.isEmpty() && anchor.isPresent()) {
+      log.info("the snapshots of the last run on {} are gone: all hours are compared", hourly);
+    }
+    Dataset<Row> added =
+        before
+            .map(progress -> raw.appendedBetween(progress.rawSnapshot(), last))
+            .orElseGet(() -> raw.asOf(last));
+    NavigableSet<Instant> wereOpen = before.map(Progress::open).orElseGet(TreeSet::new);
+    NavigableSet<Instant> touched = Hours.of(added);
+    touched.addAll(wereOpen);
+    NavigableSet<Instant> open = select(touched, hour -> hour.plus(Hours.HOUR).isAfter(now));
+    NavigableSet<Instant> due = select(touched, hour -> !open.contains(hour));
+    if (due.isEmpty() && open.equals(wereOpen)) {
       return;
     }
-    // Of an hour that was open before, all; of one that was closed, what is new: the rest it has.
-    SortedSet<Instant> opened = new TreeSet<>(due);
-    opened.retainAll(before.open());
-    SortedSet<Instant> closed = new TreeSet<>(due);
-    closed.removeAll(opened);
-    Dataset<Row> rows =
-        news.where(in(closed))
-            .unionByName(asOf(raw, last.get()).where(in(opened)))
-            .withColumn("fresh", lit(1))
-            .unionByName(
-                base.map(state -> asOf(name, state).where(in(due)))
-                    .orElseGet(() -> spark.table(name).where(lit(false)))
-                    .withColumn("fresh", lit(0)));
-    Dataset<Row> once = once(rows);
-    if (seen.isPresent()) {
-      once = SeenEvents.filter(once, seen.get());
-    }
-    overwrite(once.drop("fresh"), base, new Progress(Optional.of(last.get()), open));
-    log.info("wrote {} hours of {}, {} are open", due.size(), name, open.size());
+    // All of an hour that was open; of any other, only what was added.
+    Dataset<Row> candidates =
+        added
+            .where(Hours.filter(select(due, hour -> !wereOpen.contains(hour))))
+            .unionByName(raw.asOf(last).where(Hours.filter(select(due, wereOpen::contains))));
+    Progress progress = new Progress(last, open);
+    write(published.unlisted(candidates, due), history.current(), progress, seen);
+    // The seen filter can leave nothing to commit, and another run may have committed since.
+    hourly
+        .history()
+        .latestWith(RAW_SNAPSHOT)
+        .filter(snapshot -> Progress.of(snapshot).equals(progress))
+        .ifPresent(snapshot -> published.add(candidates, due, snapshot));
+    log.info("closed {} hours of {}, {} are open", due.size(), hourly, open.size());
   }
 
-  /** Of rows with one id in one hour the one that is there already, or else the first written. */
+  /**
+   * Makes the published ids match the hourly table. They differ after a crash between the two
+   * commits, after a rollback, and for tables that have no list of ids yet.
+   *
+   * @param anchor the last run's snapshot or, if that has expired, the oldest remaining one
+   */
+  private void repairIds(Optional<Snapshot> anchor, Optional<Progress> progress) {
+    published.removeAfter(anchor);
+    if (anchor.isEmpty()) {
+      return;
+    }
+    Dataset<Row> events = hourly.asOf(anchor.get().id());
+    if (progress.isPresent()) {
+      // Includes events that were deleted from the hourly table before that snapshot.
+      Dataset<Row> records = raw.asOf(progress.get().rawSnapshot());
+      events = events.unionByName(records.where(not(Hours.filter(progress.get().open()))));
+    }
+    published.add(events, Hours.of(events), anchor.get());
+  }
+
+  /** Rewrites the hours of these events, and commits the progress even if there are none. */
+  private void write(
+      Dataset<Row> events,
+      Optional<Snapshot> base,
+      Progress progress,
+      Optional<IngestConfig.Seen> seen) {
+    NavigableSet<Instant> hours = Hours.of(events);
+    if (hours.isEmpty()) {
+      hourly.append(hourly.noRows(), progress.summary());
+    } else {
+      Dataset<Row> present =
+          base.map(snapshot -> hourly.asOf(snapshot.id()).where(Hours.filter(hours)))
+              .orElseGet(hourly::noRows);
+      Dataset<Row> rows =
+          once(events.withColumn("fresh", lit(1)).unionByName(present.withColumn("fresh", lit(0))));
+      if (seen.isPresent()) {
+        rows = SeenEvents.filter(rows, seen.get());
+      }
+      hourly.overwrite(rows.drop("fresh"), base, progress.summary());
+    }
+    log.info("{} hours written to {}", hours.size(), hourly);
+  }
+
+  /** Of the rows with one id in one hour, keeps the one in the table, or else the first written. */
   private static Dataset<Row> once(Dataset<Row> rows) {
-    List<Column> order = new ArrayList<>();
-    for (String column : List.of("fresh", "written_at", "topic", "partition", "offset")) {
-      order.add(col(column));
-    }
-    for (String column : List.of("event_time", "value", "key")) {
-      order.add(col(column));
-    }
-    return rows.groupBy(col("event_id"), expr(HOUR).as("hour"))
-        .agg(min(struct(order.toArray(Column[]::new))).as("first"))
+    Column order =
+        struct("fresh", "written_at", "topic", "partition", "offset", "event_time", "value", "key");
+    return rows.groupBy(col("event_id"), Hours.start().as("hour"))
+        .agg(min(order).as("first"))
         .select("event_id", "first.*");
   }
 
-  private void overwrite(Dataset<Row> rows, Optional<Long> base, Progress progress) {
-    var write =
-        rows.writeTo(name)
-            .option("snapshot-property." + RAW_SNAPSHOT, progress.rawSnapshot().orElseThrow())
-            .option(
-                "snapshot-property." + OPEN_HOURS,
-                progress.open().stream().map(Instant::toString).collect(Collectors.joining(",")))
-            // Another run that has changed one of these hours meanwhile makes this one fail.
-            .option("isolation-level", "serializable");
-    if (base.isPresent()) {
-      write = write.option("validate-from-snapshot-id", base.get());
-    }
-    try {
-      write.overwritePartitions();
-    } catch (NoSuchTableException e) {
-      throw new IllegalStateException("table " + name + " was dropped", e);
-    }
+  private static NavigableSet<Instant> select(
+      NavigableSet<Instant> hours, Predicate<Instant> wanted) {
+    return hours.stream().filter(wanted).collect(Collectors.toCollection(TreeSet::new));
   }
 
-  /**
-   * How far the hours have come.
-   *
-   * @param rawSnapshot empty: nothing is known, and every hour is written anew
-   */
-  private record Progress(Optional<Long> rawSnapshot, SortedSet<Instant> open) {}
-
-  private Progress progress() {
-    Column summary = col("summary");
-    List<Row> last =
-        snapshots(name)
-            .where(summary.getItem(RAW_SNAPSHOT).isNotNull())
-            .orderBy(col("committed_at").desc())
-            .select(summary.getItem(RAW_SNAPSHOT), summary.getItem(OPEN_HOURS))
-            .limit(1)
-            .collectAsList();
-    if (last.isEmpty()) {
-      return new Progress(Optional.empty(), new TreeSet<>());
+  /** The hourly table is complete up to a raw snapshot, except for the hours that were open. */
+  private record Progress(long rawSnapshot, NavigableSet<Instant> open) {
+    static Progress of(Snapshot snapshot) {
+      return new Progress(
+          Long.parseLong(snapshot.summary().get(RAW_SNAPSHOT)),
+          Arrays.stream(snapshot.summary().getOrDefault(OPEN_HOURS, "").split(","))
+              .filter(hour -> !hour.isEmpty())
+              .map(Instant::parse)
+              .collect(Collectors.toCollection(TreeSet::new)));
     }
-    long snapshot = Long.parseLong(last.get(0).getString(0));
-    if (snapshots(raw).where(col("snapshot_id").equalTo(snapshot)).isEmpty()) {
-      log.info("snapshot {} of {} is gone: all of its hours are compared", snapshot, raw);
-      return new Progress(Optional.empty(), new TreeSet<>());
+
+    Map<String, String> summary() {
+      return Map.of(
+          RAW_SNAPSHOT,
+          Long.toString(rawSnapshot),
+          OPEN_HOURS,
+          open.stream().map(Instant::toString).collect(Collectors.joining(",")));
     }
-    SortedSet<Instant> open =
-        Arrays.stream(last.get(0).getString(1).split(","))
-            .filter(hour -> !hour.isEmpty())
-            .map(Instant::parse)
-            .collect(Collectors.toCollection(TreeSet::new));
-    return new Progress(Optional.of(snapshot), open);
-  }
-
-  private Optional<Long> current(String table) {
-    List<Row> current =
-        spark.table(table + ".refs").where("name = 'main'").select("snapshot_id").collectAsList();
-    return current.stream().map(row -> row.getLong(0)).findFirst();
-  }
-
-  private Dataset<Row> asOf(String table, long snapshot) {
-    return spark.read().option("versionAsOf", snapshot).table(table);
-  }
-
-  private Dataset<Row> since(Optional<Long> from, long until) {
-    if (from.isEmpty()) {
-      return asOf(raw, until);
-    }
-    if (from.get() == until) {
-      return asOf(raw, until).where(lit(false));
-    }
-    return spark
-        .read()
-        .option("start-snapshot-id", from.get())
-        .option("end-snapshot-id", until)
-        .table(raw);
-  }
-
-  private static SortedSet<Instant> hours(Dataset<Row> rows) {
-    return rows.select(expr(HOUR)).distinct().collectAsList().stream()
-        .map(row -> Instant.ofEpochSecond(row.getLong(0)))
-        .collect(Collectors.toCollection(TreeSet::new));
-  }
-
-  /**
-   * Whether an event lies in one of the hours: a range for hours in a row, which Iceberg prunes.
-   */
-  private static Column in(SortedSet<Instant> hours) {
-    Column in = lit(false);
-    Instant begin = null;
-    Instant end = null;
-    for (Instant hour : hours) {
-      if (!hour.equals(end)) {
-        in = begin == null ? in : in.or(between(begin, end));
-        begin = hour;
-      }
-      end = hour.plus(1, ChronoUnit.HOURS);
-    }
-    return begin == null ? in : in.or(between(begin, end));
-  }
-
-  private static Column between(Instant begin, Instant end) {
-    return col("event_time").geq(lit(begin)).and(col("event_time").lt(lit(end)));
   }
 }

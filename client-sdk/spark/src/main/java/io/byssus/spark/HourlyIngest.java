@@ -12,7 +12,6 @@ import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.spark.sql.Column;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
@@ -28,9 +27,11 @@ import org.slf4j.LoggerFactory;
  * happened. A run takes what has come since the last one, and ends; start it as often as the tables
  * shall follow.
  *
- * <p>Each topic has two tables. {@code <table>_raw} takes every record as it comes, copies
- * included. {@code <table>} has the hours that are over, without copies; an hour that late events
- * come to is written again. Readers see an hour as it was or as it is, never a part of it.
+ * <p>{@code <table>_raw} takes every committed event as it comes, copies included. {@code <table>}
+ * has the hours that are over, without copies; an hour that receives late events is written again.
+ * Readers see an hour as it was or as it is, never a part of it. {@code <table>_published_ids}
+ * ensures that a row deleted from {@code <table>} does not return. {@code <table>_unreadable} has
+ * the records whose value or time cannot be read.
  *
  * <p>A run that was killed, wherever it was, is made good by the next one. Two runs of one job at a
  * time are not meant to be: the second fails where both would change an hour.
@@ -79,7 +80,7 @@ public final class HourlyIngest {
     for (String topic : TopicIds.readBy(config.checkpoint())) {
       config
           .tableOf(topic)
-          .filter(name -> EventTable.exists(spark, name))
+          .filter(name -> new IcebergTable(spark, name).exists())
           .ifPresent(name -> open(name, tables));
     }
     if (tables.isEmpty()) {
@@ -94,17 +95,18 @@ public final class HourlyIngest {
 
   private EventTable open(String name, Map<String, EventTable> tables) {
     for (String other : tables.keySet()) {
-      if (name.equals(EventTable.raw(other)) || other.equals(EventTable.raw(name))) {
+      if (EventTable.companions(other).contains(name)
+          || EventTable.companions(name).contains(other)) {
         throw new IllegalArgumentException(
             "one topic's table "
                 + name
                 + " and another's "
                 + other
-                + " would hold the same records; let the option table add something to the names,"
-                + " as in lake.events.of_$1");
+                + " would share a table; let option table end with a suffix, as in"
+                + " lake.events.$1_hourly");
       }
     }
-    return tables.computeIfAbsent(name, missing -> EventTable.open(spark, missing));
+    return tables.computeIfAbsent(name, missing -> new EventTable(spark, missing));
   }
 
   private List<String> topics() {
@@ -124,15 +126,16 @@ public final class HourlyIngest {
 
   /** Reads all topics by one query, so that its tasks are equal whatever topics are like. */
   private void append(Map<String, EventTable> tables) throws StreamingQueryException {
+    Dataset<Row> records =
+        spark
+            .readStream()
+            .format("byssus-kafka")
+            .options(config.source())
+            .option("subscribePattern", config.topics().pattern())
+            .load();
     try {
       StreamingQuery query =
-          spark
-              .readStream()
-              .format("byssus-kafka")
-              .options(config.source())
-              .option("subscribePattern", config.topics().pattern())
-              .load()
-              .select(columns())
+          EventColumns.of(records, config)
               .writeStream()
               .queryName("events")
               .option("checkpointLocation", config.checkpoint())
@@ -145,34 +148,7 @@ public final class HourlyIngest {
     }
   }
 
-  /** What an event is in the tables. One without an id is like no other. */
-  private Column[] columns() {
-    // With the time, as a topic that is created again has the same offsets again.
-    Column place =
-        functions.expr("concat_ws('/', topic, partition, offset, unix_millis(timestamp))");
-    Column id = functions.expr(config.id()).cast("string");
-    return new Column[] {
-      functions.coalesce(functions.when(functions.trim(id).notEqual(""), id), place).as("event_id"),
-      functions
-          .coalesce(
-              // A time that is none must not end the run, and every one after it.
-              functions.expr("try_cast((" + config.time() + ") as timestamp)"),
-              functions.col("timestamp"))
-          .as("event_time"),
-      functions.expr("cast(value as string)").as("value"),
-      functions.expr("cast(key as string)").as("key"),
-      functions.col("topic"),
-      functions.col("partition"),
-      functions.col("offset"),
-      functions.col("timestamp").as("written_at")
-    };
-  }
-
   private void append(Dataset<Row> batch, long id, Map<String, EventTable> tables) {
-    if (tables.size() == 1) {
-      tables.values().iterator().next().append(batch, id);
-      return;
-    }
     batch.persist();
     try {
       Map<String, Set<String>> topics = new TreeMap<>();

@@ -1,5 +1,7 @@
 package io.byssus.spark;
 
+import io.byssus.events.RegistryConfig;
+import io.byssus.events.TimeFormat;
 import java.io.Serializable;
 import java.time.Duration;
 import java.util.HashMap;
@@ -19,6 +21,9 @@ import java.util.regex.PatternSyntaxException;
  * @param checkpoint a folder that belongs to this job alone
  * @param id an expression for the event's id, over the columns of {@code byssus-kafka}
  * @param time an expression for the event's time
+ * @param timeUnit the unit of times that are numbers
+ * @param timeZone the zone of times without an offset
+ * @param registry the Schema Registry of framed values
  * @param grace how long after its end an hour is closed
  * @param seen where ids are remembered for longer than their hour
  */
@@ -29,18 +34,13 @@ record IngestConfig(
     String checkpoint,
     String id,
     String time,
+    Optional<String> timeUnit,
+    Optional<String> timeZone,
+    Optional<RegistryConfig> registry,
     Duration grace,
     Optional<Seen> seen) {
   private static final String KAFKA = "kafka.";
   private static final Pattern GROUP = Pattern.compile("\\$(\\d)");
-
-  /** As signals take it: text, or milliseconds since 1970. */
-  private static final String TIME =
-      """
-      if(FIELD rlike '^[0-9]{12,14}$',
-          timestamp_millis(try_cast(FIELD as bigint)), try_cast(FIELD as timestamp))
-      """
-          .replace("FIELD", "get_json_object(cast(value as string), '$.time')");
 
   /** What goes to the source; all else is an error, as it would be one to leave out. */
   private static final Set<String> SOURCE =
@@ -75,6 +75,7 @@ record IngestConfig(
     Map<String, String> given = new HashMap<>(options);
     Map<String, String> source = new HashMap<>();
     source.put("startingOffsets", "earliest");
+    source.put("kafka.isolation.level", "read_committed");
     given.forEach(
         (name, value) -> {
           if (name.startsWith(KAFKA) || SOURCE.contains(name)) {
@@ -89,13 +90,31 @@ record IngestConfig(
             required(given, "table"),
             required(given, "checkpoint"),
             taken(given, "id").orElse("get_json_object(cast(value as string), '$.id')"),
-            taken(given, "time").orElse(TIME),
+            taken(given, "time").orElse("get_json_object(cast(value as string), '$.time')"),
+            taken(given, "timeUnit"),
+            taken(given, "timeZone"),
+            registry(given),
             Duration.ofMinutes(minutes(taken(given, "graceMinutes").orElse("10"))),
             seen(taken(given, "seen.endpoints"), taken(given, "seen.namespace")));
     if (!given.isEmpty()) {
       throw new IllegalArgumentException("unknown options: " + given.keySet());
     }
+    try {
+      TimeFormat.of(config.timeUnit().orElse(null), config.timeZone().orElse(null));
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException("option timeUnit or timeZone: " + e.getMessage(), e);
+    }
     return config;
+  }
+
+  private static Optional<RegistryConfig> registry(Map<String, String> given) {
+    Optional<String> url = taken(given, "schemaRegistry.url");
+    Optional<String> user = taken(given, "schemaRegistry.user");
+    Optional<String> password = taken(given, "schemaRegistry.password");
+    if (url.isEmpty() && (user.isPresent() || password.isPresent())) {
+      throw new IllegalArgumentException("option schemaRegistry.url is missing");
+    }
+    return url.map(address -> new RegistryConfig(address, user.orElse(""), password.orElse("")));
   }
 
   private static Optional<String> taken(Map<String, String> given, String name) {

@@ -29,11 +29,12 @@ class HourlyIngestTest {
   /**
    * Those after which a run finds something half done; all of them are killed by the long tests.
    */
-  private static final List<Step> STEPS = List.of(Step.READ, Step.COMMIT, Step.REWRITE);
+  private static final List<Step> STEPS =
+      List.of(Step.READ, Step.COMMIT, Step.REWRITE, Step.PUBLISH);
 
-  private static final Instant NOON = Instant.parse("1995-08-01T12:00:00Z");
+  static final Instant NOON = Instant.parse("1995-08-01T12:00:00Z");
 
-  private static Map<String, String> options(String name) {
+  static Map<String, String> options(String name) {
     Map<String, String> options = new HashMap<>();
     options.put("kafka.bootstrap.servers", Stage.kafkaAddress());
     options.put("topics", name + "\\.(.+)");
@@ -42,17 +43,17 @@ class HourlyIngestTest {
     return options;
   }
 
-  private static void run(Map<String, String> options, Instant now) throws Exception {
+  static void run(Map<String, String> options, Instant now) throws Exception {
     new HourlyIngest(Stage.session(), IngestConfig.of(options), Clock.fixed(now, ZoneOffset.UTC))
         .run();
   }
 
   /** One event every four seconds from noon on, so 900 an hour. */
-  private static String event(int number) {
+  static String event(int number) {
     return "{\"id\":\"e%d\",\"time\":\"%s\"}".formatted(number, NOON.plusSeconds(4L * number));
   }
 
-  private static void send(String topic, int from, int until, IntFunction<String> event) {
+  static void send(String topic, int from, int until, IntFunction<String> event) {
     Stage.produce(
         Map.of(),
         producer -> {
@@ -64,7 +65,7 @@ class HourlyIngestTest {
   }
 
   /** The events of each hour, as 12=900 13=17. */
-  private static String hours(String table) {
+  static String hours(String table) {
     StringBuilder hours = new StringBuilder();
     for (Row row :
         Stage.session()

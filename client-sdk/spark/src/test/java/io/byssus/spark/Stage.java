@@ -17,11 +17,14 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.hadoop.fs.FileUtil;
 import org.apache.hadoop.util.ShutdownHookManager;
+import org.apache.iceberg.spark.Spark3Util;
+import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.spark.sql.SparkSession;
@@ -60,6 +63,7 @@ public final class Stage {
         .config("spark.ui.enabled", "false")
         .config("spark.driver.host", "127.0.0.1")
         .config("spark.driver.bindAddress", "127.0.0.1")
+        .config("spark.hadoop.fs.file.impl", InProcessFileSystem.class.getName())
         .config("spark.sql.shuffle.partitions", "2")
         .config("spark.sql.session.timeZone", "UTC")
         .config("spark.sql.warehouse.dir", DATA.resolve("warehouse").toString())
@@ -102,6 +106,35 @@ public final class Stage {
           .ignoreExceptions()
           .until(() -> admin.client().listOffsets(ends).all().get().size() == partitions);
     }
+  }
+
+  /** Waits for the markers of ended transactions, which Kafka writes after it has responded. */
+  public static void awaitTransactions(String topic, int partitions) {
+    Map<TopicPartition, OffsetSpec> ends =
+        IntStream.range(0, partitions)
+            .mapToObj(partition -> new TopicPartition(topic, partition))
+            .collect(Collectors.toMap(one -> one, one -> OffsetSpec.latest()));
+    ListOffsetsOptions committed = new ListOffsetsOptions(IsolationLevel.READ_COMMITTED);
+    try (KafkaAdmin admin = KafkaAdmin.connect(kafkaAddress())) {
+      Awaitility.await()
+          .atMost(Duration.ofSeconds(30))
+          .until(
+              () -> {
+                var all = admin.client().listOffsets(ends).all().get();
+                var stable = admin.client().listOffsets(ends, committed).all().get();
+                return ends.keySet().stream()
+                    .allMatch(one -> stable.get(one).offset() >= all.get(one).offset());
+              });
+    }
+  }
+
+  /** Expires all snapshots of a table but the current one, and deletes the files of the others. */
+  public static void expireSnapshots(String table) throws Exception {
+    SPARK.catalog().refreshTable(table);
+    Spark3Util.loadIcebergTable(SPARK, table)
+        .expireSnapshots()
+        .expireOlderThan(Long.MAX_VALUE)
+        .commit();
   }
 
   /** Deletes a topic; returns when its name is free again. */

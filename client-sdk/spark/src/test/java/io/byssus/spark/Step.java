@@ -12,6 +12,8 @@ enum Step {
   COMMIT("appended batch"),
   /** The files of the hours are written, and no snapshot has them. */
   REWRITE("Committing dynamic partition overwrite with"),
+  /** The hourly table has the hours, and their ids are not listed as published. */
+  PUBLISH("hours written to"),
   /** All is done, and nothing was reported. */
   END("are open");
 

@@ -83,6 +83,7 @@ final class KafkaStream
       // Kafka may not know its topics for a moment; offsets of none would have all read again.
       return start;
     }
+    available = catalog.pastOpenTransactions(begin, available);
     Map<TopicPartition, Long> from =
         OffsetRanges.withAdded(begin, available.keySet(), catalog::earliest);
     if (limit instanceof ReadAllAvailable) {

@@ -119,6 +119,30 @@ final class TopicCatalog implements AutoCloseable {
     }
   }
 
+  /**
+   * Raises the ends that lie before the read position only because a transaction is open. That
+   * happens if a checkpoint written with {@code read_uncommitted} is used with {@code
+   * read_committed}; no record is lost.
+   */
+  Map<TopicPartition, Long> pastOpenTransactions(
+      Map<TopicPartition, Long> read, Map<TopicPartition, Long> ends) {
+    Set<TopicPartition> behind = endingBefore(read, ends);
+    if (behind.isEmpty() || isolation.isolationLevel() != IsolationLevel.READ_COMMITTED) {
+      return ends;
+    }
+    Map<TopicPartition, OffsetSpec> request =
+        behind.stream().collect(toMap(partition -> partition, partition -> OffsetSpec.latest()));
+    Map<TopicPartition, Long> raised = new HashMap<>(ends);
+    get(admin.listOffsets(request).all())
+        .forEach(
+            (partition, end) -> {
+              if (end.offset() >= read.get(partition)) {
+                raised.put(partition, read.get(partition));
+              }
+            });
+    return raised;
+  }
+
   static Set<TopicPartition> endingBefore(
       Map<TopicPartition, Long> read, Map<TopicPartition, Long> ends) {
     return ends.entrySet().stream()

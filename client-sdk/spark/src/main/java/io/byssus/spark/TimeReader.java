@@ -1,0 +1,80 @@
+package io.byssus.spark;
+
+import io.byssus.events.TimeFormat;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.regex.Pattern;
+import org.apache.spark.sql.Row;
+import org.apache.spark.sql.RowFactory;
+import org.apache.spark.sql.api.java.UDF1;
+import org.apache.spark.sql.catalyst.util.DateTimeUtils;
+import org.apache.spark.sql.types.DataTypes;
+import org.apache.spark.sql.types.StructType;
+import org.apache.spark.unsafe.types.UTF8String;
+import scala.Option;
+
+/** Reads an event's time as microseconds since 1970, or returns why it is unreadable. */
+final class TimeReader implements UDF1<String, Row> {
+  static final StructType RESULT =
+      new StructType().add("micros", DataTypes.LongType).add("reason", DataTypes.StringType);
+
+  private static final Pattern NUMBER = Pattern.compile("[-+]?[\\d.]+([eE][-+]?\\d+)?");
+
+  /** Spark's cast also accepts a bare year, and a time of day, which it puts on today's date. */
+  private static final Pattern DATED = Pattern.compile("\\d{4}-\\d{1,2}-\\d{1,2}");
+
+  /** The bounds are a factor of 1,000 apart, so a number is plausible in one unit only. */
+  private static final Instant MIN_NUMERIC = Instant.ofEpochSecond(100_000_000L);
+
+  private static final Instant MAX_NUMERIC = Instant.ofEpochSecond(100_000_000_000L);
+
+  private final String unit;
+  private final String zone;
+  private transient TimeFormat format;
+
+  /**
+   * @param unit of times that are numbers
+   * @param zone of times without an offset
+   */
+  TimeReader(String unit, String zone) {
+    this.unit = unit;
+    this.zone = DateTimeUtils.getZoneId(zone).getId();
+  }
+
+  @Override
+  public Row call(String text) {
+    try {
+      return text == null ? null : RowFactory.create(micros(text.strip()), null);
+    } catch (IllegalArgumentException e) {
+      return RowFactory.create(null, e.getMessage());
+    }
+  }
+
+  private long micros(String text) {
+    if (format == null) {
+      format = TimeFormat.of(unit, zone);
+    }
+    Instant time;
+    try {
+      time = format.toInstant(text);
+    } catch (IllegalArgumentException e) {
+      // Spark's own spellings, such as a date alone or a zone's name after the time.
+      if (DATED.matcher(text).lookingAt()) {
+        Option<Object> micros =
+            DateTimeUtils.stringToTimestamp(UTF8String.fromString(text), ZoneId.of(zone));
+        if (micros.isDefined()) {
+          Instant parsed = DateTimeUtils.microsToInstant((Long) micros.get());
+          return DateTimeUtils.instantToMicros(format.toInstant(parsed));
+        }
+      }
+      throw e;
+    }
+    if (NUMBER.matcher(text).matches()
+        && (time.isBefore(MIN_NUMERIC) || !time.isBefore(MAX_NUMERIC))) {
+      throw new IllegalArgumentException(
+          "the time %s in %s is %s, which is not between 1973 and 5138; check option timeUnit"
+              .formatted(text, unit, time));
+    }
+    return DateTimeUtils.instantToMicros(time);
+  }
+}
