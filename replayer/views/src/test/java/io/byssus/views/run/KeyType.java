@@ -75,7 +75,8 @@ record KeyType(String sql, String collation, List<String> literals) {
 
   private static final int VALUES = 7;
 
-  static KeyType random(RandomGenerator random, List<String> collations) {
+  static KeyType random(
+      RandomGenerator random, List<String> collations, List<String> charCollations) {
     return switch (random.nextInt(12)) {
       case 0, 1, 2 -> new KeyType("INT", "", List.of("1", "2", "3", "9", "10", "0", "-5"));
       case 3 -> new KeyType("BIGINT", "", List.of("1", "2", "-3", "10", "9007199254740993"));
@@ -88,10 +89,16 @@ record KeyType(String sql, String collation, List<String> literals) {
       case 7 -> bytes("VARBINARY(16)", "", "00", "01", "0100", "61", "41", "6120", "fbff");
       default -> {
         int first = random.nextInt(TEXTS.size() - VALUES + 1);
+        List<String> literals =
+            TEXTS.subList(first, first + VALUES).stream().map(KeyType::literal).toList();
+        if (random.nextInt(4) == 0) {
+          yield new KeyType(
+              "CHAR(8)", charCollations.get(random.nextInt(charCollations.size())), literals);
+        }
         yield new KeyType(
-            random.nextInt(4) == 0 ? "CHAR(8)" : "VARCHAR(20)",
+            "VARCHAR(20)",
             random.nextBoolean() ? "" : collations.get(random.nextInt(collations.size())),
-            TEXTS.subList(first, first + VALUES).stream().map(KeyType::literal).toList());
+            literals);
       }
     };
   }

@@ -22,6 +22,7 @@ final class RandomSchema {
   final String collation;
   private final RandomGenerator random;
   private final List<String> collations;
+  private final List<String> charCollations;
   private int serial;
 
   /** The first of the keys is the primary key. */
@@ -39,7 +40,8 @@ final class RandomSchema {
   record Relation(
       Table holder, List<String> by, Table target, List<String> references, boolean declared) {}
 
-  RandomSchema(RandomGenerator random, List<String> collations) {
+  RandomSchema(RandomGenerator random, List<String> collations, List<String> charCollations) {
+    this.charCollations = charCollations;
     this.random = random;
     this.collations = collations;
     this.collation = pick(collations);
@@ -68,7 +70,7 @@ final class RandomSchema {
     List<String> key = new ArrayList<>();
     for (int n = List.of(1, 1, 1, 1, 2, 2, 3).get(random.nextInt(7)); n > 0; n--) {
       key.add(prefix + n);
-      table.columns.put(prefix + n, KeyType.random(random, collations));
+      table.columns.put(prefix + n, KeyType.random(random, collations, charCollations));
     }
     table.keys.add(key);
   }

@@ -189,8 +189,7 @@ final class RandomView {
     String on =
         IntStream.range(0, relation.by().size())
             .mapToObj(i -> "h." + relation.by().get(i) + " = t." + relation.references().get(i))
-            // IF keeps the server from using an index: MariaDB's lookups in a CHAR column with a
-            // NO PAD collation miss rows for which its = is true.
+            // IF prevents index lookups, so that = alone decides.
             .collect(Collectors.joining(" AND ", "IF(", ", 1, 0)"));
     String joined = join.many ? "h." : "t.";
     List<String> order = new ArrayList<>(join.table().primaryKey());

@@ -1,5 +1,6 @@
 package io.byssus.views.run;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -61,17 +62,25 @@ final class ViewsEqualSqlTest {
 
   private void compare(Engine engine, TestServer server) throws SQLException {
     List<String> collations = COLLATIONS.stream().filter(server.collations()::contains).toList();
+    // MariaDB's indexes on CHAR columns with a NO PAD collation disagree with its =: lookups miss
+    // equal rows, and a unique key accepts them.
+    List<String> charCollations =
+        collations.stream()
+            .filter(name -> engine == Engine.MYSQL || !name.contains("0900"))
+            .toList();
     RandomRuns.of("ViewsEqualSqlTest on " + engine, 5, Duration.ofSeconds(3), 500)
-        .run(seed -> run(server, collations, seed));
+        .run(seed -> run(server, collations, charCollations, seed));
     System.out.printf(
         "%s: %d statements, %d row changes, %d documents compared%n",
         engine, statements, changes, documents);
     assertTrue(documents > 0);
   }
 
-  private void run(TestServer server, List<String> collations, Seed seed) throws SQLException {
+  private void run(
+      TestServer server, List<String> collations, List<String> charCollations, Seed seed)
+      throws SQLException {
     RandomGenerator random = seed.random();
-    var schema = new RandomSchema(random, collations);
+    var schema = new RandomSchema(random, collations, charCollations);
     var view = new RandomView(schema, random);
     List<Relation> ledgers =
         random.nextInt(40) == 0 ? List.of(schema.addLedger(view.root)) : List.of();
@@ -109,7 +118,8 @@ final class ViewsEqualSqlTest {
           }
         }
         logs.forEach(log -> log.deliverAll(local));
-        requireEqual(view.documents(server), local.documents(), about);
+        requireEqual(
+            assertDoesNotThrow(() -> view.documents(server), about), local.documents(), about);
       }
       changes += logs.stream().mapToLong(TableLog::size).sum();
     }
