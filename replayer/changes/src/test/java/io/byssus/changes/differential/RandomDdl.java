@@ -149,6 +149,10 @@ final class RandomDdl {
       return;
     }
     Table table = choose.of(tables);
+    if (table.key().isEmpty() && choose.oneIn(2)) {
+      alter(table, key(table));
+      return;
+    }
     switch (choose.between(0, 21)) {
       case 20, 21 -> createChild(table, choose.oneIn(4) ? other : database);
       case 0 -> createTable(database);

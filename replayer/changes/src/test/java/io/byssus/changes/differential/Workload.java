@@ -50,7 +50,9 @@ final class Workload implements AutoCloseable {
     ddl.createDatabase(database);
     session.require("USE " + database);
     ddl.createTable(database);
-    ddl.createTable(database);
+    if (choose.oneIn(3)) {
+      ddl.createTable(database);
+    }
   }
 
   void changeRows() throws SQLException {
@@ -74,6 +76,10 @@ final class Workload implements AutoCloseable {
   }
 
   void changeSchema() throws SQLException {
+    if (session.tables(database).size() < 2) {
+      // The binlog has its statement as written, whereas a first snapshot reads the catalog.
+      ddl.createTable(database);
+    }
     for (int i = choose.between(1, 2); i > 0; i--) {
       if (choose.oneIn(4)) {
         ddl.change(uncaptured, database);
