@@ -61,18 +61,30 @@ final class FileStamps {
     probe.registerEventListener(
         event -> {
           if (event.getHeader().getEventType() == EventType.FORMAT_DESCRIPTION) {
-            stamp.set(of(event));
+            stamp.compareAndSet(null, of(event));
+            // On an interrupted thread the library stays connected and reads the later files.
+            boolean interrupted = Thread.interrupted();
             try {
               probe.disconnect();
             } catch (IOException e) {
               throw new UncheckedIOException(e);
+            } finally {
+              if (interrupted) {
+                Thread.currentThread().interrupt();
+              }
             }
           }
         });
+    // The library would swallow a pending interrupt.
+    boolean pending = Thread.interrupted();
     try {
       probe.connect();
     } catch (IOException e) {
       throw new SQLException("cannot read binlog file " + file + ": " + e.getMessage(), e);
+    } finally {
+      if (pending) {
+        Thread.currentThread().interrupt();
+      }
     }
     if (stamp.get() == null) {
       throw new SQLException("cannot read binlog file " + file + ": the server sent no event");
