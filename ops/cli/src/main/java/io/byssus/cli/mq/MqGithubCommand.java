@@ -119,6 +119,17 @@ final class MqGithubCommand implements Callable<Integer> {
     read("--token-file", token);
     ProcessLifecycle lifecycle = new ProcessLifecycle(new Readiness());
     lifecycle.stopOnSignals();
+    try {
+      start(lifecycle);
+      lifecycle.awaitStopped();
+      return ExitCodes.OK;
+    } finally {
+      // If the shutdown hook had to stop it, a failed start would exit with code 0.
+      lifecycle.stop();
+    }
+  }
+
+  private void start(ProcessLifecycle lifecycle) throws IOException {
     ByssusClient client = lifecycle.closeAtStop("client", connection.open());
     client.mergeQueue(queue).status();
     PullRequestBridge bridge =
@@ -137,8 +148,6 @@ final class MqGithubCommand implements Callable<Integer> {
     lifecycle.closeAtStop("bridge", bridge);
     int port = bridge.start(listen);
     streams.out().println("takes webhooks of " + repository + " on " + listen.withPort(port));
-    lifecycle.awaitStopped();
-    return ExitCodes.OK;
   }
 
   private String read(String option, Path file) throws IOException {

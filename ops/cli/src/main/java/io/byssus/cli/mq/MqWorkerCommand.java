@@ -111,6 +111,18 @@ final class MqWorkerCommand implements Callable<Integer> {
     CheckIsolation isolation = isolation();
     ProcessLifecycle lifecycle = new ProcessLifecycle(new Readiness());
     lifecycle.stopOnSignals();
+    try {
+      start(lifecycle, isolation);
+      lifecycle.awaitStopped();
+      return ExitCodes.OK;
+    } finally {
+      // If the shutdown hook had to stop it, a failed start would exit with code 0.
+      lifecycle.stop();
+    }
+  }
+
+  private void start(ProcessLifecycle lifecycle, CheckIsolation isolation)
+      throws IOException, GitException, InterruptedException {
     if (exitWithStdin) {
       ExitWithStdin.watch(lifecycle);
     }
@@ -133,8 +145,6 @@ final class MqWorkerCommand implements Callable<Integer> {
     client.mergeQueue(queue).status();
     worker.start();
     streams.out().println(called + " works for " + queue);
-    lifecycle.awaitStopped();
-    return ExitCodes.OK;
   }
 
   private CheckIsolation isolation() {
