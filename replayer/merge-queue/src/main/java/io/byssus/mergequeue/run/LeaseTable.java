@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Who works on which action. No part of the queue's state: after a fail-over the table is empty,
@@ -21,6 +22,7 @@ final class LeaseTable {
 
   private static final long LEASE_NANOS = LEASE.toNanos();
   private static final long REST_NANOS = Duration.ofSeconds(3).toNanos();
+  private static final long MAX_BACKOFF_SECONDS = 120;
 
   private Map<String, Lease> leases = new LinkedHashMap<>();
   private boolean begun;
@@ -57,18 +59,34 @@ final class LeaseTable {
         : key + "#" + action.getLine(0).getCommit() + "#" + last.getCommit();
   }
 
-  /** Takes note of what is to be done now. */
-  synchronized void follow(List<Action> actions, long now) {
+  /**
+   * Takes note of what is to be done now.
+   *
+   * @param tipFailures how often in a row the branch itself has failed its checks
+   */
+  synchronized void follow(List<Action> actions, int tipFailures, long now) {
     Map<String, Lease> next = new LinkedHashMap<>();
     for (Action action : actions) {
       Lease known = leases.get(key(action));
       // What is there at first may be worked on already: its worker will report it.
-      next.put(
-          key(action), known == null ? new Lease(action, begun ? now : now + LEASE_NANOS) : known);
+      long rest = Math.max(begun ? 0 : LEASE_NANOS, backoffNanos(action, tipFailures));
+      next.put(key(action), known == null ? new Lease(action, now + rest) : known);
     }
     leases = next;
     lookedAt = begun ? lookedAt : now;
     begun = true;
+  }
+
+  /**
+   * A broken branch is checked until it passes. Each run adds an event to the history and can start
+   * a CI job, so the pause between runs doubles from one second.
+   */
+  private static long backoffNanos(Action action, int tipFailures) {
+    boolean checksTip = action.getAttempt() > 0 && action.getLineCount() == 1;
+    return checksTip && tipFailures > 1
+        ? TimeUnit.SECONDS.toNanos(
+            Math.min(MAX_BACKOFF_SECONDS, 1L << Math.min(tipFailures - 2, 30)))
+        : 0;
   }
 
   /** Gives the most urgent action that nobody works on to a worker. */

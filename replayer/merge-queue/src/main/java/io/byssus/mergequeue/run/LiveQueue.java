@@ -75,7 +75,7 @@ public final class LiveQueue implements AutoCloseable {
   /** Takes the state after another event. */
   final void publish(QueueView newest) {
     view = newest;
-    leases.follow(newest.actions(), System.nanoTime());
+    leases.follow(newest.actions(), newest.tipFailures(), System.nanoTime());
     changed();
   }
 

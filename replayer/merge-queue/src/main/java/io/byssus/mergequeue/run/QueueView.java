@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import io.byssus.mergequeue.state.MergeQueueState;
 import io.byssus.mergequeue.state.QueueStateMachine;
 import io.byssus.proto.mergequeue.v1.Action;
+import io.byssus.proto.mergequeue.v1.Candidate;
 import io.byssus.proto.mergequeue.v1.Change;
 import java.util.List;
 
@@ -39,6 +40,12 @@ final class QueueView {
 
   List<Action> actions() {
     return actions.get();
+  }
+
+  /** How often the branch itself has failed its checks since it last passed them. */
+  int tipFailures() {
+    Candidate tip = state().candidates().get(state().queue().getTip().getName());
+    return tip == null ? 0 : tip.getFailed();
   }
 
   List<Change> order() {

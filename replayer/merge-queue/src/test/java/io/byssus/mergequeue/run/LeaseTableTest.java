@@ -30,8 +30,8 @@ final class LeaseTableTest {
   }
 
   private void begin() {
-    table.follow(List.of(), now);
-    table.follow(List.of(PUSH, CHECK), now);
+    table.follow(List.of(), 0, now);
+    table.follow(List.of(PUSH, CHECK), 0, now);
   }
 
   @Test
@@ -62,8 +62,8 @@ final class LeaseTableTest {
   void aPushFromAnotherCommitOnIsAnotherPush() {
     Action longer = PUSH.toBuilder().addLine(0, Step.newBuilder().setCommit("1")).build();
     Action shorter = PUSH.toBuilder().addLine(0, Step.newBuilder().setCommit("2")).build();
-    table.follow(List.of(longer), now);
-    table.follow(List.of(shorter), now);
+    table.follow(List.of(longer), 0, now);
+    table.follow(List.of(shorter), 0, now);
     assertEquals(Optional.of(shorter), table.lease("w1", false, now));
   }
 
@@ -78,7 +78,7 @@ final class LeaseTableTest {
 
   @Test
   void afterAFailOverWorkersTakeTheirLeasesAlong() {
-    table.follow(List.of(CHECK), now);
+    table.follow(List.of(CHECK), 0, now);
     assertEquals(Optional.empty(), table.lease("w2", true, now));
     assertTrue(table.renew("w1", CHECK, now));
     pass(5);
@@ -101,7 +101,7 @@ final class LeaseTableTest {
   void whatIsWantedNoMoreIsStopped() {
     begin();
     table.lease("w1", true, now);
-    table.follow(List.of(PUSH), now);
+    table.follow(List.of(PUSH), 0, now);
     assertFalse(table.renew("w1", CHECK, now));
   }
 }
