@@ -99,6 +99,9 @@ final class CandidateCheck {
     }
     report.setTree(repository.copy().git().get("rev-parse", commit + "^{tree}"));
     askOutside();
+    if (outside.size() < repository.settings().getChecksCount()) {
+      repository.copy().fetchTags();
+    }
     for (CheckSettings check : repository.settings().getChecksList()) {
       boolean due = !isStopped() && report.getVerdict() == Verdict.PASSED;
       if (due && !check.getCommand().isEmpty() && !wasKept(check)) {

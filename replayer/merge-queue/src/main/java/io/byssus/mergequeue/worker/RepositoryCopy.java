@@ -157,6 +157,14 @@ final class RepositoryCopy {
     return fetch(wanted);
   }
 
+  /** Mirrors the repository's tags, from which many builds derive their version. */
+  void fetchTags() throws GitException, InterruptedException {
+    Result fetched = fetch(List.of("+refs/tags/*:refs/tags/*"));
+    if (!fetched.succeeded()) {
+      throw Git.failure("fetch", fetched);
+    }
+  }
+
   /** One at a time: two would lock each other out of the same refs. */
   private synchronized Result fetch(List<String> wanted) throws GitException, InterruptedException {
     List<String> command =

@@ -65,6 +65,7 @@ final class CheckIsolationTest {
   /** Runs a check that must pass on the branch, and returns its output. */
   private String check(String command, CheckIsolation isolation) throws Exception {
     worker.copy().fetch(main);
+    worker.copy().fetchTags();
     CheckRepository.requireUsablePrefix(folder, isolation);
     Path directory = WorkerFolder.worktree(folder);
     try (var clone = new CheckRepository(directory, isolation)) {
@@ -148,6 +149,24 @@ final class CheckIsolationTest {
     assertEquals(main, worker.copy().head());
     String state = "git for-each-ref --format='%(refname)'; git config byssus.test; git fsck; ls";
     assertEquals("refs/remotes/origin/main\na.txt", check(state, CheckIsolation.NONE));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "env"})
+  void aCheckSeesTagsThatWereAddedMovedAndDeleted(String prefix) throws Exception {
+    var isolation = new CheckIsolation(prefix, List.of());
+    shared.git.get("config", "user.name", "Ada");
+    shared.git.get("config", "user.email", "ada@example.com");
+    shared.git.get("tag", "-a", "-m", "Release", "v1.0", main);
+    shared.git.get("tag", "rc", shared.commit("side", main, "Side", "s.txt=s"));
+    main = shared.commit("main", main, "Next", "b.txt=b");
+    String command = "git describe; git tag";
+    assertEquals(shared.git.get("describe", main) + "\nrc\nv1.0", check(command, isolation));
+
+    shared.git.get("tag", "-f", "-a", "-m", "Release", "v1.0", main);
+    shared.git.get("tag", "-d", "rc");
+    shared.git.get("tag", "rc/2", main);
+    assertEquals("v1.0\nrc/2\nv1.0", check(command, isolation));
   }
 
   @Test
