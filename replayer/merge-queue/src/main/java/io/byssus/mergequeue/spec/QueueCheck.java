@@ -15,8 +15,12 @@ import java.util.regex.Pattern;
  * @param paths what it reads of the repository; empty: everything
  */
 public record QueueCheck(String name, String command, Duration timeout, List<String> paths) {
+  /**
+   * Admits the names of CI jobs, such as {@code test (3.11, ubuntu-latest)}. An eviction's reason
+   * puts the name in single quotes, and keys that start with {@code #} are reserved.
+   */
   private static final Pattern NAME =
-      Pattern.compile("[A-Za-z0-9](?:[A-Za-z0-9 ._/-]{0,98}[A-Za-z0-9])?");
+      Pattern.compile("(?![# ])(?!.* $)[^\\x00-\\x1f\\x7f-\\x9f']{1,100}");
 
   /** Neither beyond the repository, nor a pattern: git looks them up in trees. */
   private static final Pattern PATH =
@@ -31,7 +35,10 @@ public record QueueCheck(String name, String command, Duration timeout, List<Str
 
   static QueueCheck read(Section r) {
     return new QueueCheck(
-        r.matching("name", NAME, "a name of up to 100 letters, digits, spaces and ._/-")
+        r.matching(
+                "name",
+                NAME,
+                "a name of up to 100 characters, without ', a leading # or outer spaces")
             .about("its name, unique within the queue")
             .required(),
         r.string("command")

@@ -58,6 +58,21 @@ final class MergeQueueSpecTest {
     assertDoesNotThrow(() -> read(with("git@git.example.com:acme/shop.git", repository)));
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"test (3.11, ubuntu-latest)", "ci/circleci: build", "C++ / g++", "[lint]", "测试"})
+  void aCheckCanHaveTheNameOfACiJob(String name) {
+    String yaml = with("name: ci", "name: \"" + name + "\"");
+    assertEquals(
+        name, ((MergeQueueSpec) Definitions.read(yaml).get(0).spec()).checks().get(1).name());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"#1.1 ci", "it's", " ci", "ci ", "a\\nb"})
+  void ambiguousCheckNamesAreRefused(String name) {
+    assertThrows(ConfigException.class, () -> read(with("name: ci", "name: \"" + name + "\"")));
+  }
+
   private static String with(String before, String after) {
     return QUEUE.replace(before, after);
   }
