@@ -130,6 +130,13 @@ final class MqEnqueueCommand implements Callable<Integer> {
                   source(commit, status, here)));
       if (change.state() == ChangeState.WAITING) {
         replaceEarlierVersions(target, change, ancestors);
+        boolean mayStandOnAnother =
+            needs == null
+                && change.needs() == 0
+                && status.waiting().stream().anyMatch(other -> !other.commit().equals(commit.id()));
+        if (mayStandOnAnother && !commit.hasHistory(here)) {
+          warnOfUnknownStack(change);
+        }
       }
       if (wait != null && change.state() == ChangeState.WAITING) {
         streams.err().println("#" + change.number() + " waits in " + queue);
@@ -140,6 +147,16 @@ final class MqEnqueueCommand implements Callable<Integer> {
       }
       return print(change, wait != null);
     }
+  }
+
+  private void warnOfUnknownStack(QueuedChange change) {
+    streams
+        .err()
+        .printf(
+            "warning: this folder is a shallow clone or lacks the commit. If #%d stands on a"
+                + " waiting change, it lands that change's commits even if that one is cancelled."
+                + " In that case cancel it, and enqueue it with --needs or from a full clone%n",
+            change.number());
   }
 
   private static String defaultTitle(

@@ -8,7 +8,9 @@ import io.byssus.mergequeue.state.ChangeFields;
 import io.byssus.mergequeue.worker.CheckMemory;
 import io.byssus.proto.mergequeue.v1.CheckSettings;
 import io.byssus.proto.mergequeue.v1.GetQueueRequest;
+import io.byssus.proto.mergequeue.v1.GetQueueResponse;
 import io.byssus.proto.mergequeue.v1.MergeQueueServiceGrpc;
+import io.byssus.proto.mergequeue.v1.WaitingChange;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -73,26 +75,40 @@ final class MqReportCommand implements Callable<Integer> {
   public Integer call() {
     if (!ChangeFields.isCommit(commit)) {
       throw new ParameterException(
-          spec.commandLine(), "COMMIT must be a full id: 40 or 64 of 0-9 and a-f");
+          spec.commandLine(), "the commit must be a full id: 40 or 64 of 0-9 and a-f");
     }
     try (ByssusClient client = connection.openToWrite()) {
-      requireCheck(client);
+      GetQueueResponse state =
+          client
+              .mergeQueue(queue)
+              .call(
+                  MergeQueueServiceGrpc.getGetQueueMethod(),
+                  GetQueueRequest.newBuilder().setQueue(queue).build());
+      requireCheck(state);
+      warnIfNoCandidate(state);
       new CheckMemory(client, queue)
           .report(commit, check, new CheckMemory.Outside(result == Result.passed, reporter));
     }
     return ExitCodes.OK;
   }
 
-  private void requireCheck(ByssusClient client) {
+  /** No error: a CI system may report on every commit that it builds. */
+  private void warnIfNoCandidate(GetQueueResponse state) {
+    for (WaitingChange waiting : state.getWaitingList()) {
+      if (waiting.getChange().getCommit().equals(commit)) {
+        streams
+            .err()
+            .printf(
+                "warning: this result does not count for #%d, whose own commit this is. Check and"
+                    + " report its candidate: git ls-remote origin 'refs/heads/byssus/%s/*'%n",
+                waiting.getChange().getNumber(), queue);
+      }
+    }
+  }
+
+  private void requireCheck(GetQueueResponse state) {
     List<String> outside =
-        client
-            .mergeQueue(queue)
-            .call(
-                MergeQueueServiceGrpc.getGetQueueMethod(),
-                GetQueueRequest.newBuilder().setQueue(queue).build())
-            .getSettings()
-            .getChecksList()
-            .stream()
+        state.getSettings().getChecksList().stream()
             .filter(each -> each.getCommand().isEmpty())
             .map(CheckSettings::getName)
             .toList();

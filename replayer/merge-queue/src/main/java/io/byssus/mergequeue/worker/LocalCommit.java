@@ -43,6 +43,13 @@ public record LocalCommit(String id, String subject, String author) {
     return new Git(folder).run("rev-list", "--topo-order", "--max-count=10000", id + "^@").lines();
   }
 
+  /** Whether the folder has all of its ancestors, which a shallow clone may lack. */
+  public boolean hasHistory(Path folder) throws GitException, InterruptedException {
+    Git git = new Git(folder);
+    return git.run("cat-file", "-e", id).succeeded()
+        && git.get("rev-parse", "--is-shallow-repository").equals("false");
+  }
+
   /**
    * Returns the subject of the first commit of the change that this commit ends. The last commit is
    * often a fix or a merge. Returns this commit's subject if the clone lacks the queue's branch.
