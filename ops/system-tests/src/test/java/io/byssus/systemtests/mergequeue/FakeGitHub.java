@@ -15,13 +15,16 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
@@ -48,6 +51,9 @@ final class FakeGitHub implements AutoCloseable {
 
   /** The status with which requests for a path fail. */
   final Map<String, Integer> refusals = new ConcurrentHashMap<>();
+
+  /** Conditional requests that do not count against the rate limit. */
+  final AtomicInteger unchanged = new AtomicInteger();
 
   volatile String token = "a-token";
 
@@ -159,12 +165,20 @@ final class FakeGitHub implements AutoCloseable {
     }
   }
 
-  private static void fail(HttpExchange exchange, int status, String message) throws IOException {
+  private void fail(HttpExchange exchange, int status, String message) throws IOException {
     respond(exchange, status, Map.of("message", message));
   }
 
-  private static void respond(HttpExchange exchange, int status, Object body) throws IOException {
+  private void respond(HttpExchange exchange, int status, Object body) throws IOException {
     byte[] bytes = JSON.writeValueAsBytes(body);
+    String link = exchange.getResponseHeaders().getFirst("Link");
+    String etag = "\"" + Objects.hash(Arrays.hashCode(bytes), link) + "\"";
+    exchange.getResponseHeaders().set("ETag", etag);
+    if (status == 200 && etag.equals(exchange.getRequestHeaders().getFirst("If-None-Match"))) {
+      unchanged.incrementAndGet();
+      exchange.sendResponseHeaders(304, -1);
+      return;
+    }
     // Without this, the separate packets of header and body wait for a delayed acknowledgement.
     exchange.getResponseHeaders().set("Connection", "close");
     exchange.sendResponseHeaders(status, bytes.length);

@@ -112,6 +112,7 @@ final class GitHubBridgeTest {
   }
 
   @Test
+  @Tag("faults")
   void labelsAddedWhileTheBridgeWasDownAreFound() throws Exception {
     MergeQueueProject project = project("missed", Kind.PLAIN, Kind.PLAIN, Kind.PLAIN);
     List<String> heads = project.proposals().stream().map(Proposal::commit).toList();
@@ -206,6 +207,7 @@ final class GitHubBridgeTest {
       bridged.start(POLLING);
       bridged.deliver(repository.propose(1, commit(1)));
       bridged.awaitWaiting(1);
+      BridgedQueue.await().until(() -> bridged.github.unchanged.get() > 3);
       bridged.github.limit(2);
       bridged.awaitLog("rate limit is reached");
       bridged.deliver(repository.propose(2, commit(2)));
@@ -221,6 +223,19 @@ final class GitHubBridgeTest {
       bridged.awaitWrite("/issues/1/comments", "was closed");
       bridged.deliver(repository.propose(3, commit(3)));
       bridged.awaitWrite("/statuses/" + commit(3), "pending");
+    }
+  }
+
+  @Test
+  void aWithdrawalDoesNotNeedTheStore() throws Exception {
+    try (BridgedQueue bridged = idleQueue("no-store")) {
+      FakeRepository repository = bridged.repository;
+      bridged.start(WEBHOOKS);
+      bridged.deliver(repository.propose(1, commit(1)));
+      bridged.awaitWaiting(1);
+      client.admin().deleteNamespace("no-store-checks");
+      bridged.deliver(repository.propose(2, commit(2)), repository.unlabel(1));
+      BridgedQueue.await().until(() -> !bridged.waiting().containsKey(1));
     }
   }
 

@@ -1,5 +1,7 @@
 package io.byssus.mergequeue.github;
 
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.Consistency;
 import io.byssus.client.Key;
@@ -20,6 +22,10 @@ final class BridgeStore {
   private static final WriteOptions PERMANENT = WriteOptions.defaults().withoutExpiry();
 
   private final Namespace namespace;
+
+  /** In memory only, because a withdrawal must not wait for the store. */
+  private final Cache<Long, String> withdrawalReasons =
+      CacheBuilder.newBuilder().maximumSize(10_000).build();
 
   BridgeStore(ByssusClient client, String queue) {
     this.namespace = client.namespace(CheckMemory.namespace(queue));
@@ -53,13 +59,13 @@ final class BridgeStore {
     namespace.put(changeKey(change, change.state().name()), text, PERMANENT);
   }
 
-  /** Why the bridge cancelled a change; empty if it did not. */
+  /** Why this process cancelled a change; empty if it did not. */
   Optional<String> withdrawalReason(QueuedChange change) {
-    return get(changeKey(change, "reason"));
+    return Optional.ofNullable(withdrawalReasons.getIfPresent(change.number()));
   }
 
   void setWithdrawalReason(QueuedChange change, String reason) {
-    namespace.put(changeKey(change, "reason"), reason);
+    withdrawalReasons.put(change.number(), reason);
   }
 
   /** The id of the latest check run that was reported for a commit and a check, or 0. */

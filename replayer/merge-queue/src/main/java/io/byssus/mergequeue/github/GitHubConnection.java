@@ -2,6 +2,8 @@ package io.byssus.mergequeue.github;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
 import io.byssus.mergequeue.github.GitHubException.Kind;
 import io.byssus.runtime.Await;
 import java.io.IOException;
@@ -30,6 +32,8 @@ import java.util.regex.Pattern;
  */
 final class GitHubConnection {
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
+  private static final int MAX_CACHED_CHARACTERS = 32 << 20;
+  private static final int PAGE_SIZE = 100;
   private static final int MAX_PAGES = 500;
   private static final int MAX_REDIRECTS = 5;
   private static final Set<Integer> REDIRECTS = Set.of(301, 302, 307, 308);
@@ -38,6 +42,15 @@ final class GitHubConnection {
 
   private final HttpClient http = HttpClient.newBuilder().connectTimeout(TIMEOUT).build();
   private final ReentrantLock lock = new ReentrantLock(true);
+
+  /** Responses with an ETag. GitHub does not count a request that it answers with 304. */
+  private final Cache<URI, HttpResponse<String>> cache =
+      CacheBuilder.newBuilder()
+          .concurrencyLevel(1)
+          .maximumWeight(MAX_CACHED_CHARACTERS)
+          .<URI, HttpResponse<String>>weigher((uri, response) -> 4_096 + response.body().length())
+          .build();
+
   private final URI api;
   private final Path tokenFile;
   private final RateLimits limits;
@@ -69,7 +82,9 @@ final class GitHubConnection {
    */
   List<JsonNode> list(String path, String pointer) throws GitHubException, InterruptedException {
     List<JsonNode> items = new ArrayList<>();
-    URI next = URI.create(repositoryUrl + path + (path.contains("?") ? "&" : "?") + "per_page=100");
+    URI next =
+        URI.create(
+            repositoryUrl + path + (path.contains("?") ? "&" : "?") + "per_page=" + PAGE_SIZE);
     for (int pages = 0; pages < MAX_PAGES; pages++) {
       HttpResponse<String> response = follow("GET", next, "");
       JsonNode page = parse(response).at(pointer);
@@ -130,13 +145,17 @@ final class GitHubConnection {
       if (!pause.isZero()) {
         throw rateLimited(pause);
       }
-      HttpRequest request = request(method, uri, body);
+      HttpRequest.Builder request = request(method, uri, body);
+      HttpResponse<String> cached = write ? null : cache.getIfPresent(uri);
+      if (cached != null) {
+        request.header("If-None-Match", cached.headers().firstValue("ETag").orElseThrow());
+      }
       HttpResponse<String> response;
       try {
         if (write) {
           Await.pause(limits.untilNextWrite());
         }
-        response = http.send(request, BodyHandlers.ofString());
+        response = http.send(request.build(), BodyHandlers.ofString());
       } finally {
         if (write) {
           limits.recordWrite();
@@ -151,7 +170,10 @@ final class GitHubConnection {
       if (refused) {
         throw rateLimited(pause);
       }
-      return response;
+      if (!write && response.statusCode() == 200 && isCacheable(response)) {
+        cache.put(uri, response);
+      }
+      return cached != null && response.statusCode() == 304 ? cached : response;
     } catch (IOException e) {
       throw new GitHubException("GitHub cannot be reached at " + api, e);
     } finally {
@@ -159,15 +181,21 @@ final class GitHubConnection {
     }
   }
 
-  private HttpRequest request(String method, URI uri, String body) throws GitHubException {
+  /** A full last page is not, because its ETag stays the same when a further page appears. */
+  private static boolean isCacheable(HttpResponse<String> response) throws GitHubException {
+    JsonNode body = parse(response);
+    return response.headers().firstValue("ETag").isPresent()
+        && !(body.isArray() && body.size() >= PAGE_SIZE);
+  }
+
+  private HttpRequest.Builder request(String method, URI uri, String body) throws GitHubException {
     return HttpRequest.newBuilder(uri)
         .timeout(TIMEOUT)
         .header("Accept", "application/vnd.github+json")
         .header("Authorization", "Bearer " + token())
         .header("Content-Type", "application/json")
         .header("User-Agent", "byssus")
-        .method(method, HttpRequest.BodyPublishers.ofString(body))
-        .build();
+        .method(method, HttpRequest.BodyPublishers.ofString(body));
   }
 
   /** Reads the file for every request, because the token of a GitHub App lasts one hour. */

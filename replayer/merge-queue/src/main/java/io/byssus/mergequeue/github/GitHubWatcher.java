@@ -149,6 +149,7 @@ final class GitHubWatcher implements AutoCloseable {
       if (request.hasLabel(settings.label())) {
         updates.put(request.number(), request.updated());
         if (!request.updated().equals(lastUpdates.get(request.number()))) {
+          retries.reset(request.number());
           pendingRequests.putIfAbsent(request.number(), Optional.empty());
         }
       }
@@ -158,7 +159,11 @@ final class GitHubWatcher implements AutoCloseable {
       settings
           .pullRequestOf(change)
           .filter(number -> full || !updates.containsKey(number))
-          .ifPresent(number -> pendingRequests.putIfAbsent(number, Optional.empty()));
+          .ifPresent(
+              number -> {
+                retries.reset(number);
+                pendingRequests.putIfAbsent(number, Optional.empty());
+              });
     }
     lastUpdates = updates;
   }

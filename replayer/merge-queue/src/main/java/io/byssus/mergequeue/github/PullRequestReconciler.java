@@ -108,8 +108,7 @@ final class PullRequestReconciler {
     boolean waiting =
         changes(status.waiting(), request.number()).stream()
             .anyMatch(change -> change.commit().equals(request.commit()));
-    boolean used = store.isUsed(label);
-    if (used && !waiting) {
+    if (!waiting && store.isUsed(label)) {
       return;
     }
     if (settings.trustedLabellers().stream().noneMatch(label.actor()::equalsIgnoreCase)
@@ -117,12 +116,12 @@ final class PullRequestReconciler {
       String reason =
           "the label was added by " + label.actor() + ", who does not have write permission";
       withdraw(status, request, Optional.of(reason));
-      if (!used) {
+      if (!store.isUsed(label)) {
         refuse(request, label, reason + ". Ask someone with write permission to add it");
       }
     } else if (!waiting) {
       admit(status, request, label, previous);
-    } else if (!used) {
+    } else if (!store.isUsed(label)) {
       store.markUsed(label);
     }
   }

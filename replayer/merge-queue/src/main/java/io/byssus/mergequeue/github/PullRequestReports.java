@@ -170,7 +170,7 @@ final class PullRequestReports implements AutoCloseable {
     return finished.computeIfAbsent(Report.of(change), report -> new HashSet<>());
   }
 
-  private static String comment(QueuedChange change, String reason) {
+  private String comment(QueuedChange change, String reason) {
     if (change.state() == ChangeState.LANDED) {
       return "Landed as " + change.landedAs() + ".";
     }
@@ -181,14 +181,18 @@ final class PullRequestReports implements AutoCloseable {
     %s
     ```
 
-    To try again, remove the label and add it again.\
+    %sTo try again, remove the label and add it again.\
     """
         .formatted(
             change.number(),
             change.state() == ChangeState.DROPPED
                 ? "had landed, but is no longer on the branch"
                 : "did not land",
-            reason.replace("```", "'''"));
+            reason.replace("```", "'''"),
+            change.state() == ChangeState.EVICTED
+                ? "`byssus mq log %s %d` prints the output of its checks. "
+                    .formatted(queue.name(), change.number())
+                : "");
   }
 
   @Override

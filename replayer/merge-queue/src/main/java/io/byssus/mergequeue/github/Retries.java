@@ -1,5 +1,6 @@
 package io.byssus.mergequeue.github;
 
+import io.byssus.client.ByssusClientException;
 import io.byssus.clustermap.Backoff;
 import io.byssus.mergequeue.github.GitHubException.Kind;
 import java.time.Duration;
@@ -38,9 +39,9 @@ final class Retries<K> {
       task.run();
       failing.remove(key);
       return true;
-    } catch (GitHubException e) {
+    } catch (GitHubException | ByssusClientException e) {
       // The connection logs a rate limit once, and holds back all requests until it ends.
-      if (e.kind() != Kind.RATE_LIMITED) {
+      if (!(e instanceof GitHubException failure && failure.kind() == Kind.RATE_LIMITED)) {
         log.accept(e.getMessage());
         Backoff backoff = retry == null ? new Backoff(firstDelay, MAX_DELAY) : retry.backoff();
         failing.put(key, new Retry(backoff, System.nanoTime() + backoff.nextNanos()));

@@ -53,9 +53,9 @@ final class LeaseTable {
     Step last = Lines.last(action.getLineList());
     String key = last.getName() + "#" + action.getAttempt() + "#" + action.getVersion();
     // From another commit on, or of a candidate that was made anew, it is another push, but the
-    // same check.
+    // same check. A candidate's check does not become the tip's: its report would be ignored.
     return action.getAttempt() > 0
-        ? key
+        ? key + (action.getLineCount() == 1 ? "#tip" : "")
         : key + "#" + action.getLine(0).getCommit() + "#" + last.getCommit();
   }
 

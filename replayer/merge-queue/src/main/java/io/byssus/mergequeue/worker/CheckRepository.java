@@ -84,6 +84,10 @@ final class CheckRepository implements AutoCloseable {
       return Optional.of("git checkout failed: " + checkout.message());
     }
     if (!checkout.succeeded()) {
+      // If the tip can be checked out, the commit is at fault, as with a missing LFS object.
+      if (git.run("checkout", "--quiet", "--force", "--detach", base).succeeded()) {
+        return Optional.of("git checkout failed: " + checkout.message());
+      }
       throw Git.failure("checkout", checkout);
     }
     if (Files.exists(folder.resolve(".gitmodules"))) {

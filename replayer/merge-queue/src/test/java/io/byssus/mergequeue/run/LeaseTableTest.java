@@ -35,6 +35,17 @@ final class LeaseTableTest {
   }
 
   @Test
+  void aCandidateThatBecomesTheTipIsCheckedAsTheTip() {
+    Action candidate = CHECK.toBuilder().addLine(0, Step.newBuilder().setName("old tip")).build();
+    table.follow(List.of(), 0, now);
+    table.follow(List.of(candidate), 0, now);
+    assertEquals(Optional.of(candidate), table.lease("w1", true, now));
+    table.follow(List.of(CHECK), 0, now);
+    assertFalse(table.renew("w1", candidate, now));
+    assertEquals(Optional.of(CHECK), table.lease("w2", true, now));
+  }
+
+  @Test
   void eachActionIsGivenToOneWorker() {
     begin();
     assertEquals(Optional.of(CHECK), table.lease("w1", true, now));

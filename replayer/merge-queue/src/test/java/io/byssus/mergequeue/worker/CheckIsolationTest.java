@@ -186,6 +186,7 @@ final class CheckIsolationTest {
     assertTrue(unusable(shared.commit("a", main, "A", ".Git/config=x")).contains("invalid path"));
     assertTrue(
         unusable(shared.commit("b", main, "B", "n".repeat(300) + "=x")).contains("too long"));
+    assertTrue(unusable(shared.commit("c", main, "C", "to-nothing=link ")).contains("symlink"));
   }
 
   private String unusable(String commit) throws Exception {

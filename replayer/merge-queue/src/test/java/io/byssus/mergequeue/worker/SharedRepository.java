@@ -50,7 +50,9 @@ final class SharedRepository {
         stream.append(parts[1].replace("commit", "M 160000") + " " + parts[0] + "\n");
         continue;
       }
-      stream.append("M 100644 inline ").append(parts[0]).append("\ndata ");
+      boolean link = parts[1].startsWith("link ");
+      parts[1] = parts[1].replaceFirst("^link ", "");
+      stream.append(link ? "M 120000" : "M 100644").append(" inline " + parts[0] + "\ndata ");
       stream.append(parts[1].length()).append('\n').append(parts[1]).append('\n');
     }
     Git.Result imported =
