@@ -66,13 +66,17 @@ final class ClusterMapWatcherTest {
   }
 
   private ClusterMapWatcher watch(Optional<Path> file, String clusterId) {
+    return watch(file, clusterId, QUICK);
+  }
+
+  private ClusterMapWatcher watch(Optional<Path> file, String clusterId, WatchTimings timings) {
     watcher =
         ClusterMapWatcher.start(
             client,
             file,
             clusterId,
             Optional.of(replaced::incrementAndGet),
-            QUICK,
+            timings,
             new StartsAtTheFirst());
     return watcher;
   }
@@ -122,7 +126,8 @@ final class ClusterMapWatcherTest {
   void aLostStreamResumesFromTheRevisionAtAnotherMember() throws Exception {
     answersAndLives(a, 5, Maps.whole(Maps.map("c", 5)));
     answers(b, Maps.step(6, Maps.added(Maps.node("s2"))));
-    watch(Optional.empty(), "");
+    // A slow first connection must not count as silence, which would lead to the other member.
+    watch(Optional.empty(), "", WatchTimings.DEFAULT);
     awaitRevision(5);
     a.stop();
     awaitRevision(6);

@@ -201,6 +201,11 @@ public final class Shard implements AutoCloseable {
    * @return whether there is more, and nobody to give way to
    */
   boolean removeEnded() {
+    return removeEnded(ShardApplier.REMOVAL_NANOS);
+  }
+
+  /** As {@link #removeEnded()}, with another time limit. */
+  boolean removeEnded(long nanos) {
     if (!applier.expiry().hasBacklog() || !uses.begin()) {
       return false;
     }
@@ -209,7 +214,7 @@ public final class Shard implements AutoCloseable {
         return false;
       }
       try {
-        return !spoiled && applier.removeEnded() && !changing.hasQueuedThreads();
+        return !spoiled && applier.removeEnded(nanos) && !changing.hasQueuedThreads();
       } finally {
         changing.unlock();
       }

@@ -29,7 +29,7 @@ final class ShardApplier {
   /** Of what has ended, so many are removed in one batch, and for so long. */
   private static final int REMOVED_AT_ONCE = 500;
 
-  private static final long REMOVAL_NANOS = 3_000_000;
+  static final long REMOVAL_NANOS = 3_000_000;
 
   /** For so long at least something is removed where something was applied. */
   private static final long LEAST_REMOVAL_NANOS = 200_000;
@@ -96,19 +96,9 @@ final class ShardApplier {
   }
 
   /**
-   * Takes some of what has ended by the shard clock off the disk; between commits. Changes nothing
-   * that anybody can see: to every decision, read and digest it has been gone since the clock
-   * passed.
-   *
-   * @return whether there is more
-   */
-  boolean removeEnded() {
-    return removeEnded(REMOVAL_NANOS);
-  }
-
-  /**
-   * The same behind a commit, for as long as applying took: so removal keeps step with the writes
-   * that bring what has to be removed later, and applying takes twice as long at the most.
+   * {@link #removeEnded} behind a commit, for as long as applying took: so removal keeps step with
+   * the writes that bring what has to be removed later, and applying takes twice as long at the
+   * most.
    */
   void removeEndedInStep(long appliedNanos) {
     long until = System.nanoTime() + Math.max(LEAST_REMOVAL_NANOS, appliedNanos);
@@ -119,7 +109,15 @@ final class ShardApplier {
     }
   }
 
-  private boolean removeEnded(long nanos) {
+  /**
+   * Takes some of what has ended by the shard clock off the disk; between commits. Changes nothing
+   * that anybody can see: to every decision, read and digest it has been gone since the clock
+   * passed.
+   *
+   * @param nanos the time after which it stops
+   * @return whether there is more
+   */
+  boolean removeEnded(long nanos) {
     int taken =
         expiry.takeDue(
             clockMillis,

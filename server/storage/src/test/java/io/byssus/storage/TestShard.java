@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 
 /**
  * A shard with the log that it follows: what is written is applied at once. Removes what has ended
@@ -109,9 +110,9 @@ final class TestShard implements AutoCloseable {
     restart();
   }
 
-  /** Removes all that has ended. */
+  /** Removes all that has ended, in steps whose size does not depend on the machine's speed. */
   void removeAllEnded() {
-    while (shard.removeEnded()) {
+    while (shard.removeEnded(TimeUnit.HOURS.toNanos(1))) {
       // a little at a time
     }
   }
