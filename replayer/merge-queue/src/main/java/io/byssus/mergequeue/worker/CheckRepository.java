@@ -80,6 +80,10 @@ final class CheckRepository implements AutoCloseable {
     git.get("config", "remote.origin.pushurl", NO_PUSH);
     git.get("update-ref", "refs/remotes/origin/" + settings.getBranch(), base);
     Result checkout = git.run("checkout", "--quiet", "--force", "--detach", commit);
+    // Git can exit with 0 although it could not read a file's object.
+    if ((!checkout.succeeded() || !checkout.errors().isEmpty()) && source.isDamaged()) {
+      throw Git.failure("checkout", checkout);
+    }
     if (checkout.errors().contains("invalid path") || checkout.errors().contains("name too long")) {
       return Optional.of("git checkout failed: " + checkout.message());
     }

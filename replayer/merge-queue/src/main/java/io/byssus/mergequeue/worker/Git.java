@@ -4,6 +4,7 @@ import com.google.common.base.Splitter;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -140,6 +141,15 @@ final class Git {
         ".",
         clone.directory.toString());
     return clone;
+  }
+
+  /**
+   * Whether this bare repository is missing or has unreadable refs or objects, as after a power
+   * failure. Packed files are not verified: git syncs packs, and old history may be malformed.
+   */
+  boolean isDamaged() throws GitException, InterruptedException {
+    List<String> fsck = List.of("fsck", "--no-full", "--no-dangling", "--progress");
+    return !Files.isDirectory(directory) || !run(fsck, Map.of("GIT_DIR", "."), "").succeeded();
   }
 
   /** Joins the first file names of a list for a message. */

@@ -64,6 +64,7 @@ public final class QueueWorker implements AutoCloseable {
   private final Set<CandidateCheck> running = ConcurrentHashMap.newKeySet();
   private final List<ServiceLoop> loops = new CopyOnWriteArrayList<>();
   private final ExecutorService outsideChecks = Threads.perTask("outside-check");
+  private final DamageDetector damage;
   private final int checks;
   private volatile boolean closed;
 
@@ -105,6 +106,7 @@ public final class QueueWorker implements AutoCloseable {
     this.checks = checks;
     this.folder = folder.toAbsolutePath();
     this.log = log;
+    this.damage = new DamageDetector(new Git(WorkerFolder.repository(folder)), System::nanoTime);
     this.context =
         new CandidateCheck.Context(
             name,
@@ -154,6 +156,9 @@ public final class QueueWorker implements AutoCloseable {
   }
 
   private void hindered(String what, Exception e) {
+    if (e instanceof GitException) {
+      damage.recordFailure();
+    }
     String text =
         e instanceof RuntimeException && !(e instanceof ByssusClientException)
             ? e.toString()
@@ -171,6 +176,14 @@ public final class QueueWorker implements AutoCloseable {
               QueueRepository.open(WorkerFolder.repository(folder), queue.name(), settings));
     }
     return opened.get();
+  }
+
+  /** Running checks read from the copy, so their results are discarded with it. */
+  private synchronized void discardRepository() throws IOException {
+    log.accept("the worker's copy of the repository is damaged; fetching it again");
+    running.forEach(CandidateCheck::stop);
+    opened = Optional.empty();
+    WorkerFolder.removeRepository(folder);
   }
 
   private LeaseActionResponse lease(boolean forChecks, int waitMillis) {
@@ -221,8 +234,10 @@ public final class QueueWorker implements AutoCloseable {
     }
     CandidateCheck check = null;
     try {
-      check = new CandidateCheck(repository(lease.getSettings()), lease.getAction(), context);
-      running.add(check);
+      synchronized (this) {
+        check = new CandidateCheck(repository(lease.getSettings()), lease.getAction(), context);
+        running.add(check);
+      }
       renew(check);
       if (check.runCommands()) {
         CandidateCheck waiting = check;
@@ -289,6 +304,9 @@ public final class QueueWorker implements AutoCloseable {
     private Step failedAt = Step.getDefaultInstance();
 
     void round() throws GitException, InterruptedException, IOException {
+      if (damage.detect()) {
+        discardRepository();
+      }
       GetQueueResponse known = look();
       problems.remove(FOLLOWING);
       if (!known.getTip().equals(failedAt)) {

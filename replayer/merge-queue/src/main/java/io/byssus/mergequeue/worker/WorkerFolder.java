@@ -48,6 +48,15 @@ final class WorkerFolder {
     }
   }
 
+  /** Removes the copy of the repository. It is moved first, because git may still write to it. */
+  static void removeRepository(Path folder) throws IOException {
+    if (Files.exists(repository(folder))) {
+      Path removed = worktree(folder);
+      Files.move(repository(folder), removed.resolve("repository"));
+      remove(removed);
+    }
+  }
+
   /** Removes the logs of checks that failed long ago. */
   static void removeOldLogs(Path folder) throws IOException {
     FileTime oldest = FileTime.from(Instant.now().minus(LOGS_KEPT));
