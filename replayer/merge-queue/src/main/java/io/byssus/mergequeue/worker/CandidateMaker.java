@@ -24,6 +24,7 @@ final class CandidateMaker {
   private final Git git;
   private final String queue;
   private final MergeMethod method;
+  private final boolean needsCi;
 
   /** The change does not fit, and never will on this parent. */
   static final class ConflictException extends Exception {
@@ -34,10 +35,11 @@ final class CandidateMaker {
     }
   }
 
-  CandidateMaker(Git git, String queue, MergeMethod method) {
+  CandidateMaker(Git git, String queue, MergeMethod method, boolean needsCi) {
     this.git = git;
     this.queue = queue;
     this.method = method;
+    this.needsCi = needsCi;
   }
 
   /** Returns the new commit's id: the same for every worker, at any time. */
@@ -87,7 +89,8 @@ final class CandidateMaker {
           default -> LandingMessage.squash(title, read, trailers);
         };
     List<String> parents = method == MergeMethod.MERGE ? List.of(parent, head) : List.of(parent);
-    return commit(tree, parents, first.author() + " " + first.date(), date, message);
+    String text = needsCi ? LandingMessage.withoutSkipMarkers(message) : message;
+    return commit(tree, parents, first.author() + " " + first.date(), date, text);
   }
 
   /**

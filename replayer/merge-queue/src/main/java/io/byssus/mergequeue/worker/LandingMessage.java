@@ -22,7 +22,15 @@ final class LandingMessage {
   /** Git ignores trailers below this line. */
   private static final Pattern SCISSORS = Pattern.compile("(?md)^(?=# -{24} >8 -{24}$)");
 
+  private static final Pattern SKIP_MARKER =
+      Pattern.compile("(?i)\\[((?:skip|no)[ _-](?:ci|actions)|(?:ci|actions)[ _-]skip)]");
+
   private LandingMessage() {}
+
+  /** Rewrites markers such as {@code [skip ci]}, with which a CI system ignores the commit. */
+  static String withoutSkipMarkers(String message) {
+    return SKIP_MARKER.matcher(message).replaceAll("($1)");
+  }
 
   /**
    * A commit of a change.

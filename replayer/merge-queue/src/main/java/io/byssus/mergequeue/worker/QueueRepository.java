@@ -40,17 +40,22 @@ final class QueueRepository {
     this.queue = queue;
     this.settings = settings;
     this.refs = refs;
-    this.maker = new CandidateMaker(git, queue, settings.getMethod());
+    this.maker = new CandidateMaker(git, queue, settings.getMethod(), hasOutsideChecks(settings));
   }
 
   /** With the copy in a folder; makes it where there is none. */
   static QueueRepository open(Path folder, String queue, QueueSettings settings)
       throws GitException, InterruptedException {
     // Systems that report results from outside see branches alone.
-    boolean outside =
-        settings.getChecksList().stream().map(CheckSettings::getCommand).anyMatch(String::isEmpty);
-    String refs = (outside ? "refs/heads/byssus/" : "refs/byssus/") + queue + "/";
+    String refs =
+        (hasOutsideChecks(settings) ? "refs/heads/byssus/" : "refs/byssus/") + queue + "/";
     return new QueueRepository(RepositoryCopy.open(folder, settings, refs), refs, queue, settings);
+  }
+
+  private static boolean hasOutsideChecks(QueueSettings settings) {
+    return settings.getChecksList().stream()
+        .map(CheckSettings::getCommand)
+        .anyMatch(String::isEmpty);
   }
 
   RepositoryCopy copy() {

@@ -31,7 +31,7 @@ final class LandingsTest {
   }
 
   private String land(MergeMethod method, String parent, String head) throws Exception {
-    return new CandidateMaker(shared.git, "shop", method)
+    return new CandidateMaker(shared.git, "shop", method, false)
         .make(parent, Step.newBuilder().setName("name").build(), change(1, head));
   }
 

@@ -77,7 +77,7 @@ final class LandsLikeGitTest {
     String refusal = "";
     try {
       landed =
-          new CandidateMaker(git, "shop", method)
+          new CandidateMaker(git, "shop", method, false)
               .make(
                   parent,
                   Step.newBuilder().setName("candidate").build(),

@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Servers that refuse, repositories in which somebody tidies up, and broken connections. */
 @Tag("integration")
@@ -162,6 +164,72 @@ final class RepositoryFaultsTest {
     QueueRepository again = worker("first", MergeMethod.MERGE);
     again.copy().fetch(main);
     assertTrue(again.copy().has(main));
+  }
+
+  private Optional<String> checkOut(QueueRepository worker, String commit) throws Exception {
+    try (var clone = new CheckRepository(WorkerFolder.worktree(folder), CheckIsolation.NONE)) {
+      return clone.checkOut(worker.copy().git(), worker.settings(), commit, main);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"commit", "tree", "blob", "ref", "HEAD", "folder"})
+  void aDamagedCopyIsDetectedAndReplaced(String part) throws Exception {
+    main = shared.commit("main", main, "Lines", "a.txt=1\n2\n3\n4\n5\n");
+    Change one = change(1, shared.commit("one", main, "One", "a.txt=one\n2\n3\n4\n5\n"));
+    Change two = change(2, shared.commit("two", main, "Two", "a.txt=1\n2\n3\n4\ntwo\n"));
+    QueueRepository worker = worker("repository", MergeMethod.MERGE);
+    String made = Lines.last(worker.make(action(main, one, two))).getCommit();
+    Git git = worker.copy().git();
+    DamageDetector detector = new DamageDetector(git, () -> 0);
+    detector.recordFailure();
+    assertFalse(detector.detect());
+
+    if (part.equals("folder")) {
+      WorkerFolder.remove(git.directory());
+    } else {
+      String suffix = Map.of("tree", "^{tree}", "blob", ":a.txt").getOrDefault(part, "");
+      String id = git.get("rev-parse", made + suffix);
+      String object = "objects/" + id.substring(0, 2) + "/" + id.substring(2);
+      String name = Map.of("ref", "refs/origin/main", "HEAD", "HEAD").getOrDefault(part, object);
+      Files.delete(git.directory().resolve(name));
+      Files.createFile(git.directory().resolve(name));
+    }
+    if (!part.equals("ref")) {
+      assertThrows(GitException.class, () -> checkOut(worker, made), "the change is not at fault");
+    }
+    assertFalse(detector.detect(), "verified without a failure");
+    detector.recordFailure();
+    assertTrue(detector.detect());
+
+    WorkerFolder.removeRepository(folder);
+    QueueRepository again = worker("repository", MergeMethod.MERGE);
+    assertEquals(made, Lines.last(again.make(action(main, one, two))).getCommit());
+    assertEquals(Optional.empty(), checkOut(again, made));
+  }
+
+  @ParameterizedTest
+  @EnumSource(
+      value = MergeMethod.class,
+      names = {"MERGE", "SQUASH", "REBASE"})
+  void aCandidateDoesNotSkipTheCiSystemThatChecksIt(MergeMethod method) throws Exception {
+    String title = "Fix [docs] [skip ci] [CI SKIP] [no ci] [skip actions] [actions skip] [ci-skip]";
+    String commit = shared.commit("one", main, title, "one.txt=1\n");
+    Change one = change(1, commit).toBuilder().setTitle(title).build();
+    var settings = shared.settings(method).toBuilder();
+    settings.addChecksBuilder().setName("ci");
+    QueueRepository outside = QueueRepository.open(folder.resolve("ci"), "shop", settings.build());
+    String rewritten = subject(outside, one);
+    assertTrue(
+        rewritten.endsWith(
+            "Fix [docs] (skip ci) (CI SKIP) (no ci) (skip actions) (actions skip) (ci-skip)"),
+        rewritten);
+    assertTrue(subject(worker("commands", method), one).endsWith(title));
+  }
+
+  private String subject(QueueRepository worker, Change change) throws Exception {
+    String made = Lines.last(worker.make(action(main, change))).getCommit();
+    return shared.git.get("log", "-1", "--format=%s", made);
   }
 
   @Test
