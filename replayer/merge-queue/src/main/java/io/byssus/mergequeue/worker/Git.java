@@ -132,14 +132,16 @@ final class Git {
    */
   Git cloneTo(Path folder, String objects) throws GitException, InterruptedException {
     Git clone = new Git(folder);
-    get(
-        "clone",
-        "--quiet",
-        "--no-checkout",
-        "--origin=origin",
-        objects,
-        ".",
-        clone.directory.toString());
+    String target = clone.directory.toString();
+    // Older git takes the object format of a repository without branches from the environment.
+    Result cloned =
+        run(
+            List.of("clone", "--quiet", "--no-checkout", "--origin=origin", objects, ".", target),
+            Map.of("GIT_DEFAULT_HASH", get("rev-parse", "--show-object-format")),
+            "");
+    if (!cloned.succeeded()) {
+      throw failure("clone", cloned);
+    }
     return clone;
   }
 

@@ -61,10 +61,14 @@ public record LocalCommit(String id, String subject, String author) {
     Git git = new Git(folder);
     List<String> base =
         new ArrayList<>(git.run("rev-list", "--no-walk", "--ignore-missing", tip).lines());
-    if (base.isEmpty()) {
-      base.addAll(
-          git.run("for-each-ref", "--format=%(objectname)", REMOTE + "*/" + branch).lines());
-    }
+    // The queue's tip lags behind the branch until a worker has seen it move.
+    base.addAll(
+        git.run(
+                "for-each-ref",
+                "--format=%(objectname)",
+                "--no-contains=" + id,
+                REMOTE + "*/" + branch)
+            .lines());
     if (base.isEmpty()) {
       return subject;
     }

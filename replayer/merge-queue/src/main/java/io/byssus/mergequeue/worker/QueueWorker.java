@@ -247,7 +247,9 @@ public final class QueueWorker implements AutoCloseable {
       }
       problems.remove(CHECKING);
     } catch (GitException | IOException | RuntimeException e) {
-      running.remove(check);
+      if (check != null) {
+        running.remove(check);
+      }
       hindered(CHECKING, e);
       renew(lease.getAction(), true);
       throw e;

@@ -25,6 +25,8 @@ final class RepositoryCopy {
           "no such remote ref ",
           "couldn't find remote ref ");
 
+  private static final int SHA256_DIGITS = 64;
+
   private final Git git;
   private final QueueSettings settings;
   private final String refs;
@@ -55,6 +57,12 @@ final class RepositoryCopy {
       }
       // Its configuration can hold credentials, and checks may run as another user.
       Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwx------"));
+      String format = new RepositoryCopy(git, settings, refs).remoteObjectFormat();
+      if (!format.equals(git.get("rev-parse", "--show-object-format"))) {
+        MoreFiles.deleteDirectoryContents(folder, RecursiveDeleteOption.ALLOW_INSECURE);
+        git.get("init", "--quiet", "--bare", "--object-format=" + format, ".");
+        prepare(git, settings);
+      }
     } catch (IOException e) {
       throw new GitException("the folder " + folder + " cannot be made: " + e.getMessage(), e);
     }
@@ -72,6 +80,10 @@ final class RepositoryCopy {
     // time.
     git.get("config", "gc.bigPackThreshold", "64m");
     git.get("worktree", "prune");
+  }
+
+  private String remoteObjectFormat() throws GitException, InterruptedException {
+    return head().length() == SHA256_DIGITS ? "sha256" : "sha1";
   }
 
   Git git() {

@@ -233,6 +233,30 @@ final class RepositoryFaultsTest {
   }
 
   @Test
+  void aChangeLandsInASha256Repository() throws Exception {
+    shared = new SharedRepository(folder.resolve("sha256"), "sha256");
+    main = shared.commit("main", "", "Begin", "a.txt=a\n");
+    Change one = change(1, shared.commit("one", main, "One", "one.txt=1\n"));
+    List<Step> line = worker("first", MergeMethod.MERGE).make(action(main, one));
+    String made = Lines.last(line).getCommit();
+    QueueRepository restarted = worker("first", MergeMethod.MERGE);
+    assertEquals(Optional.empty(), checkOut(restarted, made));
+    assertEquals(Optional.empty(), restarted.push(push(line, one)));
+    assertEquals(made, restarted.copy().head());
+  }
+
+  @Test
+  void theTitleIsTheChangesOwnWhileTheQueuesTipLags() throws Exception {
+    String tip = shared.commit("main", main, "By hand", "hand.txt=1\n");
+    String first = shared.commit("one", tip, "One", "one.txt=1\n");
+    String last = shared.commit("one", first, "Typo", "one.txt=2\n");
+    shared.git.get("update-ref", "refs/remotes/origin/main", tip);
+    shared.git.get("update-ref", "refs/remotes/fork/main", last);
+    LocalCommit commit = LocalCommit.of(shared.folder, last);
+    assertEquals("One", commit.title(shared.folder, "main", main, List.of()));
+  }
+
+  @Test
   void logsOfFailedChecksAreKeptForAWeek() throws Exception {
     Path recent = Files.writeString(folder.resolve("recent.log"), "failed");
     Path old = Files.writeString(folder.resolve("old.log"), "failed");

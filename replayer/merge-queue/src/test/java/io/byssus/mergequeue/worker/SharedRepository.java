@@ -26,10 +26,20 @@ final class SharedRepository {
   final Git git;
 
   SharedRepository(Path folder) throws Exception {
+    this(folder, "sha1");
+  }
+
+  SharedRepository(Path folder, String objectFormat) throws Exception {
     Program.GIT.require();
     this.folder = Files.createDirectories(folder);
     this.git = new Git(folder);
-    git.get("init", "--quiet", "--bare", "--initial-branch=main", ".");
+    git.get(
+        "init",
+        "--quiet",
+        "--bare",
+        "--initial-branch=main",
+        "--object-format=" + objectFormat,
+        ".");
   }
 
   /**
