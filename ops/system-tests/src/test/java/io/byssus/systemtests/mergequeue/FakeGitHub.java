@@ -159,7 +159,9 @@ final class FakeGitHub implements AutoCloseable {
         exchange.getResponseHeaders().set("Link", "<" + api() + next + ">; rel=\"next\"");
       }
       List<?> items = all.stream().skip((page - 1L) * PAGE).limit(PAGE).toList();
-      respond(exchange, 200, path.endsWith("/check-runs") ? Map.of("check_runs", items) : items);
+      String last = path.substring(path.lastIndexOf('/') + 1);
+      respond(
+          exchange, 200, last.startsWith("check-") ? Map.of(last.replace('-', '_'), items) : items);
     } else {
       respond(exchange, 200, found.get());
     }

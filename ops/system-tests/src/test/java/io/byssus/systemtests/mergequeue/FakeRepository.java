@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,8 +27,10 @@ final class FakeRepository {
   private final Map<Integer, Pull> pulls = new TreeMap<>();
   private final Map<String, String> permissions =
       new HashMap<>(Map.of(WRITER, "write", TRIAGER, "read"));
-  private final List<ObjectNode> checkRuns = new ArrayList<>();
+  private final Map<Long, ObjectNode> checkSuites = new TreeMap<>();
+  private final Map<Long, ObjectNode> checkRuns = new TreeMap<>();
   private Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS).minus(1, ChronoUnit.DAYS);
+  final AtomicLong checkRunReads = new AtomicLong();
   volatile String name = "acme/project";
   volatile Supplier<List<String>> candidates = List::of;
 
@@ -90,15 +91,27 @@ final class FakeRepository {
     permissions.put(user, permission);
   }
 
-  /**
-   * Adds a check run.
-   *
-   * @param conclusion null while it runs
-   */
-  synchronized Delivery checkRun(String commit, String check, String conclusion) {
-    ObjectNode run = object().put("id", IDS.incrementAndGet()).put("name", check);
-    checkRuns.add(run.put("head_sha", commit).put("conclusion", conclusion));
+  /** Starts a workflow of GitHub Actions for a push, and returns the id of its check suite. */
+  synchronized long startWorkflow(String commit, String branch) {
+    long id = IDS.incrementAndGet();
+    ObjectNode suite = object().put("id", id).put("head_sha", commit).put("head_branch", branch);
+    suite.put("status", "in_progress").putObject("app").put("slug", "github-actions");
+    checkSuites.put(id, suite);
+    return id;
+  }
+
+  /** Completes a workflow with its last job, which replaces an earlier run of that job. */
+  synchronized Delivery finishWorkflow(long suite, String job, String conclusion) {
+    String commit = checkSuites.get(suite).put("status", "completed").get("head_sha").asText();
+    ObjectNode run = object().put("id", IDS.incrementAndGet()).put("name", job);
+    run.putObject("check_suite").put("id", suite);
+    checkRuns.put(suite, run.put("head_sha", commit).put("conclusion", conclusion));
     return new Delivery("check_run", webhook("completed", "ci").set("check_run", run).toString());
+  }
+
+  /** Runs a workflow with one job. */
+  Delivery runWorkflow(String commit, String branch, String job, String conclusion) {
+    return finishWorkflow(startWorkflow(commit, branch), job, conclusion);
   }
 
   /** The resource at a path of the API: an object, or a list of objects. */
@@ -116,9 +129,16 @@ final class FakeRepository {
           candidates.get().stream()
               .map(commit -> object().set("object", object().put("sha", commit)))
               .toList());
-    } else if (path.endsWith("/check-runs")) {
+    } else if (path.endsWith("/check-suites")) {
       return Optional.of(
-          checkRuns.stream()
+          checkSuites.values().stream()
+              .filter(suite -> suite.get("head_sha").asText().equals(part[2]))
+              .map(ObjectNode::deepCopy)
+              .toList());
+    } else if (path.endsWith("/check-runs")) {
+      checkRunReads.incrementAndGet();
+      return Optional.of(
+          checkRuns.values().stream()
               .filter(run -> run.get("head_sha").asText().equals(part[2]))
               .filter(run -> run.get("name").asText().equals(query.get("check_name")))
               .toList());

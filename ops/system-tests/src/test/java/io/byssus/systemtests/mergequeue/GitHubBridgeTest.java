@@ -253,27 +253,35 @@ final class GitHubBridgeTest {
       bridged.deliver(repository.propose(1, project.proposals().get(0).commit()));
       String landed = awaitBranch(project, ref -> true);
       bridged.deliver(
-          repository.checkRun(landed, "another check", "failure"),
-          repository.checkRun(landed, "unit tests", "success"));
+          repository.runWorkflow(landed, "first", "another check", "failure"),
+          repository.runWorkflow(landed, "first", "unit tests", "success"));
       assertEquals(landed, bridged.queue.awaitEnd(1, TIMEOUT).landedAs());
 
       bridged.deliver(repository.propose(2, project.proposals().get(1).commit()));
       String fails = awaitBranch(project, ref -> !ref.endsWith(landed));
-      repository.checkRun(fails, "unit tests", "skipped");
-      Delivery ofAnotherWorkflow = repository.checkRun(fails, "unit tests", "success");
-      bridged.deliver(ofAnotherWorkflow);
+      // Two workflows have a job of this name, and the one that fails is created late.
+      long quick = repository.startWorkflow(fails, "first");
+      long slow = repository.startWorkflow(fails, "first");
+      deliverAndAwaitRead(bridged, repository.finishWorkflow(quick, "unit tests", "success"));
+      bridged.deliver(repository.finishWorkflow(slow, "unit tests", "skipped"));
       awaitBranch(project, ref -> ref.endsWith(".1.2 " + fails));
       awaitBranch(project, ref -> ref.endsWith(".1.2 " + landed));
 
-      // The old runs are found again and again, but only new ones decide the retry.
+      // Polls find the old runs again, but only new ones decide the retry.
       repository.candidates = () -> List.of(landed, fails);
       bridged.start(POLLING);
-      bridged.deliver(ofAnotherWorkflow);
-      repository.checkRun(landed, "unit tests", "success");
-      repository.checkRun(fails, "unit tests", "timed_out");
+      repository.runWorkflow(landed, "retry", "unit tests", "success");
+      repository.runWorkflow(fails, "retry", "unit tests", "timed_out");
       String reason = bridged.queue.awaitEnd(2, TIMEOUT).reason();
       assertTrue(reason.contains("timed_out"), reason);
     }
+  }
+
+  private static void deliverAndAwaitRead(BridgedQueue bridged, Delivery delivery)
+      throws Exception {
+    long reads = bridged.repository.checkRunReads.get();
+    bridged.deliver(delivery);
+    BridgedQueue.await().until(() -> bridged.repository.checkRunReads.get() > reads);
   }
 
   /** The commit of the first candidate branch whose "name commit" matches. */

@@ -41,7 +41,15 @@ final class GitHubApi {
    *
    * @param conclusion empty while the run is not complete
    */
-  record CheckRun(long id, String conclusion, String url) {}
+  record CheckRun(long id, long suite, String conclusion, String url) {}
+
+  /**
+   * The check runs that one push has started for one workflow or app.
+   *
+   * @param running whether it is a workflow of GitHub Actions that can still create runs. The
+   *     suites of other apps stay queued for ever if they have nothing to run
+   */
+  record CheckSuite(long id, String branch, boolean running) {}
 
   /** The current {@code owner/name} of the repository, which may have been renamed. */
   String repositoryName() throws GitHubException, InterruptedException {
@@ -135,8 +143,21 @@ final class GitHubApi {
             run ->
                 new CheckRun(
                     run.path("id").asLong(),
+                    run.path("check_suite").path("id").asLong(),
                     run.path("conclusion").asText(""),
                     run.path("html_url").asText("")))
+        .toList();
+  }
+
+  List<CheckSuite> checkSuites(String commit) throws GitHubException, InterruptedException {
+    return connection.list("/commits/" + commit + "/check-suites", "/check_suites").stream()
+        .map(
+            suite ->
+                new CheckSuite(
+                    suite.path("id").asLong(),
+                    suite.path("head_branch").asText(""),
+                    suite.path("app").path("slug").asText().equals("github-actions")
+                        && !suite.path("status").asText().equals("completed")))
         .toList();
   }
 
