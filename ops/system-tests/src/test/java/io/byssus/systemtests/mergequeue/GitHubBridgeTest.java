@@ -179,6 +179,7 @@ final class GitHubBridgeTest {
   }
 
   @Test
+  @Tag("faults")
   void aPullRequestIsWithdrawnWhenAConditionEndsEvenWithoutAWebhook() throws Exception {
     try (BridgedQueue bridged = idleQueue("ends")) {
       FakeRepository repository = bridged.repository;
@@ -201,6 +202,7 @@ final class GitHubBridgeTest {
   }
 
   @Test
+  @Tag("faults")
   void theBridgeSurvivesRateLimitsANewTokenAndARename() throws Exception {
     try (BridgedQueue bridged = idleQueue("limits")) {
       FakeRepository repository = bridged.repository;
@@ -227,6 +229,7 @@ final class GitHubBridgeTest {
   }
 
   @Test
+  @Tag("faults")
   void aWithdrawalDoesNotNeedTheStore() throws Exception {
     try (BridgedQueue bridged = idleQueue("no-store")) {
       FakeRepository repository = bridged.repository;
@@ -240,6 +243,7 @@ final class GitHubBridgeTest {
   }
 
   @Test
+  @Tag("faults")
   void checkRunsAreResultsFromOutside() throws Exception {
     MergeQueueProject project = project("runs", Kind.PLAIN, Kind.PLAIN);
     String definition =
