@@ -97,8 +97,11 @@ final class MergeQueueRun {
                 WORKERS,
                 CHECKS)) {
       client.definitions().apply(project.definition(QUEUE));
-      workers.startAll();
       MergeQueueClient queue = client.mergeQueue(QUEUE);
+      // If Kafka were killed before the queue runs, asking for the progress would block its
+      // restart.
+      queue.status();
+      workers.startAll();
       Future<Void> enqueuing = people.submit(() -> enqueue(queue));
       RandomKills.of(kills, Map.of(Victim.WORKER, choice -> kill(workers, choice)), seed.part(2))
           .run(cluster, () -> queue.status().ended().size() + " changes");
