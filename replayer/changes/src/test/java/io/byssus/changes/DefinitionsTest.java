@@ -82,7 +82,8 @@ class DefinitionsTest {
 
   private static Optional<DatabaseConnection.Tls> tls(String yaml) {
     String source = SOURCE.replace("  tables:", "    tls: " + yaml + "\n  tables:");
-    return ((ChangeSourceSpec) Definitions.read(source).get(0).spec()).database().tls();
+    var spec = (ChangeSourceSpec) Definitions.read(source).get(0).spec();
+    return ((DatabaseConnection) spec.origin()).tls();
   }
 
   @Test

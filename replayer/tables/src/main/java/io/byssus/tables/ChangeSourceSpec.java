@@ -2,22 +2,25 @@ package io.byssus.tables;
 
 import io.byssus.definitions.DefinitionKind;
 import io.byssus.definitions.Needs;
-import io.byssus.model.Permission;
 import io.byssus.runtime.config.Section;
+import io.byssus.runtime.config.Setting;
+import io.byssus.tables.DatabaseConnection.Engine;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * A database whose changes are captured into topics, one for each table.
  *
- * @param database where it is
+ * @param origin the system that is read
  * @param tables which tables: {@code DATABASE.TABLE}, in which * stands for any characters
  * @param leftOut columns that are left out: {@code DATABASE.TABLE.COLUMN}
  * @param masked columns whose texts are replaced by ***, in the same form
  * @param partitions of each topic; fixed for a generation
  */
 public record ChangeSourceSpec(
-    DatabaseConnection database,
+    Origin origin,
     List<String> tables,
     List<String> leftOut,
     List<String> masked,
@@ -43,12 +46,10 @@ public record ChangeSourceSpec(
     @Override
     public ChangeSourceSpec read(Section spec) {
       spec.about("a database whose changes are captured into topics, one for each table");
+      Origin origin = origin(spec);
       return new ChangeSourceSpec(
-          DatabaseConnection.read(spec),
-          TablePattern.tables(spec, "tables")
-              .about("the tables to capture; * matches any characters")
-              .check(tables -> !tables.isEmpty(), "at least one table, such as shop.orders")
-              .required(),
+          origin,
+          tables(spec, origin),
           TablePattern.columns(spec, "leaveOutColumns")
               .about("the columns that are not captured, each as DATABASE.TABLE.COLUMN")
               .orElse(List.of()),
@@ -64,26 +65,47 @@ public record ChangeSourceSpec(
               .orElse(USUAL_PARTITIONS));
     }
 
-    @Override
-    public Needs needs(String name, ChangeSourceSpec spec) {
-      DatabaseConnection database = spec.database();
-      // A rollback can return to a stored user that expands to any secret.
-      Needs needs = new Needs();
-      if (database.user().contains("${file:")) {
-        needs.add(Permission.MANAGE_CLUSTER);
-      }
-      return needs.connection(
-          database.address().toString(),
-          Optional.of(database.passwordFile()),
-          database.tls().flatMap(DatabaseConnection.Tls::certificateFile));
+    private static Origin origin(Section spec) {
+      Map<String, Function<Section, Origin>> blocks =
+          Map.of(
+              "mariadb", r -> DatabaseConnection.read(Engine.MARIADB, r),
+              "mysql", r -> DatabaseConnection.read(Engine.MYSQL, r),
+              "postgresql", PostgresOrigin::read,
+              "dynamodb", DynamoDbOrigin::read);
+      Supplier<Origin> namespace = () -> NamespaceOrigin.read(spec);
+      return spec.oneSetting(blocks, Map.of("namespace", namespace)).required();
     }
 
-    /** The user is the only setting that reaches Kafka Connect unescaped and can contain this. */
+    private static List<String> tables(Section spec, Origin origin) {
+      Setting<List<String>> selected =
+          TablePattern.tables(spec, "tables")
+              .about(
+                  "the tables to capture; * matches any characters; required unless the source is"
+                      + " a namespace")
+              .check(tables -> !tables.isEmpty(), "at least one table, such as shop.orders");
+      if (origin == null || origin.tables().isEmpty()) {
+        // The schema cannot require it, because it does not apply to every origin.
+        return spec.isDescribing() ? List.of() : selected.required();
+      }
+      if (selected.optional().isPresent()) {
+        spec.problem("tables", "remove it; this source always captures " + origin.tables().get(0));
+      }
+      return origin.tables();
+    }
+
+    @Override
+    public Needs needs(String name, ChangeSourceSpec spec) {
+      return spec.origin().needs();
+    }
+
     @Override
     public List<String> refusals(ChangeSourceSpec spec) {
-      return spec.database().user().contains("${")
-          ? List.of("user: must not contain '${'; set the name of the database user itself")
-          : List.of();
+      return spec.origin().refusals();
+    }
+
+    @Override
+    public List<String> insecureSettings(ChangeSourceSpec spec) {
+      return spec.origin().insecureSettings();
     }
   }
 }

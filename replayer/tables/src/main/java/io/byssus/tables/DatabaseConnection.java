@@ -1,20 +1,22 @@
 package io.byssus.tables;
 
+import io.byssus.definitions.Needs;
+import io.byssus.model.Permission;
 import io.byssus.runtime.config.HostPort;
 import io.byssus.runtime.config.Section;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
-import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 
 /**
- * The address of a database and the login to it.
+ * The address of a MariaDB or MySQL server and the login to it.
  *
  * @param engine what it is
  * @param address where it listens
@@ -23,7 +25,8 @@ import java.util.regex.Pattern;
  * @param tls empty for unencrypted connections
  */
 public record DatabaseConnection(
-    Engine engine, HostPort address, String user, String passwordFile, Optional<Tls> tls) {
+    Engine engine, HostPort address, String user, String passwordFile, Optional<Tls> tls)
+    implements Origin {
   public static final Pattern FILE_NAME = Pattern.compile("[A-Za-z0-9_][A-Za-z0-9._-]*");
 
   /**
@@ -114,14 +117,27 @@ public record DatabaseConnection(
     return settings;
   }
 
-  /** Reads {@code mariadb} or {@code mysql}, one of which must be there. */
-  static DatabaseConnection read(Section spec) {
-    Map<String, Function<Section, DatabaseConnection>> engines =
-        Map.of("mariadb", r -> read(Engine.MARIADB, r), "mysql", r -> read(Engine.MYSQL, r));
-    return spec.oneSection(engines).required();
+  @Override
+  public Needs needs() {
+    // A rollback can return to a stored user that expands to any secret.
+    Needs needs = new Needs();
+    if (user.contains("${file:")) {
+      needs.add(Permission.MANAGE_CLUSTER);
+    }
+    return needs.connection(
+        address.toString(), Optional.of(passwordFile), tls.flatMap(Tls::certificateFile));
   }
 
-  private static DatabaseConnection read(Engine engine, Section r) {
+  /** The user is the only setting that reaches Kafka Connect unescaped and can contain this. */
+  @Override
+  public List<String> refusals() {
+    return user.contains("${")
+        ? List.of("user: must not contain '${'; set the name of the database user itself")
+        : List.of();
+  }
+
+  /** Reads the block {@code mariadb} or {@code mysql}. */
+  static DatabaseConnection read(Engine engine, Section r) {
     r.about("the database's address and credentials");
     return new DatabaseConnection(
         engine,

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.snakeyaml.engine.v2.nodes.MappingNode;
 import org.snakeyaml.engine.v2.nodes.Node;
@@ -235,7 +236,19 @@ public final class Section {
    * present, with all defaults.
    */
   public <T> Setting<T> oneSection(Map<String, ? extends Function<Section, ? extends T>> readers) {
-    var sorted = new TreeMap<String, Function<Section, ? extends T>>(readers);
+    return oneSetting(readers, Map.of());
+  }
+
+  /**
+   * Like {@link #oneSection}, with further alternatives that are not groups.
+   *
+   * @param others each reads the setting of its name from this section, as an optional one
+   */
+  public <T> Setting<T> oneSetting(
+      Map<String, ? extends Function<Section, ? extends T>> groups,
+      Map<String, ? extends Supplier<? extends T>> others) {
+    var sorted = new TreeMap<String, Supplier<? extends T>>(others);
+    groups.forEach((key, reader) -> sorted.put(key, () -> group(key, reader)));
     sorted.keySet().forEach(this::skip);
     var choice = schema.choose(sorted.keySet());
     String names = String.join(", ", sorted.keySet().stream().map(this::name).toList());
@@ -245,7 +258,7 @@ public final class Section {
             .toList();
     T value = null;
     for (String key : given) {
-      value = group(key, sorted.get(key));
+      value = sorted.get(key).get();
     }
     if (given.size() > 1) {
       problem(given.get(1), "only one of " + names + " may be set");
@@ -277,6 +290,11 @@ public final class Section {
       }
     }
     return found(key, asked, sequence, values, values);
+  }
+
+  /** Whether the section is read for its schema, not from a file. */
+  public boolean isDescribing() {
+    return config.describing();
   }
 
   /** Reports a problem that a setting has only together with others. */

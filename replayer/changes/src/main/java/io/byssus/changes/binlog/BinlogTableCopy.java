@@ -2,6 +2,7 @@ package io.byssus.changes.binlog;
 
 import io.byssus.changes.database.DatabaseException;
 import io.byssus.changes.database.Row;
+import io.byssus.changes.database.RowFormat;
 import io.byssus.changes.database.TableCopy;
 import io.debezium.connector.base.ChangeEventQueueMetrics;
 import io.debezium.connector.mariadb.MariaDbConnectorConfig;
@@ -17,7 +18,6 @@ import java.sql.Statement;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import org.apache.kafka.connect.data.Schema;
 
 /**
  * A table read in one consistent snapshot. The server keeps the old versions of changed rows until
@@ -37,6 +37,7 @@ final class BinlogTableCopy implements TableCopy {
   private BinlogPosition position;
   private ResultSet rows;
   private ColumnUtils.ColumnArray columns;
+  private RowFormat format;
   private int before = -1;
 
   BinlogTableCopy(
@@ -110,13 +111,8 @@ final class BinlogTableCopy implements TableCopy {
   }
 
   @Override
-  public Schema keySchema() {
-    return schema.keySchema();
-  }
-
-  @Override
-  public Schema envelopeSchema() {
-    return schema.getEnvelopeSchema().schema();
+  public boolean hasKey() {
+    return schema.keySchema() != null;
   }
 
   @Override
@@ -141,7 +137,10 @@ final class BinlogTableCopy implements TableCopy {
         return null;
       }
       Object[] values = connection.rowToArray(table, rows, columns);
-      return new Row(schema.keyFromColumnData(values), schema.valueFromColumnData(values));
+      if (format == null) {
+        format = new RowFormat(schema.keySchema(), schema.getEnvelopeSchema().schema());
+      }
+      return format.row(schema.keyFromColumnData(values), schema.valueFromColumnData(values));
     } catch (SQLException e) {
       throw BinlogDatabase.failure(e);
     } catch (RuntimeException e) {

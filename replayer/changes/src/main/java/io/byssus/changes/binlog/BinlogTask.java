@@ -2,8 +2,8 @@ package io.byssus.changes.binlog;
 
 import io.byssus.changes.columns.CharacterSets;
 import io.byssus.changes.columns.ExactValues;
-import io.byssus.changes.database.ChangeStream;
 import io.byssus.changes.database.DatabaseException;
+import io.byssus.changes.database.DebeziumStream;
 import io.byssus.changes.database.LogPosition;
 import io.byssus.changes.database.TableCopy;
 import io.byssus.tables.TableName;
@@ -67,7 +67,7 @@ import org.slf4j.LoggerFactory;
  * Debezium is upgraded.
  */
 final class BinlogTask extends BinlogSourceTask<MariaDbPartition, MariaDbOffsetContext>
-    implements ChangeStream {
+    implements DebeziumStream {
   private static final Logger log = LoggerFactory.getLogger(BinlogTask.class);
   private static final String LOGGED_AS = "mariadb-connector-task";
 

@@ -4,16 +4,30 @@ import io.byssus.tables.TableName;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.apache.kafka.connect.data.Struct;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.apache.kafka.connect.source.SourceTaskContext;
 
 /**
- * The first snapshot of a database, followed by its committed changes and {@link TableNotice}s in
- * commit order. A record of another source partition only stores state. The life cycle is that of a
- * Kafka Connect source task. Not thread-safe.
+ * The first snapshot of a database, followed by its committed changes in commit order. Records are
+ * {@link RowChange}s, {@link StreamMark}s and {@link TableNotice}s. A record of another source
+ * partition only stores state. The life cycle is that of a Kafka Connect source task. Not
+ * thread-safe.
  */
 public interface ChangeStream {
+  /** The connector setting that names the kind of database; absent for MariaDB and MySQL. */
+  String ORIGIN = "byssus.origin";
+
+  /**
+   * A key of every offset within the first snapshot, and of no later one. A stream that finds it in
+   * the stored offset starts a new snapshot.
+   */
+  String SNAPSHOT = "snapshot";
+
+  /** The source partition of a stream's records and of its stored offset. */
+  static Map<String, String> partition(Map<String, String> config) {
+    return Map.of("server", config.get("topic.prefix"));
+  }
+
   /** Supplies the stored offset. Without one, the stream starts with a snapshot. */
   void initialize(SourceTaskContext context);
 
@@ -29,8 +43,8 @@ public interface ChangeStream {
   /** Whether a stream can resume from this offset of a record. */
   boolean isResumable(Map<String, ?> offset);
 
-  /** Returns the position of a change, given its {@code source} field. */
-  LogPosition position(Struct source);
+  /** Called after all records that were returned so far are committed in Kafka. */
+  default void committed() {}
 
   /** Whether the connection was lost and the database is still unreachable. */
   boolean isAway();

@@ -28,4 +28,10 @@ public interface Database {
 
   /** Creates a reader, which connects on first use. */
   TableReader reader();
+
+  /**
+   * Removes what capture has created in the database, after the generation's connector has stopped.
+   * May be called again, and by several replayers at once. A failure is retried.
+   */
+  default void remove() {}
 }

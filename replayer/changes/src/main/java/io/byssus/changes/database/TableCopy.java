@@ -1,7 +1,5 @@
 package io.byssus.changes.database;
 
-import org.apache.kafka.connect.data.Schema;
-
 /**
  * The rows of a table at one position of a {@link ChangeStream}. A row may be emitted only after
  * all changes before that position, and only if it has not changed since the copy was opened. Used
@@ -14,11 +12,8 @@ public interface TableCopy extends AutoCloseable {
    */
   LogPosition position();
 
-  /** The schema of keys; null if the table has no key. */
-  Schema keySchema();
-
-  /** The schema of changes, which describes the columns. */
-  Schema envelopeSchema();
+  /** Whether the table has a key. Rows of a table without one are not read. */
+  boolean hasKey();
 
   /**
    * Whether the stream has returned all changes before the position.

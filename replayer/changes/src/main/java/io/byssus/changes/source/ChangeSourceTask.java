@@ -1,8 +1,14 @@
 package io.byssus.changes.source;
 
+import static io.byssus.changes.database.ChangeStream.SNAPSHOT;
+
 import io.byssus.changes.database.ChangeStream;
 import io.byssus.changes.database.Database;
 import io.byssus.changes.database.DatabaseCheck;
+import io.byssus.changes.database.DebeziumSettings;
+import io.byssus.changes.database.DebeziumStream;
+import io.byssus.changes.database.RowChange;
+import io.byssus.changes.database.StreamMark;
 import io.byssus.changes.database.TableNotice;
 import io.byssus.changes.source.RequestReader.Read;
 import io.byssus.changes.source.TopicRecords.Position;
@@ -29,9 +35,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs Debezium's task and writes what it captures as ops/docs/capture.md describes it.
+ * Runs a {@link ChangeStream} and writes what it captures as ops/docs/capture.md describes it.
  *
- * <p>Debezium says in its own stream of records how far its first snapshot is. Before the first row
+ * <p>The stream reports among its records how far its first snapshot is. Before the first row
  * of a table, the ends of its topic are noted; once the snapshot is complete, every partition gets
  * an end of snapshot with them. A sink can then tell which rows are no more. That a snapshot's last
  * row of a table may follow the notice that the table is complete is why all ends wait for the
@@ -85,9 +91,11 @@ public final class ChangeSourceTask extends SourceTask {
             new Topics(clients.admin(prefix + "topics", kafka), names.cluster()),
             names,
             Integer.parseInt(config.get(ChangeSourceConfig.PARTITIONS)));
-    topics.createSchemaHistory();
+    if (!config.containsKey(ChangeStream.ORIGIN)) {
+      topics.createSchemaHistory();
+    }
     out = new TopicRecords(topics, status);
-    stream = Map.of("server", config.get("topic.prefix"));
+    stream = ChangeStream.partition(config);
     Map<String, Object> handled = context.offsetStorageReader().offset(requestsOfStream());
     String requestsTopic = topics.requests();
     requests =
@@ -107,7 +115,7 @@ public final class ChangeSourceTask extends SourceTask {
     database = server.check();
     Map<String, ?> stored = context.offsetStorageReader().offset(stream);
     List<String> problems =
-        stored == null || stored.containsKey("snapshot")
+        stored == null || stored.containsKey(SNAPSHOT)
             ? database.problems()
             : database.serverProblems();
     if (!problems.isEmpty()) {
@@ -117,17 +125,17 @@ public final class ChangeSourceTask extends SourceTask {
         asked.stream().filter(r -> r.request().table().isEmpty()).reduce((first, last) -> last);
     carriedOut = whole.map(Read::next).map(this::mark);
     position = whole.isPresent() ? null : stored;
-    if (position != null && !position.containsKey("snapshot")) {
+    if (position != null && !position.containsKey(SNAPSHOT)) {
       server.obstacle(position).ifPresent(this::abandonPosition);
     }
     status.found(database);
     owing = position != null && position.containsKey(OpenSnapshots.FIELD);
     if (owing) {
       snapshots.resume(position);
-    } else if (position != null && !position.containsKey("snapshot")) {
+    } else if (position != null && !position.containsKey(SNAPSHOT)) {
       status.complete();
     }
-    if (position == null || position.containsKey("snapshot")) {
+    if (position == null || position.containsKey(SNAPSHOT)) {
       beginDropped();
     }
     changes = server.stream();
@@ -187,7 +195,7 @@ public final class ChangeSourceTask extends SourceTask {
 
   /** Whether the first snapshot has ended. */
   private boolean isFollowing() {
-    return position != null && snapshots.isEmpty() && !position.containsKey("snapshot");
+    return position != null && snapshots.isEmpty() && !position.containsKey(SNAPSHOT);
   }
 
   private static boolean isChange(SourceRecord record) {
@@ -238,6 +246,9 @@ public final class ChangeSourceTask extends SourceTask {
       status.complete();
       ended = false;
     }
+    if (changes != null) {
+      changes.committed();
+    }
   }
 
   @Override
@@ -273,8 +284,16 @@ public final class ChangeSourceTask extends SourceTask {
     if (changes.isResumable(record.sourceOffset())) {
       position = hooks.position(record.sourceOffset());
     }
-    if (record instanceof TableNotice notice) {
-      if (position.containsKey("snapshot")) {
+    if (record instanceof RowChange change) {
+      tables.change(change, position(), records);
+    } else if (record instanceof StreamMark mark) {
+      switch (mark.kind()) {
+        case SNAPSHOT_BEGINS -> beginSnapshot(mark.table());
+        case SNAPSHOT_COMPLETE -> endSnapshots(records);
+        case HEARTBEAT -> out.position(position(), records);
+      }
+    } else if (record instanceof TableNotice notice) {
+      if (position.containsKey(SNAPSHOT)) {
         snapshots.cancel(notice.table());
       }
       tables.notice(notice, position(), records);
@@ -282,12 +301,12 @@ public final class ChangeSourceTask extends SourceTask {
       if (!record.sourcePartition().equals(stream)) {
         out.position(new Position(record.sourcePartition(), record.sourceOffset()), records);
       }
-    } else if (record.topic().startsWith(ChangeSourceConfig.HEARTBEATS)) {
+    } else if (record.topic().startsWith(DebeziumSettings.HEARTBEATS)) {
       out.position(position(), records);
-    } else if (record.topic().equals(ChangeSourceConfig.NOTIFICATIONS)) {
+    } else if (record.topic().equals(DebeziumSettings.NOTIFICATIONS)) {
       notice(value, records);
     } else if (value.schema().field("op") != null) {
-      tables.change(record, changes.position(value.getStruct("source")), position(), records);
+      tables.change(record, (DebeziumStream) changes, position(), records);
     }
   }
 
@@ -299,14 +318,15 @@ public final class ChangeSourceTask extends SourceTask {
     switch (notice.getString("type")) {
       case "IN_PROGRESS" ->
           captured(details.get("current_collection_in_progress"))
-              .ifPresent(
-                  table -> {
-                    snapshots.begin(table, topics.ends(table));
-                    status.progress("snapshot of " + table);
-                  });
+              .ifPresent(this::beginSnapshot);
       case "COMPLETED" -> endSnapshots(records);
       default -> {}
     }
+  }
+
+  private void beginSnapshot(TableName table) {
+    snapshots.begin(table, topics.ends(table));
+    status.progress("snapshot of " + table);
   }
 
   private Optional<TableName> captured(String name) {
@@ -341,7 +361,7 @@ public final class ChangeSourceTask extends SourceTask {
   /** Where to go on after the record that is being translated, with the ends that are owed then. */
   private Position position() {
     // Within the first snapshot a new task begins anew, and so owes nothing.
-    if (position.containsKey("snapshot") || snapshots.isEmpty()) {
+    if (position.containsKey(SNAPSHOT) || snapshots.isEmpty()) {
       return at(position);
     }
     Map<String, Object> owed = new HashMap<>(position);

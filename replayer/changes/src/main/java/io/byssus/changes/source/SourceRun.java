@@ -8,6 +8,7 @@ import io.byssus.proto.internal.v1.GenerationReport;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.ChangeTopics;
+import io.byssus.tables.PostgresOrigin;
 import java.util.Map;
 import java.util.function.Function;
 
@@ -41,7 +42,7 @@ public final class SourceRun implements GenerationRun {
   }
 
   /**
-   * Removes the topics of a generation. May be called again, and by several at once.
+   * Removes the topics of a generation, and what it created in its database. May be called again, and by several at once.
    *
    * @throws IllegalStateException while its connector runs, which would create them again
    */
@@ -53,6 +54,14 @@ public final class SourceRun implements GenerationRun {
     String prefix = topics(generation, context).prefix();
     try (Topics topics = context.kafka().topics(context.clusterName())) {
       topics.delete(topic -> topic.startsWith(prefix));
+    }
+    var spec = (ChangeSourceSpec) generation.spec();
+    // The other origins keep no state, and their secrets may be gone already.
+    if (spec.origin() instanceof PostgresOrigin) {
+      ChangeSourceConfig.database(
+              ChangeSourceConfig.of(
+                  topics(generation, context), spec, context.kafka(), context.secrets()))
+          .remove();
     }
   }
 

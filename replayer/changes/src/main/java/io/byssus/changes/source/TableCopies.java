@@ -52,7 +52,6 @@ final class TableCopies implements AutoCloseable {
   private Due current;
   private List<Due> satisfied;
   private TableCopy copy;
-  private RowFormat format;
   private List<Long> begin;
   private LogPosition newest;
   private long rows;
@@ -154,7 +153,7 @@ final class TableCopies implements AutoCloseable {
       failed(e);
       return;
     }
-    if (copy == null || copy.keySchema() == null) {
+    if (copy == null || !copy.hasKey()) {
       // The stream reports the end of a table whose definition it still has.
       if (!database.isKnown(table)) {
         out.gone(table, position, records);
@@ -164,10 +163,9 @@ final class TableCopies implements AutoCloseable {
       out.position(done(), records);
     } else if (newest != null && newest.compareTo(copy.position()) > 0) {
       // The binlog is sent before the database shows what it holds.
-      again("capture has already read binlog changes that are newer than the snapshot");
+      again("capture has already read changes that are newer than the snapshot");
     } else {
       begin = topics.ends(table);
-      format = out.format(table, copy.keySchema(), copy.envelopeSchema());
       status.progress("snapshot of " + table);
     }
   }
@@ -198,7 +196,7 @@ final class TableCopies implements AutoCloseable {
   private void rows(Position position, List<SourceRecord> records) throws DatabaseException {
     long millis = clock.getAsLong();
     TableName table = current.table();
-    var origin = RowFormat.Origin.ofCopy(table, copy.position(), millis);
+    var source = new Change.Source(table, copy.position(), millis, true);
     int bytes = 0;
     for (int i = 0; i < ROWS && bytes < MAX_BYTES; i++) {
       Row row = copy.next();
@@ -207,9 +205,8 @@ final class TableCopies implements AutoCloseable {
         TopicRecords.commit(done(), records);
         return;
       }
-      if (!changed.contains(format.rowKey(row.key()))) {
-        var change = new RowFormat.Change("r", null, row.columns(), origin, millis);
-        bytes += out.row(table, format, row.key(), change, position, records);
+      if (!changed.contains(row.key())) {
+        bytes += out.row(new Change("r", null, row, source, millis), position, records);
         rows++;
       }
     }

@@ -1,12 +1,17 @@
 package io.byssus.changes.source;
 
 import io.byssus.changes.database.Database;
+import io.byssus.changes.database.DebeziumStream;
 import io.byssus.changes.database.LogPosition;
+import io.byssus.changes.database.RowChange;
+import io.byssus.changes.database.RowFormat;
 import io.byssus.changes.database.TableNotice;
 import io.byssus.changes.source.TopicRecords.Position;
 import io.byssus.tables.TableName;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.KafkaException;
@@ -23,6 +28,7 @@ final class TableEvents {
   private final TableCopies copies;
   private final CaptureStatus status;
   private final Set<TableName> toEmpty;
+  private final Map<TableName, RowFormat> formats = new HashMap<>();
 
   /**
    * Creates the writer of one stream.
@@ -49,25 +55,57 @@ final class TableEvents {
   }
 
   /** Adds the change of a row. */
+  void change(RowChange change, Position position, List<SourceRecord> records) {
+    copies.passed(change.position());
+    if (!status.isLeftOut(change.table())) {
+      add(Change.of(change, System.currentTimeMillis()), position, records);
+    }
+  }
+
+  /** Adds the change in one of Debezium's envelopes. */
   void change(
-      SourceRecord record, LogPosition logged, Position position, List<SourceRecord> records) {
+      SourceRecord record, DebeziumStream stream, Position position, List<SourceRecord> records) {
     var value = (Struct) record.value();
     Struct source = value.getStruct("source");
-    var table = new TableName(source.getString("db"), source.getString("table"));
+    TableName table = stream.table(source);
+    LogPosition logged = stream.position(source);
     copies.passed(logged);
     if (!(record.key() instanceof Struct key) || status.isLeftOut(table)) {
       return;
     }
     try {
-      RowFormat format = out.format(table, record.keySchema(), record.valueSchema());
-      out.row(table, format, key, RowFormat.Change.of(value, logged), position, records);
-      copies.changed(table, format.rowKey(key));
+      RowFormat format = format(table, record);
+      String snapshot = source.getString("snapshot");
+      boolean isSnapshot = snapshot != null && !snapshot.equals("false");
+      add(
+          new Change(
+              value.getString("op"),
+              format.columns(value.getStruct("before")),
+              format.row(key, value.getStruct("after")),
+              new Change.Source(table, logged, source.getInt64("ts_ms"), isSnapshot),
+              value.getInt64("ts_ms")),
+          position,
+          records);
     } catch (KafkaException e) {
       throw e;
     } catch (RuntimeException e) {
       String reason = "a row cannot be written as JSON: " + CaptureFault.text(e);
       copies.suspect(table, reason, true, position, records);
     }
+  }
+
+  private RowFormat format(TableName table, SourceRecord record) {
+    RowFormat format = formats.get(table);
+    if (format == null || !format.isOf(record.valueSchema())) {
+      format = new RowFormat(record.keySchema(), record.valueSchema());
+      formats.put(table, format);
+    }
+    return format;
+  }
+
+  private void add(Change change, Position position, List<SourceRecord> records) {
+    out.row(change, position, records);
+    copies.changed(change.source().table(), change.row().key());
   }
 
   /** Acts on a notice. */

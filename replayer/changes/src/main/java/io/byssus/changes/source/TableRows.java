@@ -6,10 +6,10 @@ import io.byssus.changes.database.DatabaseException;
 import io.byssus.changes.database.TableReader;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.tables.ChangeSourceSpec;
+import io.byssus.tables.ChangeTopics;
 import io.byssus.tables.RowKey;
 import io.byssus.tables.TableName;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -50,8 +50,7 @@ public final class TableRows implements AutoCloseable {
       KafkaClients kafka) {
     // It writes no topic, so that the generation makes no difference.
     Map<String, String> config =
-        new HashMap<>(ChangeSourceConfig.of(cluster, source, 0, spec, kafka));
-    config.putAll(ChangeSourceConfig.connection(spec.database(), secrets));
+        ChangeSourceConfig.of(ChangeTopics.of(cluster, source, 0), spec, kafka, secrets);
     return new TableRows(ChangeSourceConfig.database(config).reader());
   }
 

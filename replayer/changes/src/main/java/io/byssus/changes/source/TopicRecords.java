@@ -7,13 +7,11 @@ import io.byssus.tables.SnapshotRequest;
 import io.byssus.tables.TableName;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.IntFunction;
 import org.apache.kafka.connect.data.Schema;
-import org.apache.kafka.connect.data.Struct;
 import org.apache.kafka.connect.source.SourceRecord;
 
 /** Makes the records of the tables' topics. For one thread. */
@@ -28,21 +26,10 @@ final class TopicRecords {
 
   private final TableTopics topics;
   private final CaptureStatus status;
-  private final Map<TableName, RowFormat> formats = new HashMap<>();
 
   TopicRecords(TableTopics topics, CaptureStatus status) {
     this.topics = topics;
     this.status = status;
-  }
-
-  /** The format of a table whose changes have this schema. */
-  RowFormat format(TableName table, Schema key, Schema envelope) {
-    RowFormat format = formats.get(table);
-    if (format == null || !format.isOf(envelope)) {
-      format = new RowFormat(key, envelope);
-      formats.put(table, format);
-    }
-    return format;
   }
 
   /**
@@ -50,14 +37,9 @@ final class TopicRecords {
    *
    * @return how many bytes the change has
    */
-  int row(
-      TableName table,
-      RowFormat format,
-      Struct key,
-      RowFormat.Change change,
-      Position position,
-      List<SourceRecord> records) {
-    RowKey rowKey = format.rowKey(key);
+  int row(Change change, Position position, List<SourceRecord> records) {
+    TableName table = change.source().table();
+    RowKey rowKey = change.row().key();
     if (rowKey.bytes() > Limits.MAX_KEY_BYTES) {
       status.incomplete(
           table,
@@ -66,10 +48,10 @@ final class TopicRecords {
     }
     String topic = topics.topic(table);
     int partition = rowKey.partition(topics.partitions());
-    byte[] json = format.key(key);
-    byte[] value = format.json(change);
+    byte[] json = change.row().keyJson();
+    byte[] value = change.json();
     records.add(record(topic, partition, json, value, position));
-    if (change.after() == null) {
+    if (change.row().columns() == null) {
       records.add(record(topic, partition, json, null, position));
     }
     return value.length;

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.byssus.changes.source.Capture;
 import io.byssus.mariadb.DatabaseServer;
 import io.byssus.mariadb.EmbeddedMariaDb;
+import io.byssus.tables.DatabaseConnection;
 import io.debezium.config.Configuration;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
@@ -21,7 +22,7 @@ class FileStampsTest {
       var config =
           Configuration.from(
               BinlogDatabase.settings(
-                  Capture.spec(server, "a.b").database(), file -> DatabaseServer.CAPTURE_PASSWORD));
+                  (DatabaseConnection) Capture.spec(server, "a.b").origin(), file -> DatabaseServer.CAPTURE_PASSWORD));
       assertEquals("2", FileStamps.serverId(FileStamps.read(config, "binlog.000002")));
       String stamp;
       Thread.currentThread().interrupt();

@@ -76,7 +76,7 @@ class DatabaseCheckTest {
         "CREATE TABLE typos.users(id INT PRIMARY KEY, password_hash TEXT, ssn TEXT, bio TEXT)");
     var spec =
         new ChangeSourceSpec(
-            Capture.spec(database.port(), "typos.*").database(),
+            Capture.spec(database.port(), "typos.*").origin(),
             List.of("typos.USERS", "tpyos.*", "typos.grö$e"),
             List.of("typos.users.snn", "typos.*.bio"),
             List.of("typos.users.pasword_hash", "typos.users.SSN"),
@@ -100,7 +100,7 @@ class DatabaseCheckTest {
     var spec = Capture.spec(database.port(), "hidden.t");
     var hiding =
         new ChangeSourceSpec(
-            spec.database(),
+            spec.origin(),
             spec.tables(),
             List.of("hidden.t.id", "hidden.t.phone"),
             List.of("hidden.t.name", "hidden.t.pay"),

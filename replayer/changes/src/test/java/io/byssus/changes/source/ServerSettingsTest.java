@@ -86,7 +86,7 @@ class ServerSettingsTest {
       db.settle();
       assertEquals(Set.of("{id=1, v=7}", "{id=2, v=7}", "{id=3, v=7}"), db.mirror("t"));
 
-      DatabaseConnection database = Capture.spec(server, "a.b").database();
+      DatabaseConnection database = (DatabaseConnection) Capture.spec(server, "a.b").origin();
       try (Connection connection = database.connect(file -> DatabaseServer.CAPTURE_PASSWORD);
           Statement statement = connection.createStatement();
           ResultSet row = statement.executeQuery("SELECT @@" + timeout)) {

@@ -109,7 +109,7 @@ class TableRowsTest {
     ChangeSourceSpec open = Capture.spec(database.port(), "secretive.t");
     var spec =
         new ChangeSourceSpec(
-            open.database(),
+            open.origin(),
             open.tables(),
             List.of("secretive.t.phone"),
             List.of("secretive.t.name"),

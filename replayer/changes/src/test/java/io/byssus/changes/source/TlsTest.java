@@ -96,7 +96,7 @@ class TlsTest {
   }
 
   private static DatabaseConnection database(DatabaseServer server, String host, boolean file) {
-    DatabaseConnection plain = Capture.spec(server, "shop.t").database();
+    DatabaseConnection plain = (DatabaseConnection) Capture.spec(server, "shop.t").origin();
     return new DatabaseConnection(
         plain.engine(),
         new HostPort(host, server.port()),

@@ -6,6 +6,7 @@ import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.RunnableGeneration;
 import io.byssus.definitions.yaml.Definitions;
 import io.byssus.tables.ChangeSourceSpec;
+import io.byssus.tables.DatabaseConnection;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.function.Function;
@@ -42,6 +43,6 @@ record SourceDatabases(Function<String, ChangeSourceSpec> specs, UnaryOperator<S
 
   /** Opens a connection, which the caller closes. */
   Connection connect(ChangeSourceSpec source) throws SQLException {
-    return source.database().connect(secrets);
+    return ((DatabaseConnection) source.origin()).connect(secrets);
   }
 }

@@ -1,4 +1,4 @@
-package io.byssus.changes.source;
+package io.byssus.changes.database;
 
 import java.util.Base64;
 import java.util.HexFormat;

@@ -1,0 +1,86 @@
+package io.byssus.changes.binlog;
+
+import static io.byssus.changes.database.DebeziumSettings.patterns;
+
+import io.byssus.changes.database.DebeziumSettings;
+import io.byssus.model.XxHash64;
+import io.byssus.tables.ChangeSourceSpec;
+import io.byssus.tables.ChangeTopics;
+import io.byssus.tables.DatabaseConnection;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+
+/**
+ * The connector settings of a MariaDB or MySQL source. Any change restarts the running connectors,
+ * and replayers of earlier releases read these settings during an upgrade.
+ */
+public final class BinlogSettings {
+  /** Read only by replayers of earlier releases, which may run the task during an upgrade. */
+  private static final String TASK = "byssus.task";
+
+  private static final String RELEASED_TASK = "io.byssus.changes.mariadb.MariaDbTask";
+
+  /** Above what the binlog's own ids and MariaDB's usual replicas have. */
+  private static final long FIRST_SERVER_ID = 1L << 20;
+
+  private static final long SERVER_IDS = (1L << 32) - 1 - FIRST_SERVER_ID;
+
+  private BinlogSettings() {}
+
+  /**
+   * Returns the settings.
+   *
+   * @param identity the name of the generation, unique among all clusters
+   * @param secrets returns the text that stands for a secret file
+   * @param kafka the settings of Kafka clients
+   */
+  public static Map<String, String> of(
+      DatabaseConnection database,
+      ChangeSourceSpec spec,
+      String identity,
+      UnaryOperator<String> secrets,
+      Map<String, String> kafka) {
+    Map<String, String> config = DebeziumSettings.common();
+    config.put(TASK, RELEASED_TASK);
+    config.put("include.schema.changes", "true");
+    config.put("bigint.unsigned.handling.mode", "precise");
+    config.put("enable.time.adjuster", "false");
+    // TIMESTAMP comes in the session's time zone, and some modes make SHOW CREATE TABLE incomplete.
+    config.put("database.initial.statements", "SET time_zone = '+00:00', sql_mode = ''");
+    // Two readers with the same id would disconnect each other.
+    config.put("database.server.id", String.valueOf(serverId(identity)));
+    config.putAll(BinlogDatabase.settings(database, secrets));
+    // A stored definition can predate the refusal of references. Its ${file:…} keeps working, but
+    // the replayers' Kafka login must not reach the database.
+    config.compute(
+        "database.user", (key, user) -> user.contains("{kafka:") ? user.replace("$", "") : user);
+    tables(config, spec);
+    kafka.forEach(
+        (name, text) -> {
+          config.put("schema.history.internal.producer." + name, text);
+          config.put("schema.history.internal.consumer." + name, text);
+        });
+    config.put("schema.history.internal.kafka.bootstrap.servers", "${kafka:bootstrap.servers}");
+    config.put("schema.history.internal.kafka.topic", new ChangeTopics(identity + ".").schemaHistory());
+    return config;
+  }
+
+  private static void tables(Map<String, String> config, ChangeSourceSpec spec) {
+    config.put(
+        "database.include.list",
+        patterns(spec.tables().stream().map(t -> t.substring(0, t.indexOf('.'))).toList()));
+    config.put("table.include.list", patterns(spec.tables()));
+    if (!spec.leftOut().isEmpty()) {
+      config.put("column.exclude.list", patterns(spec.leftOut()));
+    }
+    if (!spec.masked().isEmpty()) {
+      config.put(BinlogDatabase.MASKED, patterns(spec.masked()));
+    }
+  }
+
+  private static long serverId(String identity) {
+    long hash = XxHash64.hash(identity.getBytes(StandardCharsets.UTF_8), 0);
+    return FIRST_SERVER_ID + Long.remainderUnsigned(hash, SERVER_IDS);
+  }
+}

@@ -1,0 +1,86 @@
+package io.byssus.changes.database;
+
+import io.byssus.tables.TableName;
+import java.util.Map;
+import org.apache.kafka.connect.source.SourceRecord;
+
+/** A record of a {@link ChangeStream} with one changed row, or one row of the first snapshot. */
+public final class RowChange extends SourceRecord {
+  /** What happened to the row. */
+  public enum Op {
+    /** The row was inserted. */
+    CREATE,
+    /** The row was replaced, or was written and may have existed. */
+    UPDATE,
+    /** The row was deleted. */
+    DELETE,
+    /** A snapshot read the row. */
+    READ
+  }
+
+  private final TableName table;
+  private final Op op;
+  private final Row row;
+  private final byte[] before;
+  private final LogPosition position;
+  private final long millis;
+
+  /**
+   * Creates a change.
+   *
+   * @param offset where a stream resumes after this record
+   * @param row its columns are null for a delete, and only then
+   * @param before the previous row as JSON; null if there was none or it is unknown
+   * @param millis when the change was made, in milliseconds since 1970 UTC
+   */
+  public RowChange(
+      Map<String, ?> partition,
+      Map<String, ?> offset,
+      TableName table,
+      Op op,
+      Row row,
+      byte[] before,
+      LogPosition position,
+      long millis) {
+    super(partition, offset, "rows", null, null);
+    if ((op == Op.DELETE) != (row.columns() == null)) {
+      throw new IllegalArgumentException("a row has no columns if and only if it is deleted");
+    }
+    this.table = table;
+    this.op = op;
+    this.row = row;
+    this.before = before;
+    this.position = position;
+    this.millis = millis;
+  }
+
+  /** The row's table. */
+  public TableName table() {
+    return table;
+  }
+
+  /** What happened. */
+  public Op op() {
+    return op;
+  }
+
+  /** The row after the change. */
+  public Row row() {
+    return row;
+  }
+
+  /** The previous row as JSON, or null. */
+  public byte[] before() {
+    return before;
+  }
+
+  /** The position of the change in the database's log. */
+  public LogPosition position() {
+    return position;
+  }
+
+  /** When the change was made, in milliseconds since 1970 UTC. */
+  public long millis() {
+    return millis;
+  }
+}

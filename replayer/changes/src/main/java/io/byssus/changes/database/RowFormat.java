@@ -1,0 +1,98 @@
+package io.byssus.changes.database;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.SerializableString;
+import com.fasterxml.jackson.core.io.SerializedString;
+import io.byssus.tables.RowKey;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.List;
+import org.apache.kafka.connect.data.Field;
+import org.apache.kafka.connect.data.Schema;
+import org.apache.kafka.connect.data.Struct;
+
+/** Writes Debezium's rows as JSON, for one definition of a table. */
+public final class RowFormat {
+  private record Column(Field field, SerializableString name, ColumnFormat format) {
+    static Column of(Field field, ColumnFormat format) {
+      return new Column(field, new SerializedString(field.name()), format);
+    }
+  }
+
+  private static final JsonFactory JSON = new JsonFactory();
+
+  private final Schema envelope;
+  private final List<Column> key;
+  private final List<Column> row;
+
+  /**
+   * The format of a table.
+   *
+   * @param key Debezium's schema of the primary key
+   * @param envelope Debezium's schema of changes
+   */
+  public RowFormat(Schema key, Schema envelope) {
+    this.envelope = envelope;
+    this.key =
+        key.fields().stream().map(f -> Column.of(f, ColumnFormat.ofKey(f.schema()))).toList();
+    this.row =
+        envelope.field("after").schema().fields().stream()
+            .map(f -> Column.of(f, ColumnFormat.of(f.schema())))
+            .toList();
+  }
+
+  /** Whether the table's columns are still those that this format writes. */
+  public boolean isOf(Schema envelope) {
+    return this.envelope == envelope;
+  }
+
+  /**
+   * Writes a row with its key.
+   *
+   * @param columns null if the row was deleted
+   */
+  public Row row(Struct key, Struct columns) {
+    return new Row(
+        RowKey.of(this.key.stream().map(c -> c.format.text().apply(key.get(c.field))).toList()),
+        json(json -> write(json, this.key, key)),
+        columns(columns));
+  }
+
+  /** Writes the columns of a row; returns null for null. */
+  public byte[] columns(Struct columns) {
+    return columns == null ? null : json(json -> write(json, this.row, columns));
+  }
+
+  private static void write(JsonGenerator json, List<Column> columns, Struct values)
+      throws IOException {
+    json.writeStartObject();
+    for (Column column : columns) {
+      json.writeFieldName(column.name);
+      Object value = values.getWithoutDefault(column.field.name());
+      if (value == null) {
+        json.writeNull();
+      } else if (column.format.number()) {
+        json.writeNumber(column.format.text().apply(value));
+      } else {
+        json.writeString(column.format.text().apply(value));
+      }
+    }
+    json.writeEndObject();
+  }
+
+  private interface Body {
+    void write(JsonGenerator json) throws IOException;
+  }
+
+  private static byte[] json(Body body) {
+    var bytes = new ByteArrayOutputStream(256);
+    try (JsonGenerator json = JSON.createGenerator(bytes)) {
+      body.write(json);
+    } catch (IOException e) {
+      throw new UncheckedIOException("failed to write to an in-memory buffer", e);
+    }
+    return bytes.toByteArray();
+  }
+}

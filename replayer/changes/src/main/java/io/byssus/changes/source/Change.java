@@ -1,0 +1,86 @@
+package io.byssus.changes.source;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.byssus.changes.database.LogPosition;
+import io.byssus.changes.database.Row;
+import io.byssus.changes.database.RowChange;
+import io.byssus.model.Limits;
+import io.byssus.tables.TableName;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+
+/**
+ * The value of a record in a table's topic.
+ *
+ * @param op c, u, d or r, as in Debezium
+ * @param before the previous row as JSON, or null
+ * @param millis when the change was captured
+ */
+@SuppressWarnings("ArrayRecordComponent")
+record Change(String op, byte[] before, Row row, Source source, long millis) {
+  private static final JsonFactory JSON = new JsonFactory();
+  private static final byte[] NULL = utf8("null");
+
+  /**
+   * Where in the database a change comes from.
+   *
+   * @param millis when the change was made, according to the database
+   */
+  record Source(TableName table, LogPosition position, long millis, boolean snapshot) {
+    private byte[] json() {
+      var bytes = new ByteArrayOutputStream(256);
+      try (JsonGenerator json = JSON.createGenerator(bytes)) {
+        json.writeStartObject();
+        json.writeStringField("db", table.database());
+        json.writeStringField("table", table.table());
+        position.write(json);
+        json.writeNumberField("ts_ms", millis);
+        json.writeBooleanField("snapshot", snapshot);
+        json.writeEndObject();
+      } catch (IOException e) {
+        throw new UncheckedIOException("failed to write to an in-memory buffer", e);
+      }
+      return bytes.toByteArray();
+    }
+  }
+
+  static Change of(RowChange change, long millis) {
+    String op =
+        switch (change.op()) {
+          case CREATE -> "c";
+          case UPDATE -> "u";
+          case DELETE -> "d";
+          case READ -> "r";
+        };
+    boolean snapshot = change.op() == RowChange.Op.READ;
+    var source = new Source(change.table(), change.position(), change.millis(), snapshot);
+    return new Change(op, change.before(), change.row(), source, millis);
+  }
+
+  /** Writes the change. Rows are most of it, and are not copied through a generator. */
+  byte[] json() {
+    byte[] old = before == null || before.length > Limits.MAX_VALUE_BYTES ? NULL : before;
+    byte[] after = row.columns() == null ? NULL : row.columns();
+    byte[] origin = source.json();
+    boolean tooLarge = after.length > Limits.MAX_VALUE_BYTES;
+    var json = new ByteArrayOutputStream(old.length + after.length + origin.length + 100);
+    json.writeBytes(utf8("{\"op\":\"" + op + "\",\"before\":"));
+    json.writeBytes(old);
+    json.writeBytes(utf8(",\"after\":"));
+    json.writeBytes(tooLarge ? NULL : after);
+    if (tooLarge) {
+      json.writeBytes(utf8(",\"too_large\":" + after.length));
+    }
+    json.writeBytes(utf8(",\"source\":"));
+    json.writeBytes(origin);
+    json.writeBytes(utf8(",\"ts_ms\":" + millis + "}"));
+    return json.toByteArray();
+  }
+
+  private static byte[] utf8(String text) {
+    return text.getBytes(StandardCharsets.UTF_8);
+  }
+}
