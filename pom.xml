@@ -442,10 +442,25 @@
         <version>${caffeine.version}</version>
       </dependency>
 
-      <!-- The object store. The JDK's HTTP client suffices, so the SDK's other clients are excluded. -->
+      <!-- S3 and DynamoDB. The JDK's HTTP client suffices, so the SDK's other clients are excluded. -->
       <dependency>
         <groupId>software.amazon.awssdk</groupId>
         <artifactId>s3</artifactId>
+        <version>${aws.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>apache5-client</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>netty-nio-client</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>software.amazon.awssdk</groupId>
+        <artifactId>dynamodb</artifactId>
         <version>${aws.version}</version>
         <exclusions>
           <exclusion>

@@ -25,6 +25,7 @@ public enum Program {
   GIT("git"),
   HELM("helm"),
   MEMCACHED("memcached"),
+  MOTO("moto_server"),
   MYSQL("mysqld", "mysql"),
   NODE("node", "npm"),
   POSTGRESQL("postgres", "initdb", "psql"),

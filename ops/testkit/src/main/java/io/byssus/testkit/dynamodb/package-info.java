@@ -1,0 +1,2 @@
+/** Servers with the API of DynamoDB and DynamoDB Streams. They need Jackson on the class path. */
+package io.byssus.testkit.dynamodb;
