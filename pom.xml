@@ -103,6 +103,7 @@
     <debezium.version>3.5.0.Final</debezium.version>
     <mariadb.version>11.4.5</mariadb.version>
     <mariadb-client.version>3.5.3</mariadb-client.version>
+    <postgresql-client.version>42.7.13</postgresql-client.version>
     <cel.version>0.14.0</cel.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <jedis.version>6.2.0</jedis.version>
@@ -661,6 +662,18 @@
         <groupId>org.mariadb.jdbc</groupId>
         <artifactId>mariadb-java-client</artifactId>
         <version>${mariadb-client.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.postgresql</groupId>
+        <artifactId>postgresql</artifactId>
+        <version>${postgresql-client.version}</version>
+        <exclusions>
+          <!-- Annotations only. -->
+          <exclusion>
+            <groupId>org.checkerframework</groupId>
+            <artifactId>checker-qual</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>dev.cel</groupId>

@@ -3,18 +3,117 @@ package io.byssus.tables;
 import io.byssus.definitions.Needs;
 import io.byssus.runtime.config.HostPort;
 import io.byssus.runtime.config.Section;
+import io.byssus.tables.DatabaseConnection.Tls;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Properties;
+import java.util.function.UnaryOperator;
+import org.postgresql.Driver;
+import org.postgresql.ssl.DefaultJavaSSLFactory;
+import org.postgresql.ssl.WrappedFactory;
 
-/** A PostgreSQL database. Its tables are named {@code SCHEMA.TABLE}. */
-public record PostgresOrigin(HostPort address) implements Origin {
+/**
+ * A PostgreSQL database and the login to it. Its tables are named {@code SCHEMA.TABLE}.
+ *
+ * @param passwordFile the name of a file in the replayers' secrets directory
+ * @param tls empty for unencrypted connections
+ */
+public record PostgresOrigin(
+    HostPort address, String database, String user, String passwordFile, Optional<Tls> tls)
+    implements Origin {
+  private static final String CERTIFICATES = "byssusCertificates";
+
+  /**
+   * Fixes the text of values, and overrides the defaults of the database or the user that would
+   * hide rows or abort long reads. A setting that the server's version lacks is skipped.
+   */
+  private static final String SESSION =
+      """
+      SELECT pg_catalog.set_config(name, value, false) FROM (VALUES
+        ('search_path', 'pg_catalog'), ('TimeZone', 'UTC'), ('DateStyle', 'ISO, MDY'),
+        ('IntervalStyle', 'postgres'), ('extra_float_digits', '3'), ('bytea_output', 'hex'),
+        ('standard_conforming_strings', 'on'), ('row_security', 'off'), ('jit', 'off'),
+        ('default_transaction_read_only', 'off'), ('synchronous_commit', 'local'),
+        ('default_transaction_isolation', 'read committed'), ('lock_timeout', '0'),
+        ('statement_timeout', '0'), ('transaction_timeout', '0'), ('idle_session_timeout', '0'),
+        ('idle_in_transaction_session_timeout', '0')) AS settings (name, value)
+      WHERE pg_catalog.current_setting(name, true) IS NOT NULL
+      """;
+
+  /** Trusts the certificates of {@code certificateFile}. The driver creates it by its name. */
+  public static final class TrustingFactory extends WrappedFactory {
+    /** Reads the certificates from the driver's settings. */
+    public TrustingFactory(Properties settings) {
+      factory =
+          TrustedCertificates.sslContext(settings.getProperty(CERTIFICATES)).getSocketFactory();
+    }
+  }
+
   /** Reads the block {@code postgresql}. */
   static PostgresOrigin read(Section r) {
-    r.about("the database's address and credentials");
-    return new PostgresOrigin(r.address("address").about("the address of the server").required());
+    r.about("the address of a PostgreSQL database, and the credentials for it");
+    return new PostgresOrigin(
+        r.address("address").about("the address of the primary server").required(),
+        r.string("database").about("the name of the database").required(),
+        r.string("user")
+            .about("a user with the REPLICATION attribute and the privileges of the tables' owner")
+            .required(),
+        r.matching("passwordFile", DatabaseConnection.FILE_NAME, "a file name without a directory")
+            .about("a file with the password, in the replayers' secrets directory")
+            .required(),
+        Tls.of(r));
   }
 
   @Override
   public Needs needs() {
-    return new Needs().connection(address.toString(), Optional.empty(), Optional.empty());
+    return new Needs()
+        .connection(
+            address.toString(), Optional.of(passwordFile), tls.flatMap(Tls::certificateFile));
+  }
+
+  /**
+   * Opens a JDBC connection whose {@code search_path} is {@code pg_catalog}.
+   *
+   * @param secrets returns the content of a file in the secrets directory
+   */
+  public Connection connect(UnaryOperator<String> secrets) throws SQLException {
+    return connect(secrets, Map.of());
+  }
+
+  /** As {@link #connect(UnaryOperator)}, with more settings of the driver. */
+  public Connection connect(UnaryOperator<String> secrets, Map<String, String> more)
+      throws SQLException {
+    var settings = new Properties();
+    settings.put("user", user);
+    settings.put("password", secrets.apply(passwordFile));
+    settings.put("ApplicationName", "byssus");
+    settings.put("connectTimeout", "10");
+    settings.put("socketTimeout", "60");
+    settings.put("tcpKeepAlive", "true");
+    settings.put("gssEncMode", "disable");
+    // The details of an error can contain values of rows.
+    settings.put("logServerErrorDetail", "false");
+    settings.put("sslmode", tls.isPresent() ? "verify-full" : "disable");
+    Optional<String> certificates = tls.flatMap(Tls::certificateFile).map(secrets);
+    certificates.ifPresent(pem -> settings.put(CERTIFICATES, pem));
+    Class<?> factory =
+        certificates.isPresent() ? TrustingFactory.class : DefaultJavaSSLFactory.class;
+    settings.put("sslfactory", factory.getName());
+    settings.putAll(more);
+    String name = URLEncoder.encode(database, StandardCharsets.UTF_8);
+    Connection connection =
+        new Driver().connect("jdbc:postgresql://" + address + "/" + name, settings);
+    try (Statement statement = connection.createStatement()) {
+      statement.execute(SESSION);
+    } catch (SQLException e) {
+      connection.close();
+      throw e;
+    }
+    return connection;
   }
 }
