@@ -18,3 +18,21 @@ groups:
         annotations:
           summary: "Sink {{ $labels.sink }} has not passed a verification for {{ $value | humanizeDuration }}"
           description: "For the reason, run: byssus describe Verification {{ $labels.verification }}, and byssus operations list"
+      - alert: ByssusSourceSlotRetainsWal
+        expr: max by (source, slot) (byssus_source_slot_retained_bytes) > 5 * 2^30
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "PostgreSQL keeps {{ $value | humanize1024 }}B of WAL for change source {{ $labels.source }}"
+          description: "The database's disk can fill up. Run: byssus describe ChangeSource {{ $labels.source }}. If the source is healthy, look for a long transaction in the database."
+      - alert: ByssusSourceSlotUnknown
+        expr: >-
+          count by (source, slot) (byssus_source_slot_retained_bytes)
+          unless count by (source, slot) (byssus_source_slot_retained_bytes >= 0)
+        for: 30m
+        labels:
+          severity: warning
+        annotations:
+          summary: "No replayer can measure replication slot {{ $labels.slot }}"
+          description: "The slot may still retain WAL. Run: byssus describe ChangeSource {{ $labels.source }}"

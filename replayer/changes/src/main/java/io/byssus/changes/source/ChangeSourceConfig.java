@@ -1,9 +1,17 @@
 package io.byssus.changes.source;
 
+import io.byssus.changes.dynamodb.DynamoDbDatabase;
+import io.byssus.changes.dynamodb.DynamoDbSettings;
+import io.byssus.tables.DynamoDbOrigin;
+import io.byssus.tables.NamespaceOrigin;
+import io.byssus.changes.namespace.NamespaceDatabase;
 import io.byssus.changes.binlog.BinlogDatabase;
 import io.byssus.changes.binlog.BinlogSettings;
 import io.byssus.changes.database.ChangeStream;
 import io.byssus.changes.database.Database;
+import io.byssus.changes.postgres.PostgresDatabase;
+import io.byssus.changes.postgres.PostgresSettings;
+import io.byssus.tables.PostgresOrigin;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.ChangeTopics;
@@ -64,12 +72,25 @@ public final class ChangeSourceConfig {
     config.put(PARTITIONS, String.valueOf(spec.partitions()));
     config.put("topic.prefix", identity);
     clients.forEach((name, text) -> config.put(KAFKA + name, text));
-    config.putAll(
-        switch (spec.origin()) {
-          case DatabaseConnection o -> BinlogSettings.of(o, spec, identity, secrets, clients);
-          default -> throw new IllegalArgumentException("cannot capture " + spec.origin());
-        });
+    config.putAll(origin(spec, identity, secrets, clients));
     return config;
+  }
+
+  private static Map<String, String> origin(
+      ChangeSourceSpec spec,
+      String identity,
+      UnaryOperator<String> secrets,
+      Map<String, String> clients) {
+    if (spec.origin() instanceof NamespaceOrigin namespace) {
+      return NamespaceDatabase.settings(namespace);
+    }
+    if (spec.origin() instanceof DynamoDbOrigin dynamoDb) {
+      return DynamoDbSettings.of(dynamoDb, spec, secrets);
+    }
+    if (spec.origin() instanceof PostgresOrigin postgres) {
+      return PostgresSettings.of(postgres, spec, secrets);
+    }
+    return BinlogSettings.of((DatabaseConnection) spec.origin(), spec, identity, secrets, clients);
   }
 
   /** The database that a connector's configuration names. */
@@ -77,6 +98,9 @@ public final class ChangeSourceConfig {
     String origin = config.getOrDefault(ChangeStream.ORIGIN, "");
     return switch (origin) {
       case "" -> new BinlogDatabase(config);
+      case DynamoDbOrigin.DATABASE -> new DynamoDbDatabase(config);
+      case NamespaceDatabase.ORIGIN -> new NamespaceDatabase(config);
+      case PostgresSettings.ORIGIN -> new PostgresDatabase(config);
       default ->
           throw new ConnectException(
               "this replayer cannot capture " + origin + "; upgrade all replayers");

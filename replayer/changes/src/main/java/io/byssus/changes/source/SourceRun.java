@@ -1,5 +1,7 @@
 package io.byssus.changes.source;
 
+import io.byssus.changes.namespace.ClusterClients;
+import io.byssus.changes.postgres.SlotMetrics;
 import io.byssus.definitions.family.GenerationRun;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.RunnableGeneration;
@@ -8,8 +10,10 @@ import io.byssus.proto.internal.v1.GenerationReport;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.ChangeTopics;
+import io.byssus.tables.Origin;
 import io.byssus.tables.PostgresOrigin;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 
 /**
@@ -21,24 +25,28 @@ public final class SourceRun implements GenerationRun {
 
   private final Map<String, String> connector;
   private final Function<String, ReplayerContext.ConnectorStatus> status;
+  private final ClusterClients.Registration client;
+  private final Optional<SlotMetrics> slot;
 
-  private SourceRun(
-      Map<String, String> connector, Function<String, ReplayerContext.ConnectorStatus> status) {
+  private SourceRun(Map<String, String> connector, Origin origin, ReplayerContext context) {
     this.connector = connector;
-    this.status = status;
+    this.status = context.connectorStatus();
+    this.client = ClusterClients.register(connector, context.client());
+    var topics = new ChangeTopics(connector.get(ChangeSourceConfig.TOPICS));
+    this.slot =
+        origin instanceof PostgresOrigin postgres
+            ? Optional.of(new SlotMetrics(postgres, topics, context.secrets(), context.metrics()))
+            : Optional.empty();
   }
 
   /** Starts it; returns at once. */
   public static SourceRun start(RunnableGeneration generation, ReplayerContext context) {
     String name = generation.definition().name();
+    var spec = (ChangeSourceSpec) generation.spec();
     return new SourceRun(
-        ChangeSourceConfig.of(
-            context.clusterName(),
-            name,
-            generation.number(),
-            (ChangeSourceSpec) generation.spec(),
-            context.kafka()),
-        context.connectorStatus());
+        ChangeSourceConfig.of(context.clusterName(), name, generation.number(), spec, context.kafka()),
+        spec.origin(),
+        context);
   }
 
   /**
@@ -51,17 +59,28 @@ public final class SourceRun implements GenerationRun {
       throw new IllegalStateException(
           "the change source's topics cannot be removed until its connector has stopped");
     }
-    String prefix = topics(generation, context).prefix();
-    try (Topics topics = context.kafka().topics(context.clusterName())) {
-      topics.delete(topic -> topic.startsWith(prefix));
-    }
+    ChangeTopics names = topics(generation, context);
     var spec = (ChangeSourceSpec) generation.spec();
-    // The other origins keep no state, and their secrets may be gone already.
-    if (spec.origin() instanceof PostgresOrigin) {
+    try (Topics topics = context.kafka().topics(context.clusterName())) {
+      // The other origins keep no state. A source without that topic has never reached its database.
+      if (spec.origin() instanceof PostgresOrigin && topics.names().contains(names.positions())) {
+        removeFromDatabase(names, spec, context);
+      }
+      topics.delete(topic -> topic.startsWith(names.prefix()));
+    }
+  }
+
+  private static void removeFromDatabase(
+      ChangeTopics names, ChangeSourceSpec spec, ReplayerContext context) {
+    try {
       ChangeSourceConfig.database(
-              ChangeSourceConfig.of(
-                  topics(generation, context), spec, context.kafka(), context.secrets()))
+              ChangeSourceConfig.of(names, spec, context.kafka(), context.secrets()))
           .remove();
+    } catch (RuntimeException e) {
+      throw new IllegalStateException(
+          "%s; the removal is retried; if the database no longer exists, delete the Kafka topic %s"
+              .formatted(e.getMessage(), names.positions()),
+          e);
     }
   }
 
@@ -90,5 +109,8 @@ public final class SourceRun implements GenerationRun {
 
   /** The connector ends once no replayer names it any more. */
   @Override
-  public void close() {}
+  public void close() {
+    client.close();
+    slot.ifPresent(SlotMetrics::close);
+  }
 }

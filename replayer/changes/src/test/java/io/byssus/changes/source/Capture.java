@@ -152,6 +152,11 @@ public final class Capture implements AutoCloseable {
     return CaptureStatus.of(config.get(ChangeSourceConfig.TOPICS)).orElseThrow().parts();
   }
 
+  /** Whether the running task reports its generation as ready. */
+  public boolean isReady() {
+    return CaptureStatus.of(config.get(ChangeSourceConfig.TOPICS)).orElseThrow().isComplete();
+  }
+
   /** One poll. */
   public List<Written> poll() throws InterruptedException {
     if (task == null) {
@@ -177,6 +182,8 @@ public final class Capture implements AutoCloseable {
       }
     }
     records.forEach(r -> positions.put(r.sourcePartition(), new HashMap<>(r.sourceOffset())));
+    producer.flush();
+    task.commit();
     written.addAll(now);
     return now;
   }

@@ -78,6 +78,7 @@ final class ChangeReader {
   private static CommitPosition readEnvelope(JsonParser parser, byte[] value, Change.Builder change)
       throws IOException {
     CommitPosition committed = CommitPosition.UNKNOWN;
+    boolean update = false;
     parser.nextToken();
     while (parser.nextToken() == JsonToken.FIELD_NAME) {
       String field = parser.currentName();
@@ -95,10 +96,12 @@ final class ChangeReader {
         }
       } else if (field.equals("op")) {
         change.setSnapshot(parser.getText().equals("r"));
+        update = parser.getText().equals("u");
       } else {
         parser.skipChildren();
       }
     }
+    change.setBeforeUnknown(update && change.getBefore().isEmpty());
     return committed;
   }
 
@@ -117,7 +120,8 @@ final class ChangeReader {
       switch (field) {
         case "ts_ms" -> change.setCommitMs(parser.getValueAsLong());
         case "file" -> file = CommitPosition.fileNumber(parser.getText());
-        case "pos" -> position = parser.getValueAsLong();
+        case "timeline" -> file = parser.getValueAsLong();
+        case "pos", "lsn" -> position = parser.getValueAsLong();
         case "row" -> row = parser.getValueAsInt();
         default -> {}
       }

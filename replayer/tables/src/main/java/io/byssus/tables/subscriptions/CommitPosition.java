@@ -6,8 +6,8 @@ import java.util.Comparator;
  * Where a database committed a change. Positions of one database server are in the order of its
  * commits.
  *
- * @param file the number of the binlog's file; 0: not known
- * @param position in the file
+ * @param file the number of the binlog's file, or PostgreSQL's timeline; 0: not known
+ * @param position in the file, or PostgreSQL's LSN
  * @param row of the event there
  */
 record CommitPosition(long file, long position, int row) implements Comparable<CommitPosition> {

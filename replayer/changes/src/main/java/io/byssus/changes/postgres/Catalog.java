@@ -1,0 +1,227 @@
+package io.byssus.changes.postgres;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.byssus.changes.database.DatabaseCheck;
+import io.byssus.changes.postgres.TableDefinition.Column;
+import io.byssus.changes.postgres.TableDefinition.KeyColumn;
+import io.byssus.model.XxHash64;
+import io.byssus.tables.TableName;
+import java.sql.Array;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** Reads table definitions. No query here locks a table, so that DDL never blocks one. */
+final class Catalog {
+  static final String HIDDEN_KEY = "remove it from 'leaveOutColumns' and 'maskColumns'";
+
+  /** OIDs below 16384 belong to the system. */
+  private static final String TABLES =
+      """
+      SELECT c.oid, n.nspname, c.relname FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
+      WHERE c.oid >= 16384 AND relkind IN ('r', 'p') AND NOT relispartition AND relpersistence <> 't'
+      """;
+
+  /**
+   * The {@code xmin} of a catalog row changes with each update. So the versions reveal a rewrite
+   * with {@code ALTER COLUMN TYPE}, a renamed enum value, and a partition that was attached again.
+   * The truncation of a partition has no message; it changes the partition's file.
+   */
+  private static final String DEFINITIONS =
+      """
+      SELECT c.oid, n.nspname, c.relname, c.relkind = 'p' AS partitioned, c.relreplident,
+        c.relpersistence, pg_has_role(c.relowner, 'USAGE') AS owned, c.relowner::regrole AS owner,
+        row_security_active(c.oid) AS filtered, published.oid AS published,
+        columns.*, parts.*, key.indimmediate,
+        concat_ws('|', c.oid, published.oid, column_versions, part_versions, type_versions,
+          coalesce((SELECT min(oid) FROM pg_constraint WHERE conrelid = c.oid
+            AND conindid = key.indexrelid AND contype IN ('p', 'u')), key.indexrelid)) AS versions
+      FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
+      LEFT JOIN pg_publication_rel published ON prrelid = c.oid
+        AND prpubid = (SELECT oid FROM pg_publication WHERE pubname = ?)
+      LEFT JOIN pg_index key ON indrelid = c.oid AND indisvalid
+        AND CASE WHEN c.relreplident = 'i' THEN indisreplident ELSE indisprimary END,
+      LATERAL (
+        SELECT string_agg(attnum || ':' || xmin, ',' ORDER BY attnum) AS column_versions,
+          array_agg(ARRAY[attname::text, base::text, attgenerated::text, format_type(base, -1),
+            position::text, (SELECT opcnamespace::regnamespace::text FROM pg_opclass
+              WHERE oid = key.indclass[position])] ORDER BY attnum)
+            FILTER (WHERE NOT attisdropped) AS columns
+        FROM pg_attribute, LATERAL (
+          SELECT nullif(least(array_position(key.indkey::int2[], attnum), key.indnkeyatts),
+              key.indnkeyatts) AS position,
+            (WITH RECURSIVE types (oid) AS (SELECT atttypid UNION ALL
+                SELECT typbasetype FROM types JOIN pg_type USING (oid) WHERE typtype = 'd')
+              SELECT oid FROM types JOIN pg_type USING (oid) WHERE typtype <> 'd') AS base
+          OFFSET 0) AS details
+        WHERE attrelid = c.oid AND attnum > 0) AS columns,
+      LATERAL (
+        WITH RECURSIVE tree (oid, version) AS (
+          SELECT inhrelid, xmin::text FROM pg_inherits WHERE inhparent = c.oid AND c.relkind = 'p'
+          UNION ALL SELECT inhrelid, xmin::text FROM tree JOIN pg_inherits ON inhparent = tree.oid)
+        SELECT array_agg(p.oid::text) AS partitions,
+          string_agg(p.oid || ':' || version || ':' || p.relfilenode, ',' ORDER BY p.oid)
+            AS part_versions,
+          coalesce(bool_or(p.relpersistence <> 'p'), false) AS unlogged_part,
+          coalesce(string_agg(DISTINCT p.relreplident::text, ''), '') AS part_identities
+        FROM tree JOIN pg_class p USING (oid)) AS parts,
+      LATERAL (
+        WITH RECURSIVE used (oid) AS (
+          SELECT atttypid FROM pg_attribute WHERE attrelid = c.oid AND atttypid >= 16384
+          UNION SELECT nested.oid FROM used JOIN pg_type t USING (oid), LATERAL (
+            VALUES (t.typbasetype), (t.typelem)
+            UNION ALL SELECT atttypid FROM pg_attribute WHERE attrelid = t.typrelid
+            UNION ALL SELECT rngsubtype FROM pg_range WHERE t.oid IN (rngtypid, rngmultitypid))
+            AS nested (oid) WHERE nested.oid >= 16384)
+        SELECT string_agg(version, ',' ORDER BY version) AS type_versions
+        FROM used JOIN pg_type t USING (oid), LATERAL (
+          SELECT e.oid || ':' || e.xmin FROM pg_enum e WHERE enumtypid = t.oid
+          UNION ALL SELECT attrelid || '.' || attnum || ':' || a.xmin FROM pg_attribute a
+            WHERE attrelid = t.typrelid) AS members (version)) AS types
+      WHERE c.oid = ANY (?::oid[]) AND NOT c.relispartition ORDER BY n.nspname, c.relname
+      """;
+
+  private final Selection selection;
+  private final String publication;
+
+  Catalog(PostgresSettings settings) {
+    selection = settings.selection();
+    publication = settings.slotName();
+  }
+
+  Selection selection() {
+    return selection;
+  }
+
+  /** The selected tables, whether they can be captured or not. */
+  Map<TableName, TableDefinition> tables(Session session) throws SQLException {
+    record Listed(long oid, TableName name) {}
+    long[] oids =
+        session.query(TABLES, row -> new Listed(row.getLong("oid"), name(row))).stream()
+            .filter(table -> selection.selects(table.name))
+            .mapToLong(Listed::oid)
+            .toArray();
+    Map<TableName, TableDefinition> tables = new LinkedHashMap<>();
+    for (TableDefinition table : definitions(session, oids)) {
+      // It may have been renamed between the two queries.
+      if (selection.selects(table.name())) {
+        tables.put(table.name(), table);
+      }
+    }
+    return tables;
+  }
+
+  Optional<TableDefinition> table(Session session, TableName name) throws SQLException {
+    String oid =
+        session.text(TABLES + " AND nspname = ? AND relname = ?", name.database(), name.table());
+    return oid == null ? Optional.empty() : table(session, Long.parseLong(oid));
+  }
+
+  Optional<TableDefinition> table(Session session, long oid) throws SQLException {
+    return definitions(session, new long[] {oid}).stream().findFirst();
+  }
+
+  /** Whether a table still has this definition. */
+  boolean isCurrent(Session session, TableDefinition table) throws SQLException {
+    return table(session, table.oid()).filter(t -> t.version().equals(table.version())).isPresent();
+  }
+
+  private List<TableDefinition> definitions(Session session, long[] oids) throws SQLException {
+    return session.query(DEFINITIONS, this::definition, publication, oids);
+  }
+
+  private TableDefinition definition(ResultSet row) throws SQLException {
+    TableName name = name(row);
+    List<Column> columns = new ArrayList<>();
+    var key = new TreeMap<Integer, KeyColumn>();
+    boolean virtual = false;
+    String keyObstacle = null;
+    for (Object element : elements(row.getArray("columns"))) {
+      var fields = (String[]) element;
+      var column =
+          new Column(fields[0], ValueType.of(Long.parseLong(fields[1])), !fields[2].isEmpty());
+      columns.add(column);
+      virtual |= fields[2].equals("v");
+      if (fields[4] != null) {
+        key.put(
+            Integer.valueOf(fields[4]),
+            new KeyColumn(column.name(), column.type(), fields[3], fields[5]));
+        keyObstacle = keyObstacle == null ? keyObstacle(name, column) : keyObstacle;
+      }
+    }
+    String identities = row.getString("relreplident") + row.getString("part_identities");
+    String obstacle = key.isEmpty() ? DatabaseCheck.NO_KEY : obstacle(row, identities, virtual);
+    obstacle = obstacle == null ? keyObstacle : obstacle;
+    return new TableDefinition(
+        row.getLong("oid"),
+        name,
+        row.getBoolean("partitioned"),
+        List.copyOf(columns),
+        List.copyOf(key.values()),
+        elements(row.getArray("partitions")).stream()
+            .map(oid -> Long.valueOf((String) oid))
+            .collect(Collectors.toUnmodifiableSet()),
+        identities.matches("f+"),
+        row.getString("published") != null,
+        obstacle,
+        version(obstacle == null ? name + row.getString("versions") : obstacle));
+  }
+
+  /** The version of a table that has this obstacle, or these catalog rows. */
+  static String version(String text) {
+    return Long.toHexString(XxHash64.hash(text.getBytes(UTF_8), 0));
+  }
+
+  private String keyObstacle(TableName table, Column column) {
+    if (selection.leavesOut(table, column.name()) || selection.masks(table, column.name())) {
+      return "%s.%s is a key column and cannot be hidden; %s"
+          .formatted(table, column.name(), HIDDEN_KEY);
+    }
+    return column.generated()
+        ? "its key contains the generated column %s; use a key of ordinary columns"
+            .formatted(column.name())
+        : null;
+  }
+
+  /** In the first three cases, the application's updates could fail if the table were published. */
+  private static String obstacle(ResultSet row, String identities, boolean virtual)
+      throws SQLException {
+    if (identities.contains("n") || (row.getBoolean("partitioned") && identities.contains("i"))) {
+      return "its replica identity, or that of a partition, is not supported; set REPLICA IDENTITY"
+          + " DEFAULT or FULL with ALTER TABLE";
+    }
+    if (!row.getBoolean("indimmediate")) {
+      return "its primary key is DEFERRABLE; create the key again as NOT DEFERRABLE";
+    }
+    if (virtual && identities.contains("f")) {
+      return "it has a virtual generated column and REPLICA IDENTITY FULL; set REPLICA IDENTITY"
+          + " DEFAULT with ALTER TABLE";
+    }
+    if (!row.getString("relpersistence").equals("p") || row.getBoolean("unlogged_part")) {
+      return "it is unlogged, or has an unlogged partition; execute ALTER TABLE ... SET LOGGED";
+    }
+    if (row.getBoolean("filtered")) {
+      return "row-level security hides rows from the capture user; give that user BYPASSRLS";
+    }
+    if (!row.getBoolean("owned") && row.getString("published") == null) {
+      return "only its owner can add it to a publication; GRANT %s TO the capture user"
+          .formatted(row.getString("owner"));
+    }
+    return null;
+  }
+
+  private static TableName name(ResultSet row) throws SQLException {
+    return new TableName(row.getString("nspname"), row.getString("relname"));
+  }
+
+  private static List<Object> elements(Array array) throws SQLException {
+    return array == null ? List.of() : List.of((Object[]) array.getArray());
+  }
+}

@@ -1,0 +1,134 @@
+package io.byssus.changes.postgres;
+
+import io.byssus.changes.database.Row;
+import io.byssus.changes.database.RowChange.Op;
+import io.byssus.changes.postgres.Pgoutput.Event;
+import io.byssus.changes.postgres.Pgoutput.Kind;
+import io.byssus.changes.postgres.Pgoutput.Relation;
+import io.byssus.changes.postgres.TableDefinition.Column;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Converts events into changes of keys. A row has the columns that its table had when it was
+ * written, so changes continue across most DDL.
+ */
+final class Changes {
+  /**
+   * The change of one key, or the truncation of a table.
+   *
+   * @param op null for a truncation
+   * @param row null if the event lacks values
+   * @param before null unless the replica identity is FULL
+   */
+  @SuppressWarnings("ArrayRecordComponent")
+  record Change(
+      Event event, TableDefinition table, Op op, List<String> key, Row row, byte[] before) {
+    long lsn() {
+      return event.transaction().lsn();
+    }
+  }
+
+  /**
+   * How the events of a relation are converted.
+   *
+   * @param lacksColumns whether the events omit generated columns that are captured
+   */
+  private record Format(
+      Relation relation, TableDefinition table, RowLayout layout, boolean lacksColumns) {}
+
+  private final TableTracker tracker;
+  private final Selection selection;
+  private final Map<Long, Format> formats = new HashMap<>();
+
+  Changes(TableTracker tracker, Selection selection) {
+    this.tracker = tracker;
+    this.selection = selection;
+  }
+
+  /** Adds the changes of an event: two if it changes a key, and none if its table is skipped. */
+  void add(Event event, Collection<Change> changes) {
+    long oid = event.relation().oid();
+    if (event.partition() != 0) {
+      tracker.written(oid, event.partition());
+    }
+    TableDefinition table = tracker.captured(oid);
+    if (table == null) {
+      return;
+    }
+    Format format = format(event.relation(), table);
+    if (format == null) {
+      tracker.invalidate(table, "its name or its key has changed");
+    } else if (event.kind() == Kind.TRUNCATE) {
+      changes.add(new Change(event, table, null, null, null, null));
+    } else if (!addRow(event, format, changes)) {
+      tracker.invalidate(table, "a change lacks the key of its row");
+    }
+  }
+
+  private static boolean addRow(Event event, Format format, Collection<Change> changes) {
+    RowLayout layout = format.layout;
+    String[] old = event.old();
+    String[] values = event.values();
+    for (int i = 0; old != null && values != null && i < values.length; i++) {
+      // NULL is never TOASTed, so it stands for a column outside the replica identity.
+      if (old[i] != null && RowLayout.UNCHANGED.equals(values[i])) {
+        values[i] = old[i];
+      }
+    }
+    List<String> oldKey = old == null ? null : layout.key(old);
+    List<String> key = values == null ? null : layout.key(values);
+    if ((old != null && oldKey == null) || (values != null && key == null)) {
+      return false;
+    }
+    boolean hasBefore =
+        old != null
+            && format.relation.fullIdentity()
+            && format.table.fullIdentity()
+            && !format.lacksColumns
+            && layout.isComplete(old);
+    byte[] before = hasBefore ? layout.columns(old) : null;
+    boolean removes = oldKey != null && !oldKey.equals(key);
+    if (removes) {
+      changes.add(
+          new Change(event, format.table, Op.DELETE, oldKey, layout.row(oldKey, null), before));
+    }
+    if (key != null) {
+      boolean creates = removes || event.kind() == Kind.INSERT;
+      Row row = !format.lacksColumns && layout.isComplete(values) ? layout.row(key, values) : null;
+      changes.add(
+          new Change(
+              event, format.table, creates ? Op.CREATE : Op.UPDATE, key, row, creates ? null : before));
+    }
+    return true;
+  }
+
+  /** Returns null if the relation has another name or another key than the table. */
+  @SuppressWarnings("ReferenceEquality") // Each message and each observation creates new objects.
+  private Format format(Relation relation, TableDefinition table) {
+    Format format = formats.get(relation.oid());
+    if (format != null && format.relation == relation && format.table == table) {
+      return format;
+    }
+    Set<String> key = Set.copyOf(table.keyNames());
+    boolean sameKey =
+        relation.fullIdentity()
+            ? relation.identity().containsAll(key)
+            : relation.identity().equals(key);
+    if (!sameKey || !relation.name().equals(table.name())) {
+      return null;
+    }
+    List<String> sent = relation.columns().stream().map(Column::name).toList();
+    boolean lacksColumns =
+        new TableQuery(table, selection)
+            .columns().stream().anyMatch(c -> c.generated() && !sent.contains(c.name()));
+    format =
+        new Format(
+            relation, table, new RowLayout(table, relation.columns(), selection), lacksColumns);
+    formats.put(relation.oid(), format);
+    return format;
+  }
+}

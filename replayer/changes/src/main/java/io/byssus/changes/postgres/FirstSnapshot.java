@@ -1,0 +1,218 @@
+package io.byssus.changes.postgres;
+
+import io.byssus.changes.database.ChangeStream;
+import io.byssus.changes.database.Row;
+import io.byssus.changes.database.RowChange;
+import io.byssus.changes.database.StreamMark;
+import io.byssus.clustermap.Threads;
+import io.byssus.tables.TableName;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.apache.kafka.connect.errors.ConnectException;
+import org.apache.kafka.connect.source.SourceRecord;
+import org.postgresql.replication.LogSequenceNumber;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Replaces the publication and the slot, and reads all tables as they were at the slot's first
+ * position. A table that is redefined meanwhile is left to {@link TableTracker}.
+ */
+final class FirstSnapshot implements AutoCloseable {
+  static final Map<String, ?> OFFSET = Map.of(ChangeStream.SNAPSHOT, true);
+
+  private static final Logger log = LoggerFactory.getLogger(FirstSnapshot.class);
+  private static final int MAX_ROWS = 8192;
+  private static final int MAX_BYTES = 4 << 20;
+  private static final long SLOT_WAIT_MILLIS = 100;
+  private static final String LOCK_TIMEOUT = "55P03";
+
+  /** The errors for a table or a schema that does not exist. */
+  private static final Set<String> UNDEFINED = Set.of("42P01", "3F000");
+
+  private record Exported(long lsn, String snapshot) {}
+
+  private final PostgresSettings settings;
+  private final Map<String, String> partition;
+  private final ReplicationSlot slot;
+  private final Catalog catalog;
+  private final Publication publication;
+  private final Set<TableName> expected;
+  private final Deque<TableDefinition> remaining = new ArrayDeque<>();
+  private final Map<String, String> versions = new HashMap<>();
+  private Session control;
+  private Session session;
+  private Connection replication;
+  private FutureTask<Exported> creation;
+  private WalOffset start;
+  private long millis;
+  private RowCursor rows;
+  private RowLayout layout;
+
+  /**
+   * Prepares a snapshot.
+   *
+   * @param expected the tables that the task expects to be captured
+   */
+  FirstSnapshot(PostgresSettings settings, Map<String, String> partition, Set<TableName> expected) {
+    this.settings = settings;
+    this.partition = partition;
+    this.expected = expected;
+    slot = new ReplicationSlot(settings.slotName());
+    catalog = new Catalog(settings);
+    publication = new Publication(slot.name(), catalog);
+    expected.forEach(table -> versions.put(TableTracker.key(table), TableTracker.UNKNOWN));
+  }
+
+  /** Where the changes after the snapshot start. */
+  WalOffset start() {
+    return start;
+  }
+
+  /** The versions of the tables that were read, as {@link TableTracker} stores them. */
+  Map<String, String> versions() {
+    return versions;
+  }
+
+  /** Adds the next records, and returns whether the snapshot is complete. */
+  boolean poll(List<SourceRecord> records) throws SQLException, InterruptedException {
+    if (creation == null) {
+      createSlot();
+    } else if (publication.isDue()) {
+      // A table that loses its key must leave the publication, however long the snapshot takes.
+      publication.poll(control);
+    }
+    if (start == null && !importSnapshot()) {
+      return false;
+    }
+    if (rows != null) {
+      read(records);
+    } else if (!remaining.isEmpty()) {
+      open(records);
+    }
+    return remaining.isEmpty();
+  }
+
+  private void createSlot() throws SQLException {
+    session = settings.connect();
+    control = settings.connect();
+    slot.drop(control);
+    publication.create(control);
+    replication = settings.connectForReplication();
+    replication.setNetworkTimeout(Runnable::run, 0);
+    log.info("Creating replication slot {}, which waits for open transactions to end", slot.name());
+    creation = new FutureTask<>(this::export);
+    Threads.start("create-" + slot.name(), creation);
+  }
+
+  private Exported export() throws SQLException {
+    try (Statement statement = replication.createStatement();
+        ResultSet created =
+            statement.executeQuery(
+                "CREATE_REPLICATION_SLOT " + slot.name() + " LOGICAL pgoutput EXPORT_SNAPSHOT")) {
+      created.next();
+      return new Exported(
+          LogSequenceNumber.valueOf(created.getString("consistent_point")).asLong(),
+          created.getString("snapshot_name"));
+    }
+  }
+
+  private boolean importSnapshot() throws SQLException, InterruptedException {
+    Exported exported;
+    try {
+      exported = creation.get(SLOT_WAIT_MILLIS, TimeUnit.MILLISECONDS);
+    } catch (TimeoutException e) {
+      return false;
+    } catch (ExecutionException e) {
+      if (e.getCause() instanceof SQLException cause) {
+        throw cause;
+      }
+      throw new ConnectException(e.getCause());
+    }
+    session.execute(Session.BEGIN_SNAPSHOT);
+    session.execute("SET TRANSACTION SNAPSHOT " + Session.literal(exported.snapshot));
+    Session.disconnect(replication);
+    start = new WalOffset(slot.history(session), exported.lsn, 0, 0, 0, "");
+    millis = System.currentTimeMillis();
+    catalog.tables(session).values().stream()
+        .filter(table -> table.isCaptured() && expected.contains(table.name()))
+        .forEach(remaining::add);
+    // Each rollback to it releases the lock on a table.
+    session.execute("SAVEPOINT unlocked");
+    return true;
+  }
+
+  private void open(List<SourceRecord> records) throws SQLException {
+    TableDefinition table = remaining.element();
+    try {
+      session.execute(PostgresCopy.lock(table));
+    } catch (SQLException e) {
+      if (Session.state(e).equals(LOCK_TIMEOUT)) {
+        log.info("The snapshot of {} is waiting for a lock", table.name());
+        session.execute("ROLLBACK TO unlocked");
+      } else if (UNDEFINED.contains(Session.state(e))) {
+        next();
+      } else {
+        throw e;
+      }
+      return;
+    }
+    // The snapshot's own session sees the catalog as it was.
+    if (!catalog.isCurrent(control, table)) {
+      next();
+      return;
+    }
+    var query = new TableQuery(table, catalog.selection());
+    layout = query.layout();
+    rows = session.cursor(query.rows(TableQuery.ALL));
+    versions.put(TableTracker.key(table.name()), table.version());
+    records.add(StreamMark.snapshotBegins(partition, OFFSET, table.name()));
+    read(records);
+  }
+
+  private void read(List<SourceRecord> records) throws SQLException {
+    TableName table = remaining.element().name();
+    // A transaction can commit exactly at the slot's first position.
+    WalPosition position = start.position(start.lsn() - 1, 0);
+    for (int count = 0, bytes = 0; count < MAX_ROWS && bytes < MAX_BYTES; count++) {
+      String[] values = rows.next();
+      if (values == null) {
+        next();
+        return;
+      }
+      Row row = layout.row(values);
+      bytes += row.columns().length;
+      records.add(
+          new RowChange(partition, OFFSET, table, RowChange.Op.READ, row, null, position, millis));
+    }
+  }
+
+  private void next() throws SQLException {
+    rows = null;
+    remaining.remove();
+    session.execute("ROLLBACK TO unlocked");
+  }
+
+  @Override
+  public void close() {
+    Session.disconnect(replication);
+    if (session != null) {
+      session.close();
+    }
+    if (control != null) {
+      control.close();
+    }
+  }
+}

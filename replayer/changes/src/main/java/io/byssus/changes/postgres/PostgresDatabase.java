@@ -1,0 +1,122 @@
+package io.byssus.changes.postgres;
+
+import io.byssus.changes.database.ChangeStream;
+import io.byssus.changes.database.Database;
+import io.byssus.changes.database.DatabaseCheck;
+import io.byssus.changes.database.TableReader;
+import io.byssus.tables.TableName;
+import io.byssus.tables.TrustedCertificates;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.kafka.connect.errors.ConnectException;
+
+/** A PostgreSQL database. Not thread-safe. */
+public final class PostgresDatabase implements Database {
+  private final PostgresSettings settings;
+  private final Catalog catalog;
+  private final ReplicationSlot slot;
+
+  /**
+   * Why tables are left out, as of the last check and then as of the stream's position. The task
+   * and the stream must agree on this, or a table could stay empty after its obstacle is gone.
+   */
+  private final Map<TableName, String> obstacles = new HashMap<>();
+
+  private Set<TableName> captured = Set.of();
+
+  /** The database that a connector's configuration names, with secrets resolved. */
+  public PostgresDatabase(Map<String, String> config) {
+    settings = new PostgresSettings(config);
+    catalog = new Catalog(settings);
+    slot = new ReplicationSlot(settings.slotName());
+  }
+
+  @Override
+  public DatabaseCheck check() {
+    var result =
+        new DatabaseCheck(
+            new HashMap<>(), new LinkedHashMap<>(), new ArrayList<>(), new ArrayList<>());
+    try {
+      settings.certificates().ifPresent(TrustedCertificates::sslContext);
+    } catch (IllegalArgumentException e) {
+      result.problems().add(e.getMessage());
+      return result;
+    }
+    try (Session session = settings.connect()) {
+      result.problems().addAll(ServerCheck.problems(session, settings));
+      if (result.problems().isEmpty()) {
+        addTables(catalog.tables(session).values(), result);
+      }
+    } catch (SQLException e) {
+      result.problems().add(settings.explain(e));
+    }
+    captured = Set.copyOf(result.tables().values());
+    obstacles.clear();
+    obstacles.putAll(result.leftOut());
+    return result;
+  }
+
+  private void addTables(Collection<TableDefinition> tables, DatabaseCheck result) {
+    for (TableDefinition table : tables) {
+      if (table.obstacle() == null) {
+        result.tables().put(table.name().toString(), table.name());
+      } else {
+        result.leftOut().put(table.name(), table.obstacle());
+        if (table.obstacle().endsWith(Catalog.HIDDEN_KEY)) {
+          result.problems().add(table.obstacle());
+        }
+      }
+    }
+    result.warnings().addAll(catalog.selection().unmatched(tables));
+    if (tables.isEmpty()) {
+      result.problems().add(DatabaseCheck.NO_TABLES);
+    }
+  }
+
+  @Override
+  public Optional<String> check(TableName table) {
+    return Optional.ofNullable(obstacles.get(table));
+  }
+
+  @Override
+  public List<TableName> dropped(Collection<TableName> tables) {
+    // The check has found every selected table, whether the user may read it or not.
+    return tables.stream().filter(t -> !captured.contains(t) && !obstacles.containsKey(t)).toList();
+  }
+
+  @Override
+  public Optional<String> obstacle(Map<String, ?> offset) {
+    try (Session session = settings.connect()) {
+      return slot.obstacle(session, WalOffset.of(offset));
+    } catch (SQLException e) {
+      throw new ConnectException(settings.explain(e));
+    }
+  }
+
+  @Override
+  public ChangeStream stream() {
+    return new PostgresStream(settings, captured, obstacles);
+  }
+
+  @Override
+  public TableReader reader() {
+    return new PostgresReader(settings);
+  }
+
+  @Override
+  public void remove() {
+    try (Session session = settings.connect()) {
+      slot.drop(session);
+    } catch (SQLException e) {
+      throw new ConnectException(
+          "replication slot %s was not dropped: %s".formatted(slot.name(), settings.explain(e)));
+    }
+  }
+}

@@ -1,0 +1,171 @@
+package io.byssus.changes.postgres;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.byssus.changes.database.DatabaseException;
+import io.byssus.changes.database.TableReader;
+import io.byssus.changes.postgres.TableDefinition.Column;
+import io.byssus.changes.postgres.TableDefinition.KeyColumn;
+import io.byssus.tables.TableName;
+import java.io.IOException;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+
+/** Reads rows for verification. The server converts each value, instead of {@link ValueType}. */
+final class PostgresReader implements TableReader {
+  private static final Set<String> NOT_FINITE = Set.of("NaN", "Infinity", "-Infinity");
+
+  private final PostgresSettings settings;
+  private final Catalog catalog;
+  private Session session;
+  private TableDefinition table;
+  private TableQuery query;
+  private List<Column> columns;
+  private List<String> keyExpressions;
+  private List<String> allExpressions;
+
+  private interface Condition {
+    String sql() throws SQLException;
+  }
+
+  PostgresReader(PostgresSettings settings) {
+    this.settings = settings;
+    catalog = new Catalog(settings);
+  }
+
+  @Override
+  public boolean open(TableName name) throws DatabaseException {
+    try {
+      if (session == null) {
+        session = settings.connect();
+      }
+      table = catalog.table(session, name).filter(t -> t.obstacle() == null).orElse(null);
+    } catch (SQLException e) {
+      throw failure(e);
+    }
+    if (table == null) {
+      return false;
+    }
+    query = new TableQuery(table, catalog.selection());
+    keyExpressions = new ArrayList<>();
+    for (KeyColumn column : table.key()) {
+      String value = TableQuery.column(column.name());
+      boolean bytes = column.type() == ValueType.BYTES;
+      keyExpressions.add(bytes ? "encode(" + value + ", 'hex')" : text(value, column.type()));
+    }
+    allExpressions = new ArrayList<>(keyExpressions);
+    columns = new ArrayList<>();
+    for (Column column : query.columns()) {
+      String value = TableQuery.column(column.name());
+      boolean masked = catalog.selection().masks(name, column.name());
+      columns.add(masked ? new Column(column.name(), ValueType.TEXT, false) : column);
+      allExpressions.add(
+          masked
+              ? "CASE num_nulls(%s) WHEN 0 THEN '%s' END".formatted(value, RowLayout.MASK)
+              : text(value, column.type()));
+    }
+    return true;
+  }
+
+  private static String text(String value, ValueType type) {
+    return switch (type) {
+      case NUMBER, TEXT -> value;
+      case BOOLEAN -> "to_json(" + value + ")";
+      case BYTES -> "replace(encode(" + value + ", 'base64'), chr(10), '')";
+      case TIMESTAMP -> "replace(to_json(" + value + ") #>> '{}', '+00:00', 'Z')";
+    };
+  }
+
+  @Override
+  public int keyColumns() {
+    return table.key().size();
+  }
+
+  @Override
+  public void after(List<String> last, int limit, BiConsumer<List<String>, byte[]> rows)
+      throws DatabaseException {
+    String order = query.keyOrder() + " LIMIT " + limit;
+    read(
+        allExpressions,
+        () -> (last.isEmpty() ? TableQuery.ALL : query.follows(last)) + order,
+        values -> rows.accept(key(values), json(values)));
+  }
+
+  @Override
+  public void withKeys(Collection<List<String>> keys, BiConsumer<List<String>, byte[]> rows)
+      throws DatabaseException {
+    read(allExpressions, () -> hasKey(keys), values -> rows.accept(key(values), json(values)));
+  }
+
+  @Override
+  public void keys(Collection<List<String>> keys, Consumer<List<String>> present)
+      throws DatabaseException {
+    read(keyExpressions, () -> hasKey(keys), values -> present.accept(key(values)));
+  }
+
+  /** A mirror may have keys from before the key was redefined. */
+  private String hasKey(Collection<List<String>> keys) throws SQLException {
+    return query.hasKey(
+        query.valid(session, keys.stream().filter(key -> key.size() == keyColumns()).toList()));
+  }
+
+  private void read(List<String> expressions, Condition condition, Consumer<String[]> rows)
+      throws DatabaseException {
+    boolean complete = false;
+    try {
+      RowCursor cursor =
+          session.cursor(query.select(String.join(", ", expressions), condition.sql()));
+      for (String[] values = cursor.next(); values != null; values = cursor.next()) {
+        rows.accept(values);
+      }
+      complete = true;
+    } catch (SQLException e) {
+      throw Session.failure(e);
+    } finally {
+      if (!complete) {
+        close();
+      }
+    }
+  }
+
+  private List<String> key(String[] values) {
+    return List.of(Arrays.copyOf(values, keyColumns()));
+  }
+
+  private byte[] json(String[] values) {
+    return RowLayout.object(
+        json -> {
+          for (int i = 0; i < columns.size(); i++) {
+            write(json, columns.get(i), values[keyColumns() + i]);
+          }
+        });
+  }
+
+  private static void write(JsonGenerator json, Column column, String text) throws IOException {
+    json.writeFieldName(column.name());
+    boolean unquoted = column.type() == ValueType.BOOLEAN || column.type() == ValueType.NUMBER;
+    if (text != null && unquoted && !NOT_FINITE.contains(text)) {
+      json.writeRawValue(text);
+    } else {
+      json.writeString(text);
+    }
+  }
+
+  private DatabaseException failure(SQLException e) {
+    close();
+    return Session.failure(e);
+  }
+
+  @Override
+  public void close() {
+    if (session != null) {
+      session.close();
+      session = null;
+    }
+  }
+}

@@ -1,0 +1,157 @@
+package io.byssus.changes.postgres;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.byssus.changes.database.ChangeStream;
+import io.byssus.model.XxHash64;
+import io.byssus.runtime.config.HostPort;
+import io.byssus.tables.ChangeSourceSpec;
+import io.byssus.tables.ChangeTopics;
+import io.byssus.tables.DatabaseConnection.Tls;
+import io.byssus.tables.PostgresOrigin;
+import java.net.URLDecoder;
+import java.net.URLEncoder;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The connector settings of a PostgreSQL source, and the connections that they describe. */
+public final class PostgresSettings {
+  /** The value of {@link ChangeStream#ORIGIN}. */
+  public static final String ORIGIN = "postgresql";
+
+  private static final String ADDRESS = "postgresql.address";
+  private static final String DATABASE = "postgresql.database";
+  private static final String USER = "postgresql.user";
+  private static final String PASSWORD = "database.password";
+  private static final String TLS = "postgresql.tls";
+  private static final String CERTIFICATES = "postgresql.certificates";
+  private static final String TABLES = "postgresql.tables";
+  private static final String LEFT_OUT = "postgresql.leave.out.columns";
+  private static final String MASKED = "postgresql.mask.columns";
+
+  /** With the prefix, the generation and the hash, a name stays within PostgreSQL's 63 bytes. */
+  private static final int MAX_SOURCE_LENGTH = 30;
+
+  private final Map<String, String> config;
+  private final PostgresOrigin origin;
+
+  /** Reads a connector's configuration whose secrets are resolved. */
+  PostgresSettings(Map<String, String> config) {
+    this.config = config;
+    // The names of the secrets are the keys of the settings that contain them.
+    var tls = new Tls(Optional.of(CERTIFICATES).filter(config::containsKey));
+    origin =
+        new PostgresOrigin(
+            HostPort.parse(config.get(ADDRESS)).orElseThrow(),
+            URLDecoder.decode(config.get(DATABASE), UTF_8),
+            URLDecoder.decode(config.get(USER), UTF_8),
+            PASSWORD,
+            config.containsKey(TLS) ? Optional.of(tls) : Optional.empty());
+  }
+
+  /**
+   * The settings of a source. Names are URL-encoded, so that Kafka Connect expands nothing in them.
+   *
+   * @param secrets returns the text that stands for a secret file
+   */
+  public static Map<String, String> of(
+      PostgresOrigin origin, ChangeSourceSpec spec, UnaryOperator<String> secrets) {
+    Map<String, String> config = new HashMap<>();
+    config.put(ChangeStream.ORIGIN, ORIGIN);
+    config.put(ADDRESS, origin.address().toString());
+    config.put(DATABASE, encode(List.of(origin.database())));
+    config.put(USER, encode(List.of(origin.user())));
+    config.put(PASSWORD, secrets.apply(origin.passwordFile()));
+    origin.tls().ifPresent(tls -> config.put(TLS, "true"));
+    origin
+        .tls()
+        .flatMap(Tls::certificateFile)
+        .ifPresent(file -> config.put(CERTIFICATES, secrets.apply(file)));
+    config.put(TABLES, encode(spec.tables()));
+    config.put(LEFT_OUT, encode(spec.leftOut()));
+    config.put(MASKED, encode(spec.masked()));
+    return config;
+  }
+
+  private static String encode(List<String> texts) {
+    return texts.stream().map(t -> URLEncoder.encode(t, UTF_8)).collect(Collectors.joining(","));
+  }
+
+  private List<String> decode(String setting) {
+    return Stream.of(config.getOrDefault(setting, "").split(",", -1))
+        .filter(text -> !text.isEmpty())
+        .map(text -> URLDecoder.decode(text, UTF_8))
+        .toList();
+  }
+
+  /** The name of a generation's replication slot and of its publication. */
+  static String slotName(ChangeTopics topics) {
+    String[] parts = topics.prefix().split("[.]", -1);
+    String source = topics.source().toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]", "_");
+    return "byssus_%s_%s_%08x"
+        .formatted(
+            source.substring(0, Math.min(source.length(), MAX_SOURCE_LENGTH)),
+            parts[parts.length - 2],
+            (int) XxHash64.hash(topics.prefix().getBytes(UTF_8), 0));
+  }
+
+  String slotName() {
+    return slotName(new ChangeTopics(config.get("topic.prefix") + "."));
+  }
+
+  PostgresOrigin origin() {
+    return origin;
+  }
+
+  Selection selection() {
+    return new Selection(decode(TABLES), decode(LEFT_OUT), decode(MASKED));
+  }
+
+  Optional<String> certificates() {
+    return Optional.ofNullable(config.get(CERTIFICATES));
+  }
+
+  /** Opens a session for SQL. */
+  Session connect() throws SQLException {
+    return Session.of(origin.connect(config::get));
+  }
+
+  /** Opens a connection for the replication protocol. */
+  Connection connectForReplication() throws SQLException {
+    return origin.connect(
+        config::get,
+        Map.of(
+            "replication", "database",
+            "assumeMinServerVersion", "15",
+            "preferQueryMode", "simple"));
+  }
+
+  boolean isTlsFailure(SQLException e) {
+    return origin.tls().isPresent()
+        && String.valueOf(e.getMessage()).matches("(?s).*(SSL|certificate|could not be verified).*");
+  }
+
+  /** Describes a failure, with the next step if there is one. */
+  String explain(SQLException e) {
+    String server = "the database at " + origin.address();
+    String message = String.valueOf(e.getMessage());
+    if (Session.isLoginRefused(e)) {
+      return "%s rejected user '%s': %s; check 'passwordFile', 'tls' and the server's pg_hba.conf"
+          .formatted(server, origin.user(), message);
+    }
+    if (isTlsFailure(e)) {
+      return ("TLS to %s failed: %s; the server needs a certificate for the host in 'address',"
+              + " issued by a certificate authority in 'tls.certificateFile'")
+          .formatted(server, message);
+    }
+    return "a request to " + server + " failed: " + message;
+  }
+}

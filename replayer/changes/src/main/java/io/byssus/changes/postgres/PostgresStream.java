@@ -1,0 +1,199 @@
+package io.byssus.changes.postgres;
+
+import io.byssus.changes.database.ChangeStream;
+import io.byssus.changes.database.DatabaseException;
+import io.byssus.changes.database.StreamMark;
+import io.byssus.changes.database.TableCopy;
+import io.byssus.changes.postgres.WalReader.DivergedException;
+import io.byssus.runtime.Await;
+import io.byssus.tables.TableName;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.kafka.connect.errors.ConnectException;
+import org.apache.kafka.connect.source.SourceRecord;
+import org.apache.kafka.connect.source.SourceTaskContext;
+
+/**
+ * Runs a {@link FirstSnapshot} and then a {@link WalFollower}. After a failure it returns no more
+ * records; the next task continues from the offset that Kafka has committed.
+ */
+final class PostgresStream implements ChangeStream {
+  private static final Duration IDLE_PAUSE = Duration.ofMillis(10);
+  private static final Duration RECONNECT_PAUSE = Duration.ofSeconds(1);
+
+  private final PostgresSettings settings;
+  private final Set<TableName> expected;
+  private final Map<TableName, String> obstacles;
+  private SourceTaskContext context;
+  private Map<String, String> partition;
+  private FirstSnapshot snapshot;
+  private boolean announced;
+  private volatile WalFollower follower;
+  private SQLException lost;
+
+  /** For the parameters, see {@link FirstSnapshot} and {@link TableTracker}. */
+  PostgresStream(
+      PostgresSettings settings, Set<TableName> expected, Map<TableName, String> obstacles) {
+    this.settings = settings;
+    this.expected = expected;
+    this.obstacles = obstacles;
+  }
+
+  @Override
+  public void initialize(SourceTaskContext context) {
+    this.context = context;
+  }
+
+  @Override
+  public void start(Map<String, String> config) {
+    partition = ChangeStream.partition(config);
+    Map<String, ?> stored = context.offsetStorageReader().offset(partition);
+    if (stored == null || stored.containsKey(SNAPSHOT)) {
+      snapshot = new FirstSnapshot(settings, partition, expected);
+      return;
+    }
+    Map<String, ?> versions =
+        context.offsetStorageReader().offset(WalFollower.tablesPartition(partition));
+    try {
+      follow(WalOffset.of(stored), Objects.requireNonNullElse(versions, Map.of()));
+    } catch (SQLException e) {
+      throw failure(e);
+    } catch (DivergedException e) {
+      throw diverged(e);
+    }
+  }
+
+  private void follow(WalOffset offset, Map<String, ?> versions)
+      throws SQLException, DivergedException {
+    follower = new WalFollower(settings, partition, offset);
+    follower.start(versions, obstacles);
+  }
+
+  @Override
+  public List<SourceRecord> poll() throws InterruptedException {
+    List<SourceRecord> records = new ArrayList<>();
+    try {
+      if (lost != null) {
+        awaitServer();
+      } else if (snapshot == null) {
+        follower.poll(records);
+      } else {
+        pollSnapshot(records);
+      }
+    } catch (SQLException e) {
+      if (!Session.isDisconnect(e)) {
+        throw failure(e);
+      }
+      // A server that shuts down waits for its replication connections.
+      stop();
+      lost = e;
+      return List.of();
+    } catch (DivergedException e) {
+      throw diverged(e);
+    }
+    if (records.isEmpty()) {
+      Await.pause(IDLE_PAUSE);
+    }
+    return records;
+  }
+
+  private void pollSnapshot(List<SourceRecord> records)
+      throws SQLException, DivergedException, InterruptedException {
+    if (!announced) {
+      // Before the slot exists, this replaces the old offset and creates the topic of positions.
+      announced = true;
+      records.add(StreamMark.heartbeat(partition, FirstSnapshot.OFFSET));
+    } else if (snapshot.poll(records)) {
+      snapshot.close();
+      follow(snapshot.start(), snapshot.versions());
+      records.add(WalFollower.tablesRecord(partition, snapshot.versions()));
+      records.add(StreamMark.snapshotComplete(partition, snapshot.start().toMap()));
+      snapshot = null;
+    }
+  }
+
+  /** Fails the task as soon as its successor can connect. */
+  private void awaitServer() throws InterruptedException {
+    try {
+      settings.connect().close();
+    } catch (SQLException e) {
+      if (Session.isDisconnect(e) && !settings.isTlsFailure(e)) {
+        Await.pause(RECONNECT_PAUSE);
+        return;
+      }
+    }
+    throw failure(lost);
+  }
+
+  private ConnectException failure(SQLException e) {
+    stop();
+    return new ConnectException(settings.explain(e));
+  }
+
+  /** Without a slot, the next task takes a new snapshot. */
+  private ConnectException diverged(DivergedException cause) {
+    stop();
+    try (Session session = settings.connect()) {
+      new ReplicationSlot(settings.slotName()).drop(session);
+    } catch (SQLException e) {
+      return failure(e);
+    }
+    return new ConnectException(cause.getMessage() + "; capture reads all tables again");
+  }
+
+  @Override
+  public void committed() {
+    if (follower != null) {
+      follower.committed();
+    }
+  }
+
+  @Override
+  public void stop() {
+    if (snapshot != null) {
+      snapshot.close();
+    }
+    if (follower != null) {
+      follower.close();
+    }
+  }
+
+  @Override
+  public boolean isResumable(Map<String, ?> offset) {
+    return offset.containsKey(SNAPSHOT) || offset.containsKey(WalOffset.LSN);
+  }
+
+  @Override
+  public boolean isAway() {
+    return lost != null;
+  }
+
+  @Override
+  public boolean isKnown(TableName table) {
+    return follower.exists(table);
+  }
+
+  @Override
+  public Optional<TableCopy> copy(TableName table, List<String> firstKeys)
+      throws DatabaseException {
+    return open(table, firstKeys.isEmpty() ? null : firstKeys);
+  }
+
+  @Override
+  public Optional<TableCopy> emptyCopy(TableName table) throws DatabaseException {
+    return open(table, List.of());
+  }
+
+  private Optional<TableCopy> open(TableName table, List<String> keys) throws DatabaseException {
+    if (lost != null) {
+      throw new DatabaseException(DatabaseException.Kind.NOT_READY, lost);
+    }
+    return follower.copy(table, keys);
+  }
+}

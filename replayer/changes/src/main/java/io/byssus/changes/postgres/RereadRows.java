@@ -1,0 +1,205 @@
+package io.byssus.changes.postgres;
+
+import io.byssus.changes.database.Row;
+import io.byssus.changes.database.RowChange.Op;
+import io.byssus.changes.postgres.Changes.Change;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Completes the changes that lack an unchanged TOASTed value or a generated column.
+ *
+ * <p>Such a change is replaced by the row's current state. Merging single values into the change
+ * could produce a row that never existed. The current state may be newer than the stream, and the
+ * key is then <em>ahead</em>: until the stream has passed the moment of the read, each change of
+ * the key is replaced as well, so that the row never goes back to an older state.
+ */
+final class RereadRows {
+  private static final int MAX_KEYS_PER_READ = 256;
+  private static final int BYTES_PER_READ = 4 << 20;
+
+  /** Above this number, all keys of the affected tables count as ahead. */
+  private static final int MAX_KEYS_AHEAD = 100_000;
+
+  private record Key(long table, List<String> texts) {}
+
+  /** A row as it is now, and the transaction that wrote it; 0 if the row does not exist. */
+  private record Current(Row row, int xid) {}
+
+  private final Catalog catalog;
+  private final TableTracker tracker;
+
+  // Each of these maps to the LSN up to which changes are replaced.
+  private final Map<Key, Long> keys = new HashMap<>();
+  private final Map<Long, Long> someKeys = new HashMap<>();
+  private final Map<Long, Long> allKeys = new HashMap<>();
+
+  private String state;
+  private int keysPerRead = 16;
+
+  /** Continues from a result of {@link #state}. */
+  RereadRows(Catalog catalog, TableTracker tracker, String state) {
+    this.catalog = catalog;
+    this.tracker = tracker;
+    this.state = state;
+    for (String table : state.isEmpty() ? new String[0] : state.split(",", -1)) {
+      String[] parts = table.split(":", -1);
+      someKeys.put(Long.valueOf(parts[0]), Long.valueOf(parts[1]));
+    }
+    allKeys.putAll(someKeys);
+  }
+
+  /** The tables that have keys ahead, and up to which LSN. A new task treats all their keys so. */
+  String state() {
+    return state;
+  }
+
+  /** Forgets the reads that the stream has passed. */
+  void advance(long lsn) {
+    allKeys.values().removeIf(until -> until <= lsn);
+    keys.values().removeIf(until -> until <= lsn);
+    if (someKeys.values().removeIf(until -> until <= lsn)) {
+      updateState();
+    }
+  }
+
+  /** Whether rows of the change's table may have been published in a later state. */
+  boolean isAnyAhead(Change change) {
+    return change.lsn() < someKeys.getOrDefault(change.table().oid(), 0L);
+  }
+
+  private boolean needsRead(Change change) {
+    return change.op() != null
+        && (change.row() == null
+            || (isAnyAhead(change)
+                && (change.lsn() < allKeys.getOrDefault(change.table().oid(), 0L)
+                    || change.lsn() < keys.getOrDefault(key(change), 0L))));
+  }
+
+  private static Key key(Change change) {
+    return new Key(change.table().oid(), change.key());
+  }
+
+  /**
+   * Removes some changes from the head of a queue, and returns them completed. The transactions of
+   * all changes in the queue must be visible to the session.
+   */
+  List<Change> complete(Session session, Deque<Change> queue) throws SQLException {
+    List<Change> taken = new ArrayList<>();
+    Map<Key, Change> last = new LinkedHashMap<>();
+    while (!queue.isEmpty() && last.size() < keysPerRead) {
+      Change change = queue.remove();
+      taken.add(change);
+      if (needsRead(change) || (!last.isEmpty() && last.containsKey(key(change)))) {
+        last.put(key(change), change);
+      }
+    }
+    if (last.isEmpty()) {
+      return taken;
+    }
+    Map<Key, Current> current = read(session, last);
+    List<Change> completed = new ArrayList<>();
+    Set<Key> replaced = new HashSet<>();
+    for (Change change : taken) {
+      Key key = key(change);
+      if (!needsRead(change) && !replaced.contains(key)) {
+        completed.add(change);
+      } else if (replaced.add(key) && current.containsKey(key)) {
+        completed.add(replace(change, current.get(key).row));
+      }
+    }
+    noteAhead(session, last, current);
+    return completed;
+  }
+
+  private static Change replace(Change change, Row row) {
+    Op written = change.op() == Op.CREATE ? Op.CREATE : Op.UPDATE;
+    Op op = row.columns() == null ? Op.DELETE : written;
+    return new Change(change.event(), change.table(), op, change.key(), row, null);
+  }
+
+  private void noteAhead(Session session, Map<Key, Change> last, Map<Key, Current> current)
+      throws SQLException {
+    long now = 0;
+    for (Map.Entry<Key, Current> read : current.entrySet()) {
+      Change change = last.get(read.getKey());
+      // Usually the change's own transaction wrote the row, and only its changes remain.
+      boolean own = read.getValue().xid == change.event().transaction().xid();
+      if (!own && now == 0) {
+        now = ReplicationSlot.mark(session);
+      }
+      long until = own ? change.lsn() + 1 : now;
+      keys.merge(read.getKey(), until, Math::max);
+      someKeys.merge(read.getKey().table, until, Math::max);
+    }
+    if (keys.size() > MAX_KEYS_AHEAD) {
+      keys.clear();
+      allKeys.putAll(someKeys);
+    }
+    updateState();
+  }
+
+  private void updateState() {
+    state =
+        someKeys.entrySet().stream()
+            .map(table -> table.getKey() + ":" + table.getValue())
+            .collect(Collectors.joining(","));
+  }
+
+  /** The result lacks the keys of a table that cannot be read; that table gets a new snapshot. */
+  private Map<Key, Current> read(Session session, Map<Key, Change> changes) throws SQLException {
+    Map<Long, List<Change>> tables =
+        changes.values().stream().collect(Collectors.groupingBy(change -> change.table().oid()));
+    Map<Key, Current> current = new HashMap<>();
+    for (List<Change> ofTable : tables.values()) {
+      TableDefinition table = ofTable.get(0).table();
+      try {
+        if (tracker.captured(table.oid()) == null) {
+          continue;
+        }
+        if (PostgresCopy.begin(session, catalog, table)) {
+          current.putAll(read(session, table, ofTable.stream().map(Change::key).toList()));
+        } else {
+          tracker.invalidate(table, "its definition has changed");
+        }
+      } catch (SQLException e) {
+        if (Session.isDisconnect(e)) {
+          throw e;
+        }
+        tracker.invalidate(table, "a changed row could not be read: " + e.getMessage());
+      }
+      session.execute("ROLLBACK");
+    }
+    int widest = 1;
+    for (Current one : current.values()) {
+      widest = Math.max(widest, one.row.columns() == null ? 0 : one.row.columns().length);
+    }
+    int limit = Math.min(MAX_KEYS_PER_READ, 2 * keysPerRead);
+    keysPerRead = Math.max(1, Math.min(BYTES_PER_READ / widest, limit));
+    return current;
+  }
+
+  private Map<Key, Current> read(Session session, TableDefinition table, List<List<String>> wanted)
+      throws SQLException {
+    var query = new TableQuery(table, catalog.selection());
+    RowLayout layout = query.layout();
+    Map<Key, Current> current = new HashMap<>();
+    wanted.forEach(k -> current.put(new Key(table.oid(), k), new Current(layout.row(k, null), 0)));
+    RowCursor rows = session.cursor(query.rows(query.hasKey(wanted)));
+    for (String[] values = rows.next(); values != null; values = rows.next()) {
+      // A key with another text is another key, even if its type treats the two as equal.
+      current.replace(
+          new Key(table.oid(), layout.key(values)),
+          new Current(layout.row(values), Integer.parseUnsignedInt(values[values.length - 1])));
+    }
+    return current;
+  }
+}

@@ -1,0 +1,126 @@
+package io.byssus.changes.postgres;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.io.SerializedString;
+import io.byssus.changes.database.Row;
+import io.byssus.changes.postgres.TableDefinition.Column;
+import io.byssus.tables.RowKey;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Writes rows as JSON, given the output texts of a list of columns. */
+final class RowLayout {
+  /** Stands for a TOASTed value that an update did not change. No text can contain NUL. */
+  static final String UNCHANGED = "\0";
+
+  static final String MASK = "***";
+
+  private static final JsonFactory JSON = new JsonFactory();
+
+  private record Field(int index, SerializedString name, ValueType type, boolean masked) {}
+
+  private final List<Field> key = new ArrayList<>();
+  private final List<Field> row = new ArrayList<>();
+
+  /**
+   * Creates a layout.
+   *
+   * @param columns the columns whose texts are supplied; they include the table's key
+   */
+  RowLayout(TableDefinition table, List<Column> columns, Selection selection) {
+    List<String> names = columns.stream().map(Column::name).toList();
+    for (int i = 0; i < columns.size(); i++) {
+      String name = names.get(i);
+      if (!selection.leavesOut(table.name(), name)) {
+        boolean masked = selection.masks(table.name(), name);
+        row.add(new Field(i, new SerializedString(name), columns.get(i).type(), masked));
+      }
+    }
+    for (String name : table.keyNames()) {
+      int i = names.indexOf(name);
+      key.add(new Field(i, new SerializedString(name), columns.get(i).type(), false));
+    }
+  }
+
+  /** The texts of the key; null if one is missing. */
+  List<String> key(String[] values) {
+    List<String> texts = new ArrayList<>(key.size());
+    for (Field field : key) {
+      String value = values[field.index];
+      if (value == null || value.equals(UNCHANGED)) {
+        return null;
+      }
+      texts.add(field.type.keyText(value));
+    }
+    return texts;
+  }
+
+  /** Whether no value is missing that the row's JSON needs. */
+  boolean isComplete(String[] values) {
+    for (Field field : row) {
+      if (!field.masked && UNCHANGED.equals(values[field.index])) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /**
+   * Creates a row.
+   *
+   * @param values null if the row was deleted
+   */
+  Row row(List<String> keyTexts, String[] values) {
+    byte[] keyJson =
+        object(
+            json -> {
+              for (int i = 0; i < key.size(); i++) {
+                json.writeFieldName(key.get(i).name);
+                key.get(i).type.write(json, keyTexts.get(i));
+              }
+            });
+    return new Row(RowKey.of(keyTexts), keyJson, values == null ? null : columns(values));
+  }
+
+  Row row(String[] values) {
+    return row(key(values), values);
+  }
+
+  byte[] columns(String[] values) {
+    return object(
+        json -> {
+          for (Field field : row) {
+            json.writeFieldName(field.name);
+            String value = values[field.index];
+            if (value == null) {
+              json.writeNull();
+            } else if (field.masked) {
+              json.writeString(MASK);
+            } else {
+              field.type.write(json, field.type.rowText(value));
+            }
+          }
+        });
+  }
+
+  /** Writes the fields of a JSON object. */
+  interface Fields {
+    void write(JsonGenerator json) throws IOException;
+  }
+
+  static byte[] object(Fields fields) {
+    var bytes = new ByteArrayOutputStream(256);
+    try (JsonGenerator json = JSON.createGenerator(bytes)) {
+      json.writeStartObject();
+      fields.write(json);
+      json.writeEndObject();
+    } catch (IOException e) {
+      throw new UncheckedIOException("failed to write to an in-memory buffer", e);
+    }
+    return bytes.toByteArray();
+  }
+}

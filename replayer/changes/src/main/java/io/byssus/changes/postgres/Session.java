@@ -1,0 +1,136 @@
+package io.byssus.changes.postgres;
+
+import io.byssus.changes.database.DatabaseException;
+import io.byssus.tables.TableName;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.postgresql.PGConnection;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** An SQL connection. Each statement commits, unless a {@code BEGIN} precedes it. */
+final class Session implements AutoCloseable {
+  static final String BEGIN_SNAPSHOT = "BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY";
+
+  private static final Logger log = LoggerFactory.getLogger(Session.class);
+
+  /**
+   * A session must not wait long for a lock: its holder may be waiting for an open snapshot of the
+   * same task. The timeout exceeds the default {@code deadlock_timeout}, after which autovacuum
+   * yields its lock.
+   */
+  private static final String LOCK_TIMEOUT = "SET lock_timeout = '1500ms'";
+
+  private final Connection connection;
+
+  /** Converts the current row of a result. */
+  interface Mapper<T> {
+    T map(ResultSet row) throws SQLException;
+  }
+
+  private Session(Connection connection) {
+    this.connection = connection;
+  }
+
+  static Session of(Connection connection) throws SQLException {
+    var session = new Session(connection);
+    try {
+      session.execute(LOCK_TIMEOUT);
+    } catch (SQLException e) {
+      session.close();
+      throw e;
+    }
+    return session;
+  }
+
+  void execute(String sql) throws SQLException {
+    try (Statement statement = connection.createStatement()) {
+      statement.setEscapeProcessing(false);
+      statement.execute(sql);
+    }
+  }
+
+  <T> List<T> query(String sql, Mapper<T> mapper, Object... parameters) throws SQLException {
+    try (PreparedStatement statement = connection.prepareStatement(sql)) {
+      for (int i = 0; i < parameters.length; i++) {
+        statement.setObject(i + 1, parameters[i]);
+      }
+      List<T> rows = new ArrayList<>();
+      try (ResultSet result = statement.executeQuery()) {
+        while (result.next()) {
+          rows.add(mapper.map(result));
+        }
+      }
+      return rows;
+    }
+  }
+
+  /** Returns the first value of a query, or null if there is no row. */
+  String text(String sql, Object... parameters) throws SQLException {
+    List<String> rows = query(sql, row -> row.getString(1), parameters);
+    return rows.isEmpty() ? null : rows.get(0);
+  }
+
+  /** Starts a query whose rows are received one at a time. */
+  RowCursor cursor(String select) throws SQLException {
+    return new RowCursor(
+        connection.unwrap(PGConnection.class).getCopyAPI().copyOut("COPY (" + select + ") TO STDOUT"));
+  }
+
+  @Override
+  public void close() {
+    disconnect(connection);
+  }
+
+  /** Closes a connection in any state, from any thread. Null is ignored. */
+  static void disconnect(Connection connection) {
+    try {
+      if (connection != null) {
+        connection.abort(Runnable::run);
+      }
+    } catch (SQLException e) {
+      log.info("Failed to close a PostgreSQL connection: {}", e.getMessage());
+    }
+  }
+
+  static String identifier(String name) {
+    return '"' + name.replace("\"", "\"\"") + '"';
+  }
+
+  static String identifier(TableName table) {
+    return identifier(table.database()) + "." + identifier(table.table());
+  }
+
+  /** Requires {@code standard_conforming_strings}, which every session sets. */
+  static String literal(String text) {
+    return "'" + text.replace("'", "''") + "'";
+  }
+
+  static boolean isDisconnect(SQLException e) {
+    return state(e).startsWith("08") || state(e).startsWith("57P");
+  }
+
+  static boolean isLoginRefused(SQLException e) {
+    return state(e).startsWith("28");
+  }
+
+  static String state(SQLException e) {
+    return Objects.requireNonNullElse(e.getSQLState(), "");
+  }
+
+  /** Classifies a driver's exception. */
+  static DatabaseException failure(SQLException e) {
+    if (isLoginRefused(e)) {
+      return new DatabaseException(DatabaseException.Kind.LOGIN_REFUSED, e);
+    }
+    boolean denied = state(e).equals("42501");
+    return new DatabaseException(
+        denied ? DatabaseException.Kind.NOT_ALLOWED : DatabaseException.Kind.OTHER, e);
+  }
+}

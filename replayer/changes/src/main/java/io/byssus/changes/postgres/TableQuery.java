@@ -1,0 +1,127 @@
+package io.byssus.changes.postgres;
+
+import io.byssus.changes.postgres.TableDefinition.Column;
+import io.byssus.changes.postgres.TableDefinition.KeyColumn;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/**
+ * Builds the queries that read a table, whose alias is {@code t}. Keys are compared with the
+ * operators of their index, which may belong to an extension outside the search path.
+ */
+final class TableQuery {
+  static final String ALL = "true";
+
+  private final TableDefinition table;
+  private final Selection selection;
+  private final List<Column> columns;
+
+  TableQuery(TableDefinition table, Selection selection) {
+    this.table = table;
+    this.selection = selection;
+    columns =
+        table.columns().stream().filter(c -> !selection.leavesOut(table.name(), c.name())).toList();
+  }
+
+  /** The captured columns. */
+  List<Column> columns() {
+    return columns;
+  }
+
+  /** The layout of the rows that {@link #rows} selects. */
+  RowLayout layout() {
+    return new RowLayout(table, columns, selection);
+  }
+
+  /** Selects the captured columns, followed by the ID of the transaction that wrote the row. */
+  String rows(String condition) {
+    return select(join(columns.size(), ", ", i -> column(columns.get(i).name())) + ", t.xmin", condition);
+  }
+
+  String select(String expressions, String condition) {
+    return "SELECT " + expressions + " FROM " + table.sql() + " AS t WHERE " + condition;
+  }
+
+  static String column(String name) {
+    return "t." + Session.identifier(name);
+  }
+
+  /** The condition that a row's key begins with one of these equally long lists of texts. */
+  String hasKey(Collection<List<String>> keys) {
+    if (keys.isEmpty()) {
+      return "false";
+    }
+    int length = keys.iterator().next().size();
+    return "EXISTS (SELECT FROM (%s) AS k WHERE %s)"
+        .formatted(values(keys), join(length, " AND ", i -> compare(i, "=", "k.column" + (i + 1))));
+  }
+
+  /** The condition that a row follows a key. */
+  String follows(List<String> key) {
+    int last = key.size() - 1;
+    String condition = compare(last, ">", literal(last, key));
+    for (int i = last - 1; i >= 0; i--) {
+      String value = literal(i, key);
+      condition =
+          "%s AND (%s OR %s)".formatted(compare(i, ">=", value), compare(i, ">", value), condition);
+    }
+    return condition;
+  }
+
+  String keyOrder() {
+    return " ORDER BY " + join(table.key().size(), ", ", i -> column(table.key().get(i).name()));
+  }
+
+  /**
+   * Removes the keys that are not values of the key's types, and that would make a query fail. The
+   * session must not be in a transaction.
+   */
+  List<List<String>> valid(Session session, List<List<String>> keys) throws SQLException {
+    try {
+      if (!keys.isEmpty()) {
+        session.execute("SELECT FROM (" + values(keys) + ") AS k LIMIT 0");
+      }
+      return keys;
+    } catch (SQLException e) {
+      // Class 22 is "data exception". Some types of extensions report a syntax error instead.
+      if (!Session.state(e).startsWith("22") && !Session.state(e).equals("42601")) {
+        throw e;
+      }
+      List<List<String>> valid = new ArrayList<>();
+      if (keys.size() > 1) {
+        valid.addAll(valid(session, keys.subList(0, keys.size() / 2)));
+        valid.addAll(valid(session, keys.subList(keys.size() / 2, keys.size())));
+      }
+      return valid;
+    }
+  }
+
+  private String values(Collection<List<String>> keys) {
+    return keys.stream()
+        .map(key -> "(" + join(key.size(), ", ", i -> literal(i, key)) + ")")
+        .collect(Collectors.joining(", ", "VALUES ", ""));
+  }
+
+  private String literal(int index, List<String> key) {
+    KeyColumn column = table.key().get(index);
+    // The protocol cannot carry NUL.
+    String input = column.type().input(key.get(index)).replace('\0', '\uFFFD');
+    return Session.literal(input) + "::" + column.sqlType();
+  }
+
+  private String compare(int index, String operator, String value) {
+    KeyColumn column = table.key().get(index);
+    return "%s::%s OPERATOR(%s.%s) %s"
+        .formatted(
+            column(column.name()), column.sqlType(), column.operatorSchema(), operator, value);
+  }
+
+  private static String join(int count, String separator, IntFunction<String> part) {
+    return IntStream.range(0, count).mapToObj(part).collect(Collectors.joining(separator));
+  }
+}

@@ -1,0 +1,272 @@
+package io.byssus.changes.postgres;
+
+import io.byssus.changes.database.DatabaseException;
+import io.byssus.changes.database.RowChange;
+import io.byssus.changes.database.StreamMark;
+import io.byssus.changes.database.TableCopy;
+import io.byssus.changes.database.TableNotice;
+import io.byssus.changes.postgres.Changes.Change;
+import io.byssus.changes.postgres.Pgoutput.Event;
+import io.byssus.changes.postgres.WalReader.DivergedException;
+import io.byssus.tables.TableName;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.connect.errors.ConnectException;
+import org.apache.kafka.connect.source.SourceRecord;
+
+/**
+ * Follows the WAL after the first snapshot. Not thread-safe, except for {@link #committed}.
+ *
+ * <p>The server sends a transaction before queries can see it, and much earlier if it waits for a
+ * synchronous standby. A change is therefore held back until it is visible. Every later read of a
+ * table then contains all changes that were returned, by this task or by an earlier one.
+ */
+final class WalFollower implements AutoCloseable {
+  private static final int MAX_BYTES = 4 << 20;
+  private static final long HEARTBEAT_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long RECONNECT_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+  private final PostgresSettings settings;
+  private final Map<String, String> partition;
+  private final ReplicationSlot slot;
+  private final Catalog catalog;
+  private final Publication publication;
+  private final Deque<Change> queue = new ArrayDeque<>();
+  private Session session;
+  private Connection replication;
+  private WalReader reader;
+  private TableTracker tracker;
+  private Changes changes;
+  private RereadRows reread;
+  private List<Event> invisible = List.of();
+  private Event lastEvent;
+  private WalOffset offset;
+  private boolean closed;
+  private long connectedAt = System.nanoTime();
+  private long nextHeartbeat = System.nanoTime();
+  private volatile long heartbeat;
+  private volatile long confirmable;
+
+  WalFollower(PostgresSettings settings, Map<String, String> partition, WalOffset offset) {
+    this.settings = settings;
+    this.partition = partition;
+    this.offset = offset;
+    slot = new ReplicationSlot(settings.slotName());
+    catalog = new Catalog(settings);
+    publication = new Publication(slot.name(), catalog);
+  }
+
+  /** The source partition in which the versions of the tables are stored. */
+  static Map<String, String> tablesPartition(Map<String, String> partition) {
+    return Map.of("server", partition.get("server"), "tables", "versions");
+  }
+
+  /** Connects. For the parameters, see {@link TableTracker}. */
+  void start(Map<String, ?> versions, Map<TableName, String> obstacles)
+      throws SQLException, DivergedException {
+    session = settings.connect();
+    tracker = new TableTracker(versions, catalog.tables(session), obstacles);
+    changes = new Changes(tracker, catalog.selection());
+    reread = new RereadRows(catalog, tracker, offset.ahead());
+    replication = settings.connectForReplication();
+    reader = new WalReader(replication, slot, session, offset);
+  }
+
+  /** Adds the next records. After a failure, they must be discarded and the follower closed. */
+  void poll(List<SourceRecord> records) throws SQLException, DivergedException {
+    reader.confirm(confirmable);
+    if (publication.isDue()) {
+      pollCatalog();
+    }
+    if (queue.isEmpty()) {
+      fillQueue();
+    }
+    for (int bytes = 0; !queue.isEmpty() && (bytes < MAX_BYTES || splitsEvent()); ) {
+      for (Change change : reread.complete(session, queue)) {
+        bytes += add(change, records);
+      }
+    }
+    if (queue.isEmpty() && invisible.isEmpty()) {
+      advance(records);
+    }
+    Map<String, String> versions = tracker.save();
+    if (versions != null) {
+      // The versions apply from this offset on, so both are committed together.
+      records.add(StreamMark.heartbeat(partition, offset.toMap()));
+      records.add(tablesRecord(partition, versions));
+    }
+  }
+
+  static SourceRecord tablesRecord(Map<String, String> partition, Map<String, String> versions) {
+    return new SourceRecord(tablesPartition(partition), versions, "tables", null, null);
+  }
+
+  /** Whether the next change belongs to the event of the current offset: a key was changed. */
+  private boolean splitsEvent() {
+    Event next = queue.element().event();
+    return next.transaction().lsn() == offset.lsn() && next.index() < offset.changes();
+  }
+
+  private void fillQueue() throws SQLException, DivergedException {
+    if (invisible.isEmpty()) {
+      invisible = reader.read();
+    }
+    if (!invisible.isEmpty() && areVisible(invisible)) {
+      invisible.forEach(event -> changes.add(event, queue));
+      lastEvent = invisible.get(invisible.size() - 1);
+      invisible = List.of();
+    }
+  }
+
+  private boolean areVisible(List<Event> events) throws SQLException {
+    // The text is xmin:xmax:running,running. The WAL has the lower 32 bits of these IDs.
+    String[] snapshot = session.text("SELECT pg_current_snapshot()").split("[:,]", 0);
+    int next = (int) Long.parseLong(snapshot[1]);
+    var running = new HashSet<Integer>();
+    for (int i = 2; i < snapshot.length; i++) {
+      running.add((int) Long.parseLong(snapshot[i]));
+    }
+    return events.stream()
+        .mapToInt(event -> event.transaction().xid())
+        .allMatch(xid -> xid - next < 0 && !running.contains(xid));
+  }
+
+  private int add(Change change, List<SourceRecord> records) {
+    Event event = change.event();
+    TableName table = change.table().name();
+    offset = offset.after(event.transaction(), event.index(), reread.state());
+    WalPosition position = offset.position(change.lsn(), event.row());
+    if (change.op() == null) {
+      // A truncation would also remove the rows that were published in a later state.
+      var kind = reread.isAnyAhead(change) ? TableNotice.Kind.REDEFINED : TableNotice.Kind.TRUNCATED;
+      records.add(
+          new TableNotice(partition, offset.toMap(), kind, table, "it was truncated", position));
+      return 0;
+    }
+    long millis = event.transaction().millis();
+    records.add(
+        new RowChange(
+            partition, offset.toMap(), table, change.op(), change.row(), change.before(), position, millis));
+    return change.row().columns() == null ? 0 : change.row().columns().length;
+  }
+
+  /** Moves the offset past all that was read, including what produced no record. */
+  private void advance(List<SourceRecord> records) {
+    if (lastEvent != null) {
+      offset = offset.after(lastEvent.transaction(), lastEvent.index(), reread.state());
+      lastEvent = null;
+    }
+    if (reader.position() > offset.lsn()) {
+      reread.advance(reader.position());
+      offset = offset.at(reader.position(), reread.state());
+    }
+    WalPosition position = offset.position(offset.lsn(), 0);
+    tracker.advance(
+        offset.lsn(),
+        (kind, table, reason) ->
+            records.add(new TableNotice(partition, offset.toMap(), kind, table, reason, position)));
+    if (offset.lsn() > heartbeat && reader.isVerified() && System.nanoTime() - nextHeartbeat >= 0) {
+      records.add(StreamMark.heartbeat(partition, offset.toMap()));
+      heartbeat = offset.lsn();
+      nextHeartbeat = System.nanoTime() + HEARTBEAT_NANOS;
+    }
+  }
+
+  /** Only heartbeats are confirmed, because the task may discard a change with its offset. */
+  void committed() {
+    confirmable = heartbeat;
+  }
+
+  private void pollCatalog() throws SQLException {
+    if (System.nanoTime() - connectedAt > RECONNECT_NANOS) {
+      // The address may lead to another server by now.
+      session.close();
+      session = settings.connect();
+      connectedAt = System.nanoTime();
+    }
+    verify(session);
+    ServerCheck.synchronousStandbys(session)
+        .ifPresent(
+            problem -> {
+              throw new ConnectException(problem);
+            });
+    Map<TableName, TableDefinition> tables = publication.poll(session);
+    if (tracker.needs(tables)) {
+      tracker.observe(tables, ReplicationSlot.mark(session));
+    }
+  }
+
+  /** Fails unless a session has reached the server that sends the changes. */
+  private void verify(Session other) throws SQLException {
+    int sender = slot.state(other).map(ReplicationSlot.State::reader).orElse(0);
+    if (sender != reader.process() || !slot.history(other).equals(offset.history())) {
+      throw new SQLException(
+          "the replication connection was closed, or the server or the publication was replaced",
+          "08006");
+    }
+  }
+
+  /** The position of the WAL's end. */
+  WalPosition mark() throws SQLException {
+    return offset.position(ReplicationSlot.mark(session), 0);
+  }
+
+  /** Whether all transactions that committed before an LSN were returned. */
+  boolean hasPassed(long lsn) {
+    return !closed && offset.lsn() >= lsn;
+  }
+
+  boolean exists(TableName table) {
+    return tracker.exists(table);
+  }
+
+  /** Whether the table's changes are captured with this definition. */
+  boolean isCurrent(TableDefinition table) {
+    TableDefinition known = tracker.captured(table.oid());
+    return known != null && known.version().equals(table.version());
+  }
+
+  /** Opens a copy of all rows if {@code firstKeys} is null. */
+  Optional<TableCopy> copy(TableName name, List<String> firstKeys) throws DatabaseException {
+    if (!tracker.exists(name)) {
+      return Optional.empty();
+    }
+    TableDefinition table = tracker.definition(name);
+    if (table == null || table.obstacle() != null) {
+      throw PostgresCopy.notReady();
+    }
+    if (!table.published()) {
+      throw Session.failure(new SQLException(publication.delay(name)));
+    }
+    Session own = null;
+    try {
+      own = settings.connect();
+      verify(own);
+      var copy = new PostgresCopy(this, own, catalog, table, firstKeys);
+      own = null;
+      return Optional.of(copy);
+    } catch (SQLException e) {
+      throw Session.failure(e);
+    } finally {
+      if (own != null) {
+        own.close();
+      }
+    }
+  }
+
+  @Override
+  public void close() {
+    closed = true;
+    Session.disconnect(replication);
+    if (session != null) {
+      session.close();
+    }
+  }
+}

@@ -1,0 +1,50 @@
+package io.byssus.changes.postgres;
+
+import java.util.Map;
+
+/**
+ * Where a stream resumes. An LSN is a position in the WAL.
+ *
+ * @param history see {@link ReplicationSlot#history}
+ * @param lsn all transactions that committed before this LSN were captured
+ * @param changes how many changes were captured of the transaction that committed at {@code lsn}
+ * @param lastLsn where the latest transaction that was read committed; 0 if there was none
+ * @param lastMicros when that transaction committed, which distinguishes it from one in another history
+ * @param ahead see {@link RereadRows#state}
+ */
+record WalOffset(
+    String history, long lsn, long changes, long lastLsn, long lastMicros, String ahead) {
+  static final String LSN = "lsn";
+
+  static WalOffset of(Map<String, ?> stored) {
+    return new WalOffset(
+        (String) stored.get("history"),
+        (Long) stored.get(LSN),
+        (Long) stored.get("changes"),
+        (Long) stored.get("last_lsn"),
+        (Long) stored.get("last_micros"),
+        (String) stored.get("ahead"));
+  }
+
+  Map<String, ?> toMap() {
+    return Map.of(
+        "history", history, LSN, lsn, "changes", changes, "last_lsn", lastLsn, "last_micros",
+        lastMicros, "ahead", ahead);
+  }
+
+  /** The offset after a change of a transaction. */
+  WalOffset after(Pgoutput.Transaction transaction, long index, String nowAhead) {
+    long commit = transaction.lsn();
+    return new WalOffset(history, commit, index + 1, commit, transaction.micros(), nowAhead);
+  }
+
+  /** The offset between two transactions. */
+  WalOffset at(long next, String nowAhead) {
+    return new WalOffset(history, next, 0, lastLsn, lastMicros, nowAhead);
+  }
+
+  /** The position of a change that committed at an LSN, or of a snapshot. */
+  WalPosition position(long at, int row) {
+    return new WalPosition(ReplicationSlot.timeline(history), at, row);
+  }
+}
