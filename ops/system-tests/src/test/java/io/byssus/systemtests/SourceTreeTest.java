@@ -148,8 +148,9 @@ class SourceTreeTest {
   }
 
   @Test
-  void theAwsSdkIsUsedOnlyInTheSnapshotsModule() {
-    none(SourceRules.usedOutside(List.of("control-plane/snapshots"), "software.amazon", others()));
+  void theAwsSdkIsUsedOnlyForSnapshotsAndChangeSources() {
+    List<String> users = List.of("control-plane/snapshots", "replayer/tables", "replayer/changes");
+    none(SourceRules.usedOutside(users, "software.amazon", others()));
   }
 
   @Test

@@ -2,17 +2,81 @@ package io.byssus.tables;
 
 import io.byssus.definitions.Needs;
 import io.byssus.runtime.config.Section;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.regex.Pattern;
 
-/** The DynamoDB tables of one region. They are named {@code dynamodb.TABLE}. */
-public record DynamoDbOrigin(String region) implements Origin {
+/**
+ * The DynamoDB tables of one region. They are named {@code dynamodb.TABLE}.
+ *
+ * @param endpoint the URL of a server with both APIs; empty for AWS's endpoints in the region
+ * @param keyFiles empty for the AWS SDK's default credentials chain
+ * @param pollInterval the pause between two reads of a shard that has no backlog
+ */
+public record DynamoDbOrigin(
+    String region, Optional<String> endpoint, Optional<KeyFiles> keyFiles, Duration pollInterval)
+    implements Origin {
+  /** The first part of every table's name. */
+  public static final String DATABASE = "dynamodb";
+
+  /** The name of the default credentials in permissions. No secret file can have it. */
+  private static final String DEFAULT_CREDENTIALS = "(aws-default)";
+
+  private static final Pattern REGION = Pattern.compile("[a-z]{2,4}(-[a-z]{1,20}){1,3}-[0-9]{1,2}");
+  private static final Pattern URL =
+      Pattern.compile("https?://([A-Za-z0-9.-]+|\\[[0-9A-Fa-f:]+])(:[0-9]{1,5})?");
+
+  /** The names of the secret files that hold an access key. */
+  public record KeyFiles(String id, String secret) {}
+
   /** Reads the block {@code dynamodb}. */
   static DynamoDbOrigin read(Section r) {
-    r.about("the region and the credentials");
-    return new DynamoDbOrigin(r.string("region").about("the AWS region").required());
+    r.about("the region and the credentials; tables are named dynamodb.TABLE");
+    return new DynamoDbOrigin(
+        r.matching("region", REGION, "a region such as eu-west-1")
+            .about("the AWS region of the tables")
+            .required(),
+        r.matching("endpoint", URL, "a URL without a path, such as http://127.0.0.1:5000")
+            .about("a server with the APIs of DynamoDB and DynamoDB Streams; by default AWS")
+            .optional(),
+        keyFiles(r),
+        r.duration("pollInterval", Duration.ofMillis(1), Duration.ofSeconds(10))
+            .about("the pause between two reads of a stream shard that has no backlog")
+            .orElse(Duration.ofMillis(200)));
+  }
+
+  private static Optional<KeyFiles> keyFiles(Section r) {
+    Optional<String> id = file(r, "accessKeyIdFile", "the id of an access key");
+    Optional<String> secret = file(r, "secretAccessKeyFile", "the secret of that key");
+    boolean useDefault =
+        r.flag("defaultCredentials")
+            .about("uses the replayers' own AWS credentials instead of an access key from files")
+            .orElse(false);
+    boolean hasId = r.hasKey("accessKeyIdFile");
+    if (hasId == useDefault || r.hasKey("secretAccessKeyFile") == useDefault) {
+      r.problem(
+          hasId ? "secretAccessKeyFile" : "accessKeyIdFile",
+          "set either both accessKeyIdFile and secretAccessKeyFile, or defaultCredentials: true");
+    } else if (!useDefault && (id.isEmpty() || secret.isEmpty())) {
+      r.problem(id.isEmpty() ? "accessKeyIdFile" : "secretAccessKeyFile", "must name a file");
+    }
+    return id.flatMap(idFile -> secret.map(secretFile -> new KeyFiles(idFile, secretFile)));
+  }
+
+  private static Optional<String> file(Section r, String key, String content) {
+    return r.matching(key, DatabaseConnection.FILE_NAME, "a file name without a directory")
+        .about("a file with " + content + ", in the replayers' secrets directory")
+        .optional();
   }
 
   @Override
   public Needs needs() {
-    return new Needs();
+    String address =
+        endpoint.map(Needs::addressOf).orElse("dynamodb." + region + ".amazonaws.com:443");
+    return new Needs()
+        .connection(
+            address,
+            Optional.of(keyFiles.map(KeyFiles::secret).orElse(DEFAULT_CREDENTIALS)),
+            keyFiles.map(KeyFiles::id));
   }
 }

@@ -92,6 +92,14 @@ public final class FakeDynamoDb implements DynamoDbServer {
     table(table).stream.split(false, now(), behavior);
   }
 
+  /** Writes an item, or deletes it if {@code item} is null, without a stream record. */
+  public synchronized void writeUnlogged(String table, String key, String item) throws IOException {
+    FakeStream stream = table(table).stream;
+    table(table).stream = null;
+    table(table).write(JSON.readTree(key), item == null ? null : JSON.readTree(item), 0, behavior);
+    table(table).stream = stream;
+  }
+
   /** Makes all HTTP requests of an operation fail with an error code; null ends that. */
   public synchronized void fail(String operation, String errorCode) {
     errors.put(operation, errorCode);

@@ -39,7 +39,13 @@ final class HttpEndpoint implements AutoCloseable {
 
   HttpEndpoint(Handler handler) throws IOException {
     this.handler = handler;
-    Thread.ofPlatform().daemon().name("fake-dynamodb").start(this::accept);
+    start(this::accept);
+  }
+
+  private static void start(Runnable task) {
+    var thread = new Thread(task, "fake-dynamodb");
+    thread.setDaemon(true);
+    thread.start();
   }
 
   String url() {
@@ -51,7 +57,7 @@ final class HttpEndpoint implements AutoCloseable {
       while (true) {
         Socket socket = listener.accept();
         connections.add(socket);
-        Thread.ofPlatform().daemon().name("fake-dynamodb-connection").start(() -> serve(socket));
+        start(() -> serve(socket));
       }
     } catch (IOException e) {
       if (!listener.isClosed()) {

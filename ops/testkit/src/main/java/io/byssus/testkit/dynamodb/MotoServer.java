@@ -108,6 +108,5 @@ public final class MotoServer implements DynamoDbServer {
   @Override
   public void close() {
     process.destroyForcibly().onExit().join();
-    http.shutdownNow();
   }
 }

@@ -22,17 +22,19 @@ public record DatabaseCheck(
   public static final String NO_KEY =
       "it has no primary key and is not captured; add one to capture the table";
 
-  /** The problem of a change source that selects no existing table. */
+  /** The start of the problem of a change source that selects no existing table. */
+  public static final String NO_MATCH = "no table that the user may read matches 'tables'";
+
+  /** That problem with the next step for an SQL database. */
   public static final String NO_TABLES =
-      "no table that the user may read matches 'tables'; check the names, or GRANT SELECT on the"
-          + " tables to the database user";
+      NO_MATCH + "; check the names, or GRANT SELECT on the tables to the database user";
 
   /** The problems without those of single tables, which do not stop a running capture. */
   public List<String> serverProblems() {
     return problems.stream()
         .filter(
             p ->
-                !p.equals(NO_TABLES) && leftOut.values().stream().noneMatch(why -> why.contains(p)))
+                !p.startsWith(NO_MATCH) && leftOut.values().stream().noneMatch(why -> why.contains(p)))
         .toList();
   }
 

@@ -22,8 +22,21 @@ public interface TableCopy extends AutoCloseable {
    */
   boolean isReached(int taken);
 
+  /**
+   * Whether the stream itself returns the rows, in the right order with the changes. Such a copy is
+   * reached after its last row, and {@link #next} returns none.
+   */
+  default boolean isStreamed() {
+    return false;
+  }
+
   /** Whether the table's columns have changed, so that a new copy is needed. */
   boolean isOutdated();
+
+  /** Whether {@link #next} can be called now. If not, the caller polls the stream and asks again. */
+  default boolean isNextReady() {
+    return true;
+  }
 
   /** Returns the next row, or null after the last. */
   Row next() throws DatabaseException;

@@ -109,6 +109,10 @@ final class CaptureStatus {
     suspects.put(table, why);
   }
 
+  boolean hasSuspects() {
+    return !suspects.isEmpty();
+  }
+
   /** The snapshot of a suspect table has ended. */
   void trusted(TableName table) {
     suspects.remove(table);

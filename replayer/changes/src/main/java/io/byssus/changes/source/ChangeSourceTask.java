@@ -132,6 +132,8 @@ public final class ChangeSourceTask extends SourceTask {
     owing = position != null && position.containsKey(OpenSnapshots.FIELD);
     if (owing) {
       snapshots.resume(position);
+    } else if (position != null && server.loadsByCopies()) {
+      ended = !position.containsKey(SNAPSHOT);
     } else if (position != null && !position.containsKey(SNAPSHOT)) {
       status.complete();
     }
@@ -242,7 +244,7 @@ public final class ChangeSourceTask extends SourceTask {
   /** Called after all records given out so far were committed. */
   @Override
   public void commit() {
-    if (ended) {
+    if (ended && !(server.loadsByCopies() && status.hasSuspects())) {
       status.complete();
       ended = false;
     }

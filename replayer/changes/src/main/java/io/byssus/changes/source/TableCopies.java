@@ -108,7 +108,7 @@ final class TableCopies implements AutoCloseable {
 
   /** Takes note of a change that the binlog brought. */
   void changed(TableName table, RowKey key) {
-    if (isCopying(table)) {
+    if (isCopying(table) && !copy.isStreamed()) {
       changed.add(key);
     }
   }
@@ -198,7 +198,7 @@ final class TableCopies implements AutoCloseable {
     TableName table = current.table();
     var source = new Change.Source(table, copy.position(), millis, true);
     int bytes = 0;
-    for (int i = 0; i < ROWS && bytes < MAX_BYTES; i++) {
+    for (int i = 0; i < ROWS && bytes < MAX_BYTES && copy.isNextReady(); i++) {
       Row row = copy.next();
       if (row == null) {
         end(position, records);

@@ -1,0 +1,122 @@
+package io.byssus.changes.dynamodb;
+
+import io.byssus.changes.database.ChangeStream;
+import io.byssus.changes.database.Database;
+import io.byssus.changes.database.DatabaseCheck;
+import io.byssus.changes.database.TableReader;
+import io.byssus.tables.DynamoDbClients;
+import io.byssus.tables.TableName;
+import io.byssus.tables.TablePatterns;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import software.amazon.awssdk.core.exception.SdkException;
+
+/** The DynamoDB tables of a change source. */
+public final class DynamoDbDatabase implements Database {
+  private static final String NO_TABLES =
+      DatabaseCheck.NO_MATCH + "; check the region and the names, which are dynamodb.TABLE";
+  private static final String NO_SUCH_TABLE =
+      "'%s' has %s, which matched no table when capture started; check the name";
+
+  private final DynamoDbSettings settings;
+  private DatabaseCheck checked;
+  private DynamoDbStream stream;
+
+  /** The database that a connector's configuration names. */
+  public DynamoDbDatabase(Map<String, String> config) {
+    settings = new DynamoDbSettings(config);
+  }
+
+  @Override
+  public DatabaseCheck check() {
+    checked =
+        new DatabaseCheck(new HashMap<>(), new HashMap<>(), new ArrayList<>(), new ArrayList<>());
+    try (var clients = settings.connect(true)) {
+      settings.selected(clients).forEach(name -> check(clients, name));
+      checkEntries();
+    } catch (SdkException e) {
+      checked.problems().add(DynamoDbClients.text(e));
+    }
+    return checked;
+  }
+
+  private void check(DynamoDbClients clients, String name) {
+    TableName table = DynamoDbSettings.table(name);
+    try {
+      Optional<TableInfo> info = TableInfo.read(clients, settings, name);
+      info.flatMap(found -> found.format().hiddenKey()).ifPresent(checked.problems()::add);
+      info.flatMap(TableInfo::obstacle).ifPresent(why -> checked.leftOut().put(table, why));
+      if (info.isEmpty() || checked.leftOut().containsKey(table)) {
+        return;
+      }
+    } catch (SdkException e) {
+      // The stream reports the denial. Leaving the table out would empty its mirrors.
+      if (!DynamoDbClients.isDenied(e)) {
+        throw e;
+      }
+    }
+    checked.tables().put(table.toString(), table);
+  }
+
+  /** Items have no schema, so only the table of a column's entry can be checked. */
+  private void checkEntries() {
+    List<TableName> found = new ArrayList<>(checked.tables().values());
+    found.addAll(checked.leftOut().keySet());
+    if (found.isEmpty()) {
+      checked.problems().add(NO_TABLES);
+    }
+    for (String entry : settings.tables()) {
+      if (found.stream().noneMatch(new TablePatterns(List.of(entry))::match)) {
+        checked.warnings().add(NO_SUCH_TABLE.formatted("tables", entry));
+      }
+    }
+    checkColumns("leaveOutColumns", settings.leftOut(), found);
+    checkColumns("maskColumns", settings.masked(), found);
+  }
+
+  private void checkColumns(String key, List<String> entries, List<TableName> found) {
+    for (String entry : entries) {
+      var anyColumn = new TablePatterns(List.of(entry.replaceFirst("[^.]+$", "*")));
+      if (found.stream().noneMatch(table -> anyColumn.matchColumn(table, ""))) {
+        checked.warnings().add(NO_SUCH_TABLE.formatted(key, entry));
+      }
+    }
+  }
+
+  /** Returns what the stream found. A second description could contradict the stream's notice. */
+  @Override
+  public Optional<String> check(TableName table) {
+    return stream.obstacle(table);
+  }
+
+  @Override
+  public List<TableName> dropped(Collection<TableName> tables) {
+    return tables.stream().filter(table -> !checked.isKnown(table.toString())).toList();
+  }
+
+  /** Each table recovers from a gap in its stream separately. */
+  @Override
+  public Optional<String> obstacle(Map<String, ?> offset) {
+    return Optional.empty();
+  }
+
+  @Override
+  public boolean loadsByCopies() {
+    return true;
+  }
+
+  @Override
+  public ChangeStream stream() {
+    stream = new DynamoDbStream(settings, checked);
+    return stream;
+  }
+
+  @Override
+  public TableReader reader() {
+    return new ItemReader(settings);
+  }
+}

@@ -1,0 +1,130 @@
+package io.byssus.changes.dynamodb;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.byssus.changes.database.ChangeStream;
+import io.byssus.tables.ChangeSourceSpec;
+import io.byssus.tables.ChangeTopics;
+import io.byssus.tables.DynamoDbClients;
+import io.byssus.tables.DynamoDbOrigin;
+import io.byssus.tables.TableName;
+import io.byssus.tables.TablePattern;
+import io.byssus.tables.TablePatterns;
+import java.net.URLDecoder;
+import java.net.URLEncoder;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Writes and reads the connector settings of a DynamoDB source. */
+public final class DynamoDbSettings {
+  private static final String REGION = "dynamodb.region";
+  private static final String ENDPOINT = "dynamodb.endpoint";
+  private static final String KEY_ID = "dynamodb.key.id";
+  private static final String KEY_SECRET = "dynamodb.key.password";
+  private static final String POLL_INTERVAL = "dynamodb.poll.interval.ms";
+  private static final String TABLES = "dynamodb.tables";
+  private static final String LEFT_OUT = "dynamodb.left.out";
+  private static final String MASKED = "dynamodb.masked";
+
+  private final Map<String, String> config;
+
+  DynamoDbSettings(Map<String, String> config) {
+    this.config = config;
+  }
+
+  /**
+   * Returns the settings of a source.
+   *
+   * @param secrets returns the text that stands for a secret file
+   */
+  public static Map<String, String> of(
+      DynamoDbOrigin origin, ChangeSourceSpec spec, UnaryOperator<String> secrets) {
+    Map<String, String> config = new HashMap<>();
+    config.put(ChangeStream.ORIGIN, DynamoDbOrigin.DATABASE);
+    config.put(REGION, origin.region());
+    origin.endpoint().ifPresent(url -> config.put(ENDPOINT, url));
+    origin.keyFiles().ifPresent(files -> config.put(KEY_ID, secrets.apply(files.id())));
+    origin.keyFiles().ifPresent(files -> config.put(KEY_SECRET, secrets.apply(files.secret())));
+    config.put(POLL_INTERVAL, String.valueOf(origin.pollInterval().toMillis()));
+    config.put(TABLES, encoded(spec.tables()));
+    config.put(LEFT_OUT, encoded(spec.leftOut()));
+    config.put(MASKED, encoded(spec.masked()));
+    return config;
+  }
+
+  /** The encoding also prevents Kafka Connect from expanding a reference in a name. */
+  private static String encoded(List<String> names) {
+    return names.stream().map(n -> URLEncoder.encode(n, UTF_8)).collect(Collectors.joining(","));
+  }
+
+  private List<String> list(String setting) {
+    return Stream.of(config.get(setting).split(","))
+        .filter(name -> !name.isEmpty())
+        .map(name -> URLDecoder.decode(name, UTF_8))
+        .toList();
+  }
+
+  static TableName table(String name) {
+    return new TableName(DynamoDbOrigin.DATABASE, name);
+  }
+
+  /** See {@link DynamoDbClients#DynamoDbClients}. */
+  DynamoDbClients connect(boolean retries) {
+    var origin =
+        new DynamoDbOrigin(
+            config.get(REGION),
+            Optional.ofNullable(config.get(ENDPOINT)),
+            Optional.of(new DynamoDbOrigin.KeyFiles(KEY_ID, KEY_SECRET))
+                .filter(settings -> config.containsKey(KEY_ID)),
+            pollInterval());
+    return new DynamoDbClients(origin, config::get, retries);
+  }
+
+  Duration pollInterval() {
+    return Duration.ofMillis(Long.parseLong(config.get(POLL_INTERVAL)));
+  }
+
+  ChangeTopics topics() {
+    return new ChangeTopics(config.get("topic.prefix") + ".");
+  }
+
+  List<String> tables() {
+    return list(TABLES);
+  }
+
+  List<String> leftOut() {
+    return list(LEFT_OUT);
+  }
+
+  List<String> masked() {
+    return list(MASKED);
+  }
+
+  /** The valid table names that {@code tables} contains without a wildcard. */
+  List<String> namedTables() {
+    return tables().stream()
+        .filter(name -> name.matches(DynamoDbOrigin.DATABASE + "\\.[\\w-]{3,255}"))
+        .map(name -> TableName.parse(name).table())
+        .toList();
+  }
+
+  /** The selected table names. Those without a wildcard need not exist. */
+  Set<String> selected(DynamoDbClients clients) {
+    Set<String> names = new TreeSet<>(namedTables());
+    if (tables().stream().anyMatch(TablePattern::isPattern)) {
+      var patterns = new TablePatterns(tables());
+      clients.tables().listTablesPaginator().tableNames().stream()
+          .filter(name -> patterns.match(table(name)))
+          .forEach(names::add);
+    }
+    return names;
+  }
+}

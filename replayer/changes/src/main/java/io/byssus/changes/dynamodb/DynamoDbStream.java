@@ -1,0 +1,230 @@
+package io.byssus.changes.dynamodb;
+
+import io.byssus.changes.database.ChangeStream;
+import io.byssus.changes.database.DatabaseCheck;
+import io.byssus.changes.database.DatabaseException;
+import io.byssus.changes.database.StreamMark;
+import io.byssus.changes.database.TableCopy;
+import io.byssus.runtime.Await;
+import io.byssus.tables.DynamoDbClients;
+import io.byssus.tables.DynamoDbOrigin;
+import io.byssus.tables.TableName;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.kafka.connect.errors.ConnectException;
+import org.apache.kafka.connect.source.SourceRecord;
+import org.apache.kafka.connect.source.SourceTaskContext;
+
+/**
+ * Polls a {@link TableFollower} for each table, and the open {@link TableScan}. The stream has no
+ * first snapshot of its own: each new table is reported as redefined, and is then copied like any
+ * other. Not thread-safe.
+ */
+final class DynamoDbStream implements ChangeStream {
+  /** Precedes a table's name in the offset. */
+  private static final String TABLE = "table:";
+
+  /** Kafka Connect stores an offset in one Kafka record, which has at most 1 MiB by default. */
+  private static final int MAX_OFFSET_BYTES = 900_000;
+
+  private static final Duration MAX_IDLE = Duration.ofMillis(20);
+
+  private final DynamoDbSettings settings;
+  private final DatabaseCheck check;
+  private final Duration interval;
+  private final Set<String> named;
+  private final Pace listing;
+  private final Map<String, TableFollower> followers = new LinkedHashMap<>();
+  private SourceTaskContext context;
+  private Map<String, String> partition;
+  private DynamoDbClients clients;
+  private TableScan scan;
+  private boolean starting;
+  private boolean polled;
+
+  /** The task empties the tables that {@code check} left out, so their progress is discarded. */
+  DynamoDbStream(DynamoDbSettings settings, DatabaseCheck check) {
+    this.settings = settings;
+    this.check = check;
+    interval = settings.pollInterval();
+    named = Set.copyOf(settings.namedTables());
+    listing = new Pace("the list of tables", interval);
+  }
+
+  @Override
+  public void initialize(SourceTaskContext context) {
+    this.context = context;
+  }
+
+  @Override
+  public void start(Map<String, String> config) {
+    partition = ChangeStream.partition(config);
+    clients = settings.connect(false);
+    Map<String, Object> stored = context.offsetStorageReader().offset(partition);
+    starting = stored == null || stored.containsKey(SNAPSHOT);
+    check.leftOut().keySet().forEach(table -> follow(table.table(), null, true));
+    if (!starting) {
+      stored.forEach(
+          (key, value) -> {
+            if (key.startsWith(TABLE)) {
+              follow(key.substring(TABLE.length()), StreamProgress.decode((String) value), true);
+            }
+          });
+    }
+    check.tables().values().forEach(table -> follow(table.table(), null, true));
+  }
+
+  private void follow(String name, StreamProgress progress, boolean exists) {
+    followers.computeIfAbsent(
+        name, same -> new TableFollower(clients, settings, name, progress, exists));
+  }
+
+  @Override
+  public List<SourceRecord> poll() throws InterruptedException {
+    var batch = new Batch(partition);
+    if (!polled) {
+      batch.storeOffset();
+      polled = true;
+    }
+    boolean worked = listing.run(this::listTables);
+    worked |= pollFollowers(batch);
+    worked |= scan != null && scan.poll(batch);
+    boolean started = starting && followers.values().stream().allMatch(TableFollower::isDescribed);
+    if (started) {
+      starting = false;
+      batch.storeOffset();
+    }
+    if (batch.isEmpty()) {
+      if (!worked && (scan == null || !scan.hasRows())) {
+        Await.pause(Collections.min(List.of(interval, MAX_IDLE)));
+      }
+      return List.of();
+    }
+    Map<String, Object> offset = offset();
+    List<SourceRecord> records = new ArrayList<>(batch.records(offset));
+    if (started) {
+      records.add(StreamMark.snapshotComplete(partition, offset));
+    }
+    if (batch.needsHeartbeat()) {
+      records.add(StreamMark.heartbeat(partition, offset));
+    }
+    return records;
+  }
+
+  private int listTables() {
+    followers
+        .entrySet()
+        .removeIf(
+            entry ->
+                entry.getValue().isDescribed()
+                    && !entry.getValue().exists()
+                    && !named.contains(entry.getKey()));
+    settings.selected(clients).forEach(name -> follow(name, null, false));
+    return Pace.LONG;
+  }
+
+  /** The next poll starts with the table after the one that filled the batch. */
+  private boolean pollFollowers(Batch batch) {
+    boolean worked = false;
+    for (String name : List.copyOf(followers.keySet())) {
+      TableFollower follower = followers.remove(name);
+      followers.put(name, follower);
+      worked |= follower.poll(batch);
+      if (batch.isFull()) {
+        break;
+      }
+    }
+    return worked;
+  }
+
+  private Map<String, Object> offset() {
+    // Kafka Connect needs an offset even if no table is captured.
+    Map<String, Object> offset = new HashMap<>(Map.of(starting ? SNAPSHOT : "following", true));
+    long bytes = 0;
+    for (Map.Entry<String, TableFollower> entry : followers.entrySet()) {
+      StreamProgress progress = entry.getValue().progress();
+      if (progress != null) {
+        String text = progress.encode();
+        offset.put(TABLE + entry.getKey(), text);
+        bytes += entry.getKey().length() + text.length();
+      }
+    }
+    if (bytes > MAX_OFFSET_BYTES) {
+      throw new ConnectException(
+          ("the positions of all stream shards need %d bytes, but the limit is %d; divide the"
+                  + " tables among several change sources")
+              .formatted(bytes, MAX_OFFSET_BYTES));
+    }
+    return offset;
+  }
+
+  /** Why the table cannot be captured, according to its last description. */
+  Optional<String> obstacle(TableName table) {
+    return follower(table).flatMap(TableFollower::obstacle);
+  }
+
+  private Optional<TableFollower> follower(TableName table) {
+    return Optional.ofNullable(followers.get(table.table()))
+        .filter(follower -> table.database().equals(DynamoDbOrigin.DATABASE) && follower.exists());
+  }
+
+  @Override
+  public Optional<TableCopy> copy(TableName table, List<String> firstKeys)
+      throws DatabaseException {
+    return open(table, firstKeys.isEmpty() ? null : firstKeys);
+  }
+
+  @Override
+  public Optional<TableCopy> emptyCopy(TableName table) throws DatabaseException {
+    return open(table, List.of());
+  }
+
+  private Optional<TableCopy> open(TableName table, List<String> firstKeys)
+      throws DatabaseException {
+    TableFollower follower = follower(table).orElse(null);
+    if (follower == null) {
+      return Optional.empty();
+    }
+    if (!follower.canScan()) {
+      throw new DatabaseException(
+          DatabaseException.Kind.NOT_READY,
+          new IllegalStateException("capture is still reading the backlog of the table's stream"));
+    }
+    if (firstKeys == null) {
+      follower.scanStarted();
+    }
+    scan = new TableScan(clients, follower, firstKeys, interval);
+    return Optional.of(scan);
+  }
+
+  @Override
+  public boolean isKnown(TableName table) {
+    return follower(table).isPresent();
+  }
+
+  @Override
+  public boolean isResumable(Map<String, ?> offset) {
+    return true;
+  }
+
+  @Override
+  public boolean isAway() {
+    return listing.isFailing()
+        || (scan != null && scan.isFailing())
+        || followers.values().stream().anyMatch(TableFollower::isFailing);
+  }
+
+  @Override
+  public void stop() {
+    if (clients != null) {
+      clients.close();
+    }
+  }
+}

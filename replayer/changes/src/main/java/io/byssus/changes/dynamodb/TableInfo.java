@@ -1,0 +1,58 @@
+package io.byssus.changes.dynamodb;
+
+import io.byssus.tables.ControlRecords;
+import io.byssus.tables.DynamoDbClients;
+import java.util.Optional;
+import software.amazon.awssdk.services.dynamodb.model.StreamSpecification;
+import software.amazon.awssdk.services.dynamodb.model.StreamViewType;
+import software.amazon.awssdk.services.dynamodb.model.TableDescription;
+
+/**
+ * What capture needs from the description of a table.
+ *
+ * @param streamArn identifies the table's current stream, unless there is an obstacle
+ * @param obstacle why the table cannot be captured, with the next step
+ */
+record TableInfo(ItemFormat format, String streamArn, Optional<String> obstacle) {
+  /** Returns empty if the table does not exist. */
+  static Optional<TableInfo> read(DynamoDbClients clients, DynamoDbSettings settings, String name) {
+    return clients.describe(name).map(table -> of(table, settings));
+  }
+
+  private static TableInfo of(TableDescription table, DynamoDbSettings settings) {
+    var format = new ItemFormat(table, settings);
+    return new TableInfo(
+        format,
+        table.latestStreamArn(),
+        format.hiddenKey().or(() -> obstacle(table, format, settings)));
+  }
+
+  private static Optional<String> obstacle(
+      TableDescription table, ItemFormat format, DynamoDbSettings settings) {
+    if (format.keyNames().contains(ControlRecords.FIELD)) {
+      return Optional.of(
+          "its primary key has an attribute with the reserved name '%s'; the table is not captured"
+              .formatted(ControlRecords.FIELD));
+    }
+    try {
+      settings.topics().topic(format.table());
+    } catch (IllegalArgumentException tooLong) {
+      return Optional.of(tooLong.getMessage());
+    }
+    StreamSpecification stream = table.streamSpecification();
+    if (stream == null
+        || !Boolean.TRUE.equals(stream.streamEnabled())
+        || table.latestStreamArn() == null) {
+      return Optional.of(
+          "it has no stream and is not captured; enable DynamoDB Streams on the table, with the"
+              + " view type NEW_AND_OLD_IMAGES or NEW_IMAGE");
+    }
+    StreamViewType view = stream.streamViewType();
+    return view == StreamViewType.NEW_AND_OLD_IMAGES || view == StreamViewType.NEW_IMAGE
+        ? Optional.empty()
+        : Optional.of(
+            ("its stream has the view type %s, which lacks the new items; replace the stream by one"
+                    + " with NEW_AND_OLD_IMAGES or NEW_IMAGE")
+                .formatted(stream.streamViewTypeAsString()));
+  }
+}
