@@ -62,7 +62,8 @@ public final class BinlogSettings {
           config.put("schema.history.internal.consumer." + name, text);
         });
     config.put("schema.history.internal.kafka.bootstrap.servers", "${kafka:bootstrap.servers}");
-    config.put("schema.history.internal.kafka.topic", new ChangeTopics(identity + ".").schemaHistory());
+    config.put(
+        "schema.history.internal.kafka.topic", new ChangeTopics(identity + ".").schemaHistory());
     return config;
   }
 

@@ -67,5 +67,4 @@ public final class DebeziumSettings {
             });
     return text.toString();
   }
-
 }

@@ -33,7 +33,9 @@ public interface TableCopy extends AutoCloseable {
   /** Whether the table's columns have changed, so that a new copy is needed. */
   boolean isOutdated();
 
-  /** Whether {@link #next} can be called now. If not, the caller polls the stream and asks again. */
+  /**
+   * Whether {@link #next} can be called now. If not, the caller polls the stream and asks again.
+   */
   default boolean isNextReady() {
     return true;
   }

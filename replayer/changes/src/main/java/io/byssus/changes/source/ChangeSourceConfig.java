@@ -1,21 +1,21 @@
 package io.byssus.changes.source;
 
-import io.byssus.changes.dynamodb.DynamoDbDatabase;
-import io.byssus.changes.dynamodb.DynamoDbSettings;
-import io.byssus.tables.DynamoDbOrigin;
-import io.byssus.tables.NamespaceOrigin;
-import io.byssus.changes.namespace.NamespaceDatabase;
 import io.byssus.changes.binlog.BinlogDatabase;
 import io.byssus.changes.binlog.BinlogSettings;
 import io.byssus.changes.database.ChangeStream;
 import io.byssus.changes.database.Database;
+import io.byssus.changes.dynamodb.DynamoDbDatabase;
+import io.byssus.changes.dynamodb.DynamoDbSettings;
+import io.byssus.changes.namespace.NamespaceDatabase;
 import io.byssus.changes.postgres.PostgresDatabase;
 import io.byssus.changes.postgres.PostgresSettings;
-import io.byssus.tables.PostgresOrigin;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.ChangeTopics;
 import io.byssus.tables.DatabaseConnection;
+import io.byssus.tables.DynamoDbOrigin;
+import io.byssus.tables.NamespaceOrigin;
+import io.byssus.tables.PostgresOrigin;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.UnaryOperator;
@@ -23,8 +23,8 @@ import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.connect.errors.ConnectException;
 
 /**
- * The configuration of {@link ChangeSourceConnector}: the settings that all sources share, and those
- * of its origin.
+ * The configuration of {@link ChangeSourceConnector}: the settings that all sources share, and
+ * those of its origin.
  */
 public final class ChangeSourceConfig {
   static final String VERSION = "1";
@@ -63,7 +63,10 @@ public final class ChangeSourceConfig {
 
   /** The configuration with the given text for each secret file. */
   static Map<String, String> of(
-      ChangeTopics topics, ChangeSourceSpec spec, KafkaClients kafka, UnaryOperator<String> secrets) {
+      ChangeTopics topics,
+      ChangeSourceSpec spec,
+      KafkaClients kafka,
+      UnaryOperator<String> secrets) {
     String prefix = topics.prefix();
     String identity = prefix.substring(0, prefix.length() - 1);
     Map<String, String> clients = clients(kafka);

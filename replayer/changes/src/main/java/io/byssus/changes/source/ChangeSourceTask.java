@@ -37,9 +37,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Runs a {@link ChangeStream} and writes what it captures as ops/docs/capture.md describes it.
  *
- * <p>The stream reports among its records how far its first snapshot is. Before the first row
- * of a table, the ends of its topic are noted; once the snapshot is complete, every partition gets
- * an end of snapshot with them. A sink can then tell which rows are no more. That a snapshot's last
+ * <p>The stream reports among its records how far its first snapshot is. Before the first row of a
+ * table, the ends of its topic are noted; once the snapshot is complete, every partition gets an
+ * end of snapshot with them. A sink can then tell which rows are no more. That a snapshot's last
  * row of a table may follow the notice that the table is complete is why all ends wait for the
  * whole. Later snapshots, of single tables, are {@link TableCopies}.
  */
@@ -319,8 +319,7 @@ public final class ChangeSourceTask extends SourceTask {
     Map<String, String> details = notice.getMap("additional_data");
     switch (notice.getString("type")) {
       case "IN_PROGRESS" ->
-          captured(details.get("current_collection_in_progress"))
-              .ifPresent(this::beginSnapshot);
+          captured(details.get("current_collection_in_progress")).ifPresent(this::beginSnapshot);
       case "COMPLETED" -> endSnapshots(records);
       default -> {}
     }

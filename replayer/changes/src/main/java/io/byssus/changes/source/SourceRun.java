@@ -44,13 +44,15 @@ public final class SourceRun implements GenerationRun {
     String name = generation.definition().name();
     var spec = (ChangeSourceSpec) generation.spec();
     return new SourceRun(
-        ChangeSourceConfig.of(context.clusterName(), name, generation.number(), spec, context.kafka()),
+        ChangeSourceConfig.of(
+            context.clusterName(), name, generation.number(), spec, context.kafka()),
         spec.origin(),
         context);
   }
 
   /**
-   * Removes the topics of a generation, and what it created in its database. May be called again, and by several at once.
+   * Removes the topics of a generation, and what it created in its database. May be called again,
+   * and by several at once.
    *
    * @throws IllegalStateException while its connector runs, which would create them again
    */
@@ -62,7 +64,8 @@ public final class SourceRun implements GenerationRun {
     ChangeTopics names = topics(generation, context);
     var spec = (ChangeSourceSpec) generation.spec();
     try (Topics topics = context.kafka().topics(context.clusterName())) {
-      // The other origins keep no state. A source without that topic has never reached its database.
+      // The other origins keep no state. A source without that topic has never reached its
+      // database.
       if (spec.origin() instanceof PostgresOrigin && topics.names().contains(names.positions())) {
         removeFromDatabase(names, spec, context);
       }

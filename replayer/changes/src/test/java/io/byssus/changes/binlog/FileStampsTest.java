@@ -22,7 +22,8 @@ class FileStampsTest {
       var config =
           Configuration.from(
               BinlogDatabase.settings(
-                  (DatabaseConnection) Capture.spec(server, "a.b").origin(), file -> DatabaseServer.CAPTURE_PASSWORD));
+                  (DatabaseConnection) Capture.spec(server, "a.b").origin(),
+                  file -> DatabaseServer.CAPTURE_PASSWORD));
       assertEquals("2", FileStamps.serverId(FileStamps.read(config, "binlog.000002")));
       String stamp;
       Thread.currentThread().interrupt();

@@ -88,7 +88,8 @@ final class ComparedCapture implements AutoCloseable {
     execute("INSERT INTO " + marker + " VALUES (1, '')");
     List<String> tables = new ArrayList<>(List.of(marker.toString()));
     databases.forEach(database -> tables.add(database + ".*"));
-    DatabaseConnection address = (DatabaseConnection) Capture.spec(server, marker.toString()).origin();
+    DatabaseConnection address =
+        (DatabaseConnection) Capture.spec(server, marker.toString()).origin();
     mysql = address.engine() != DatabaseConnection.Engine.MARIADB;
     var spec = new ChangeSourceSpec(address, tables, List.of(), List.of(), 1);
     capture = Capture.of(name, spec);
