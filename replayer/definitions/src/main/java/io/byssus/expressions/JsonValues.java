@@ -27,7 +27,9 @@ import java.util.Optional;
  */
 public final class JsonValues {
   private static final JsonFactory JSON = new JsonFactory();
-  private static final int DEEPEST = 100;
+
+  /** The maximum number of nested levels that are read. */
+  public static final int DEEPEST = 100;
 
   private JsonValues() {}
 

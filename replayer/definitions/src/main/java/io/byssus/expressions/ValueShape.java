@@ -14,14 +14,20 @@ public sealed interface ValueShape {
   record Any() implements ValueShape {}
 
   /**
-   * A row with exactly these fields.
+   * A row with these fields.
    *
    * @param table for messages
+   * @param open whether it may have other fields too
    */
-  record Row(String table, Map<String, ValueShape> fields) implements ValueShape {
+  record Row(String table, Map<String, ValueShape> fields, boolean open) implements ValueShape {
+    /** A row with exactly these fields. */
+    public Row(String table, Map<String, ValueShape> fields) {
+      this(table, fields, false);
+    }
+
     /** What is wrong with reading a field, with a hint; empty: it is there. */
     public Optional<String> problem(String field) {
-      if (fields.containsKey(field)) {
+      if (open || fields.containsKey(field)) {
         return Optional.empty();
       }
       String hint =

@@ -1,9 +1,12 @@
 package io.byssus.views.pipeline;
 
+import java.math.BigDecimal;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
 
 /**
  * Defines when the values of two joined columns are equal.
@@ -21,12 +24,22 @@ public record Comparison(Kind kind, String source, String collation) {
   /** Texts with a binary collation that ignores trailing spaces. */
   public static final Comparison PADDED = new Comparison(Kind.PADDED, "", "");
 
+  /** Numbers, as JSON numbers or as decimal texts: 7, 7.0 and "7.00" are equal. */
+  public static final Comparison NUMBER = new Comparison(Kind.NUMBER, "", "");
+
+  private static final Pattern DECIMAL = Pattern.compile("-?(0|[1-9]\\d*+)([.]\\d++)?");
+  private static final Set<String> NOT_FINITE = Set.of("NaN", "Infinity", "-Infinity");
+
+  /** From this magnitude on, different integers are read as the same double. */
+  private static final double MIN_INEXACT_DOUBLE = 0x1p53;
+
   /** The names are stored in each {@link ViewLayout}. */
   public enum Kind {
     EXACT,
     BYTES,
     PADDED,
-    COLLATED
+    COLLATED,
+    NUMBER
   }
 
   /** Texts are equal if the database gives them equal weights. */
@@ -42,15 +55,39 @@ public record Comparison(Kind kind, String source, String collation) {
   /** Returns a text that exactly the equal values share; empty if the column is NULL or absent. */
   Optional<String> normalize(Map<String, Object> row, String column) {
     Object value = row.get(kind == Kind.COLLATED ? weightField(column) : column);
-    if (!(value instanceof String) && !(value instanceof Long)) {
-      return Optional.empty();
-    }
-    String text = value.toString();
+    Optional<String> text = text(value);
     return switch (kind) {
-      case EXACT, COLLATED -> Optional.of(text);
-      case BYTES -> hexadecimal(text);
-      case PADDED -> Optional.of(withoutPadding(text));
+      case EXACT, COLLATED -> text;
+      case BYTES -> text.filter(any -> value instanceof String).flatMap(Comparison::hexadecimal);
+      case PADDED -> text.map(Comparison::withoutPadding);
+      case NUMBER -> text.flatMap(Comparison::number);
     };
+  }
+
+  /** Empty for null, a list or an object, and for a number that was rounded to an integer. */
+  private static Optional<String> text(Object value) {
+    if (value instanceof Double number) {
+      return Math.abs(number) < MIN_INEXACT_DOUBLE
+          ? Optional.of(BigDecimal.valueOf(number).stripTrailingZeros().toPlainString())
+          : Optional.empty();
+    }
+    return value instanceof String || value instanceof Number || value instanceof Boolean
+        ? Optional.of(value.toString())
+        : Optional.empty();
+  }
+
+  /** The shortest decimal form; empty if the text is not a number. */
+  private static Optional<String> number(String text) {
+    if (!DECIMAL.matcher(text).matches()) {
+      return Optional.of(text).filter(NOT_FINITE::contains);
+    }
+    int point = text.indexOf('.');
+    int end = text.length();
+    while (point >= 0 && end > point && (end == point + 1 || text.charAt(end - 1) == '0')) {
+      end--;
+    }
+    String shortest = text.substring(0, end);
+    return Optional.of(shortest.equals("-0") ? "0" : shortest);
   }
 
   /** The field of a mirrored row for a column's weight. No column name ends with a space. */
@@ -86,6 +123,7 @@ public record Comparison(Kind kind, String source, String collation) {
       case BYTES -> "bytes";
       case PADDED -> "text without trailing spaces";
       case COLLATED -> collation;
+      case NUMBER -> "numeric value";
     };
   }
 }

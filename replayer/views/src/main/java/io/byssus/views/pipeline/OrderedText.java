@@ -1,7 +1,11 @@
 package io.byssus.views.pipeline;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.byssus.tables.RowKey;
 import java.math.BigDecimal;
+import java.math.MathContext;
+import java.math.RoundingMode;
 import java.util.StringJoiner;
 import java.util.regex.Pattern;
 
@@ -32,6 +36,9 @@ final class OrderedText {
 
   /** A key has limits: longer texts are ordered by their beginning. */
   private static final int MOST_LETTERS = 60;
+
+  /** Longer JSON integers are ordered by their first digits. */
+  private static final MathContext PRECISION = new MathContext(100, RoundingMode.DOWN);
 
   private static final Pattern DECIMAL = Pattern.compile("-?\\d{1,65}([.]\\d{1,38})?");
   private static final Pattern TIME = Pattern.compile("-?\\d{2,3}:\\d\\d:\\d\\d([.]\\d{1,6})?");
@@ -120,10 +127,15 @@ final class OrderedText {
    * @param value as JSON has it
    */
   static String ofValue(Object value) {
-    if (value instanceof Long || value instanceof Double) {
-      return ofNumber(new BigDecimal(value.toString()));
+    if (value instanceof Double number && number.isInfinite()) {
+      return ofValue(Math.copySign(Double.MAX_VALUE, number));
     }
-
+    if (value instanceof Number) {
+      return ofNumber(new BigDecimal(value.toString(), PRECISION));
+    }
+    if (value instanceof Boolean flag) {
+      return ofValue(flag ? 1L : 0L);
+    }
     if (!(value instanceof String text)) {
       return NULL;
     }
@@ -138,7 +150,8 @@ final class OrderedText {
       // Fractions have no zeros at their end, and Z is greater than a point or a digit.
       return TEXT + text.substring(0, text.length() - 1);
     }
-    return TEXT + escaped(beginning(text));
+    // A JSON string can have an unpaired surrogate, which the store would return as another text.
+    return TEXT + escaped(new String(beginning(text).getBytes(UTF_8), UTF_8));
   }
 
   /** Never half of a letter that takes two characters: no such text comes back from the store. */

@@ -11,10 +11,17 @@ import java.util.Map;
  *
  * @param joins the keys of {@link ViewSpec#allJoins}, in that order
  * @param keyIndex whether the generation maintains a {@link KeyIndex}
+ * @param schemaless the change sources whose rows need not all have the same fields
  */
-public record ViewLayout(List<JoinKey> joins, boolean keyIndex) {
+public record ViewLayout(List<JoinKey> joins, boolean keyIndex, List<String> schemaless) {
   public ViewLayout {
     joins = List.copyOf(joins);
+    schemaless = List.copyOf(schemaless);
+  }
+
+  /** A layout for tables with fixed columns. */
+  public ViewLayout(List<JoinKey> joins, boolean keyIndex) {
+    this(joins, keyIndex, List.of());
   }
 
   /** The layout of every generation that was begun under format 2. */
@@ -25,7 +32,13 @@ public record ViewLayout(List<JoinKey> joins, boolean keyIndex) {
   /** The stored form. */
   public byte[] toJson() {
     return JsonValues.write(
-        Map.of("joins", joins.stream().map(ViewLayout::fields).toList(), "key_index", keyIndex));
+        Map.of(
+            "joins",
+            joins.stream().map(ViewLayout::fields).toList(),
+            "key_index",
+            keyIndex,
+            "schemaless",
+            schemaless));
   }
 
   private static Map<String, Object> fields(JoinKey key) {
@@ -43,7 +56,8 @@ public record ViewLayout(List<JoinKey> joins, boolean keyIndex) {
     Map<String, Object> fields = JsonValues.readObject(json);
     return new ViewLayout(
         ((List<?>) fields.get("joins")).stream().map(key -> joinKey((Map<?, ?>) key)).toList(),
-        (Boolean) fields.get("key_index"));
+        (Boolean) fields.get("key_index"),
+        texts(fields.getOrDefault("schemaless", List.of())));
   }
 
   private static JoinKey joinKey(Map<?, ?> fields) {

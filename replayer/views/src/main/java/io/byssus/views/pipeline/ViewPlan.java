@@ -157,7 +157,9 @@ public final class ViewPlan {
   }
 
   private void checkColumns(Link link, Map<String, Object> row) {
-    if (!row.keySet().containsAll(link.columns()) && !row.containsKey(TableRecord.TooLarge.FIELD)) {
+    if (!row.keySet().containsAll(link.columns())
+        && !row.containsKey(TableRecord.TooLarge.FIELD)
+        && !layout.schemaless().contains(tables.get(link.from()).source())) {
       problem =
           "the join by "
               + link.columns()

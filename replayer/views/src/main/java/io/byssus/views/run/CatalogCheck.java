@@ -72,7 +72,7 @@ final class CatalogCheck implements TableCheck {
       ValueShape joined = shape(join.table(), join.joins());
       fields.put(join.name(), join.many() ? new ValueShape.ListOf(joined) : joined);
     }
-    return new ValueShape.Row(table.table(), fields);
+    return new ValueShape.Row(table.table(), fields, tables.get(table).isSchemaless());
   }
 
   @Override

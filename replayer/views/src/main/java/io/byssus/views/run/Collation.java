@@ -19,6 +19,9 @@ record Collation(String name, boolean pads) {
   /** Of a column that is not text. */
   static final Collation NONE = new Collation("", false);
 
+  /** Of a column of another system, whose texts are equal only if their characters are. */
+  static final Collation EXACT = new Collation("exact", false);
+
   private static final int UNRANKED = -1;
 
   /** The server's {@code WEIGHT_STRING} and {@code =} disagree under these. */

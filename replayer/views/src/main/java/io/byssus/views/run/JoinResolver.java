@@ -1,5 +1,13 @@
 package io.byssus.views.run;
 
+import static io.byssus.views.run.TableCatalog.JSON;
+import static io.byssus.views.run.TableCatalog.KEY;
+import static io.byssus.views.run.TableCatalog.NUMBER;
+import static io.byssus.views.run.TableCatalog.SHORTEST_NUMBER;
+import static io.byssus.views.run.TableCatalog.TEXT;
+import static io.byssus.views.run.TableCatalog.WHOLE;
+
+import io.byssus.tables.NamespaceOrigin;
 import io.byssus.views.pipeline.Comparison;
 import io.byssus.views.pipeline.JoinKey;
 import io.byssus.views.run.TableCatalog.Column;
@@ -19,8 +27,15 @@ import java.util.function.BiConsumer;
  * those in {@code references}, else those of a declared foreign key, else the primary key.
  */
 final class JoinResolver {
-  private static final Set<String> UNJOINABLE =
-      Set.of("bit", "float", "double", TableCatalog.MASKED);
+  /** The types whose values have one text, which a namespace key can be equal to. */
+  private static final Set<String> KEY_TYPES =
+      Set.of(KEY, JSON, TEXT, WHOLE, SHORTEST_NUMBER, "uuid", "enum", "date");
+
+  /** A type of MariaDB and one of PostgreSQL whose values are captured in the same form. */
+  private static final Set<Set<String>> SAME_TEXT =
+      Set.of(
+          Set.of("datetime", "timestamp without time zone"),
+          Set.of("timestamp", "timestamp with time zone"));
 
   private final ViewJoin join;
   private final ViewTable holder;
@@ -80,7 +95,15 @@ final class JoinResolver {
 
   private boolean has(ViewTable name, Table table, String setting, List<String> columns) {
     List<String> missing =
-        columns.stream().flatMap(column -> table.row(name).problem(column).stream()).toList();
+        columns.stream()
+            .filter(column -> table.column(column).isEmpty())
+            .map(
+                column ->
+                    table
+                        .row(name)
+                        .problem(column)
+                        .orElse(name.input() + " leaves out " + name.table() + "." + column))
+            .toList();
     missing.forEach(problem -> problems.accept(setting, problem));
     return missing.isEmpty();
   }
@@ -116,6 +139,9 @@ final class JoinResolver {
       return Optional.of(declared.get(0)).filter(key -> has(target, targetTable, "by", key));
     }
     List<String> primary = targetTable.primaryKey();
+    if (join.by().size() == 1 && isPartitionKey(primary.subList(0, 1))) {
+      return Optional.of(primary.subList(0, 1));
+    }
     if (primary.size() != join.by().size()) {
       return refuse(
           "by",
@@ -143,32 +169,71 @@ final class JoinResolver {
   }
 
   private Optional<JoinKey> compare(List<String> referenced) {
-    if (!join.many() && targetTable.uniqueKeys().stream().noneMatch(referenced::containsAll)) {
+    // The partition key alone identifies the record of a namespace that has an empty sort key.
+    boolean byKey =
+        referenced.equals(targetTable.primaryKey()) || (!join.many() && isPartitionKey(referenced));
+    if (!join.many()
+        && !byKey
+        && targetTable.uniqueKeys().stream().noneMatch(referenced::containsAll)) {
       return refuse(
           join.references().isEmpty() ? "by" : "references",
           "%s of %s is not unique, so several rows can match; add a unique key, or use 'many' instead of 'one'"
               .formatted(referenced, target.table()));
     }
     List<Comparison> comparisons = new ArrayList<>();
+    boolean direct = byKey;
     for (int i = 0; i < referenced.size(); i++) {
-      compare(
-              holderTable.columns().get(join.by().get(i)),
-              targetTable.columns().get(referenced.get(i)))
-          .ifPresent(comparisons::add);
+      Column key = targetTable.column(referenced.get(i)).orElseThrow();
+      Optional<Comparison> comparison =
+          compare(holderTable.column(join.by().get(i)).orElseThrow(), key);
+      comparison.ifPresent(comparisons::add);
+      direct &= comparison.filter(each -> yieldsKeyText(each, key)).isPresent();
     }
     if (comparisons.size() < referenced.size()) {
       return Optional.empty();
     }
-    boolean direct =
-        referenced.equals(targetTable.primaryKey())
-            && comparisons.stream().allMatch(Comparison::yieldsKeyText);
     return Optional.of(new JoinKey(direct ? List.of() : referenced, comparisons));
+  }
+
+  /** Whether the columns are only the partition key of a namespace. */
+  private boolean isPartitionKey(List<String> columns) {
+    return columns.equals(List.of(NamespaceOrigin.PARTITION_KEY))
+        && targetTable.column(columns.get(0)).filter(key -> key.type().equals(KEY)).isPresent();
+  }
+
+  private static boolean yieldsKeyText(Comparison comparison, Column key) {
+    return comparison.yieldsKeyText()
+        || (comparison.equals(Comparison.NUMBER)
+            && Set.of(WHOLE, SHORTEST_NUMBER).contains(key.type()));
+  }
+
+  /** The type as which two columns are compared; empty if their values cannot be equal. */
+  private static Optional<String> commonType(String one, String other) {
+    if (one.equals(other)) {
+      return Optional.of(one);
+    }
+    Set<String> both = Set.of(one, other);
+    if (both.contains(KEY)) {
+      return Optional.of(KEY).filter(key -> KEY_TYPES.containsAll(both));
+    }
+    if (SAME_TEXT.contains(both)) {
+      return Optional.of(one);
+    }
+    if (both.contains(JSON)) {
+      String declared = one.equals(JSON) ? other : one;
+      return Optional.of(TableCatalog.isNumeric(declared) ? NUMBER : declared);
+    }
+    boolean numbers =
+        both.stream().allMatch(TableCatalog::isNumeric)
+            && (both.contains(NUMBER) || both.contains(SHORTEST_NUMBER));
+    return Optional.of(NUMBER).filter(number -> numbers);
   }
 
   private Optional<Comparison> compare(Column column, Column key) {
     String name = holder.table() + "." + column.name();
     String other = target.table() + "." + key.name();
-    if (!column.type().equals(key.type())) {
+    Optional<String> type = commonType(column.type(), key.type());
+    if (type.isEmpty()) {
       return refuse(
           "by",
           name
@@ -180,14 +245,25 @@ final class JoinResolver {
               + key.type()
               + "; joined columns must have the same type");
     }
-    if (UNJOINABLE.contains(key.type())) {
-      return refuse(
-          "by", other + " is " + key.type() + ", which cannot be used in a join; use another key");
+    if (!key.joinable() || !column.joinable()) {
+      String what = key.joinable() ? name + " is " + column.type() : other + " is " + key.type();
+      return refuse("by", what + ", which cannot be used in a join; use another key");
     }
-    if (!key.type().equals(TableCatalog.TEXT)) {
-      return Optional.of(
-          key.type().equals(TableCatalog.BINARY) ? Comparison.BYTES : Comparison.EXACT);
+    if (type.get().equals(TEXT)
+        && !List.of(key.collation(), column.collation()).contains(Collation.EXACT)) {
+      return collated(column, key, name, other);
     }
+    return Optional.of(
+        switch (type.get()) {
+          case TableCatalog.BINARY -> Comparison.BYTES;
+          case TableCatalog.PADDED -> Comparison.PADDED;
+          case NUMBER, SHORTEST_NUMBER -> Comparison.NUMBER;
+          default -> Comparison.EXACT;
+        });
+  }
+
+  /** Compares two text columns of MariaDB or MySQL. */
+  private Optional<Comparison> collated(Column column, Column key, String name, String other) {
     Optional<Collation> common =
         key.collation()
             .common(column.collation())

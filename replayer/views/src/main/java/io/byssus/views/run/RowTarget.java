@@ -1,6 +1,7 @@
 package io.byssus.views.run;
 
 import com.google.protobuf.ByteString;
+import io.byssus.expressions.JsonValues;
 import io.byssus.model.Limits;
 import io.byssus.sinks.RefusedRow;
 import io.byssus.sinks.RowChange;
@@ -111,12 +112,31 @@ final class RowTarget implements SinkTarget {
               + RowId.MOST_KEY_BYTES);
     }
     long bytes = tooLarge(change.state());
-    return bytes > 0
-        ? Optional.of(
-            "it has "
-                + bytes
-                + " bytes as JSON, which is too large, so its columns are omitted from documents")
-        : Optional.empty();
+    if (bytes == 0) {
+      return Optional.empty();
+    }
+    String why =
+        bytes > MOST_ROW_BYTES
+            ? "it has " + bytes + " bytes as JSON, which is too large"
+            : "it has more than " + JsonValues.DEEPEST + " levels of nesting";
+    return Optional.of(why + ", so its columns are omitted from documents");
+  }
+
+  /** Whether a view cannot parse a row. Only a row with many brackets is parsed to find out. */
+  private static boolean isTooDeep(ByteString row) {
+    int brackets = 0;
+    for (int i = 0; i < row.size(); i++) {
+      byte next = row.byteAt(i);
+      brackets += next == '{' || next == '[' ? 1 : 0;
+    }
+    try {
+      if (brackets >= JsonValues.DEEPEST) {
+        JsonValues.readObject(row.toByteArray());
+      }
+      return false;
+    } catch (IllegalArgumentException e) {
+      return true;
+    }
   }
 
   /** The bytes of a row that cannot be mirrored; 0: it can. */
@@ -124,7 +144,8 @@ final class RowTarget implements SinkTarget {
     if (state instanceof TableRecord.TooLarge large) {
       return large.bytes();
     }
-    return state instanceof TableRecord.Written written && written.row().size() > MOST_ROW_BYTES
+    return state instanceof TableRecord.Written written
+            && (written.row().size() > MOST_ROW_BYTES || isTooDeep(written.row()))
         ? written.row().size()
         : 0;
   }

@@ -7,8 +7,21 @@ import io.byssus.definitions.family.RunnableGeneration;
 import io.byssus.definitions.yaml.Definitions;
 import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.DatabaseConnection;
+import io.byssus.tables.DynamoDbClients;
+import io.byssus.tables.DynamoDbOrigin;
+import io.byssus.tables.NamespaceOrigin;
+import io.byssus.tables.Origin;
+import io.byssus.tables.PostgresOrigin;
+import io.byssus.tables.TableName;
+import io.byssus.tables.TablePatterns;
+import io.byssus.views.run.TableCatalog.Table;
+import io.byssus.views.spec.ViewTable;
+import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
@@ -41,8 +54,60 @@ record SourceDatabases(Function<String, ChangeSourceSpec> specs, UnaryOperator<S
                     kind + " " + name + " was changed while the view was reading its definition"));
   }
 
-  /** Opens a connection, which the caller closes. */
+  /** Opens a connection to MariaDB or MySQL, which the caller closes. */
   Connection connect(ChangeSourceSpec source) throws SQLException {
     return ((DatabaseConnection) source.origin()).connect(secrets);
+  }
+
+  /**
+   * Reads the current definitions of tables of one change source.
+   *
+   * @throws SQLException if its database does not respond
+   */
+  Map<ViewTable, Table> tables(String name, List<ViewTable> tables) throws SQLException {
+    ChangeSourceSpec source = specs.apply(name);
+    Origin origin = source.origin();
+    if (origin instanceof NamespaceOrigin) {
+      return captured(source, tables, table -> JsonTables.namespace(source, table));
+    }
+    if (origin instanceof DynamoDbOrigin region) {
+      return captured(source, tables, table -> dynamoDb(source, region, table));
+    }
+    if (origin instanceof PostgresOrigin database) {
+      try (Connection connection = database.connect(secrets)) {
+        var catalog = new TableCatalog(connection, new PostgresDialect(), source);
+        return captured(source, tables, catalog::table);
+      }
+    }
+    try (Connection connection = connect(source)) {
+      var catalog = new TableCatalog(connection, new MariaDbDialect(connection), source);
+      return captured(source, tables, catalog::table);
+    }
+  }
+
+  private Table dynamoDb(ChangeSourceSpec source, DynamoDbOrigin region, TableName table)
+      throws SQLException {
+    try {
+      return DynamoDbClients.keys(region, secrets, table.table())
+          .filter(key -> table.database().equals("dynamodb"))
+          .map(key -> JsonTables.dynamoDb(source, table, key))
+          .orElse(Table.ABSENT);
+    } catch (IOException e) {
+      throw new SQLException(e.getMessage(), e);
+    }
+  }
+
+  private interface Catalog {
+    Table table(TableName name) throws SQLException;
+  }
+
+  private static Map<ViewTable, Table> captured(
+      ChangeSourceSpec source, List<ViewTable> tables, Catalog catalog) throws SQLException {
+    var selected = new TablePatterns(source.tables());
+    Map<ViewTable, Table> found = new HashMap<>();
+    for (ViewTable table : tables) {
+      found.put(table, selected.match(table.name()) ? catalog.table(table.name()) : Table.ABSENT);
+    }
+    return found;
   }
 }

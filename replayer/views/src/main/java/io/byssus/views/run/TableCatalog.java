@@ -1,7 +1,6 @@
 package io.byssus.views.run;
 
 import io.byssus.expressions.ValueShape;
-import io.byssus.expressions.ValueShape.Scalar;
 import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.TableName;
 import io.byssus.tables.TablePatterns;
@@ -16,25 +15,29 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 
-/** The tables of a database, as its change source captures them. */
+/** The tables of an SQL database, as its change source captures them. */
 final class TableCatalog {
-  private static final String OF_TABLE = " WHERE table_schema = ? AND table_name = ?";
-  private static final String COLUMNS =
-      "SELECT column_name, data_type, numeric_scale, collation_name"
-          + " FROM information_schema.columns"
-          + OF_TABLE
-          + " ORDER BY ordinal_position";
-  private static final String UNIQUE_KEYS =
-      "SELECT index_name, column_name FROM information_schema.statistics"
-          + OF_TABLE
-          + " AND non_unique = 0 ORDER BY index_name, seq_in_index";
-  private static final String FOREIGN_KEYS =
-      "SELECT constraint_name, referenced_table_schema, referenced_table_name, column_name,"
-          + " referenced_column_name FROM information_schema.key_column_usage"
-          + OF_TABLE
-          + " AND referenced_table_name IS NOT NULL";
+  /** The type of all integers. */
+  static final String WHOLE = "whole number";
+
+  /** The type of decimals that may differ in their number of places. */
+  static final String NUMBER = "number";
+
+  /** The type of decimals that are written without trailing zeros. */
+  static final String SHORTEST_NUMBER = "DynamoDB number";
+
+  /** The type of PostgreSQL's {@code char(n)}, whose values are padded with spaces. */
+  static final String PADDED = "char(n)";
+
+  /** The type of the two parts of a record's key in a namespace. */
+  static final String KEY = "a namespace key";
+
+  /** The type of an undeclared field, which can differ from row to row. */
+  static final String JSON = "a JSON value";
 
   /** The type of all columns that have a collation, except enumerations. */
   static final String TEXT = "text";
@@ -45,9 +48,12 @@ final class TableCatalog {
   /** The type of a column whose texts the change source replaces by stars. */
   static final String MASKED = "masked by its change source";
 
+  private static final String DECIMAL = "decimal with ";
+  private static final Set<String> UNJOINABLE = Set.of("bit", "float", "double", MASKED);
+
   private final Connection connection;
   private final ChangeSourceSpec source;
-  private final Map<String, Collation> collations = new HashMap<>(Map.of("", Collation.NONE));
+  private final SqlDialect dialect;
 
   /**
    * A column.
@@ -56,8 +62,13 @@ final class TableCatalog {
    *     or the database's own word
    * @param collation by which texts are compared
    * @param value what it is in expressions
+   * @param joinable whether equal values can be recognised in captured changes
    */
-  record Column(String name, String type, Collation collation, Scalar value) {}
+  record Column(String name, String type, Collation collation, ValueShape value, boolean joinable) {
+    Column(String name, String type, Collation collation, ValueShape value) {
+      this(name, type, collation, value, !UNJOINABLE.contains(type));
+    }
+  }
 
   /**
    * @param target the referenced table, as {@code DATABASE.TABLE}
@@ -69,41 +80,74 @@ final class TableCatalog {
    * @param columns the captured columns by name; none if the table is absent or not captured
    * @param primaryKey its columns in order; none if there is no primary key
    * @param uniqueKeys the columns of each unique key, including the primary key
+   * @param fields of a schemaless table: returns an undeclared field, unless it is not captured
    */
   record Table(
       Map<String, Column> columns,
       List<String> primaryKey,
       List<Set<String>> uniqueKeys,
-      List<ForeignKey> foreignKeys) {
+      List<ForeignKey> foreignKeys,
+      Optional<Function<String, Optional<Column>>> fields) {
+    /** A table that does not exist or is not captured. */
+    static final Table ABSENT = new Table(Map.of(), List.of(), List.of(), List.of());
+
+    /** A table that has only the declared columns. */
+    Table(
+        Map<String, Column> columns,
+        List<String> primaryKey,
+        List<Set<String>> uniqueKeys,
+        List<ForeignKey> foreignKeys) {
+      this(columns, primaryKey, uniqueKeys, foreignKeys, Optional.empty());
+    }
+
+    boolean isSchemaless() {
+      return fields.isPresent();
+    }
+
+    /** A declared column or an undeclared field; empty if no captured row has it. */
+    Optional<Column> column(String name) {
+      return Optional.ofNullable(columns.get(name))
+          .or(() -> fields.flatMap(field -> field.apply(name)));
+    }
+
     /** Its rows as expressions see them, without joins. */
     ValueShape.Row row(ViewTable name) {
-      Map<String, ValueShape> fields = new LinkedHashMap<>();
-      columns.forEach((column, about) -> fields.put(column, about.value()));
-      return new ValueShape.Row(name.table(), fields);
+      Map<String, ValueShape> shapes = new LinkedHashMap<>();
+      columns.forEach((column, about) -> shapes.put(column, about.value()));
+      return new ValueShape.Row(name.table(), shapes, isSchemaless());
     }
 
     /** A column's name as rows have it. A foreign key may spell it in another case. */
     String spelling(String column) {
-      return columns.keySet().stream().filter(column::equalsIgnoreCase).findFirst().orElse(column);
+      return columns.containsKey(column)
+          ? column
+          : columns.keySet().stream().filter(column::equalsIgnoreCase).findFirst().orElse(column);
     }
   }
 
-  TableCatalog(Connection connection, ChangeSourceSpec source) {
+  TableCatalog(Connection connection, SqlDialect dialect, ChangeSourceSpec source) {
     this.source = source;
+    this.dialect = dialect;
     this.connection = connection;
   }
 
+  /** The type of decimals with a fixed number of places. */
+  static String decimal(String scale) {
+    return scale.equals("0") ? WHOLE : DECIMAL + scale + " places";
+  }
+
+  static boolean isNumeric(String type) {
+    return Set.of(WHOLE, NUMBER, SHORTEST_NUMBER).contains(type) || type.startsWith(DECIMAL);
+  }
+
   Table table(TableName table) throws SQLException {
-    if (!new TablePatterns(source.tables()).match(table)) {
-      return new Table(Map.of(), List.of(), List.of(), List.of());
-    }
     Map<String, List<String>> unique = new LinkedHashMap<>();
-    for (List<String> row : select(UNIQUE_KEYS, table)) {
+    for (List<String> row : select(dialect.uniqueKeys(), table)) {
       // An expression in a key has an empty name, so no join covers that key.
       unique.computeIfAbsent(row.get(0), name -> new ArrayList<>()).add(row.get(1));
     }
     Map<String, ForeignKey> foreign = new LinkedHashMap<>();
-    for (List<String> row : select(FOREIGN_KEYS, table)) {
+    for (List<String> row : select(dialect.foreignKeys(), table)) {
       foreign
           .computeIfAbsent(
               row.get(0), name -> new ForeignKey(row.get(1) + "." + row.get(2), new HashMap<>()))
@@ -123,25 +167,17 @@ final class TableCatalog {
     Map<String, Column> columns = new LinkedHashMap<>();
     var leftOut = new TablePatterns(source.leftOut());
     var masked = new TablePatterns(source.masked());
-    for (List<String> row : select(COLUMNS, table)) {
-      String name = row.get(0);
-      String collation = row.get(3);
-      String type = type(row.get(1), row.get(2), collation);
-      if (type.equals(TEXT) && masked.matchColumn(table, name)) {
-        type = MASKED;
+    for (List<String> row : select(dialect.columns(), table)) {
+      Column column = dialect.column(row);
+      String name = column.name();
+      if (Set.of(TEXT, PADDED).contains(column.type()) && masked.matchColumn(table, name)) {
+        column = new Column(name, MASKED, column.collation(), column.value());
       }
       if (primaryKey.contains(name) || !leftOut.matchColumn(table, name)) {
-        columns.put(name, new Column(name, type, collation(collation), value(row.get(1))));
+        columns.put(name, column);
       }
     }
     return columns;
-  }
-
-  private Collation collation(String name) throws SQLException {
-    if (!collations.containsKey(name)) {
-      collations.put(name, Collation.read(connection, name));
-    }
-    return collations.get(name);
   }
 
   /** Returns the rows of a query, with an empty text for NULL. */
@@ -161,22 +197,5 @@ final class TableCatalog {
       }
     }
     return all;
-  }
-
-  private static String type(String type, String scale, String collation) {
-    return switch (type) {
-      case "tinyint", "smallint", "mediumint", "int", "bigint", "year" -> "whole number";
-      case "decimal" -> scale.equals("0") ? "whole number" : "decimal with " + scale + " places";
-      case "binary", "varbinary", "tinyblob", "blob", "mediumblob", "longblob" -> BINARY;
-      default -> collation.isEmpty() || type.equals("enum") ? type : TEXT;
-    };
-  }
-
-  private static Scalar value(String type) {
-    return switch (type) {
-      case "tinyint", "smallint", "mediumint", "int", "year" -> Scalar.INT;
-      case "float", "double" -> Scalar.DOUBLE;
-      default -> Scalar.STRING;
-    };
   }
 }

@@ -7,7 +7,6 @@ import io.byssus.views.run.TableCatalog.Table;
 import io.byssus.views.spec.ViewJoin;
 import io.byssus.views.spec.ViewSpec;
 import io.byssus.views.spec.ViewTable;
-import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -33,13 +32,7 @@ record ViewCatalog(ViewSpec spec, Map<ViewTable, Table> tables) {
     Map<ViewTable, Table> tables = new HashMap<>();
     var bySource = spec.tables().distinct().collect(Collectors.groupingBy(ViewTable::source));
     for (var own : bySource.entrySet()) {
-      var source = databases.specs().apply(own.getKey());
-      try (Connection connection = databases.connect(source)) {
-        var catalog = new TableCatalog(connection, source);
-        for (ViewTable table : own.getValue()) {
-          tables.put(table, catalog.table(table.name()));
-        }
-      }
+      tables.putAll(databases.tables(own.getKey(), own.getValue()));
     }
     return new ViewCatalog(spec, tables);
   }
@@ -56,7 +49,8 @@ record ViewCatalog(ViewSpec spec, Map<ViewTable, Table> tables) {
     Definitions.readStored(yaml, ViewSpec.checked(new CatalogCheck(tables)));
     List<Resolved> joins = resolve();
     if (format >= FORMAT_OF_LAYOUTS) {
-      return new ViewLayout(joins.stream().map(join -> join.key.orElseThrow()).toList(), true);
+      return new ViewLayout(
+          joins.stream().map(join -> join.key.orElseThrow()).toList(), true, schemaless());
     }
     for (Resolved each : joins) {
       if (!each.resolver.hasPlainForm(each.key.orElseThrow())) {
@@ -66,6 +60,14 @@ record ViewCatalog(ViewSpec spec, Map<ViewTable, Table> tables) {
       }
     }
     return ViewLayout.plain(spec);
+  }
+
+  private List<String> schemaless() {
+    return spec.tables()
+        .filter(table -> tables.get(table).isSchemaless())
+        .map(ViewTable::source)
+        .distinct()
+        .toList();
   }
 
   /** Names the joins that a generation with this layout does not perform as the database does. */

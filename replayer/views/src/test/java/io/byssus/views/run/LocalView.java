@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import io.byssus.definitions.yaml.Definitions;
+import io.byssus.sinks.RefusedRow;
 import io.byssus.sinks.RowChange;
 import io.byssus.sinks.RowChanges;
 import io.byssus.sinks.Sweep;
@@ -76,7 +77,8 @@ final class LocalView implements AutoCloseable {
   }
 
   private static TablePartition partition(String table) {
-    return new TablePartition(new TableName("shop", table), 0, 1, true, true);
+    TableName name = TableName.parse(table.contains(".") ? table : "shop." + table);
+    return new TablePartition(name, 0, 1, true, true);
   }
 
   boolean reads(String table) {
@@ -85,12 +87,17 @@ final class LocalView implements AutoCloseable {
 
   /** Indexes consecutive changes of a table as one batch. */
   void write(String table, List<RowChange> changes) {
+    assertEquals(List.of(), refused(table, changes));
+  }
+
+  /** As {@link #write}; returns the rows that become dead letters. */
+  List<RefusedRow> refused(String table, List<RowChange> changes) {
     Map<RowKey, RowChange> latest = new LinkedHashMap<>();
     List<RowChange> earlier = new ArrayList<>();
     changes.forEach(
         each -> Optional.ofNullable(latest.put(each.key(), each)).ifPresent(earlier::add));
     var batch = new RowChanges(List.copyOf(latest.values()), earlier);
-    assertEquals(List.of(), target.write(partition(table), batch).join());
+    return target.write(partition(table), batch).join();
   }
 
   /** Ends a snapshot of some partition keys. */
