@@ -141,6 +141,11 @@ final class StoreAudit {
     return snapshots.stream().map(ShardSnapshot::getSequence).toList();
   }
 
+  /** A foreign object counts as newer than every snapshot. */
+  private static long sequenceOf(String object) {
+    return SnapshotStore.sequenceOf(object).orElse(Long.MAX_VALUE);
+  }
+
   /** Audits a shard; {@link StoreHealth} receives the result. */
   void audit(ControlPlaneState state, int shard) throws IOException {
     SnapshotStore objects = new SnapshotStore(store, state.image().clusterId(), shard);
@@ -149,13 +154,15 @@ final class StoreAudit {
     Map<String, Long> listing = referenced.isEmpty() ? Map.of() : objects.list();
     Set<String> corrupt = health.beginAudit(shard, listing.keySet());
     Set<String> garbage = new HashSet<>(listing.keySet());
-    garbage.removeIf(object -> SnapshotStore.sequenceOf(object).orElse(Long.MAX_VALUE) > newest);
+    garbage.removeIf(object -> sequenceOf(object) > newest);
     NavigableMap<Long, String> problems = new TreeMap<>();
     boolean newestRead = false;
     for (ShardSnapshot snapshot : referenced) {
       garbage.remove(SnapshotStore.manifestOf(snapshot));
+      boolean read = false;
       try {
         SnapshotManifest manifest = objects.manifest(snapshot);
+        read = true;
         newestRead |= snapshot.getSequence() == newest;
         for (SnapshotFile file : manifest.getFilesList()) {
           garbage.remove(file.getObject());
@@ -168,6 +175,10 @@ final class StoreAudit {
         objects.requireComplete(manifest, listing);
       } catch (DamagedObjectException e) {
         problems.put(snapshot.getSequence(), e.getMessage());
+      }
+      if (!read) {
+        // The manifest can be repaired from a copy, and may name any object that is not newer.
+        garbage.removeIf(object -> sequenceOf(object) <= snapshot.getSequence());
       }
     }
     health.audited(shard, problems);

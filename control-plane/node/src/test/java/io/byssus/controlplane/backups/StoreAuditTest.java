@@ -148,6 +148,21 @@ class StoreAuditTest {
   }
 
   @Test
+  void anOlderBackupIsIntactAgainWhenItsManifestReturns() throws IOException {
+    Path manifest =
+        directory.resolve(
+            "store/" + CLUSTER + "/shards/0/" + SnapshotStore.manifestOf(cluster.newest(0)));
+    cluster.requestBackup();
+    cluster.round("second");
+    Files.move(manifest, directory.resolve("aside"));
+
+    cluster.auditDue();
+    Files.move(directory.resolve("aside"), manifest);
+
+    assertTrue(new BackupVerification(cluster.files(), 1, true).run(Progress.NONE));
+  }
+
+  @Test
   void aMissingObjectDamagesOnlyTheSnapshotsThatUseIt() throws IOException {
     ShardSnapshot first = cluster.newest(0);
     replaceBackups("shared", "second");
