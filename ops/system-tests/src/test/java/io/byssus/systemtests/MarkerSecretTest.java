@@ -20,7 +20,6 @@ import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.stream.Stream;
@@ -33,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class MarkerSecretTest {
   private static final String MARKER = "marker-4711";
 
-  /** Neither a number nor a topic's name, so that Kafka Connect repeats it in its errors. */
+  /** Neither a number nor a topic's name, so that it causes errors in Kafka Connect. */
   private static final String SECRET = MARKER + " of a test!";
 
   @TempDir private Path folder;
@@ -52,9 +51,14 @@ final class MarkerSecretTest {
       apply("Connector", "rejected", source + "{topic: a, tasks.max: '${file:key}'}")
           .accept(client);
       apply("Connector", "failing", source + "{topic: '${file:key}'}").accept(client);
-      for (String name : List.of("rejected", "failing")) {
-        await(() -> assertMasked(client.definitions().get("Connector", name).toString()));
-      }
+      await(() -> assertMasked(client.definitions().get("Connector", "failing").toString()));
+      await(
+          () -> {
+            // Kafka Connect itself omits the value from this error.
+            String shown = client.definitions().get("Connector", "rejected").toString();
+            assertTrue(shown.contains("Invalid value for configuration 'tasks.max'"), shown);
+            assertFalse(shown.contains(MARKER), shown);
+          });
       await(() -> assertMasked(log.toString(UTF_8)));
       assertMasked(allTopics(new KafkaClients(cluster.addresses(NodeRole.KAFKA).get(0))));
       refusesReferencesAndMasksRepositories(client);
