@@ -20,6 +20,9 @@ import java.util.function.Supplier;
  * Calls wait for it only if there is no token yet, or if the cluster has rejected the last one.
  */
 public final class BearerToken extends CallCredentials implements AutoCloseable {
+  /** The maximum length of a token, which must fit into the headers of a call. */
+  public static final int MAX_CHARACTERS = 12 * 1024;
+
   /** The age at which a call causes the token to be fetched again, in the background. */
   public static final Duration REFRESH_AGE = Duration.ofSeconds(30);
 
@@ -65,6 +68,11 @@ public final class BearerToken extends CallCredentials implements AutoCloseable 
     String token = text == null ? "" : text.replace("\uFEFF", "").strip();
     if (token.isEmpty()) {
       throw failure("the token is empty");
+    }
+    if (token.length() > MAX_CHARACTERS) {
+      throw failure(
+          "the token has %d characters, and the limit is %d; have its issuer include fewer claims, such as groups"
+              .formatted(token.length(), MAX_CHARACTERS));
     }
     if (!token.chars().allMatch(c -> c > ' ' && c <= '~')) {
       throw failure(

@@ -112,6 +112,8 @@ final class BearerTokenTest {
     assertEquals("the supplier threw java.lang.IllegalStateException", problem(token.header()));
     results.add(() -> "secret\nX-Other: header");
     assertFalse(problem(token.header()).contains("secret"));
+    results.add(() -> "x".repeat(20_000));
+    assertTrue(problem(token.header()).contains("has 20000 characters, and the limit is 12288"));
     results.add(() -> null);
     assertEquals("the token is empty", problem(token.header()));
 

@@ -17,6 +17,7 @@ import com.nimbusds.jose.jwk.JWKSet;
 import com.nimbusds.jose.jwk.RSAKey;
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.SignedJWT;
+import io.byssus.clustermap.tls.BearerToken;
 import io.byssus.model.AccessNames;
 import io.byssus.model.ApiTokens;
 import io.byssus.model.ByssusException;
@@ -44,7 +45,6 @@ import org.slf4j.LoggerFactory;
  * cached, and each peer address gets a limited rate of checks.
  */
 final class OidcVerifier {
-  static final int MAX_TOKEN_CHARACTERS = 12 * 1024;
   static final int CHECKS_PER_SECOND = 20;
   static final int CHECK_BURST = 100;
 
@@ -103,8 +103,8 @@ final class OidcVerifier {
    * @throws ByssusException {@link ErrorCode#UNAUTHENTICATED} or {@link ErrorCode#OVERLOADED}
    */
   Identity verify(String token, Optional<String> rateLimitedPeer) {
-    if (token.length() > MAX_TOKEN_CHARACTERS) {
-      throw refused("exceeds the limit of " + MAX_TOKEN_CHARACTERS + " characters");
+    if (token.length() > BearerToken.MAX_CHARACTERS) {
+      throw refused("exceeds the limit of " + BearerToken.MAX_CHARACTERS + " characters");
     }
     ByteString hash = ByteString.copyFrom(ApiTokens.hash(token));
     Identity cached = verifiedByHash.getIfPresent(hash);

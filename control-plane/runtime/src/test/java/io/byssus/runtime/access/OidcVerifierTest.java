@@ -24,6 +24,7 @@ import com.nimbusds.jose.jwk.RSAKey;
 import com.nimbusds.jose.jwk.gen.ECKeyGenerator;
 import com.nimbusds.jose.jwk.gen.RSAKeyGenerator;
 import com.nimbusds.jose.util.Base64URL;
+import io.byssus.clustermap.tls.BearerToken;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.proto.access.v1.OidcProvider;
@@ -174,7 +175,7 @@ final class OidcVerifierTest {
 
   @Test
   void refusesLongAndDeeplyNestedTokens() throws JOSEException {
-    assertRefused("limit", token("marker", "x".repeat(OidcVerifier.MAX_TOKEN_CHARACTERS)));
+    assertRefused("limit", token("marker", "x".repeat(BearerToken.MAX_CHARACTERS)));
     assertRefused("neither", Base64URL.encode("{\"a\":" + "[".repeat(9_000)) + ".e30.marker");
   }
 

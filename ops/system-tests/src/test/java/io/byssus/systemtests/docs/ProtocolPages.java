@@ -2,13 +2,17 @@ package io.byssus.systemtests.docs;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.TextFormat;
 import io.byssus.cli.core.ExitCodes;
 import io.byssus.model.ErrorCode;
+import io.byssus.proto.access.v1.AccessRule;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -23,7 +27,10 @@ final class ProtocolPages {
       Pattern.compile("(?m)" + COMMENT + "^service (\\w+) \\{((?s:.*?))^}");
   private static final Pattern RPC =
       Pattern.compile(
-          "(?m)" + COMMENT + "^ *rpc (\\w+)\\((stream )?[\\w.]+\\)\\s+returns \\((stream )?");
+          "(?m)"
+              + COMMENT
+              + "^ *rpc (\\w+)\\((stream )?[\\w.]+\\)\\s+returns \\((stream )?"
+              + "[^{]*\\{\\s*option \\(byssus.access.v1.access\\) = \\{([^}]*)");
 
   private ProtocolPages() {}
 
@@ -32,8 +39,9 @@ final class ProtocolPages {
         new Page(
             "RPCs",
             "Every dispatcher serves these gRPC services. The `.proto` files, in `proto` of the"
-                + " distribution and `proto/src/main/protobuf` of the sources, describe each"
-                + " field.");
+                + " distribution and `proto/src/main/protobuf` of the sources, describe each field."
+                + " The [permission](../operations/access.md#roles) applies if security is"
+                + " enforced.");
     for (Path file : publicFiles(root.resolve(SOURCES))) {
       String source = Files.readString(file);
       String name = PACKAGE.matcher(source).results().findFirst().orElseThrow().group(1);
@@ -41,10 +49,16 @@ final class ProtocolPages {
         page.heading(2, name + "." + service.group(2));
         page.paragraph(text(service.group(1)));
         page.table(
-            List.of("method", "streams", "meaning"),
+            List.of("method", "streams", "permission", "meaning"),
             RPC.matcher(service.group(3))
                 .results()
-                .map(rpc -> List.of(Page.code(rpc.group(2)), streams(rpc), text(rpc.group(1))))
+                .map(
+                    rpc ->
+                        List.of(
+                            Page.code(rpc.group(2)),
+                            streams(rpc),
+                            permission(rpc.group(5)),
+                            text(rpc.group(1))))
                 .toList());
       }
     }
@@ -98,6 +112,24 @@ final class ProtocolPages {
       return rpc.group(4) == null ? "" : "responses";
     }
     return rpc.group(4) == null ? "requests" : "both";
+  }
+
+  private static String permission(String option) {
+    AccessRule rule;
+    try {
+      rule = TextFormat.parse(option, AccessRule.class);
+    } catch (TextFormat.ParseException e) {
+      throw new UncheckedIOException(e);
+    }
+    if (rule.getAuthenticated()) {
+      return "any identity";
+    }
+    String level = rule.getLevel().name().toLowerCase(Locale.ROOT);
+    if (rule.getResource().isEmpty()) {
+      return Page.code(level) + " on the definitions concerned";
+    }
+    return Page.code(
+        level + " " + rule.getResource() + (rule.getResource().equals("cluster") ? "" : "/NAME"));
   }
 
   private static String text(String comment) {
