@@ -94,6 +94,16 @@ public record ChangeSourceSpec(
     }
 
     @Override
+    public void check(String name, ChangeSourceSpec value, Section spec) {
+      boolean hides = !value.leftOut().isEmpty() || !value.masked().isEmpty();
+      if (hides && value.origin() instanceof NamespaceOrigin) {
+        spec.problem(
+            value.leftOut().isEmpty() ? "maskColumns" : "leaveOutColumns",
+            "remove it; values of a namespace are captured whole, and a view can select fields");
+      }
+    }
+
+    @Override
     public Needs needs(String name, ChangeSourceSpec spec) {
       return spec.origin().needs();
     }

@@ -1,6 +1,7 @@
 package io.byssus.tables;
 
 import io.byssus.definitions.Needs;
+import io.byssus.model.NamespaceNames;
 import io.byssus.model.Permission;
 import io.byssus.proto.access.v1.Level;
 import io.byssus.runtime.config.Section;
@@ -8,10 +9,41 @@ import java.util.List;
 
 /** A namespace of this cluster, captured as the table {@code namespace.NAME}. */
 public record NamespaceOrigin(String name) implements Origin {
+  /** The first key column. */
+  public static final String PARTITION_KEY = "_partition_key";
+
+  /** The second key column. */
+  public static final String SORT_KEY = "_sort_key";
+
+  /** The column with the record's version, as a decimal string. OpenSearch reserves _version. */
+  public static final String VERSION = "_record_version";
+
+  /** The column with the expiry time in milliseconds since 1970 UTC, if the record has one. */
+  public static final String EXPIRES = "_expires_ms";
+
+  /** The column with a value that is UTF-8 text but does not become a row's fields. */
+  public static final String VALUE = "_value";
+
+  /** The column with a value that is not UTF-8 text. */
+  public static final String VALUE_BASE64 = "_value_base64";
+
   /** Reads the key {@code namespace} of a spec. */
   static NamespaceOrigin read(Section spec) {
     return new NamespaceOrigin(
-        spec.string("namespace").about("a namespace that has a change retention").orElse(""));
+        spec.string("namespace")
+            .about(
+                "a namespace of this cluster that has a change retention; it is captured as the"
+                    + " table namespace.NAME")
+            .check(
+                name -> NamespaceNames.problem(name).isEmpty() && !name.startsWith("_"),
+                "the name of a namespace that applications write to: a letter a-z followed by up to"
+                    + " 61 characters of a-z, 0-9 and -")
+            .orElse(""));
+  }
+
+  /** The table that the namespace is captured as. */
+  public TableName table() {
+    return new TableName("namespace", name);
   }
 
   @Override
@@ -21,6 +53,6 @@ public record NamespaceOrigin(String name) implements Origin {
 
   @Override
   public List<String> tables() {
-    return List.of("namespace." + name);
+    return List.of(table().toString());
   }
 }

@@ -19,6 +19,8 @@ import java.time.Instant;
  * @param partition the partition of the table's topic
  * @param offset the place there: it only rises within generation, table and partition
  * @param snapshotBegin see {@link ChangeKind#SNAPSHOT_ENDED}; else 0
+ * @param beforeUnknown whether {@code before} is empty although a written row may have existed,
+ *     because the source does not report it
  */
 public record DatabaseChange(
     ChangeKind kind,
@@ -32,7 +34,38 @@ public record DatabaseChange(
     int generation,
     int partition,
     long offset,
-    long snapshotBegin) {
+    long snapshotBegin,
+    boolean beforeUnknown) {
+
+  /** A change whose {@code before} is empty only if there was no row. */
+  public DatabaseChange(
+      ChangeKind kind,
+      String table,
+      String key,
+      String before,
+      String after,
+      Instant committed,
+      boolean snapshot,
+      boolean replayed,
+      int generation,
+      int partition,
+      long offset,
+      long snapshotBegin) {
+    this(
+        kind,
+        table,
+        key,
+        before,
+        after,
+        committed,
+        snapshot,
+        replayed,
+        generation,
+        partition,
+        offset,
+        snapshotBegin,
+        false);
+  }
 
   /**
    * Whether something happened that the subscriber did not know. Whoever acts on events looks at

@@ -26,7 +26,7 @@ import picocli.CommandLine.Parameters;
       "Prints the changes that a change source captures, as they are committed, until Ctrl-C.",
       "Each line shows the time, the table, the kind of change, the key and the row. The kind is"
           + " inserted, updated, deleted or truncated, or 'is' for an existing row that a snapshot"
-          + " read from the table.",
+          + " read from the table, or written if the source does not report the previous row.",
       "With --json: one line per change, and periodically a line {\"cursor\":"
           + " \"…\"}; pass that cursor to --from to resume."
     },
@@ -104,7 +104,7 @@ final class ChangesTailCommand implements Callable<Integer> {
 
   private static String what(DatabaseChange change) {
     return switch (change.kind()) {
-      case WRITTEN -> change.snapshot() ? "is" : change.before().isEmpty() ? "inserted" : "updated";
+      case WRITTEN -> change.snapshot() ? "is" : written(change);
       case DELETED -> "deleted";
       case TRUNCATED -> "truncated";
       case SNAPSHOT_ENDED -> "snapshot ended";
@@ -112,11 +112,18 @@ final class ChangesTailCommand implements Callable<Integer> {
     };
   }
 
+  private static String written(DatabaseChange change) {
+    return change.beforeUnknown() ? "written" : change.before().isEmpty() ? "inserted" : "updated";
+  }
+
   private static ObjectNode json(DatabaseChange change) {
     ObjectNode object = JsonNodeFactory.instance.objectNode();
     object.put("kind", change.kind().name()).put("table", change.table());
     raw(object, "key", change.key());
     raw(object, "before", change.before());
+    if (change.beforeUnknown()) {
+      object.put("before_unknown", true);
+    }
     raw(object, "after", change.after());
     object.put("committed", change.committed().toString());
     object.put("snapshot", change.snapshot()).put("replayed", change.replayed());

@@ -15,12 +15,15 @@ import io.byssus.tables.PostgresOrigin;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A generation of a change source: one connector, which some replayer runs. That replayer reports
  * for it, the others where it does not run.
  */
 public final class SourceRun implements GenerationRun {
+  private static final Logger log = LoggerFactory.getLogger(SourceRun.class);
   private static final String CONNECTOR = "capture";
 
   private final Map<String, String> connector;
@@ -64,26 +67,29 @@ public final class SourceRun implements GenerationRun {
     ChangeTopics names = topics(generation, context);
     var spec = (ChangeSourceSpec) generation.spec();
     try (Topics topics = context.kafka().topics(context.clusterName())) {
-      // The other origins keep no state. A source without that topic has never reached its
-      // database.
-      if (spec.origin() instanceof PostgresOrigin && topics.names().contains(names.positions())) {
-        removeFromDatabase(names, spec, context);
+      // The other origins keep no state.
+      if (spec.origin() instanceof PostgresOrigin) {
+        removeFromDatabase(names, spec, context, topics);
       }
       topics.delete(topic -> topic.startsWith(names.prefix()));
     }
   }
 
   private static void removeFromDatabase(
-      ChangeTopics names, ChangeSourceSpec spec, ReplayerContext context) {
+      ChangeTopics names, ChangeSourceSpec spec, ReplayerContext context, Topics topics) {
     try {
       ChangeSourceConfig.database(
               ChangeSourceConfig.of(names, spec, context.kafka(), context.secrets()))
           .remove();
     } catch (RuntimeException e) {
-      throw new IllegalStateException(
-          "%s; the removal is retried; if the database no longer exists, delete the Kafka topic %s"
-              .formatted(e.getMessage(), names.positions()),
-          e);
+      // A source creates this topic before its slot. One with a wrong address has neither.
+      if (topics.names().contains(names.positions())) {
+        throw new IllegalStateException(
+            "%s; the removal is retried; if the database no longer exists, delete the Kafka topic %s"
+                .formatted(e.getMessage(), names.positions()),
+            e);
+      }
+      log.warn("Skipping the database of change source {}: {}", names.source(), e.getMessage());
     }
   }
 

@@ -4,9 +4,12 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.byssus.changes.database.DatabaseException;
 import io.byssus.changes.database.TableReader;
+import io.byssus.changes.namespace.NamespaceDatabase;
+import io.byssus.client.ByssusClient;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.ChangeTopics;
+import io.byssus.tables.NamespaceOrigin;
 import io.byssus.tables.RowKey;
 import io.byssus.tables.TableName;
 import java.util.Collection;
@@ -52,6 +55,11 @@ public final class TableRows implements AutoCloseable {
     Map<String, String> config =
         ChangeSourceConfig.of(ChangeTopics.of(cluster, source, 0), spec, kafka, secrets);
     return new TableRows(ChangeSourceConfig.database(config).reader());
+  }
+
+  /** The rows of a change source that reads a namespace. */
+  public static TableRows of(NamespaceOrigin origin, ByssusClient client) {
+    return new TableRows(new NamespaceDatabase(origin, client).reader());
   }
 
   /**

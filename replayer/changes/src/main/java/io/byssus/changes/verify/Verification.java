@@ -12,6 +12,7 @@ import io.byssus.sinks.SinkNames;
 import io.byssus.sinks.SinkSpec;
 import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.ChangeTopics;
+import io.byssus.tables.NamespaceOrigin;
 import io.byssus.tables.SnapshotRequest;
 import io.byssus.tables.SnapshotRequests;
 import io.byssus.tables.TableName;
@@ -100,12 +101,14 @@ public final class Verification {
                         "this replayer does not have the definition of the sink's change source"));
     List<TableName> tables = tables();
     try (TableRows rows =
-        TableRows.of(
-            context.clusterName(),
-            spec().from().name(),
-            database,
-            context.secrets()::apply,
-            context.kafka())) {
+        database.origin() instanceof NamespaceOrigin namespace
+            ? TableRows.of(namespace, context.client())
+            : TableRows.of(
+                context.clusterName(),
+                spec().from().name(),
+                database,
+                context.secrets()::apply,
+                context.kafka())) {
       for (TableName table : tables) {
         compare(table, rows);
       }

@@ -1,5 +1,6 @@
 package io.byssus.tables.subscriptions;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.byssus.proto.changes.v1.ChangeKind;
@@ -14,6 +15,23 @@ class ChangeReaderTest {
             ControlRecords.endOfSnapshot(7, partitionKeys))
         .change()
         .getKind();
+  }
+
+  private static boolean isBeforeUnknown(String op, String before) {
+    String value = "{\"op\":\"%s\",\"before\":%s,\"after\":{}}".formatted(op, before);
+    return ChangeReader.read("{\"id\":1}".getBytes(UTF_8), value.getBytes(UTF_8))
+        .change()
+        .getBeforeUnknown();
+  }
+
+  @Test
+  void anUpdateWithoutThePreviousRowDiffersFromAnInsert() {
+    assertEquals(
+        List.of(true, false, false),
+        List.of(
+            isBeforeUnknown("u", "null"),
+            isBeforeUnknown("u", "{}"),
+            isBeforeUnknown("c", "null")));
   }
 
   @Test

@@ -31,7 +31,8 @@ public final class ChangesCodec {
         change.getGeneration(),
         change.getPartition(),
         change.getOffset(),
-        change.getSnapshotBegin());
+        change.getSnapshotBegin(),
+        change.getBeforeUnknown());
   }
 
   public static DeadLetter letter(io.byssus.proto.changes.v1.DeadLetter letter) {

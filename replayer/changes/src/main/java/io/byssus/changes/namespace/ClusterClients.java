@@ -1,0 +1,70 @@
+package io.byssus.changes.namespace;
+
+import io.byssus.client.ByssusClient;
+import io.byssus.runtime.Await;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.apache.kafka.common.errors.InterruptException;
+import org.apache.kafka.connect.errors.ConnectException;
+
+/**
+ * Passes the replayer's client to source tasks, which Kafka Connect creates from their settings
+ * alone. The client has the replayer's certificate and follows its dispatchers. Thread-safe.
+ */
+public final class ClusterClients {
+  /** Kafka Connect can assign a task to a replayer that has not loaded its definition yet. */
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+  private static final Duration INTERVAL = Duration.ofMillis(20);
+  private static final List<Registration> CLIENTS = new CopyOnWriteArrayList<>();
+
+  private ClusterClients() {}
+
+  /** A client that the tasks of one connector can use until this is closed. */
+  public static final class Registration implements AutoCloseable {
+    private final String connector;
+    private final ByssusClient client;
+
+    private Registration(String connector, ByssusClient client) {
+      this.connector = connector;
+      this.client = client;
+    }
+
+    @Override
+    public void close() {
+      CLIENTS.remove(this);
+    }
+  }
+
+  /** Offers a client to the tasks of the connector with this configuration. */
+  public static Registration register(Map<String, String> config, ByssusClient client) {
+    var registration = new Registration(connector(config), client);
+    CLIENTS.add(0, registration);
+    return registration;
+  }
+
+  /** Returns the client that was registered last for a connector. */
+  static ByssusClient of(Map<String, String> config) {
+    try {
+      return Await.present(TIMEOUT, INTERVAL, () -> find(connector(config)))
+          .orElseThrow(
+              () -> new ConnectException("this replayer has not loaded the change source yet"));
+    } catch (InterruptedException e) {
+      throw new InterruptException(e);
+    }
+  }
+
+  private static Optional<ByssusClient> find(String connector) {
+    return CLIENTS.stream()
+        .filter(registration -> registration.connector.equals(connector))
+        .map(registration -> registration.client)
+        .findFirst();
+  }
+
+  private static String connector(Map<String, String> config) {
+    return config.get("topic.prefix");
+  }
+}
