@@ -306,6 +306,7 @@ final class DispatcherAssembly implements NodeRuntime.Assembly {
             .mostEndlessCalls(MAX_WATCHES + WriteStreamHost.MAX_STREAMS)
             .endless(KvServiceGrpc.getWriteStreamMethod())
             .endless(KvServiceGrpc.getMultiWriteMethod())
+            .endless(KvServiceGrpc.getReadChangesMethod())
             // Nothing else here takes much of it.
             .restingBytes(DirectMemory.maxBytes() / 2)
             .serviceOnEventLoop(maps)

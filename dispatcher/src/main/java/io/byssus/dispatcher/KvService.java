@@ -23,6 +23,10 @@ import io.byssus.proto.kv.v1.MultiScanRequest;
 import io.byssus.proto.kv.v1.MultiScanResponse;
 import io.byssus.proto.kv.v1.MultiWriteRequest;
 import io.byssus.proto.kv.v1.PutRequest;
+import io.byssus.proto.kv.v1.ReadChangesRequest;
+import io.byssus.proto.kv.v1.ReadChangesResponse;
+import io.byssus.proto.kv.v1.ReadChunkRequest;
+import io.byssus.proto.kv.v1.ReadChunkResponse;
 import io.byssus.proto.kv.v1.ResolveRequest;
 import io.byssus.proto.kv.v1.ResolveResponse;
 import io.byssus.proto.kv.v1.ScanRequest;
@@ -153,6 +157,18 @@ final class KvService extends KvServiceImplBase {
     as(
         request.getOptions().getCriticality(),
         () -> UnaryAnswer.send(reads.listVersions(request, deadline()), caller));
+  }
+
+  @Override
+  public void readChanges(ReadChangesRequest request, StreamObserver<ReadChangesResponse> caller) {
+    ReadChecks.check(request);
+    UnaryAnswer.send(reads.readChanges(request, deadline()), caller);
+  }
+
+  @Override
+  public void readChunk(ReadChunkRequest request, StreamObserver<ReadChunkResponse> caller) {
+    ReadChecks.check(request);
+    UnaryAnswer.send(reads.readChunk(request, deadline()), caller);
   }
 
   /** Does what a request asks for as one that is so critical, which tells the servers so. */

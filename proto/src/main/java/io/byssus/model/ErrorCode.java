@@ -49,7 +49,9 @@ public enum ErrorCode {
   BACKUP_DAMAGED(ErrorReason.BACKUP_DAMAGED, Status.Code.DATA_LOSS),
   DEFINITION_FROZEN(ErrorReason.DEFINITION_FROZEN, Status.Code.FAILED_PRECONDITION),
   UNAUTHENTICATED(ErrorReason.UNAUTHENTICATED, Status.Code.UNAUTHENTICATED),
-  PERMISSION_DENIED(ErrorReason.PERMISSION_DENIED, Status.Code.PERMISSION_DENIED);
+  PERMISSION_DENIED(ErrorReason.PERMISSION_DENIED, Status.Code.PERMISSION_DENIED),
+  CHANGES_NOT_RETAINED(ErrorReason.CHANGES_NOT_RETAINED, Status.Code.FAILED_PRECONDITION),
+  CHANGES_LOST(ErrorReason.CHANGES_LOST, Status.Code.FAILED_PRECONDITION);
 
   private static final Map<String, ErrorCode> BY_NAME =
       Stream.of(values()).collect(Collectors.toUnmodifiableMap(ErrorCode::name, code -> code));

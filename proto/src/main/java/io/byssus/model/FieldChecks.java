@@ -3,6 +3,8 @@ package io.byssus.model;
 import com.google.protobuf.ByteString;
 import io.byssus.proto.kv.v1.Consistency;
 import io.byssus.proto.kv.v1.Key;
+import io.byssus.proto.kv.v1.ReadChangesRequest;
+import io.byssus.proto.kv.v1.ReadChunkRequest;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -109,6 +111,36 @@ public final class FieldChecks {
               + Long.toUnsignedString(from)
               + ", above to_version, which is "
               + Long.toUnsignedString(to));
+    }
+  }
+
+  /** A read of changes, except for its namespace and shard. */
+  public void changes(ReadChangesRequest request) {
+    position("after", request.getAfter());
+    if (request.getAfter() == Position.NONE && request.getSkip() != 0) {
+      problem("skip", "is only allowed with after");
+    }
+    long waitMillis = Integer.toUnsignedLong(request.getWaitMs());
+    atMost("wait_ms", waitMillis, Limits.MAX_CHANGE_WAIT_MILLIS, "ms");
+    chunkBytes(request.getMaxBytes());
+  }
+
+  /** A read of a chunk of records, except for its namespace and shard. */
+  public void chunk(ReadChunkRequest request) {
+    if (request.hasAfter()) {
+      key("after", request.getAfter());
+    }
+    position("at_least", request.getAtLeast());
+    chunkBytes(request.getMaxBytes());
+  }
+
+  private void chunkBytes(int maxBytes) {
+    atMost("max_bytes", Integer.toUnsignedLong(maxBytes), Limits.MAX_CHUNK_BYTES, "bytes");
+  }
+
+  private void position(String field, long position) {
+    if (position != Position.NONE && Position.incarnation(position) == 0) {
+      problem(field, "is not a valid log position");
     }
   }
 

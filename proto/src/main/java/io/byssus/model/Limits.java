@@ -50,5 +50,20 @@ public final class Limits {
   /** Writes of one shard that one question asks the outcomes of. */
   public static final int MAX_ASKED_OUTCOMES = 1_000;
 
+  /** The shortest change retention of a namespace. */
+  public static final long MIN_CHANGE_RETENTION_MILLIS = 1_000;
+
+  /** The longest change retention of a namespace: 30 days. */
+  public static final long MAX_CHANGE_RETENTION_MILLIS = 2_592_000_000L;
+
+  /** How long a read of changes may wait for one. */
+  public static final int MAX_CHANGE_WAIT_MILLIS = 5_000;
+
+  /** The size at which a page of changes or a chunk of records ends by default. */
+  public static final int DEFAULT_CHUNK_BYTES = 1024 * 1024;
+
+  /** The largest such size that a read may request. With one more record it fits a response. */
+  public static final int MAX_CHUNK_BYTES = 2 * 1024 * 1024;
+
   private Limits() {}
 }

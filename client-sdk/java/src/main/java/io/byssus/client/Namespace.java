@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.byssus.client.calls.Calls;
 import io.byssus.client.calls.Cancellations;
 import io.byssus.client.internal.Blocking;
+import io.byssus.client.internal.reads.ChangeReads;
 import io.byssus.client.internal.writes.WriteRequest;
 import io.byssus.client.internal.writes.WriteTarget;
 import java.nio.charset.StandardCharsets;
@@ -59,7 +60,7 @@ public final class Namespace {
    * @throws NamespaceNotFoundException if the namespace does not exist
    */
   public int shardCount() {
-    return Blocking.read(client.reads().shardCount(name));
+    return Blocking.read(client.reads().resolve(name)).shardCount();
   }
 
   // Writes
@@ -351,6 +352,19 @@ public final class Namespace {
   /** As {@link #scanPage(Scan, ReadOptions)}. */
   public CompletableFuture<ScanPage> scanPageAsync(Scan scan, ReadOptions options) {
     return asFuture(() -> client.reads().page(name, scan, options));
+  }
+
+  /** Resolves the name, and returns a reader of the changes of the namespace that has it now. */
+  public NamespaceChanges changes() {
+    return changes(0);
+  }
+
+  /**
+   * Returns a reader for positions that were stored with {@link NamespaceChanges#namespaceId()}.
+   * Its calls fail with {@code NAMESPACE_CHANGED} if the name belongs to another id.
+   */
+  public NamespaceChanges changes(int namespaceId) {
+    return new NamespaceChanges(calls, ChangeReads.open(client.reads(), name, namespaceId));
   }
 
   /** Begins a call; arguments that it refuses fail the future. */

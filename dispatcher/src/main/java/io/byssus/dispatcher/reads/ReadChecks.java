@@ -12,6 +12,8 @@ import io.byssus.proto.kv.v1.GetRequest;
 import io.byssus.proto.kv.v1.ListVersionsRequest;
 import io.byssus.proto.kv.v1.MultiGetRequest;
 import io.byssus.proto.kv.v1.MultiScanRequest;
+import io.byssus.proto.kv.v1.ReadChangesRequest;
+import io.byssus.proto.kv.v1.ReadChunkRequest;
 import io.byssus.proto.kv.v1.ReadOptions;
 import io.byssus.proto.kv.v1.ResolveRequest;
 import io.byssus.proto.kv.v1.ScanRequest;
@@ -129,6 +131,22 @@ public final class ReadChecks {
         "versions");
     checks.pageToken("page_token", request.getPageToken());
     checks.readOptions(request.getOptions());
+    checks.fields.finish();
+  }
+
+  /** Checks a request. */
+  public static void check(ReadChangesRequest request) {
+    ReadChecks checks = new ReadChecks();
+    checks.namespace(request.getNamespace());
+    checks.fields.changes(request);
+    checks.fields.finish();
+  }
+
+  /** Checks a request. */
+  public static void check(ReadChunkRequest request) {
+    ReadChecks checks = new ReadChecks();
+    checks.namespace(request.getNamespace());
+    checks.fields.chunk(request);
     checks.fields.finish();
   }
 

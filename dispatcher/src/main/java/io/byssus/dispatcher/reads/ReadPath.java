@@ -29,6 +29,10 @@ import io.byssus.proto.kv.v1.MultiGetRequest;
 import io.byssus.proto.kv.v1.MultiGetResponse;
 import io.byssus.proto.kv.v1.MultiScanRequest;
 import io.byssus.proto.kv.v1.MultiScanResponse;
+import io.byssus.proto.kv.v1.ReadChangesRequest;
+import io.byssus.proto.kv.v1.ReadChangesResponse;
+import io.byssus.proto.kv.v1.ReadChunkRequest;
+import io.byssus.proto.kv.v1.ReadChunkResponse;
 import io.byssus.proto.kv.v1.ReadOptions;
 import io.byssus.proto.kv.v1.ResolveRequest;
 import io.byssus.proto.kv.v1.ResolveResponse;
@@ -200,6 +204,26 @@ public final class ReadPath {
         expectedId(request.getPageToken(), request.getOptions()),
         deadline,
         namespace -> reader.listVersions(request, namespace, deadline));
+  }
+
+  /** Reads the changes of a namespace in one shard. */
+  public CompletableFuture<ReadChangesResponse> readChanges(
+      ReadChangesRequest request, CallDeadline deadline) {
+    return in(
+        request.getNamespace(),
+        request.getNamespaceId(),
+        deadline,
+        namespace -> reader.changes().changes(request, namespace, deadline));
+  }
+
+  /** Reads a chunk of the records of a namespace in one shard. */
+  public CompletableFuture<ReadChunkResponse> readChunk(
+      ReadChunkRequest request, CallDeadline deadline) {
+    return in(
+        request.getNamespace(),
+        request.getNamespaceId(),
+        deadline,
+        namespace -> reader.changes().chunk(request, namespace, deadline));
   }
 
   /**

@@ -89,7 +89,7 @@ final class LogAppender {
                     ? Lifetimes.fromNow(write, now)
                     : write);
     if (lane.announcing()) {
-      record.setNamespaceRules(lane.rules());
+      record.setNamespaceRules(lane.rules()).setFormatVersion(Formats.neededBy(lane.rules()));
     }
     return new HandOver(wal, lane, record.build());
   }

@@ -3,7 +3,9 @@ package io.byssus.server;
 import io.byssus.model.Formats;
 import io.byssus.proto.log.v1.Barrier;
 import io.byssus.proto.log.v1.LogRecord;
+import io.byssus.proto.log.v1.NamespaceConfig;
 import io.byssus.proto.log.v1.NamespaceDrop;
+import io.byssus.proto.log.v1.NamespaceRules;
 import io.byssus.proto.log.v1.Tick;
 import io.byssus.wal.Wal;
 import io.micrometer.core.instrument.Counter;
@@ -12,19 +14,22 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * Appends the records that servers write by themselves: barriers, ticks and namespace drops. The
- * answers and failures are those of {@link Wal#append}, which may block for about a second.
+ * Appends the records that servers write by themselves: barriers, ticks, namespace rules and
+ * namespace drops. The answers and failures are those of {@link Wal#append}, which may block for
+ * about a second.
  */
 final class MarkAppender {
   private final Supplier<Wal> log;
   private final Counter barriers;
   private final Counter ticks;
+  private final Counter configs;
   private final Counter drops;
 
   MarkAppender(Supplier<Wal> log, MeterRegistry registry) {
     this.log = log;
     this.barriers = counter(registry, "barrier");
     this.ticks = counter(registry, "tick");
+    this.configs = counter(registry, "namespace-config");
     this.drops = counter(registry, "namespace-drop");
   }
 
@@ -45,6 +50,19 @@ final class MarkAppender {
     return append(shard, ticks, LogRecord.newBuilder().setTick(Tick.getDefaultInstance()));
   }
 
+  /** Installs the rules of a namespace. */
+  CompletableFuture<Long> config(int shard, NamespaceRules rules) {
+    return append(
+        shard,
+        configs,
+        LogRecord.newBuilder()
+            .setFormatVersion(Formats.neededBy(rules))
+            .setNamespaceId(rules.getNamespaceId())
+            .setRulesVersion(rules.getVersion())
+            .setNamespaceRules(rules)
+            .setNamespaceConfig(NamespaceConfig.getDefaultInstance()));
+  }
+
   /** Removes everything of a namespace. */
   CompletableFuture<Long> drop(int shard, int namespaceId) {
     return append(
@@ -60,8 +78,8 @@ final class MarkAppender {
     Wal wal = log.get();
     // Marks need not wait for it: until then they move a shard clock by the time that held before.
     wal.clock().settled();
+    int format = Math.max(Formats.FIRST, record.getFormatVersion());
     return wal.append(
-        shard,
-        record.setFormatVersion(Formats.FIRST).setWriterTimeMs(wal.clock().millis()).build());
+        shard, record.setFormatVersion(format).setWriterTimeMs(wal.clock().millis()).build());
   }
 }

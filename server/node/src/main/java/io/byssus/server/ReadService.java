@@ -20,6 +20,8 @@ import io.byssus.proto.internal.v1.ShardMultiGetRequest;
 import io.byssus.proto.internal.v1.ShardMultiGetResponse;
 import io.byssus.proto.internal.v1.ShardMultiScanRequest;
 import io.byssus.proto.internal.v1.ShardMultiScanResponse;
+import io.byssus.proto.internal.v1.ShardReadChangesRequest;
+import io.byssus.proto.internal.v1.ShardReadChunkRequest;
 import io.byssus.proto.internal.v1.ShardScanNamespaceRequest;
 import io.byssus.proto.internal.v1.ShardScanNamespaceResponse;
 import io.byssus.proto.internal.v1.ShardScanRequest;
@@ -29,6 +31,8 @@ import io.byssus.proto.internal.v1.ShardView;
 import io.byssus.proto.internal.v1.WatchReplicasRequest;
 import io.byssus.proto.internal.v1.WatchReplicasResponse;
 import io.byssus.proto.kv.v1.GetResponse;
+import io.byssus.proto.kv.v1.ReadChangesResponse;
+import io.byssus.proto.kv.v1.ReadChunkResponse;
 import io.byssus.runtime.access.NamespaceIds;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
@@ -49,6 +53,7 @@ final class ReadService extends ShardServiceGrpc.ShardServiceImplBase {
   private final NamespaceGate namespaces;
   private final ReadViews views;
   private final PointReads points;
+  private final ChangeReads changes;
   private final GetStreams gets;
   private final Supplier<? extends Executor> eventLoop;
   private final ReplicaFeed feed;
@@ -75,6 +80,7 @@ final class ReadService extends ShardServiceGrpc.ShardServiceImplBase {
     this.namespaces = namespaces;
     this.views = views;
     this.points = new PointReads(this::shardCount, host, namespaces, views);
+    this.changes = new ChangeReads(views);
     this.gets = gets;
     this.eventLoop = eventLoop;
     this.feed = feed;
@@ -172,6 +178,34 @@ final class ReadService extends ShardServiceGrpc.ShardServiceImplBase {
     ShardChecks.check(request, shardCount());
     stream(
         replica, request.getView(), request.getNamespaceId(), new NamespaceWalk(request), caller);
+  }
+
+  @Override
+  public void readChanges(
+      ShardReadChangesRequest request, StreamObserver<ReadChangesResponse> caller) {
+    Replica replica = host.replica(request.getView().getShard());
+    ShardChecks.check(request);
+    answer(
+        namespaces
+            .pass(request.getRead().getNamespaceId())
+            .thenCompose(known -> changes.poll(replica, request)),
+        caller);
+  }
+
+  @Override
+  public void readChunk(ShardReadChunkRequest request, StreamObserver<ReadChunkResponse> caller) {
+    Replica replica = host.replica(request.getView().getShard());
+    ShardChecks.check(request);
+    answer(
+        namespaces
+            .pass(request.getRead().getNamespaceId())
+            .thenCompose(
+                known ->
+                    views.read(
+                        replica,
+                        request.getView(),
+                        readable -> readable.shard().changes().chunk(request.getRead()))),
+        caller);
   }
 
   private static void pay(IntConsumer toll, MessageLite answer) {

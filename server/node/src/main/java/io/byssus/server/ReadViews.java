@@ -34,6 +34,10 @@ final class ReadViews {
     this.hooks = hooks;
   }
 
+  ReadWaits waits() {
+    return waits;
+  }
+
   /**
    * Checks that a replica may return records for this view.
    *

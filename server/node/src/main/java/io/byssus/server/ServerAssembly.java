@@ -168,6 +168,7 @@ final class ServerAssembly implements NodeRuntime.Assembly {
                 .onEventLoop(ShardServiceGrpc.getGetMethod())
                 .onEventLoop(ShardServiceGrpc.getGetStreamMethod())
                 .endless(ShardServiceGrpc.getGetStreamMethod())
+                .endless(ShardServiceGrpc.getReadChangesMethod())
                 .endless(ShardServiceGrpc.getWatchReplicasMethod())));
     NodeLease lease =
         node.startLease(

@@ -13,6 +13,8 @@ import io.byssus.proto.internal.v1.ShardKeys;
 import io.byssus.proto.internal.v1.ShardListVersionsRequest;
 import io.byssus.proto.internal.v1.ShardMultiGetRequest;
 import io.byssus.proto.internal.v1.ShardMultiScanRequest;
+import io.byssus.proto.internal.v1.ShardReadChangesRequest;
+import io.byssus.proto.internal.v1.ShardReadChunkRequest;
 import io.byssus.proto.internal.v1.ShardScanNamespaceRequest;
 import io.byssus.proto.internal.v1.ShardScanRequest;
 import io.byssus.proto.internal.v1.ShardScans;
@@ -160,6 +162,22 @@ final class ShardChecks {
       checks.fields.problem(
           "limit", "is " + limit + "; 1 to " + Limits.MAX_LISTED_VERSIONS + " is allowed");
     }
+    checks.fields.finish();
+  }
+
+  static void check(ShardReadChangesRequest request) {
+    ShardChecks checks = new ShardChecks(0);
+    checks.view("view", request.getView());
+    checks.namespace(request.getRead().getNamespaceId());
+    checks.fields.changes(request.getRead());
+    checks.fields.finish();
+  }
+
+  static void check(ShardReadChunkRequest request) {
+    ShardChecks checks = new ShardChecks(0);
+    checks.view("view", request.getView());
+    checks.namespace(request.getRead().getNamespaceId());
+    checks.fields.chunk(request.getRead());
     checks.fields.finish();
   }
 

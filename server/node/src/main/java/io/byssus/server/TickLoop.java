@@ -3,6 +3,7 @@ package io.byssus.server;
 import io.byssus.clustermap.ClusterImage;
 import io.byssus.model.ByssusException;
 import io.byssus.proto.admin.v1.ReplicaState;
+import io.byssus.proto.log.v1.NamespaceRules;
 import io.byssus.runtime.ServiceLoop;
 import java.time.Clock;
 import java.time.Duration;
@@ -21,8 +22,9 @@ import org.slf4j.LoggerFactory;
  * Owns the thread that keeps shards going to which nobody writes. Ten times a second it looks at
  * the replicas that are caught up: where something is due to expire by this server's clock and not
  * by the shard clock, which only records of the log move, it appends a tick; where the shard holds
- * a namespace that the map wants gone, it appends a drop. See {@link MarkPace} for who does it of
- * the replicas of one shard. What the log does not take is tried again a second later.
+ * a namespace that the map wants gone, it appends a drop. It also appends the rules of {@link
+ * PendingRetentions}. See {@link MarkPace} for who does it of the replicas of one shard. What the
+ * log does not take is tried again a second later.
  */
 final class TickLoop implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(TickLoop.class);
@@ -38,7 +40,7 @@ final class TickLoop implements AutoCloseable {
   private final ServiceLoop loop =
       ServiceLoop.named("ticks").initialDelay(PERIOD).interval(PERIOD).build(this::step);
 
-  private record Paces(MarkPace tick, MarkPace drop) {}
+  private record Paces(MarkPace tick, MarkPace drop, MarkPace rules) {}
 
   /**
    * A loop that has not begun; see {@link #start}.
@@ -70,16 +72,18 @@ final class TickLoop implements AutoCloseable {
   void step() {
     ClusterImage image = map.get();
     shards.keySet().removeIf(shard -> !host.holds(shard));
+    PendingRetentions retentions = new PendingRetentions(image);
     for (Replica replica : host.replicas()) {
-      look(replica, image);
+      look(replica, image, retentions);
     }
   }
 
-  private void look(Replica replica, ClusterImage image) {
+  private void look(Replica replica, ClusterImage image, PendingRetentions retentions) {
     int shard = replica.shard();
     Paces paces =
         shards.computeIfAbsent(
-            shard, number -> new Paces(new MarkPace(random), new MarkPace(random)));
+            shard,
+            number -> new Paces(new MarkPace(random), new MarkPace(random), new MarkPace(random)));
     boolean caughtUp = replica.state() == ReplicaState.CAUGHT_UP;
     long now = nanoTime.getAsLong();
     if (paces.tick.isTime(caughtUp ? due(replica) : OptionalLong.empty(), now)) {
@@ -94,6 +98,10 @@ final class TickLoop implements AutoCloseable {
           shard,
           namespaceId);
       append("drop", shard, () -> marks.drop(shard, namespaceId));
+    }
+    List<NamespaceRules> pending = caughtUp ? retentions.of(replica) : List.of();
+    if (paces.rules.isTime(pending.stream().mapToLong(NamespaceRules::getNamespaceId).min(), now)) {
+      pending.forEach(rules -> append("config", shard, () -> marks.config(shard, rules)));
     }
   }
 

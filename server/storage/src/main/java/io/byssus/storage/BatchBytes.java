@@ -51,6 +51,10 @@ final class BatchBytes {
     add(to);
   }
 
+  int size() {
+    return end;
+  }
+
   /** The batch, to be closed. */
   WriteBatch toBatch() {
     INTS.set(bytes, ROWS_AT, rows);

@@ -42,6 +42,9 @@ final class ExpiryIndex {
     /** Whether there may be entries that the shard clock has reached. */
     boolean backlog = true;
 
+    /** Entries from this key on are not taken, even if they are due; null: no such limit. */
+    byte[] keptFrom;
+
     Queue(byte[] low) {
       this.low = low;
     }
@@ -83,6 +86,18 @@ final class ExpiryIndex {
 
   void remove(byte[] recordKey, long dueMillis, ShardBatch batch) {
     batch.delete(ShardKeys.expiry(recordKey, dueMillis));
+  }
+
+  /**
+   * Keeps the expired records of a namespace on disk from an entry on, because their changes are
+   * not written yet.
+   *
+   * @param expiryKey an entry that is due; null: keep none
+   */
+  void keepFrom(int namespaceId, byte[] expiryKey) {
+    Queue queue = queue(namespaceId);
+    queue.keptFrom = expiryKey;
+    queue.backlog = true;
   }
 
   void drop(int namespaceId, ShardBatch batch) {
@@ -169,7 +184,10 @@ final class ExpiryIndex {
       long deadlineNanos,
       ShardBatch batch,
       Removal removal) {
-    byte[] end = ShardKeys.expiryFrom(namespaceId, clockMillis + 1);
+    byte[] end =
+        queue.keptFrom == null
+            ? ShardKeys.expiryFrom(namespaceId, clockMillis + 1)
+            : queue.keptFrom;
     byte[] reached = end;
     int taken = 0;
     boolean more = false;

@@ -9,6 +9,7 @@ import io.byssus.wal.LogEntry;
 import io.byssus.wal.ReplayHaltedException;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -145,12 +146,16 @@ public final class Shard implements AutoCloseable {
         throw new ReplayHaltedException(
             HaltReason.STORAGE_FAILED, "the shard must be reopened before it can continue");
       }
-      Optional<ReplayHaltedException> halt = applyUpToFault(entries);
-      ShardHeader next = applier.header();
-      ceiling = next.position();
-      applier.commit();
-      namespaces = applier.namespaces();
-      applied = next;
+      Iterator<LogEntry> rest = entries.iterator();
+      Optional<ReplayHaltedException> halt;
+      do {
+        halt = applier.applyBatch(rest);
+        ShardHeader next = applier.header();
+        ceiling = next.position();
+        applier.commit();
+        namespaces = applier.namespaces();
+        applied = next;
+      } while (halt.isEmpty() && rest.hasNext());
       if (node.removing()) {
         applier.removeEndedInStep(System.nanoTime() - beginNanos);
       }
@@ -163,21 +168,6 @@ public final class Shard implements AutoCloseable {
       changing.unlock();
       uses.end();
     }
-  }
-
-  private Optional<ReplayHaltedException> applyUpToFault(List<LogEntry> entries) {
-    for (LogEntry entry : entries) {
-      try {
-        applier.apply(entry);
-      } catch (ReplayHaltedException e) {
-        if (e.reason() == HaltReason.STORAGE_FAILED) {
-          // A read failed in the middle of an entry: what is in the batch is of no use.
-          throw e;
-        }
-        return Optional.of(e);
-      }
-    }
-    return Optional.empty();
   }
 
   /**
@@ -218,10 +208,15 @@ public final class Shard implements AutoCloseable {
    * The next moment after the shard clock at which a record or a tombstone ends, milliseconds since
    * 1970 UTC. May name a moment at which nothing ends any more, because it was replaced; once the
    * shard clock has passed it, it names another. The tombstone that an expired record turns into
-   * counts from the removal on.
+   * counts from the removal on. Retained changes that are due count too, even before the clock.
    */
   public OptionalLong nextDueMillis() {
-    return applier.expiry().nextDueMillis();
+    return applier.nextDueMillis();
+  }
+
+  /** The changes of the namespaces that have a change retention. */
+  public ChangeReader changes() {
+    return new ChangeReader(store, uses, applier.changes());
   }
 
   /** Reads one record. */
@@ -383,6 +378,7 @@ public final class Shard implements AutoCloseable {
     if (!uses.close()) {
       return;
     }
+    applier.changes().waiters().wakeAll();
     node.closing(this, store);
     try {
       if (flush) {

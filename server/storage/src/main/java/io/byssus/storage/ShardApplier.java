@@ -7,11 +7,15 @@ import io.byssus.proto.internal.v1.OutcomeKind;
 import io.byssus.proto.internal.v1.WriteOutcome;
 import io.byssus.proto.log.v1.IncarnationStart;
 import io.byssus.proto.log.v1.LogRecord;
+import io.byssus.proto.log.v1.NamespaceRules;
 import io.byssus.wal.DecodedRecord;
 import io.byssus.wal.HaltReason;
 import io.byssus.wal.LogEntry;
 import io.byssus.wal.LogRecordCodec;
 import io.byssus.wal.ReplayHaltedException;
+import java.util.Iterator;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 
 /**
@@ -35,6 +39,9 @@ final class ShardApplier {
   /** For so long at least something is removed where something was applied. */
   private static final long LEAST_REMOVAL_NANOS = 200_000;
 
+  /** Expiry makes a few log records write many changes, so a batch ends at this size. */
+  private static final int MAX_BATCH_BYTES = 16 << 20;
+
   private final ShardStore store;
   private final ShardIdentity identity;
   private final TestHooks hooks;
@@ -45,6 +52,7 @@ final class ShardApplier {
   private final ShardBatch batch;
   private final ExpiryIndex expiry;
   private final RecordTable records;
+  private final ChangeTable changes;
   private final WriteApplier writeApplier;
   private int incarnation;
   private long nextOffset;
@@ -77,11 +85,13 @@ final class ShardApplier {
     this.batch = new ShardBatch(store);
     this.expiry = new ExpiryIndex(store);
     this.records = new RecordTable(batch, expiry);
-    this.writeApplier = new WriteApplier(namespaces, records, bounds, batch);
+    this.changes = new ChangeTable(store, batch, expiry);
+    this.writeApplier = new WriteApplier(namespaces, records, bounds, changes, batch);
     writers.load(store);
     namespaces.load(store);
     bounds.load(store, nextOffset, batch);
     expiry.load(namespaces.ids(), clockMillis);
+    changes.load(namespaces, clockMillis);
   }
 
   /** The header behind the last entry applied, committed or not. */
@@ -94,9 +104,11 @@ final class ShardApplier {
     writers.writeTo(batch, clockMillis);
     deadLetters.trim(batch);
     bounds.writeTo(batch, nextOffset);
+    changes.finishBatch();
     batch.put(ShardKeys.HEADER, header().encode());
     batch.write();
     expiry.committed(clockMillis);
+    changes.committed();
   }
 
   /**
@@ -147,9 +159,39 @@ final class ShardApplier {
     return expiry;
   }
 
+  ChangeTable changes() {
+    return changes;
+  }
+
+  /** See {@link Shard#nextDueMillis}. */
+  OptionalLong nextDueMillis() {
+    long due = Math.min(expiry.nextDueMillis().orElse(Long.MAX_VALUE), changes.dueMillis());
+    return due == Long.MAX_VALUE ? OptionalLong.empty() : OptionalLong.of(due);
+  }
+
   /** The namespaces that the shard knows and has not dropped. */
   Set<Integer> namespaces() {
     return namespaces.ids();
+  }
+
+  /**
+   * Applies entries until none is left, the batch is full or the shard must halt.
+   *
+   * @return why the shard must halt, after the batch is committed
+   */
+  Optional<ReplayHaltedException> applyBatch(Iterator<LogEntry> entries) {
+    while (entries.hasNext() && batch.encodedBytes() < MAX_BATCH_BYTES) {
+      try {
+        apply(entries.next());
+      } catch (ReplayHaltedException e) {
+        if (e.reason() == HaltReason.STORAGE_FAILED) {
+          // A read failed in the middle of an entry: what is in the batch is of no use.
+          throw e;
+        }
+        return Optional.of(e);
+      }
+    }
+    return Optional.empty();
   }
 
   /**
@@ -157,7 +199,7 @@ final class ShardApplier {
    *
    * @throws ReplayHaltedException where the shard must not go on
    */
-  void apply(LogEntry entry) {
+  private void apply(LogEntry entry) {
     checkFollows(entry);
     DecodedRecord decoded = LogRecordCodec.decode(entry.bytes());
     if (decoded instanceof DecodedRecord.Newer newer) {
@@ -218,9 +260,11 @@ final class ShardApplier {
             Math.min(
                 entry.appendTimeMillis(),
                 record.getWriterTimeMs() + StampTimes.WRITER_LEAD_MILLIS));
+    long position = Position.pack(incarnation, entry.offset());
     if (record.hasNamespaceRules()) {
-      namespaces.install(record.getNamespaceRules(), batch);
+      install(record.getNamespaceRules(), position);
     }
+    changes.advance(position, clockMillis, record.hasTick());
     switch (record.getBodyCase()) {
       case WRITE -> applyWrite(record, entry.offset());
       case NAMESPACE_DROP -> drop(record.getNamespaceId());
@@ -229,8 +273,17 @@ final class ShardApplier {
     }
   }
 
+  private void install(NamespaceRules brought, long position) {
+    namespaces.install(brought, batch);
+    ShardNamespace namespace = namespaces.get(brought.getNamespaceId());
+    if (namespace != null) {
+      changes.follow(namespace.rules(), position, clockMillis);
+    }
+  }
+
   private void drop(int namespaceId) {
     other++;
+    changes.discard(namespaceId);
     records.drop(namespaceId);
     namespaces.drop(namespaceId, batch);
   }

@@ -78,6 +78,30 @@ final class ShardBatch implements RecordRows.Rows {
     changes.add(new Change(key, value));
   }
 
+  /** Puts a row that is written only once and never read through this batch, without sorting. */
+  void append(byte[] key, byte[] value) {
+    batch.put(key, value);
+  }
+
+  /** The size of the rows that are encoded already, which include the appended ones. */
+  int encodedBytes() {
+    return batch.size();
+  }
+
+  /** The keys with a prefix that this batch puts. Examines the whole batch. */
+  List<byte[]> keysPut(byte[] prefix) {
+    makeReadable();
+    List<byte[]> keys = new ArrayList<>();
+    pending.forEach(
+        (row, value) -> {
+          int length = Math.min(prefix.length, row.key.length);
+          if (value != DELETED && Arrays.equals(row.key, 0, length, prefix, 0, prefix.length)) {
+            keys.add(row.key);
+          }
+        });
+    return keys;
+  }
+
   void delete(byte[] key) {
     changes.add(new Change(key, DELETED));
   }

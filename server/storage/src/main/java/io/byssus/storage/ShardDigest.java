@@ -5,10 +5,10 @@ import java.nio.ByteBuffer;
 
 /**
  * One number for all logical state of a shard at a position: records with their versions and
- * expiries, tombstones, live writers, live outcomes, namespace rules, dropped namespaces, shard
- * clock and incarnation. Equal on equal replicas. What has ended by the shard clock is left out
- * wherever its bytes still are, and so are dead letters and the broker's leader epochs, which are
- * no part of the state.
+ * expiries, tombstones, live writers, live outcomes, namespace rules, dropped namespaces, retained
+ * changes, shard clock and incarnation. Equal on equal replicas. What has ended by the shard clock
+ * is left out wherever its bytes still are, and so are dead letters and the broker's leader epochs,
+ * which are no part of the state.
  */
 final class ShardDigest {
   private long digest;
@@ -36,6 +36,8 @@ final class ShardDigest {
         view,
         ShardKeys.WRITERS_PREFIX,
         value -> !WriterWindow.decode(value).endedBy(clockMillis));
+    digest.addAll(store, view, ShardKeys.WINDOWS_PREFIX, value -> true);
+    digest.addAll(store, view, ShardKeys.CHANGES_PREFIX, value -> true);
     try (StateCursor records = new StateCursor(store, view, clockMillis)) {
       for (; records.isValid(); records.next()) {
         digest.add(records.recordKey());

@@ -10,6 +10,7 @@ import java.util.Arrays;
  *
  * <pre>
  * 00 'a'                                  when the shard was last known to be at the log's end
+ * 00 'c' namespace(4)                     which changes of a namespace are retained; see ChangeWindow
  * 00 'd' namespace(4)                     a namespace that was dropped
  * 00 'e' namespace(4)                     below which key the namespace's expiry index is empty
  * 00 'h'                                  the header: incarnation, next offset, leader epoch, shard clock
@@ -24,14 +25,15 @@ import java.util.Arrays;
  * 12 namespace(4) name                    what is remembered behind a record: its older versions, or its tombstone
  * 20 namespace(4) due(8) name             the expiry index: when something of a record ends by the shard clock
  * 30 offset(8)                            an undecodable log record on its way to the dead-letter topic
+ * 40 namespace(4) position(8) index(4)    a change of a record; see ChangeRows
  * </pre>
  *
  * <p>A record's name is its partition key, ended by 00 00, and its sort key. A byte 00 within the
  * partition key is written 00 FF. So no partition key's records mix with another's, and bytewise
  * order of the keys is the order of partition keys, then of sort keys.
  *
- * <p>Everything of a namespace stands behind its id in the spaces 10, 11, 12 and 20, so that four
- * range deletions drop it.
+ * <p>Everything of a namespace stands behind its id in the spaces 10, 11, 12, 20 and 40, so that
+ * five range deletions drop it.
  */
 public final class ShardKeys {
   static final byte META = 0x00;
@@ -40,6 +42,7 @@ public final class ShardKeys {
   static final byte PAST = 0x12;
   static final byte EXPIRY = 0x20;
   static final byte DEAD_LETTERS = 0x30;
+  static final byte CHANGES = 0x40;
 
   static final byte[] AT_END = {META, 'a'};
   static final byte[] HEADER = {META, 'h'};
@@ -50,6 +53,8 @@ public final class ShardKeys {
   static final byte[] WRITERS_PREFIX = {META, 'w'};
   static final byte[] BOUNDS_OFFSET = {META, 'u'};
   static final byte[] BOUNDS_PREFIX = {META, 'v'};
+  static final byte[] WINDOWS_PREFIX = {META, 'c'};
+  static final byte[] CHANGES_PREFIX = {CHANGES};
   static final byte[] DATA_PREFIX = {DATA};
   static final byte[] PAST_PREFIX = {PAST};
   static final byte[] DEAD_LETTERS_PREFIX = {DEAD_LETTERS};
@@ -77,6 +82,28 @@ public final class ShardKeys {
     return ByteBuffer.allocate(6).put(BOUNDS_PREFIX).putInt(namespaceId).array();
   }
 
+  static byte[] window(int namespaceId) {
+    return ByteBuffer.allocate(6).put(WINDOWS_PREFIX).putInt(namespaceId).array();
+  }
+
+  /** The key of a change; {@code index} numbers the namespace's changes at one position. */
+  static byte[] change(int namespaceId, long position, int index) {
+    return ByteBuffer.allocate(17)
+        .put(CHANGES)
+        .putInt(namespaceId)
+        .putLong(position)
+        .putInt(index)
+        .array();
+  }
+
+  static long positionOfChange(byte[] changeKey) {
+    return ByteBuffer.wrap(changeKey).getLong(5);
+  }
+
+  static int indexOfChange(byte[] changeKey) {
+    return ByteBuffer.wrap(changeKey).getInt(13);
+  }
+
   static byte[] writer(WriterId writer) {
     return ByteBuffer.allocate(18)
         .put(WRITERS_PREFIX)
@@ -98,7 +125,7 @@ public final class ShardKeys {
     return ByteBuffer.allocate(9).put(DEAD_LETTERS).putLong(offset).array();
   }
 
-  /** The start of everything that a space (10, 11, 12 or 20) holds of a namespace. */
+  /** The start of everything that a space (10, 11, 12, 20 or 40) holds of a namespace. */
   static byte[] namespace(byte space, int namespaceId) {
     return ByteBuffer.allocate(NAME_AT).put(space).putInt(namespaceId).array();
   }

@@ -74,7 +74,7 @@ record ShardNamespace(NamespaceRules rules, boolean plain) {
   }
 
   /** The sum of a moment and an unsigned span; the end of time where there is no such moment. */
-  private static long later(long millis, long span) {
+  static long later(long millis, long span) {
     return span < 0 || millis > Long.MAX_VALUE - span ? Long.MAX_VALUE : millis + span;
   }
 

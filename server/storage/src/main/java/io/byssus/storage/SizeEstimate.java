@@ -7,7 +7,10 @@ package io.byssus.storage;
  * @param bytes how many bytes, about, on disk and in memory
  */
 public record SizeEstimate(long records, long bytes) {
-  /** The records of a namespace, and their bytes including older versions and the expiry index. */
+  /**
+   * The records of a namespace, and their bytes including older versions, the expiry index and
+   * retained changes.
+   */
   static SizeEstimate ofNamespace(ShardStore store, int namespaceId) {
     SizeEstimate data = ofSpace(store, ShardKeys.DATA, namespaceId);
     return new SizeEstimate(
@@ -15,7 +18,8 @@ public record SizeEstimate(long records, long bytes) {
         data.bytes
             + ofSpace(store, ShardKeys.OLDER_VALUES, namespaceId).bytes
             + ofSpace(store, ShardKeys.PAST, namespaceId).bytes
-            + ofSpace(store, ShardKeys.EXPIRY, namespaceId).bytes);
+            + ofSpace(store, ShardKeys.EXPIRY, namespaceId).bytes
+            + ofSpace(store, ShardKeys.CHANGES, namespaceId).bytes);
   }
 
   private static SizeEstimate ofSpace(ShardStore store, byte space, int namespaceId) {

@@ -16,7 +16,7 @@ import org.rocksdb.CompactRangeOptions;
 final class SpaceReclaimer implements AutoCloseable {
   private static final int PAUSE_FACTOR = 9;
   private static final byte[] SPACES = {
-    ShardKeys.DATA, ShardKeys.OLDER_VALUES, ShardKeys.PAST, ShardKeys.EXPIRY
+    ShardKeys.DATA, ShardKeys.OLDER_VALUES, ShardKeys.PAST, ShardKeys.EXPIRY, ShardKeys.CHANGES
   };
 
   private record Request(ShardStore store, int namespaceId) {}

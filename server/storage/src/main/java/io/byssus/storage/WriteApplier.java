@@ -23,6 +23,7 @@ import java.util.Optional;
  * namespace of VERSION, in one that keeps several versions or ever did, and in one where a record
  * was ever given an expiry (there the expiry index has to follow the record). What is left, puts
  * and deletes under LOG_ORDER, goes without one, and so does a put above its {@link VersionBounds}.
+ * With a change retention, a delete reads too: deleting an absent record is not a change.
  */
 final class WriteApplier {
   /** The outcome of every write that took effect and whose outcome nobody asked to keep. */
@@ -32,6 +33,7 @@ final class WriteApplier {
   private final NamespaceTable namespaces;
   private final RecordTable records;
   private final VersionBounds versions;
+  private final ChangeTable changeTable;
   private final ShardBatch batch;
 
   /** An operation that was decided. */
@@ -40,7 +42,12 @@ final class WriteApplier {
   }
 
   WriteApplier(
-      NamespaceTable namespaces, RecordTable records, VersionBounds versions, ShardBatch batch) {
+      NamespaceTable namespaces,
+      RecordTable records,
+      VersionBounds versions,
+      ChangeTable changeTable,
+      ShardBatch batch) {
+    this.changeTable = changeTable;
     this.versions = versions;
     this.namespaces = namespaces;
     this.records = records;
@@ -66,6 +73,10 @@ final class WriteApplier {
     private final List<Long> sums = new ArrayList<>(0);
     private final VersionBounds.Bounds bounds;
     private final int group;
+
+    /** Null if the namespace has no change retention. */
+    private final ChangeWriter retained;
+
     private int superseded;
 
     Attempt(ShardNamespace namespace, Write write, long position, long clockMillis) {
@@ -76,6 +87,7 @@ final class WriteApplier {
       this.clockMillis = clockMillis;
       this.bounds = namespace.byVersion() ? versions.get(namespace.id()) : null;
       this.group = bounds == null ? 0 : VersionBounds.groupOf(write.getPartitionKey());
+      this.retained = changeTable.writer(namespace);
     }
 
     WriteOutcome run() {
@@ -89,6 +101,9 @@ final class WriteApplier {
         }
       }
       changes.forEach(Change::make);
+      if (retained != null) {
+        changeTable.wrote(retained);
+      }
       if (bounds != null) {
         raiseBounds();
       }
@@ -117,8 +132,7 @@ final class WriteApplier {
       if (allowed && isNewest(operation)) {
         RecordState tombstone =
             bounds.hasTombstones() ? records.readTombstone(key) : RecordState.ABSENT;
-        changes.add(
-            () -> records.write(key, tombstone, RecordState.of(List.of(versioned(operation)))));
+        changes.add(() -> makeNewest(key, tombstone, versioned(operation)));
         return Optional.empty();
       }
       RecordState stored = records.read(key);
@@ -139,7 +153,7 @@ final class WriteApplier {
       if (operation.hasIncrement()) {
         return decideIncrement(key, operation, stored, now);
       }
-      changes.add(() -> make(key, stored, now, next(key, operation, now)));
+      changes.add(() -> make(key, operation, stored, now, next(key, operation, now)));
       return Optional.empty();
     }
 
@@ -147,7 +161,7 @@ final class WriteApplier {
       return namespace.plain()
           && !operation.hasCondition()
           && !operation.hasIncrement()
-          && (operation.hasDelete() || expiresMillis(operation) == 0);
+          && (operation.hasDelete() ? retained == null : expiresMillis(operation) == 0);
     }
 
     /** Whether the operation is a plain put that is known to replace whatever is stored. */
@@ -176,9 +190,22 @@ final class WriteApplier {
 
     private void makeBlindly(byte[] key, Operation operation) {
       if (operation.hasPut()) {
-        records.putBlindly(key, VersionEntry.put(position, 0, 0, operation.getPut()));
+        VersionEntry put = VersionEntry.put(position, 0, 0, operation.getPut());
+        records.putBlindly(key, put);
+        retainPut(key, put);
       } else {
         records.deleteBlindly(key);
+      }
+    }
+
+    private void makeNewest(byte[] key, RecordState tombstone, VersionEntry put) {
+      records.write(key, tombstone, RecordState.of(List.of(put)));
+      retainPut(key, put);
+    }
+
+    private void retainPut(byte[] key, VersionEntry put) {
+      if (retained != null) {
+        retained.put(key, put, position, clockMillis);
       }
     }
 
@@ -199,7 +226,7 @@ final class WriteApplier {
       VersionEntry put =
           VersionEntry.put(position, expires, 0, ByteString.copyFromUtf8(Long.toString(sum)));
       sums.add(sum);
-      changes.add(() -> make(key, stored, now, now.put(put, namespace.maxVersions())));
+      changes.add(() -> make(key, operation, stored, now, now.put(put, namespace.maxVersions())));
       return Optional.empty();
     }
 
@@ -236,7 +263,8 @@ final class WriteApplier {
     }
 
     /** What is put with an expiry that has passed is written as what it has become. */
-    private void make(byte[] key, RecordState stored, RecordState now, RecordState next) {
+    private void make(
+        byte[] key, Operation operation, RecordState stored, RecordState now, RecordState next) {
       if (next == now && stored == now) {
         return;
       }
@@ -245,6 +273,10 @@ final class WriteApplier {
         namespace = namespaces.lookFirst(namespace, batch);
       }
       records.write(key, stored, ended);
+      if (retained != null) {
+        long version = namespace.byVersion() ? operation.getVersion() : position;
+        retained.write(key, stored, ended, version, position, clockMillis);
+      }
     }
 
     private boolean holds(Condition condition, RecordState now) {

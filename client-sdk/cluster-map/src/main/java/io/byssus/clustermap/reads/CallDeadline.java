@@ -19,8 +19,10 @@ public final class CallDeadline {
 
   private final LongSupplier nanoTime;
   private final long answerAtNanos;
+  private final long waitNanos;
 
-  private CallDeadline(LongSupplier nanoTime, long answerAtNanos) {
+  private CallDeadline(LongSupplier nanoTime, long answerAtNanos, long waitNanos) {
+    this.waitNanos = waitNanos;
     this.nanoTime = nanoTime;
     this.answerAtNanos = answerAtNanos;
   }
@@ -29,7 +31,7 @@ public final class CallDeadline {
   public static CallDeadline after(Duration allowed, LongSupplier nanoTime) {
     long nanos = allowed.toNanos();
     long margin = Math.max(0, Math.min(nanos / 10, MAX_MARGIN_NANOS));
-    return new CallDeadline(nanoTime, nanoTime.getAsLong() + nanos - margin);
+    return new CallDeadline(nanoTime, nanoTime.getAsLong() + nanos - margin, 0);
   }
 
   /** The deadline of the call that a gRPC context belongs to. */
@@ -45,7 +47,12 @@ public final class CallDeadline {
   /** The earlier of this deadline and one that far from now. */
   public CallDeadline atMost(Duration fromNow) {
     long at = nanoTime.getAsLong() + fromNow.toNanos();
-    return at - answerAtNanos < 0 ? new CallDeadline(nanoTime, at) : this;
+    return at - answerAtNanos < 0 ? new CallDeadline(nanoTime, at, waitNanos) : this;
+  }
+
+  /** The same deadline for a long poll: each attempt may take longer by the given time. */
+  CallDeadline withWait(Duration wait) {
+    return new CallDeadline(nanoTime, answerAtNanos, wait.toNanos());
   }
 
   /** The time left, nanoseconds; never negative. */
@@ -64,6 +71,7 @@ public final class CallDeadline {
    */
   public long attemptNanos() {
     long remaining = remainingNanos();
-    return Math.min(remaining, Math.max(MIN_ATTEMPT_NANOS, remaining / 3));
+    return Math.min(
+        remaining, waitNanos + Math.max(MIN_ATTEMPT_NANOS, (remaining - waitNanos) / 3));
   }
 }

@@ -139,6 +139,11 @@ public final class ReplicaReader {
         response -> level.objection(context.apply(response)));
   }
 
+  /** The reads of a namespace's changes. */
+  public ChangeCalls changes() {
+    return new ChangeCalls(parts, shards);
+  }
+
   /** Reads many records. */
   public CompletableFuture<MultiGetResponse> multiGet(
       MultiGetRequest request, NamespaceEntry namespace, CallDeadline deadline) {

@@ -20,6 +20,8 @@ import java.util.Optional;
  * @param maxVersions how many of a record's newest versions can be read: 1 to 1,000
  * @param readDefaults what reads do that do not say; {@link ReadLevel#SESSION} unless declared, so
  *     that a client reads what it wrote
+ * @param changeRetention how long the changes of records can be read with {@code
+ *     Namespace.changes()}: 1 s to 30 days; empty: changes are not retained
  */
 public record NamespaceSettings(
     String name,
@@ -27,7 +29,8 @@ public record NamespaceSettings(
     Optional<Duration> defaultTtl,
     Optional<Duration> tombstoneRetention,
     int maxVersions,
-    ReadDefaults readDefaults) {
+    ReadDefaults readDefaults,
+    Optional<Duration> changeRetention) {
   /** Checks that nothing is null. Limits are checked by the call that uses it. */
   public NamespaceSettings {
     Objects.requireNonNull(name);
@@ -35,6 +38,25 @@ public record NamespaceSettings(
     Objects.requireNonNull(defaultTtl);
     Objects.requireNonNull(tombstoneRetention);
     Objects.requireNonNull(readDefaults);
+    Objects.requireNonNull(changeRetention);
+  }
+
+  /** Settings without a change retention. */
+  public NamespaceSettings(
+      String name,
+      ConflictRule conflictRule,
+      Optional<Duration> defaultTtl,
+      Optional<Duration> tombstoneRetention,
+      int maxVersions,
+      ReadDefaults readDefaults) {
+    this(
+        name,
+        conflictRule,
+        defaultTtl,
+        tombstoneRetention,
+        maxVersions,
+        readDefaults,
+        Optional.empty());
   }
 
   /**
@@ -54,30 +76,66 @@ public record NamespaceSettings(
   /** The same under another rule. */
   public NamespaceSettings withConflictRule(ConflictRule rule) {
     return new NamespaceSettings(
-        name, rule, defaultTtl, tombstoneRetention, maxVersions, readDefaults);
+        name, rule, defaultTtl, tombstoneRetention, maxVersions, readDefaults, changeRetention);
   }
 
   /** The same; a record that says nothing of its own lives this long. */
   public NamespaceSettings withDefaultTtl(Duration ttl) {
     return new NamespaceSettings(
-        name, conflictRule, Optional.of(ttl), tombstoneRetention, maxVersions, readDefaults);
+        name,
+        conflictRule,
+        Optional.of(ttl),
+        tombstoneRetention,
+        maxVersions,
+        readDefaults,
+        changeRetention);
   }
 
   /** The same; deletions are remembered this long. */
   public NamespaceSettings withTombstoneRetention(Duration retention) {
     return new NamespaceSettings(
-        name, conflictRule, defaultTtl, Optional.of(retention), maxVersions, readDefaults);
+        name,
+        conflictRule,
+        defaultTtl,
+        Optional.of(retention),
+        maxVersions,
+        readDefaults,
+        changeRetention);
   }
 
   /** The same; this many of a record's newest versions can be read. */
   public NamespaceSettings withMaxVersions(int versions) {
     return new NamespaceSettings(
-        name, conflictRule, defaultTtl, tombstoneRetention, versions, readDefaults);
+        name,
+        conflictRule,
+        defaultTtl,
+        tombstoneRetention,
+        versions,
+        readDefaults,
+        changeRetention);
   }
 
   /** The same with other defaults of reads. */
   public NamespaceSettings withReadDefaults(ReadDefaults defaults) {
     return new NamespaceSettings(
-        name, conflictRule, defaultTtl, tombstoneRetention, maxVersions, defaults);
+        name, conflictRule, defaultTtl, tombstoneRetention, maxVersions, defaults, changeRetention);
+  }
+
+  /** The same settings, with changes retained for the given time. */
+  public NamespaceSettings withChangeRetention(Duration retention) {
+    return new NamespaceSettings(
+        name,
+        conflictRule,
+        defaultTtl,
+        tombstoneRetention,
+        maxVersions,
+        readDefaults,
+        Optional.of(retention));
+  }
+
+  /** The same settings, without retained changes. */
+  public NamespaceSettings withoutChangeRetention() {
+    return new NamespaceSettings(
+        name, conflictRule, defaultTtl, tombstoneRetention, maxVersions, readDefaults);
   }
 }

@@ -52,6 +52,12 @@ public record Calls(
     return new Calls(dispatchers, backoffs, patient, timer, callbacks, nanoTime, random, live);
   }
 
+  /** The same, for calls that the cluster may hold for the given time before it responds. */
+  public Calls withLongerAttempts(long extraNanos) {
+    long longer = attemptNanos + extraNanos;
+    return new Calls(dispatchers, backoffs, longer, timer, callbacks, nanoTime, random, live);
+  }
+
   /**
    * Tells a user's code. Where his executor takes no more, because he has shut it down, the common
    * pool does it: nobody waits for ever, and no thread of the SDK or of a caller runs it.

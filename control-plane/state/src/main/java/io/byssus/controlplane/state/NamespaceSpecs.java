@@ -71,6 +71,11 @@ public final class NamespaceSpecs {
           MAX_TOMBSTONE_MILLIS);
     }
     checks.range("spec.max_versions", spec.getMaxVersions(), 1, Limits.MAX_VERSIONS);
+    checks.zeroOr(
+        "spec.change_retention_ms",
+        spec.getChangeRetentionMs(),
+        Limits.MIN_CHANGE_RETENTION_MILLIS,
+        Limits.MAX_CHANGE_RETENTION_MILLIS);
     check(spec.getReadDefaults(), checks);
   }
 
@@ -111,6 +116,7 @@ public final class NamespaceSpecs {
         .setDefaultTtlMs(spec.getDefaultTtlMs())
         .setTombstoneRetentionMs(spec.getTombstoneRetentionMs())
         .setMaxVersions(spec.getMaxVersions())
+        .setChangeRetentionMs(spec.getChangeRetentionMs())
         .build();
   }
 
@@ -123,6 +129,7 @@ public final class NamespaceSpecs {
         .setDefaultTtlMs(rules.getDefaultTtlMs())
         .setTombstoneRetentionMs(rules.getTombstoneRetentionMs())
         .setMaxVersions(rules.getMaxVersions())
+        .setChangeRetentionMs(rules.getChangeRetentionMs())
         .setReadDefaults(entry.getReadDefaults())
         .build();
   }

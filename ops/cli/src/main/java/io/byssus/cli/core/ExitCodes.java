@@ -87,6 +87,8 @@ public final class ExitCodes {
           DEFINITION_IN_USE,
           GENERATION_NOT_KEPT,
           DEFINITION_FROZEN,
+          CHANGES_NOT_RETAINED,
+          CHANGES_LOST,
           NAMESPACE_READ_ONLY ->
           CONFLICT;
       case UNAUTHENTICATED, PERMISSION_DENIED -> DENIED;

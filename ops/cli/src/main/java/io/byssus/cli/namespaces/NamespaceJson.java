@@ -23,6 +23,7 @@ final class NamespaceJson {
     object.put("max_versions", settings.maxVersions());
     settings.defaultTtl().ifPresent(ttl -> put(object, "default_ttl_ms", ttl));
     settings.tombstoneRetention().ifPresent(kept -> put(object, "tombstone_retention_ms", kept));
+    settings.changeRetention().ifPresent(kept -> put(object, "change_retention_ms", kept));
     object.set("read_defaults", of(settings.readDefaults()));
     object.put("rules_version", namespace.rulesVersion());
     object.put("created", namespace.created().toString());

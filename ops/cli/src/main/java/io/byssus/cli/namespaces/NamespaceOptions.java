@@ -38,6 +38,15 @@ final class NamespaceOptions {
   private Integer maxVersions;
 
   @Option(
+      names = "--change-retention",
+      paramLabel = "TIME",
+      converter = DurationOrNone.Text.class,
+      description =
+          "How long the changes of records are kept for change capture: 1s to 30d; none: changes"
+              + " are not kept.")
+  private DurationOrNone changeRetention;
+
+  @Option(
       names = "--read-level",
       paramLabel = "LEVEL",
       converter = ConsistencyText.class,
@@ -70,7 +79,8 @@ final class NamespaceOptions {
         asked(defaultTtl, settings.defaultTtl()),
         asked(tombstoneRetention, settings.tombstoneRetention()),
         maxVersions == null ? settings.maxVersions() : maxVersions,
-        applied(settings.readDefaults()));
+        applied(settings.readDefaults()),
+        asked(changeRetention, settings.changeRetention()));
   }
 
   /**

@@ -65,6 +65,7 @@ final class NamespacesDescribeCommand implements Callable<Integer> {
     table.row("default ttl", told(settings.defaultTtl(), "none"));
     table.row("tombstone retention", told(settings.tombstoneRetention(), "none"));
     table.row("max versions", settings.maxVersions());
+    settings.changeRetention().ifPresent(kept -> table.row("change retention", told(kept)));
     table.row(
         "read level",
         reads.level().name() + reads.maxStaleness().map(d -> " " + told(d)).orElse(""));

@@ -48,6 +48,11 @@ final class NamespaceChecks {
           "spec.max_versions",
           "is " + settings.maxVersions() + "; the limits are 1 and " + Limits.MAX_VERSIONS);
     }
+    checks.within(
+        "spec.change_retention_ms",
+        settings.changeRetention(),
+        Duration.ofMillis(Limits.MIN_CHANGE_RETENTION_MILLIS),
+        Duration.ofMillis(Limits.MAX_CHANGE_RETENTION_MILLIS));
     checks.readDefaults(settings.readDefaults());
     if (!checks.problems.isEmpty()) {
       String message = ByssusException.invalid(checks.problems).getMessage();

@@ -29,6 +29,7 @@ final class NamespaceCodec {
         .setDefaultTtlMs(millis(settings.defaultTtl()))
         .setTombstoneRetentionMs(millis(settings.tombstoneRetention()))
         .setMaxVersions(settings.maxVersions())
+        .setChangeRetentionMs(millis(settings.changeRetention()))
         .setReadDefaults(toProto(settings.readDefaults()))
         .build();
   }
@@ -92,7 +93,8 @@ final class NamespaceCodec {
         duration(spec.getDefaultTtlMs()),
         duration(spec.getTombstoneRetentionMs()),
         Math.max(1, spec.getMaxVersions()),
-        readDefaults(spec.getReadDefaults()));
+        readDefaults(spec.getReadDefaults()),
+        duration(spec.getChangeRetentionMs()));
   }
 
   private static ReadDefaults readDefaults(io.byssus.proto.admin.v1.ReadDefaults defaults) {

@@ -88,17 +88,17 @@ public record ReadPath(
   }
 
   /** Resolves the namespace again, so that a deleted one is reported. */
-  public CompletableFuture<Integer> shardCount(String namespace) {
+  public CompletableFuture<ResolvedNamespace> resolve(String namespace) {
     ReadTerms terms = terms(ReadOptions.defaults());
-    CompletableFuture<Integer> count = new CompletableFuture<>();
+    CompletableFuture<ResolvedNamespace> resolved = new CompletableFuture<>();
     directory.forget(namespace);
     resolvedView(
         namespace,
         terms,
         List.of(),
-        view -> count.complete(view.namespace().shardCount()),
-        failure -> count.completeExceptionally(Failures.read(failure, terms.requestId())));
-    return count;
+        view -> resolved.complete(view.namespace()),
+        failure -> resolved.completeExceptionally(Failures.read(failure, terms.requestId())));
+    return resolved;
   }
 
   /** The terms of a read that starts now. */

@@ -1,0 +1,57 @@
+package io.byssus.server;
+
+import io.byssus.clustermap.ClusterImage;
+import io.byssus.model.ByssusException;
+import io.byssus.proto.internal.v1.NamespaceEntry;
+import io.byssus.proto.log.v1.NamespaceRules;
+import io.byssus.storage.ChangeReader;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * Finds the namespaces whose change retention in a shard differs from that in the cluster map.
+ * Rules normally reach a shard with the next write, but a change retention must also take effect on
+ * a shard that receives none.
+ */
+final class PendingRetentions {
+  private final ClusterImage map;
+  private final List<NamespaceRules> retaining;
+
+  PendingRetentions(ClusterImage map) {
+    this.map = map;
+    this.retaining =
+        map.namespaces().stream()
+            .filter(entry -> entry.getRules().getChangeRetentionMs() != 0)
+            .filter(ClusterImage::isActive)
+            .map(NamespaceEntry::getRules)
+            .toList();
+  }
+
+  /** The rules to append to the log of a replica's shard. */
+  List<NamespaceRules> of(Replica replica) {
+    try {
+      return of(replica.open().changes());
+    } catch (ByssusException closed) {
+      return List.of();
+    }
+  }
+
+  private List<NamespaceRules> of(ChangeReader shard) {
+    Map<Integer, Long> applied = shard.retentions();
+    Stream<NamespaceRules> switchedOff =
+        applied.keySet().stream()
+            .flatMap(id -> map.namespace(id).stream())
+            .map(NamespaceEntry::getRules)
+            .filter(rules -> rules.getChangeRetentionMs() == 0);
+    return Stream.concat(retaining.stream(), switchedOff)
+        .filter(
+            rules ->
+                rules.getChangeRetentionMs() != applied.getOrDefault(rules.getNamespaceId(), 0L))
+        .filter(
+            rules ->
+                Long.compareUnsigned(rules.getVersion(), shard.rulesVersion(rules.getNamespaceId()))
+                    > 0)
+        .toList();
+  }
+}
