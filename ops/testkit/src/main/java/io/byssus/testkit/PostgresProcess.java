@@ -203,7 +203,8 @@ public final class PostgresProcess implements AutoCloseable {
   private static List<String> command(String executable, String... arguments) {
     String folder = System.getProperty("byssus.postgresql");
     List<String> command = new ArrayList<>(isRoot() ? UNPRIVILEGED : List.of());
-    command.add(folder == null ? Program.POSTGRESQL.require(executable) : folder + "/" + executable);
+    command.add(
+        folder == null ? Program.POSTGRESQL.require(executable) : folder + "/" + executable);
     command.addAll(List.of(arguments));
     return command;
   }

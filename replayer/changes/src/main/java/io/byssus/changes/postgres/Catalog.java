@@ -49,12 +49,12 @@ final class Catalog {
       LEFT JOIN pg_index key ON indrelid = c.oid AND indisvalid
         AND CASE WHEN c.relreplident = 'i' THEN indisreplident ELSE indisprimary END,
       LATERAL (
-        SELECT string_agg(attnum || ':' || xmin, ',' ORDER BY attnum) AS column_versions,
+        SELECT string_agg(attnum || ':' || a.xmin, ',' ORDER BY attnum) AS column_versions,
           array_agg(ARRAY[attname::text, base::text, attgenerated::text, format_type(base, -1),
             position::text, (SELECT opcnamespace::regnamespace::text FROM pg_opclass
               WHERE oid = key.indclass[position])] ORDER BY attnum)
             FILTER (WHERE NOT attisdropped) AS columns
-        FROM pg_attribute, LATERAL (
+        FROM pg_attribute a, LATERAL (
           SELECT nullif(least(array_position(key.indkey::int2[], attnum), key.indnkeyatts),
               key.indnkeyatts) AS position,
             (WITH RECURSIVE types (oid) AS (SELECT atttypid UNION ALL
@@ -65,7 +65,7 @@ final class Catalog {
       LATERAL (
         WITH RECURSIVE tree (oid, version) AS (
           SELECT inhrelid, xmin::text FROM pg_inherits WHERE inhparent = c.oid AND c.relkind = 'p'
-          UNION ALL SELECT inhrelid, xmin::text FROM tree JOIN pg_inherits ON inhparent = tree.oid)
+          UNION ALL SELECT inhrelid, i.xmin::text FROM tree, pg_inherits i WHERE inhparent = tree.oid)
         SELECT array_agg(p.oid::text) AS partitions,
           string_agg(p.oid || ':' || version || ':' || p.relfilenode, ',' ORDER BY p.oid)
             AS part_versions,

@@ -101,7 +101,12 @@ final class Changes {
       Row row = !format.lacksColumns && layout.isComplete(values) ? layout.row(key, values) : null;
       changes.add(
           new Change(
-              event, format.table, creates ? Op.CREATE : Op.UPDATE, key, row, creates ? null : before));
+              event,
+              format.table,
+              creates ? Op.CREATE : Op.UPDATE,
+              key,
+              row,
+              creates ? null : before));
     }
     return true;
   }

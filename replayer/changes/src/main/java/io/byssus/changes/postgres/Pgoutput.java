@@ -101,7 +101,8 @@ final class Pgoutput {
       case 'Y' -> {
         long oid = oid(message);
         // The message names the base type of a domain, and omits the schema pg_catalog.
-        types.put(oid, text(message).isEmpty() ? ValueType.ofBuiltIn(text(message)) : ValueType.TEXT);
+        types.put(
+            oid, text(message).isEmpty() ? ValueType.ofBuiltIn(text(message)) : ValueType.TEXT);
       }
       case 'R' -> relation(message);
       case 'I' -> events.accept(change(Kind.INSERT, message));

@@ -136,7 +136,8 @@ public final class PostgresSettings {
 
   boolean isTlsFailure(SQLException e) {
     return origin.tls().isPresent()
-        && String.valueOf(e.getMessage()).matches("(?s).*(SSL|certificate|could not be verified).*");
+        && String.valueOf(e.getMessage())
+            .matches("(?s).*(SSL|certificate|could not be verified).*");
   }
 
   /** Describes a failure, with the next step if there is one. */

@@ -129,7 +129,8 @@ final class Publication {
    * Adds a table, unless it can no longer be captured.
    *
    * @param excludeWriters whether to commit at a moment when no open transaction has written to the
-   *     table. The earlier writes of such a transaction would be neither streamed nor in a snapshot.
+   *     table. The earlier writes of such a transaction would be neither streamed nor in a
+   *     snapshot.
    */
   private void add(Session session, TableDefinition table, boolean excludeWriters)
       throws SQLException {

@@ -25,7 +25,8 @@ record ReplicationSlot(String name) {
 
   Optional<State> state(Session session) throws SQLException {
     return session
-        .query(STATE, r -> new State(r.getLong(1), r.getBoolean(2), r.getInt(3), r.getLong(4)), name)
+        .query(
+            STATE, r -> new State(r.getLong(1), r.getBoolean(2), r.getInt(3), r.getLong(4)), name)
         .stream()
         .findFirst();
   }
@@ -76,7 +77,8 @@ record ReplicationSlot(String name) {
    * before it. The record is flushed, so a stream reaches it even if the database is idle.
    */
   static long mark(Session session) throws SQLException {
-    return Long.parseLong(session.text("SELECT pg_logical_emit_message(true, 'byssus', '') - '0/0'"));
+    return Long.parseLong(
+        session.text("SELECT pg_logical_emit_message(true, 'byssus', '') - '0/0'"));
   }
 
   /** Ends the connection of an earlier task, which may not have noticed that it was replaced. */

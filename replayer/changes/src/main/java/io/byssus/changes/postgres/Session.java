@@ -27,6 +27,9 @@ final class Session implements AutoCloseable {
    */
   private static final String LOCK_TIMEOUT = "SET lock_timeout = '1500ms'";
 
+  /** Planning the query of the catalog takes longer than executing it. */
+  private static final String GENERIC_PLANS = "SET plan_cache_mode = force_generic_plan";
+
   private final Connection connection;
 
   /** Converts the current row of a result. */
@@ -41,7 +44,7 @@ final class Session implements AutoCloseable {
   static Session of(Connection connection) throws SQLException {
     var session = new Session(connection);
     try {
-      session.execute(LOCK_TIMEOUT);
+      session.execute(LOCK_TIMEOUT + "; " + GENERIC_PLANS);
     } catch (SQLException e) {
       session.close();
       throw e;
@@ -80,7 +83,10 @@ final class Session implements AutoCloseable {
   /** Starts a query whose rows are received one at a time. */
   RowCursor cursor(String select) throws SQLException {
     return new RowCursor(
-        connection.unwrap(PGConnection.class).getCopyAPI().copyOut("COPY (" + select + ") TO STDOUT"));
+        connection
+            .unwrap(PGConnection.class)
+            .getCopyAPI()
+            .copyOut("COPY (" + select + ") TO STDOUT"));
   }
 
   @Override

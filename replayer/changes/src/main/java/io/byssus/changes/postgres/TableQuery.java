@@ -40,7 +40,8 @@ final class TableQuery {
 
   /** Selects the captured columns, followed by the ID of the transaction that wrote the row. */
   String rows(String condition) {
-    return select(join(columns.size(), ", ", i -> column(columns.get(i).name())) + ", t.xmin", condition);
+    return select(
+        join(columns.size(), ", ", i -> column(columns.get(i).name())) + ", t.xmin", condition);
   }
 
   String select(String expressions, String condition) {

@@ -19,8 +19,22 @@ enum ValueType {
   /** The OIDs of built-in types never change. */
   private static final Map<Long, String> NAMES =
       Map.of(
-          16L, "bool", 17L, "bytea", 21L, "int2", 23L, "int4", 700L, "float4", 701L, "float8",
-          1114L, "timestamp", 1184L, "timestamptz");
+          16L,
+          "bool",
+          17L,
+          "bytea",
+          21L,
+          "int2",
+          23L,
+          "int4",
+          700L,
+          "float4",
+          701L,
+          "float8",
+          1114L,
+          "timestamp",
+          1184L,
+          "timestamptz");
 
   static ValueType of(long oid) {
     return ofBuiltIn(NAMES.getOrDefault(oid, ""));

@@ -145,7 +145,8 @@ final class WalFollower implements AutoCloseable {
     WalPosition position = offset.position(change.lsn(), event.row());
     if (change.op() == null) {
       // A truncation would also remove the rows that were published in a later state.
-      var kind = reread.isAnyAhead(change) ? TableNotice.Kind.REDEFINED : TableNotice.Kind.TRUNCATED;
+      var kind =
+          reread.isAnyAhead(change) ? TableNotice.Kind.REDEFINED : TableNotice.Kind.TRUNCATED;
       records.add(
           new TableNotice(partition, offset.toMap(), kind, table, "it was truncated", position));
       return 0;
@@ -153,7 +154,14 @@ final class WalFollower implements AutoCloseable {
     long millis = event.transaction().millis();
     records.add(
         new RowChange(
-            partition, offset.toMap(), table, change.op(), change.row(), change.before(), position, millis));
+            partition,
+            offset.toMap(),
+            table,
+            change.op(),
+            change.row(),
+            change.before(),
+            position,
+            millis));
     return change.row().columns() == null ? 0 : change.row().columns().length;
   }
 

@@ -9,7 +9,8 @@ import java.util.Map;
  * @param lsn all transactions that committed before this LSN were captured
  * @param changes how many changes were captured of the transaction that committed at {@code lsn}
  * @param lastLsn where the latest transaction that was read committed; 0 if there was none
- * @param lastMicros when that transaction committed, which distinguishes it from one in another history
+ * @param lastMicros when that transaction committed, which distinguishes it from one in another
+ *     history
  * @param ahead see {@link RereadRows#state}
  */
 record WalOffset(
@@ -28,8 +29,18 @@ record WalOffset(
 
   Map<String, ?> toMap() {
     return Map.of(
-        "history", history, LSN, lsn, "changes", changes, "last_lsn", lastLsn, "last_micros",
-        lastMicros, "ahead", ahead);
+        "history",
+        history,
+        LSN,
+        lsn,
+        "changes",
+        changes,
+        "last_lsn",
+        lastLsn,
+        "last_micros",
+        lastMicros,
+        "ahead",
+        ahead);
   }
 
   /** The offset after a change of a transaction. */

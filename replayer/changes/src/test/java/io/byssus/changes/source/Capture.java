@@ -157,6 +157,11 @@ public final class Capture implements AutoCloseable {
     return CaptureStatus.of(config.get(ChangeSourceConfig.TOPICS)).orElseThrow().isComplete();
   }
 
+  /** A context with the committed offsets. */
+  public SourceTaskContext context() {
+    return new Context();
+  }
+
   /** One poll. */
   public List<Written> poll() throws InterruptedException {
     if (task == null) {

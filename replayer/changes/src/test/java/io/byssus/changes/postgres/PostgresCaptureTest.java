@@ -1,0 +1,295 @@
+package io.byssus.changes.postgres;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.byssus.proto.definitions.v1.PartStatus;
+import io.byssus.tables.ChangeSourceSpec;
+import io.byssus.tables.RowKey;
+import io.byssus.tables.SnapshotRequest;
+import io.byssus.tables.TableName;
+import io.byssus.testkit.PostgresProcess;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.Statement;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The capture of rows and tables. Each test has its own tables on one server. */
+class PostgresCaptureTest {
+  private static PostgresProcess server;
+
+  @BeforeAll
+  static void startServer(@TempDir Path folder) throws Exception {
+    server = PostgresProcess.start(folder.resolve("data"));
+    server.execute(PostgresDifferentialTest.SETUP);
+  }
+
+  @AfterAll
+  static void stopServer() {
+    if (server != null) {
+      server.close();
+    }
+  }
+
+  @Test
+  @Tag("integration")
+  void aValueHasTheSameJsonInSnapshotsChangesAndVerification() throws Exception {
+    String insert =
+        """
+        INSERT INTO types VALUES (%d, 9223372036854775807, 1.10, 'NaN', 0.1, true, '\\x00ff', 'a',
+          '2026-03-29 02:30:00.5', '2026-03-29 02:30:00+02', '0044-03-15 10:00+00 BC', 'infinity',
+          '{1,NULL}', '{"b":1.10,"a":[]}', '[1,5]', '1 mon 2 hours', noise(1, 300))
+        """;
+    server.execute(
+        """
+        CREATE TABLE types (id int PRIMARY KEY, a bigint, b numeric, c real, d float8, e boolean,
+          f bytea, g char(2), h timestamp, i timestamptz, j timestamptz, k date, l int[], m jsonb,
+          n int4range, o interval, large text)
+        """,
+        insert.formatted(1));
+    try (var mirrors = new Mirrors(server, "public.TYPES")) {
+      mirrors.awaitEqual(server, "public.types");
+      server.execute(
+          insert.formatted(2), insert.formatted(3), "UPDATE types SET id = 4 WHERE id = 3");
+      mirrors.awaitEqual(server, "public.types");
+      String json =
+          """
+          {"id":%d,"a":"9223372036854775807","b":"1.10","c":"NaN","d":0.1,"e":true,"f":"AP8=",\
+          "g":"a ","h":"2026-03-29T02:30:00.5","i":"2026-03-29T00:30:00Z",\
+          "j":"0044-03-15T10:00:00Z BC","k":"infinity","l":"{1,NULL}",\
+          "m":"{\\"a\\": [], \\"b\\": 1.10}","n":"[1,6)","o":"1 mon 02:00:00","large":"%s"}\
+          """;
+      String large = Mirrors.value(server, "SELECT noise(1, 300)");
+      assertEquals(
+          IntStream.of(1, 2, 4).mapToObj(id -> json.formatted(id, large)).toList(),
+          mirrors.rows("public.types"));
+      assertTrue(mirrors.changes("public.types").contains("c{\"id\":4}"));
+      mirrors.assertVerified("public.types");
+    }
+  }
+
+  @Test
+  @Tag("faults")
+  void aTaskThatStopsWithinATransactionNeitherRepeatsNorLosesChanges() throws Exception {
+    server.execute("CREATE TABLE bulk (id int PRIMARY KEY)");
+    try (var mirrors = started("public.bulk")) {
+      server.execute("INSERT INTO bulk SELECT generate_series(1, 30000)");
+      for (int least : new int[] {1, 10_000}) {
+        mirrors.until(() -> assertTrue(mirrors.records.size() > 10 + least));
+        mirrors.capture.stopTask();
+      }
+      mirrors.awaitEqual(server, "public.bulk");
+      assertEquals(
+          IntStream.rangeClosed(1, 30_000).mapToObj(id -> "c{\"id\":" + id + "}").toList(),
+          mirrors.changes("public.bulk"));
+      assertEquals(List.of(), mirrors.failures);
+    }
+  }
+
+  @Test
+  @Tag("faults")
+  void aFullReplicaIdentityDeliversEveryStateWithThePreviousRow() throws Exception {
+    server.execute(
+        "CREATE TABLE whole (id int PRIMARY KEY, n int, large text)",
+        "ALTER TABLE whole REPLICA IDENTITY FULL",
+        "INSERT INTO whole VALUES (1, 0, noise(1, 300))");
+    try (var mirrors = started("public.whole")) {
+      server.execute("UPDATE whole SET n = 1", "UPDATE whole SET n = 2", "DELETE FROM whole");
+      mirrors.untilEquals(
+          List.of("u{\"id\":1}", "u{\"id\":1}", "d{\"id\":1}"),
+          () -> mirrors.changes("public.whole"));
+      String large = Mirrors.value(server, "SELECT noise(1, 300)");
+      String row = "{\"id\":1,\"n\":%d,\"large\":\"" + large + "\"}";
+      String update = "\"before\":" + row.formatted(0) + ",\"after\":" + row.formatted(1);
+      assertTrue(mirrors.records.stream().anyMatch(r -> ("" + r.value()).contains(update)));
+    }
+  }
+
+  @Test
+  @Tag("faults")
+  void aRowThatWasReadAheadDoesNotGoBackAfterARestart() throws Exception {
+    server.execute(
+        "CREATE TABLE hot (id int PRIMARY KEY, n int, large text)",
+        "INSERT INTO hot VALUES (0, 0, noise(1, 300))");
+    try (var mirrors = started("public.hot")) {
+      mirrors.capture.stopTask();
+      server.execute(
+          "UPDATE hot SET n = 1",
+          "INSERT INTO hot SELECT generate_series(1, 20000)",
+          "UPDATE hot SET n = 2, large = 'small' WHERE id = 0",
+          "UPDATE hot SET n = 3 WHERE id = 0");
+      var seen = new StringBuilder();
+      mirrors.onRow =
+          (r, json) ->
+              seen.append(r.key().equals("{\"id\":0}") ? Mirrors.texts(json).get("n") : "");
+      mirrors.untilEquals("3", seen::toString);
+      mirrors.capture.stopTask();
+      server.execute("INSERT INTO hot VALUES (-1)");
+      mirrors.awaitEqual(server, "public.hot");
+      assertTrue(seen.toString().matches("3+"), seen.toString());
+    }
+  }
+
+  @Test
+  @Tag("faults")
+  void hiddenColumnsNeverReachKafka() throws Exception {
+    server.execute(
+        "CREATE TABLE users (id int PRIMARY KEY, n int, secret text, photo text, pin int)",
+        "ALTER TABLE users REPLICA IDENTITY FULL",
+        "INSERT INTO users VALUES (1, 0, 'hidden' || noise(1, 300), 'hidden', 1234)");
+    try (var mirrors =
+        hiding(List.of("*.*.photo", "*.*.typo"), List.of("*.users.SECRET", "*.*.pin"))) {
+      mirrors.untilEquals(1, () -> mirrors.rows("public.users").size());
+      server.execute("UPDATE users SET n = 1", "INSERT INTO users VALUES (2, 0, NULL, 'hidden')");
+      mirrors.untilEquals(
+          List.of(
+              "{\"id\":1,\"n\":1,\"secret\":\"***\",\"pin\":\"***\"}",
+              "{\"id\":2,\"n\":0,\"secret\":null,\"pin\":null}"),
+          () -> mirrors.rows("public.users"));
+      mirrors.assertVerified("public.users");
+      assertFalse(mirrors.records.toString().contains("hidden"));
+      assertTrue(mirrors.capture.parts().get(0).getWarnings(0).contains("*.*.typo"));
+    }
+    try (var mirrors = hiding(List.of(), List.of("*.*.id"))) {
+      mirrors.poll();
+      assertTrue(mirrors.failures.get(0).contains("public.users.id is a key column"));
+    }
+  }
+
+  private static Mirrors hiding(List<String> leftOut, List<String> masked) {
+    return new Mirrors(
+        new ChangeSourceSpec(
+            Mirrors.origin(server.port()), List.of("*.users"), leftOut, masked, 2));
+  }
+
+  @Test
+  @Tag("faults")
+  void tablesThatCannotBeCapturedStayWritableAndAreCapturedOnceCorrected() throws Exception {
+    server.execute(
+        """
+        CREATE SCHEMA odd; SET search_path = odd;
+        CREATE TABLE keyless (id int); CREATE TABLE deferred (id int PRIMARY KEY DEFERRABLE);
+        CREATE TABLE nothing (id int PRIMARY KEY); ALTER TABLE nothing REPLICA IDENTITY NOTHING;
+        CREATE UNLOGGED TABLE unlogged (id int PRIMARY KEY);
+        CREATE TABLE secured (id int PRIMARY KEY);
+        ALTER TABLE secured ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY;
+        CREATE TABLE indexed (id int NOT NULL); CREATE UNIQUE INDEX one ON indexed (id);
+        ALTER TABLE indexed REPLICA IDENTITY USING INDEX one;
+        CREATE TABLE "Good ""one\""" (id int PRIMARY KEY); INSERT INTO "Good ""one\""" VALUES (1)
+        """);
+    server.administer("CREATE TABLE odd.foreign (id int PRIMARY KEY)");
+    try (var mirrors = new Mirrors(server, "odd.*")) {
+      mirrors.awaitEqual(server, "odd.Good \"one\"");
+      for (String table : List.of("keyless", "deferred", "nothing", "unlogged", "indexed")) {
+        server.execute(
+            "INSERT INTO odd.%1$s VALUES (1); UPDATE odd.%1$s SET id = 2".formatted(table));
+      }
+      mirrors.awaitEqual(server, "odd.indexed");
+      assertEquals(
+          List.of(
+              "odd.deferred",
+              "odd.foreign",
+              "odd.keyless",
+              "odd.nothing",
+              "odd.secured",
+              "odd.unlogged"),
+          failing(mirrors));
+
+      server.execute("ALTER TABLE odd.keyless ADD PRIMARY KEY (id)", "DROP INDEX odd.one");
+      mirrors.awaitEqual(server, "odd.keyless");
+      mirrors.untilEquals(List.of(), () -> mirrors.rows("odd.indexed"));
+      server.execute("UPDATE odd.indexed SET id = 3");
+      assertTrue(failing(mirrors).contains("odd.indexed"));
+
+      mirrors.capture.stopTask();
+      server.execute("ALTER TABLE odd.indexed ADD PRIMARY KEY (id), REPLICA IDENTITY DEFAULT");
+      mirrors.awaitEqual(server, "odd.indexed");
+    }
+  }
+
+  private static List<String> failing(Mirrors mirrors) {
+    return mirrors.capture.parts().stream()
+        .filter(part -> !part.getError().isEmpty())
+        .map(PartStatus::getPart)
+        .sorted()
+        .toList();
+  }
+
+  @Test
+  @Tag("faults")
+  void aTransactionThatWroteBeforeItsTableWasPublishedIsNotLost() throws Exception {
+    server.execute("CREATE SCHEMA late", "CREATE TABLE late.first (id int PRIMARY KEY)");
+    try (var mirrors = started("late.*");
+        Connection writer = server.connect();
+        Statement statement = writer.createStatement()) {
+      server.execute("CREATE TABLE late.second (id int PRIMARY KEY)");
+      statement.execute("BEGIN; INSERT INTO late.second VALUES (1)");
+      mirrors.untilEquals(List.of("late.second"), () -> failing(mirrors));
+      statement.execute("INSERT INTO late.second VALUES (2); COMMIT");
+      assertEquals(2, mirrors.awaitEqual(server, "late.second"));
+    }
+  }
+
+  @Test
+  @Tag("faults")
+  void aPartitionThatExistedOnlyWhileCaptureWasStoppedLeavesNoRows() throws Exception {
+    server.execute(
+        "CREATE TABLE events (id int PRIMARY KEY) PARTITION BY LIST (id)",
+        "CREATE TABLE events_1 PARTITION OF events FOR VALUES IN (1)");
+    try (var mirrors = started("public.events*")) {
+      mirrors.capture.stopTask();
+      server.execute(
+          "CREATE TABLE events_2 PARTITION OF events FOR VALUES IN (2)",
+          "INSERT INTO events VALUES (2)",
+          "DROP TABLE events_2",
+          "INSERT INTO events VALUES (1)");
+      assertEquals(1, mirrors.awaitEqual(server, "public.events"));
+      server.execute("TRUNCATE events_1");
+      mirrors.awaitEqual(server, "public.events");
+    }
+  }
+
+  @Test
+  @Tag("faults")
+  void requestsReadSomeKeysOrAllTablesAndAWatermarkFollowsEarlierCommits() throws Exception {
+    server.execute("CREATE TABLE asked (id int PRIMARY KEY)", "INSERT INTO asked VALUES (1), (2)");
+    var table = new TableName("public", "asked");
+    try (var mirrors = started("public.asked")) {
+      mirrors.records.clear();
+      mirrors.capture.request(new SnapshotRequest(Optional.of(table), List.of("2", "x'", "9")));
+      mirrors.until(() -> assertTrue(mirrors.snapshots("public.asked") > 0));
+      assertEquals(
+          List.of("{\"id\":2}"),
+          mirrors.records.stream().filter(r -> !r.isEnd()).map(r -> r.key()).toList());
+
+      server.execute("SET synchronous_commit = off", "INSERT INTO asked VALUES (3)");
+      mirrors.capture.request(SnapshotRequest.ofWatermark(table, "mark"));
+      mirrors.until(() -> assertTrue(mirrors.records.toString().contains("watermark")));
+      assertEquals(3, mirrors.rows("public.asked").size());
+
+      mirrors.records.clear();
+      mirrors.capture.request(new SnapshotRequest(Optional.empty(), List.of()));
+      mirrors.until(() -> assertTrue(mirrors.snapshots("public.asked") > 0));
+      assertEquals(3, mirrors.records.stream().filter(r -> !r.isEnd()).count());
+      try (var rows = mirrors.reader()) {
+        assertTrue(rows.open(table));
+        assertEquals(
+            Set.of(new RowKey("1", "")),
+            rows.present(List.of(new RowKey("x", ""), new RowKey("1", ""))));
+      }
+    }
+  }
+
+  private static Mirrors started(String tables) throws Exception {
+    return new Mirrors(server, tables).awaitReady();
+  }
+}
