@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  */
 final class CaptureStatus {
   private static final Map<String, CaptureStatus> HERE = new ConcurrentHashMap<>();
-  static final String FOLLOWING = "following the binlog";
+  static final String FOLLOWING = "following changes";
 
   static final String SUSPECT = "suspect: may be out of date until a new snapshot completes";
 
