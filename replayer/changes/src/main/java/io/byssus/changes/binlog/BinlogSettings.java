@@ -1,15 +1,16 @@
 package io.byssus.changes.binlog;
 
-import static io.byssus.changes.database.DebeziumSettings.patterns;
-
-import io.byssus.changes.database.DebeziumSettings;
+import io.byssus.changes.database.DebeziumStream;
 import io.byssus.model.XxHash64;
 import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.ChangeTopics;
 import io.byssus.tables.DatabaseConnection;
 import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 
 /**
  * The connector settings of a MariaDB or MySQL source. Any change restarts the running connectors,
@@ -26,6 +27,8 @@ public final class BinlogSettings {
 
   private static final long SERVER_IDS = (1L << 32) - 1 - FIRST_SERVER_ID;
 
+  private static final int MAX_QUEUED_BYTES = 4 * 1024 * 1024;
+
   private BinlogSettings() {}
 
   /**
@@ -41,7 +44,7 @@ public final class BinlogSettings {
       String identity,
       UnaryOperator<String> secrets,
       Map<String, String> kafka) {
-    Map<String, String> config = DebeziumSettings.common();
+    Map<String, String> config = debezium();
     config.put(TASK, RELEASED_TASK);
     config.put("include.schema.changes", "true");
     config.put("bigint.unsigned.handling.mode", "precise");
@@ -78,6 +81,53 @@ public final class BinlogSettings {
     if (!spec.masked().isEmpty()) {
       config.put(BinlogDatabase.MASKED, patterns(spec.masked()));
     }
+  }
+
+  private static Map<String, String> debezium() {
+    Map<String, String> config = new HashMap<>();
+    config.put("notification.enabled.channels", "sink");
+    config.put("notification.sink.topic.name", DebeziumStream.NOTIFICATIONS);
+    // A task that has lost the database ends; the next one knows what is still to be done.
+    config.put("errors.max.retries", "0");
+    // Else the position of tables that rest would stay in a part of the log that is purged.
+    config.put("heartbeat.interval.ms", "60000");
+    config.put("topic.heartbeat.prefix", DebeziumStream.HEARTBEATS);
+    config.put("skipped.operations", "none");
+    // The task writes tombstones itself.
+    config.put("tombstones.on.delete", "false");
+    config.put("decimal.handling.mode", "precise");
+    config.put("binary.handling.mode", "bytes");
+    config.put("time.precision.mode", "adaptive_time_microseconds");
+    config.put("column.propagate.source.type", ".*");
+    config.put("event.converting.failure.handling.mode", "fail");
+    // A transaction ends that often at the most, and an idle task wakes up that often.
+    config.put("poll.interval.ms", "20");
+    config.put("max.batch.size", "8192");
+    config.put("max.queue.size", "32768");
+    // What a capture takes of the heap at the most, however wide the rows are, is a few times this.
+    config.put("max.queue.size.in.bytes", String.valueOf(MAX_QUEUED_BYTES));
+    return config;
+  }
+
+  /** Debezium's lists are regular expressions between commas. */
+  private static String patterns(List<String> names) {
+    return names.stream().distinct().map(BinlogSettings::pattern).collect(Collectors.joining(","));
+  }
+
+  private static String pattern(String name) {
+    var text = new StringBuilder();
+    name.codePoints()
+        .forEach(
+            c -> {
+              if (c == '*') {
+                text.append(".*");
+              } else if (c == '_' || (c < 128 && Character.isLetterOrDigit(c))) {
+                text.appendCodePoint(c);
+              } else {
+                text.append(String.format("\\x{%x}", c));
+              }
+            });
+    return text.toString();
   }
 
   private static long serverId(String identity) {

@@ -5,7 +5,6 @@ import static io.byssus.changes.database.ChangeStream.SNAPSHOT;
 import io.byssus.changes.database.ChangeStream;
 import io.byssus.changes.database.Database;
 import io.byssus.changes.database.DatabaseCheck;
-import io.byssus.changes.database.DebeziumSettings;
 import io.byssus.changes.database.DebeziumStream;
 import io.byssus.changes.database.RowChange;
 import io.byssus.changes.database.StreamMark;
@@ -303,9 +302,9 @@ public final class ChangeSourceTask extends SourceTask {
       if (!record.sourcePartition().equals(stream)) {
         out.position(new Position(record.sourcePartition(), record.sourceOffset()), records);
       }
-    } else if (record.topic().startsWith(DebeziumSettings.HEARTBEATS)) {
+    } else if (record.topic().startsWith(DebeziumStream.HEARTBEATS)) {
       out.position(position(), records);
-    } else if (record.topic().equals(DebeziumSettings.NOTIFICATIONS)) {
+    } else if (record.topic().equals(DebeziumStream.NOTIFICATIONS)) {
       notice(value, records);
     } else if (value.schema().field("op") != null) {
       tables.change(record, (DebeziumStream) changes, position(), records);

@@ -67,7 +67,7 @@ final class TableEvents {
       SourceRecord record, DebeziumStream stream, Position position, List<SourceRecord> records) {
     var value = (Struct) record.value();
     Struct source = value.getStruct("source");
-    TableName table = stream.table(source);
+    var table = new TableName(source.getString("db"), source.getString("table"));
     LogPosition logged = stream.position(source);
     copies.passed(logged);
     if (!(record.key() instanceof Struct key) || status.isLeftOut(table)) {
