@@ -6,27 +6,33 @@ import io.byssus.bench.engine.BenchCase;
 import io.byssus.bench.engine.BenchCase.Ceiling;
 import io.byssus.bench.engine.Conduct;
 import io.byssus.bench.engine.Contender;
+import io.byssus.bench.engine.NotInstalledException;
 import io.byssus.bench.engine.Running;
 import io.byssus.bench.engine.Target;
 import io.byssus.bench.stage.CapturedDatabase;
+import io.byssus.bench.stage.CapturedPostgres;
 import io.byssus.bench.stage.CapturingCluster;
+import io.byssus.bench.stage.GrowingTable;
 import io.byssus.bench.stage.ReadyProcess;
 import io.byssus.bench.stage.Stage;
 import io.byssus.cluster.JavaCommand;
 import io.byssus.cluster.JvmShape;
 import io.byssus.mariadb.EmbeddedMariaDb;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 
 /**
- * Rows of a MariaDB until they can be read from a namespace, against bare Kafka Connect with
- * Debezium's connector until they can be read from a topic. Each has a database of its own, and
- * exactly-once on.
+ * Rows of MariaDB or PostgreSQL until they can be read from a namespace, against bare Kafka Connect
+ * with Debezium's connector until they can be read from a topic. Each has a database of its own,
+ * and exactly-once on.
  */
 final class Captures {
   private static final int REPLAYER_HEAP = 1024;
+  private static final String POSTGRES_CONNECTOR = "BYSSUS_BENCH_POSTGRES_CONNECTOR";
   private static final int BATCH = 50_000;
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final double SECOND_MILLIS = 1_000;
@@ -71,7 +77,18 @@ final class Captures {
                 new Ceiling(
                     new Contender("bare Kafka Connect into a topic", captures::probedBare),
                     Target.none())),
-            LATENCIES));
+            LATENCIES),
+        new BenchCase(
+            "changes-postgresql",
+            "throughput of 100-byte rows, from insertion into PostgreSQL until they are readable in"
+                + " Byssus",
+            "rows/s",
+            new Contender("change capture into a namespace", captures::mirroredPostgres),
+            List.of(
+                new Ceiling(
+                    new Contender("bare Kafka Connect into a topic", captures::barePostgres),
+                    Target.atLeast(0.5))),
+            RATES));
   }
 
   static Contender second() {
@@ -84,7 +101,7 @@ final class Captures {
     void await(long rows) throws Exception;
   }
 
-  private static double rowsPerSecond(CapturedDatabase database, Arrival arrival, Duration length)
+  private static double rowsPerSecond(GrowingTable database, Arrival arrival, Duration length)
       throws Exception {
     long before = database.rows();
     long begin = System.nanoTime();
@@ -96,13 +113,20 @@ final class Captures {
   }
 
   private Running mirrored() throws Exception {
-    CapturingCluster cluster = CapturingCluster.start(stage, JvmShape.longLived(REPLAYER_HEAP));
+    return rate(CapturingCluster.start(stage, JvmShape.longLived(REPLAYER_HEAP)));
+  }
+
+  private Running mirroredPostgres() throws Exception {
+    return rate(CapturingCluster.startWithPostgres(stage, JvmShape.longLived(REPLAYER_HEAP)));
+  }
+
+  private static Running rate(CapturingCluster<?> cluster) {
     return Running.of(
         length -> rowsPerSecond(cluster.database(), cluster::awaitRows, length), cluster);
   }
 
   private Running probedMirror() throws Exception {
-    CapturingCluster cluster = CapturingCluster.start(stage, JvmShape.longLived(REPLAYER_HEAP));
+    var cluster = CapturingCluster.start(stage, JvmShape.longLived(REPLAYER_HEAP));
     rowsPerSecond(cluster.database(), cluster::awaitRows, Duration.ZERO);
     double half = rowsPerSecond(cluster.database(), cluster::awaitRows, Duration.ZERO) / 2;
     perSecond = half;
@@ -111,10 +135,10 @@ final class Captures {
   }
 
   /** Kafka Connect and Kafka, each in a process of its own, and what is captured. */
-  private record Bare(CapturedDatabase database, ReadyProcess kafka, ReadyProcess connect)
+  private record Bare<D extends GrowingTable>(D database, ReadyProcess kafka, ReadyProcess connect)
       implements AutoCloseable {
-    BareReader reader(String table) throws Exception {
-      String topic = connect.output() + "." + CapturedDatabase.NAME + "." + table;
+    BareReader reader(String schema, String table) throws Exception {
+      String topic = connect.output() + "." + schema + "." + table;
       return new BareReader(kafka.output(), topic, LIMIT);
     }
 
@@ -127,25 +151,32 @@ final class Captures {
     }
   }
 
-  private Bare startBare() throws Exception {
+  private Bare<CapturedDatabase> startBare() throws Exception {
     CapturedDatabase database = CapturedDatabase.start(stage.newFolder("mariadb"));
+    return startBare(
+        database,
+        kafka ->
+            BareConnectMain.arguments(
+                kafka,
+                database.port(),
+                EmbeddedMariaDb.CAPTURE_USER,
+                EmbeddedMariaDb.CAPTURE_PASSWORD));
+  }
+
+  /** The function returns the arguments of Kafka Connect, given Kafka's address. */
+  private <D extends GrowingTable> Bare<D> startBare(
+      D database, Function<String, List<String>> arguments) throws Exception {
     try {
       ReadyProcess kafka =
           start("kafka", stage.kafkaCommand(Files.createDirectories(stage.newFolder("kafka"))));
       try {
-        List<String> arguments =
-            BareConnectMain.arguments(
-                kafka.output(),
-                database.port(),
-                EmbeddedMariaDb.CAPTURE_USER,
-                EmbeddedMariaDb.CAPTURE_PASSWORD);
         JavaCommand connect =
             new JavaCommand(
                 JvmShape.longLived(REPLAYER_HEAP),
                 Map.of(),
                 BareConnectMain.class.getName(),
-                arguments);
-        return new Bare(database, kafka, start("connect", connect));
+                arguments.apply(kafka.output()));
+        return new Bare<>(database, kafka, start("connect", connect));
       } catch (Exception e) {
         try (kafka) {
           throw e;
@@ -163,8 +194,31 @@ final class Captures {
   }
 
   private Running bare() throws Exception {
-    Bare bare = startBare();
-    BareReader reader = bare.reader(CapturedDatabase.ROWS);
+    return rate(startBare(), CapturedDatabase.NAME);
+  }
+
+  /** Byssus does not use Debezium's PostgreSQL connector, so it does not ship it. */
+  private Running barePostgres() throws Exception {
+    Path connector = Path.of(System.getenv().getOrDefault(POSTGRES_CONNECTOR, ""));
+    if (!Files.isRegularFile(connector)) {
+      throw new NotInstalledException(
+          "set "
+              + POSTGRES_CONNECTOR
+              + " to the jar of io.debezium:debezium-connector-postgres:3.5.0.Final to measure this"
+              + " baseline");
+    }
+    CapturedPostgres database = CapturedPostgres.start(stage.newFolder("postgresql"));
+    return rate(
+        startBare(
+            database,
+            kafka ->
+                BareConnectMain.postgresArguments(
+                    kafka, database.port(), CapturedPostgres.NAME, connector.toAbsolutePath())),
+        "public");
+  }
+
+  private static Running rate(Bare<?> bare, String schema) throws Exception {
+    BareReader reader = bare.reader(schema, CapturedDatabase.ROWS);
     return Running.of(
         length -> rowsPerSecond(bare.database(), reader::readUntil, length),
         () -> {
@@ -175,8 +229,8 @@ final class Captures {
   }
 
   private Running probedBare() throws Exception {
-    Bare bare = startBare();
-    BareReader reader = bare.reader(CapturedDatabase.PROBES);
+    Bare<CapturedDatabase> bare = startBare();
+    BareReader reader = bare.reader(CapturedDatabase.NAME, CapturedDatabase.PROBES);
     return Running.of(
         length ->
             CaptureProbes.p99(

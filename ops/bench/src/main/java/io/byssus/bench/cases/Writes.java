@@ -11,8 +11,10 @@ import io.byssus.bench.engine.Running;
 import io.byssus.bench.engine.Target;
 import io.byssus.bench.load.Records;
 import io.byssus.bench.stage.Stage;
+import io.byssus.client.Namespace;
 import io.byssus.client.OperationOptions;
 import io.byssus.client.admin.ConflictRule;
+import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
 
@@ -23,6 +25,9 @@ final class Writes {
    * compacted at the expense of the next contender. Three times as long, each does its own.
    */
   private static final Conduct LONG_TURNS = new Conduct(Integer.MAX_VALUE, 2, 3, false);
+
+  /** Longer than a run, so that the turns without retention do not pay for trimming. */
+  private static final Duration RETENTION = Duration.ofHours(1);
 
   private static final long SEED = 1;
 
@@ -47,7 +52,20 @@ final class Writes {
             "writes/s",
             upserts(stage, ConflictRule.VERSION),
             List.of(new Ceiling(upserts(stage, ConflictRule.LOG_ORDER), Target.atLeast(0.90))),
-            new Conduct(Integer.MAX_VALUE, 2, 2, false)));
+            new Conduct(Integer.MAX_VALUE, 2, 2, false)),
+        new BenchCase(
+            "write-retained",
+            "throughput of streamed writes to a namespace with a change retention, measured until a"
+                + " replica has applied them",
+            "writes/s",
+            new Contender(
+                "with change retention",
+                () -> streamed(stage, stage.retainingNamespace(RETENTION))),
+            List.of(
+                new Ceiling(
+                    new Contender("without change retention", () -> streamed(stage)),
+                    Target.atLeast(0.70))),
+            new Conduct(3, 1, 3, true)));
   }
 
   /** Even writes create a record; odd writes overwrite a random earlier one. */
@@ -68,7 +86,11 @@ final class Writes {
   }
 
   private static Running streamed(Stage stage) throws Exception {
-    Streamed streamed = new Streamed(stage.emptyNamespace(), stage.records());
+    return streamed(stage, stage.emptyNamespace());
+  }
+
+  private static Running streamed(Stage stage, Namespace namespace) {
+    Streamed streamed = new Streamed(namespace, stage.records());
     return Running.of(streamed::run, streamed);
   }
 

@@ -1,6 +1,7 @@
 package io.byssus.bench.ceilings;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,10 +22,10 @@ import org.apache.kafka.connect.util.FutureCallback;
 import org.apache.kafka.connect.util.SharedTopicAdmin;
 
 /**
- * What a user of Kafka would do to follow a MariaDB, as a process of its own: a worker of Kafka
+ * What a user of Kafka would do to follow a database, as a process of its own: a worker of Kafka
  * Connect with Debezium's connector, exactly once. Says {@code ready PREFIX} on standard output
- * when the connector was taken; a table's topic is {@code PREFIX.DATABASE.TABLE}. Ends with its
- * standard input.
+ * when the connector was taken; a table's topic is {@code PREFIX.DATABASE.TABLE}, with the schema
+ * in place of the database for PostgreSQL. Ends with its standard input.
  *
  * <p>Queues, pauses and compression are those of a replayer.
  */
@@ -45,11 +46,29 @@ public final class BareConnectMain {
     return List.of(bootstrap, Integer.toString(database), user, password);
   }
 
+  /**
+   * The arguments for a PostgreSQL server whose user, password and database have one name.
+   *
+   * @param connector the jar of Debezium's PostgreSQL connector
+   */
+  public static List<String> postgresArguments(
+      String bootstrap, int port, String name, Path connector) {
+    return List.of(bootstrap, Integer.toString(port), name, name, connector.toString());
+  }
+
+  private static boolean isPostgres(String[] args) {
+    return args.length > 4;
+  }
+
   public static void main(String[] args) throws Exception {
     Thread watch = new Thread(BareConnectMain::exitWithStdin, "exit-with-stdin");
     watch.setDaemon(true);
     watch.start();
-    DistributedHerder herder = start(worker(args[0]));
+    Map<String, String> worker = worker(args[0]);
+    if (isPostgres(args)) {
+      worker.put("plugin.path", args[4]);
+    }
+    DistributedHerder herder = start(worker);
     while (!herder.isReady()) {
       TimeUnit.MILLISECONDS.sleep(10);
     }
@@ -120,18 +139,25 @@ public final class BareConnectMain {
   private static Map<String, String> connector(String[] args) {
     Map<String, String> all = new HashMap<>();
     all.put("name", NAME);
-    all.put("connector.class", "io.debezium.connector.mariadb.MariaDbConnector");
     all.put("tasks.max", "1");
     all.put("exactly.once.support", "required");
     all.put("database.hostname", "127.0.0.1");
     all.put("database.port", args[1]);
     all.put("database.user", args[2]);
     all.put("database.password", args[3]);
-    all.put("database.server.id", "7001");
-    all.put("database.ssl.mode", "disable");
     all.put("topic.prefix", NAME);
-    all.put("schema.history.internal.kafka.bootstrap.servers", args[0]);
-    all.put("schema.history.internal.kafka.topic", NAME + ".schema-history");
+    if (isPostgres(args)) {
+      all.put("connector.class", "io.debezium.connector.postgresql.PostgresConnector");
+      all.put("database.dbname", args[2]);
+      all.put("database.sslmode", "disable");
+      all.put("plugin.name", "pgoutput");
+    } else {
+      all.put("connector.class", "io.debezium.connector.mariadb.MariaDbConnector");
+      all.put("database.server.id", "7001");
+      all.put("database.ssl.mode", "disable");
+      all.put("schema.history.internal.kafka.bootstrap.servers", args[0]);
+      all.put("schema.history.internal.kafka.topic", NAME + ".schema-history");
+    }
     all.put("topic.creation.default.replication.factor", "-1");
     all.put("topic.creation.default.partitions", "4");
     all.put("producer.override.compression.type", "lz4");

@@ -7,7 +7,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 
 /** A MariaDB with a table into which rows are written. For use by one thread, but for probes. */
-public final class CapturedDatabase implements AutoCloseable {
+public final class CapturedDatabase implements GrowingTable {
   /** The database and its tables. */
   public static final String NAME = "bench";
 
@@ -17,7 +17,7 @@ public final class CapturedDatabase implements AutoCloseable {
   /** Rows whose key begins with the same number, so that they keep their order everywhere. */
   public static final String PROBES = "probes";
 
-  private static final int TRANSACTION = 1_000;
+  static final int TRANSACTION = 1_000;
 
   private final EmbeddedMariaDb server;
   private final Connection connection;
@@ -42,7 +42,7 @@ public final class CapturedDatabase implements AutoCloseable {
     return new CapturedDatabase(server, connection);
   }
 
-  /** Its port on loopback. */
+  @Override
   public int port() {
     return server.port();
   }
@@ -52,12 +52,12 @@ public final class CapturedDatabase implements AutoCloseable {
     return server.connect();
   }
 
-  /** The number that the next row gets: so many there are. */
+  @Override
   public long rows() {
     return rows;
   }
 
-  /** Writes more rows, a thousand in a transaction at the most. */
+  @Override
   public void insert(int more) throws SQLException {
     try (Statement statement = connection.createStatement()) {
       for (int left = more; left > 0; left -= TRANSACTION) {

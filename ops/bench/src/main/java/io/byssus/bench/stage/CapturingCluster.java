@@ -13,8 +13,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.LongConsumer;
 import java.util.stream.LongStream;
 
-/** A cluster with a replayer that mirrors a MariaDB. For use by one thread. */
-public final class CapturingCluster implements AutoCloseable {
+/** A cluster with a replayer that mirrors a database. For use by one thread. */
+public final class CapturingCluster<D extends GrowingTable> implements AutoCloseable {
   private static final int LAST_ROWS = 200;
   private static final int NEXT_PROBES = 100;
   private static final Duration PROBE_INTERVAL = Duration.ofMillis(10);
@@ -26,6 +26,15 @@ public final class CapturingCluster implements AutoCloseable {
       spec:
         mariadb: {address: "127.0.0.1:%d", user: %s, passwordFile: bench}
         tables: [bench.*]
+      """;
+  private static final String POSTGRES_SOURCE =
+      """
+      apiVersion: byssus/v1
+      kind: ChangeSource
+      metadata: {name: bench}
+      spec:
+        postgresql: {address: "127.0.0.1:%d", database: %2$s, user: %2$s, passwordFile: bench}
+        tables: [public.*]
       """;
   private static final String SINK =
       """
@@ -39,12 +48,12 @@ public final class CapturingCluster implements AutoCloseable {
       """;
 
   private final ReplayerCluster cluster;
-  private final CapturedDatabase database;
+  private final D database;
   private final Namespace rows;
   private final Namespace probes;
   private long probe = 1;
 
-  private CapturingCluster(ReplayerCluster cluster, CapturedDatabase database) {
+  private CapturingCluster(ReplayerCluster cluster, D database) {
     this.cluster = cluster;
     this.database = database;
     this.rows = cluster.client().namespace(CapturedDatabase.ROWS);
@@ -52,7 +61,8 @@ public final class CapturingCluster implements AutoCloseable {
   }
 
   /** Starts all; returns when the tables are mirrored. */
-  public static CapturingCluster start(Stage stage, JvmShape replayer) throws Exception {
+  public static CapturingCluster<CapturedDatabase> start(Stage stage, JvmShape replayer)
+      throws Exception {
     return ReplayerCluster.start(
         stage,
         replayer,
@@ -60,7 +70,23 @@ public final class CapturingCluster implements AutoCloseable {
           CapturedDatabase database =
               cluster.add(CapturedDatabase.start(stage.newFolder("mariadb")));
           cluster.serve("Sink", CapturedDatabase.NAME, 2, source(cluster, database) + SINK);
-          return new CapturingCluster(cluster, database);
+          return new CapturingCluster<>(cluster, database);
+        });
+  }
+
+  /** As {@link #start}, with PostgreSQL and without probes. */
+  public static CapturingCluster<CapturedPostgres> startWithPostgres(Stage stage, JvmShape replayer)
+      throws Exception {
+    return ReplayerCluster.start(
+        stage,
+        replayer,
+        cluster -> {
+          CapturedPostgres database =
+              cluster.add(CapturedPostgres.start(stage.newFolder("postgresql")));
+          cluster.secret("bench", CapturedPostgres.NAME);
+          String source = POSTGRES_SOURCE.formatted(database.port(), CapturedPostgres.NAME);
+          cluster.serve("Sink", CapturedDatabase.NAME, 1, source + SINK);
+          return new CapturingCluster<>(cluster, database);
         });
   }
 
@@ -71,7 +97,7 @@ public final class CapturingCluster implements AutoCloseable {
   }
 
   /** What is mirrored. */
-  public CapturedDatabase database() {
+  public D database() {
     return database;
   }
 

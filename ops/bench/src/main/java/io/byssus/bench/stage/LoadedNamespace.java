@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongFunction;
+import java.util.function.UnaryOperator;
 
 /** A namespace with the records, and two clients: through the dispatchers, and direct. */
 public final class LoadedNamespace implements AutoCloseable {
@@ -68,8 +69,13 @@ public final class LoadedNamespace implements AutoCloseable {
 
   /** A new namespace. */
   public Namespace another(ConflictRule rule) {
+    return another(settings -> settings.withConflictRule(rule));
+  }
+
+  /** A new namespace with other settings than the default. */
+  Namespace another(UnaryOperator<NamespaceSettings> settings) {
     String name = prefix + "-" + created.size();
-    client.admin().createNamespace(NamespaceSettings.of(name).withConflictRule(rule));
+    client.admin().createNamespace(settings.apply(NamespaceSettings.of(name)));
     created.add(name);
     return client.namespace(name);
   }

@@ -7,8 +7,6 @@ import io.byssus.cluster.ChildProcess;
 import io.byssus.runtime.Await;
 import java.io.IOException;
 import java.net.ConnectException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -16,7 +14,6 @@ import java.util.AbstractList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** A Redis of this machine's own packages, in memory only, with the same records. */
 public final class Redis implements AutoCloseable {
@@ -50,9 +47,9 @@ public final class Redis implements AutoCloseable {
    * @throws NotInstalledException where there is no {@code redis-server} on the path
    */
   public static Redis start(Path folder, Records records) throws Exception {
-    Path program = program();
+    Path program = Programs.find(PROGRAM, "Redis");
     Files.createDirectories(folder);
-    int port = freePort();
+    int port = Programs.freePort();
     ChildProcess process = new ChildProcess("redis", folder.resolve("redis.log"));
     Redis redis = new Redis(process, port);
     process.start(
@@ -134,24 +131,6 @@ public final class Redis implements AutoCloseable {
         return Optional.empty();
       }
       throw new IOException("Redis has exited: " + process.logTail(LOADERS), e);
-    }
-  }
-
-  private static Path program() throws NotInstalledException {
-    return Stream.of(System.getenv().getOrDefault("PATH", "").split(":"))
-        .map(folder -> Path.of(folder, PROGRAM))
-        .filter(Files::isExecutable)
-        .findFirst()
-        .orElseThrow(
-            () ->
-                new NotInstalledException(
-                    PROGRAM
-                        + " was not found on the PATH; install Redis to measure this baseline"));
-  }
-
-  private static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
     }
   }
 }

@@ -16,6 +16,7 @@ import io.byssus.cluster.NodeRole;
 import io.byssus.kafka.EmbeddedKafkaMain;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -162,6 +163,11 @@ public final class Stage implements AutoCloseable {
   /** Another empty namespace of the same cluster, with this conflict rule. */
   public Namespace emptyNamespace(ConflictRule rule) throws Exception {
     return loaded().another(rule);
+  }
+
+  /** Another empty namespace of the same cluster, which retains its changes. */
+  public Namespace retainingNamespace(Duration retention) throws Exception {
+    return loaded().another(settings -> settings.withChangeRetention(retention));
   }
 
   /** A client of an echo server in a process of its own, the same for all cases. */

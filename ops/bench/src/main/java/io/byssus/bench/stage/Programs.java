@@ -1,0 +1,35 @@
+package io.byssus.bench.stage;
+
+import io.byssus.bench.engine.NotInstalledException;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+
+/** Finds the executables and the ports for servers that are not part of Byssus. */
+final class Programs {
+  private Programs() {}
+
+  /** Finds an executable of a product on the {@code PATH}. */
+  static Path find(String executable, String product) throws NotInstalledException {
+    return Stream.of(System.getenv().getOrDefault("PATH", "").split(":"))
+        .map(folder -> Path.of(folder, executable))
+        .filter(Files::isExecutable)
+        .findFirst()
+        .orElseThrow(
+            () ->
+                new NotInstalledException(
+                    executable
+                        + " was not found on the PATH; install "
+                        + product
+                        + " to measure this baseline"));
+  }
+
+  static int freePort() throws IOException {
+    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      return socket.getLocalPort();
+    }
+  }
+}
