@@ -145,7 +145,7 @@ final class CaptureRun {
       // A snapshot that came first would stand for what is captured twice or never.
       Map<String, String> sofar = shop.rows(Row.WRITERS);
       await("the capture goes on", () -> mirror.hasReached(sofar));
-      askForSnapshot(client);
+      askForSnapshot(client, "shop");
       kill(ANEW, shop, client, writers);
       while (changes(writers) < size.changes && journals.stream().noneMatch(Future::isDone)) {
         TimeUnit.MILLISECONDS.sleep(100);
@@ -171,7 +171,7 @@ final class CaptureRun {
     return writers.stream().mapToLong(Writer::total).sum();
   }
 
-  private static GenerationDescription serving(ByssusClient client, String kind, String name) {
+  static GenerationDescription serving(ByssusClient client, String kind, String name) {
     return client.definitions().get(kind, name).serving().orElseThrow();
   }
 
@@ -186,10 +186,10 @@ final class CaptureRun {
             },
             Victim.CAPTURE,
             choice -> {
-              Strike.Outage outage = suspendCapture(client);
+              Strike.Outage outage = suspendCapture(cluster, client, "shop");
               if (phase == ANEW) {
                 // A reader that goes on never sees what was deleted in the meantime.
-                askForSnapshot(client);
+                askForSnapshot(client, "shop");
               }
               return outage;
             });
@@ -197,22 +197,23 @@ final class CaptureRun {
         .run(cluster, () -> changes(writers) + " changes");
   }
 
-  private static void askForSnapshot(ByssusClient client) {
+  static void askForSnapshot(ByssusClient client, String source) {
     await(
         "a snapshot is asked for",
         () -> {
-          client.changes("shop").takeSnapshot();
+          client.changes(source).takeSnapshot();
           return true;
         });
   }
 
   /** Whoever captures stands still until another replayer does it, and then goes on. */
-  private Strike.Outage suspendCapture(ByssusClient client) throws Exception {
+  static Strike.Outage suspendCapture(TestCluster cluster, ByssusClient client, String source)
+      throws Exception {
     String[] stopped = new String[1];
     await(
         "a replayer captures",
         () -> {
-          stopped[0] = capturing(client).orElseThrow();
+          stopped[0] = capturing(client, source).orElseThrow();
           return true;
         });
     ChildProcess replayer = cluster.processes().process(stopped[0]);
@@ -223,15 +224,15 @@ final class CaptureRun {
         () -> {
           await(
               "another replayer captures",
-              () -> capturing(client).filter(now -> !now.equals(stopped[0])).isPresent());
+              () -> capturing(client, source).filter(now -> !now.equals(stopped[0])).isPresent());
           if (replayer.isAlive() && replayer.pid() == pid) {
             replayer.resume();
           }
         });
   }
 
-  private static Optional<String> capturing(ByssusClient client) {
-    return client.definitions().get(SOURCE, "shop").current().orElseThrow().parts().stream()
+  private static Optional<String> capturing(ByssusClient client, String source) {
+    return client.definitions().get(SOURCE, source).current().orElseThrow().parts().stream()
         .filter(part -> part.part().equals("capture") && part.running())
         .map(PartDescription::nodeId)
         .findFirst();
@@ -251,7 +252,7 @@ final class CaptureRun {
       Shop shop, ByssusClient client, MirrorReader mirror, List<Journal> journals, long reads)
       throws SQLException {
     ChangeTopics topics = ChangeTopics.of("test", "shop", serving(client, SOURCE, "shop").number());
-    TopicReader reader = new TopicReader(cluster.kafka(), topics);
+    TopicReader reader = new TopicReader(cluster.kafka(), topics, "shop");
     await("every snapshot has ended", () -> reader.snapshots(Row.ORDERS) >= SNAPSHOTS);
     long rows = 0;
     for (String table : TABLES) {
@@ -286,11 +287,11 @@ final class CaptureRun {
         });
   }
 
-  private static void await(String what, Callable<Boolean> condition) {
+  static void await(String what, Callable<Boolean> condition) {
     await(what, LIMIT, condition);
   }
 
-  private static void await(String what, Duration limit, Callable<Boolean> condition) {
+  static void await(String what, Duration limit, Callable<Boolean> condition) {
     Awaitility.await(what)
         .atMost(limit)
         .pollInterval(Duration.ofMillis(200))

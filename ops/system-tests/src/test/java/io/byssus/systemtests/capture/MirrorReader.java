@@ -81,7 +81,7 @@ final class MirrorReader {
     return reads;
   }
 
-  private static long number(String row) {
+  static long number(String row) {
     Matcher number = NUMBER.matcher(row);
     return number.find() ? Long.parseLong(number.group(1)) : 0;
   }

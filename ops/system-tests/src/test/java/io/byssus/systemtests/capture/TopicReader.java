@@ -19,7 +19,7 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
-/** Reads the shop's topics as any reader of committed records does. */
+/** Reads a change source's topics as any reader of committed records does. */
 final class TopicReader {
   private static final Pattern ROW =
       Pattern.compile("\"op\":\"(.)\",\"before\":(.*?),\"after\":(.*?),\"source\":");
@@ -27,10 +27,12 @@ final class TopicReader {
 
   private final String kafka;
   private final ChangeTopics topics;
+  private final String database;
 
-  TopicReader(String kafka, ChangeTopics topics) {
+  TopicReader(String kafka, ChangeTopics topics, String database) {
     this.kafka = kafka;
     this.topics = topics;
+    this.database = database;
   }
 
   /**
@@ -101,7 +103,7 @@ final class TopicReader {
     var bytes = new ByteArrayDeserializer();
     try (var consumer = new KafkaConsumer<byte[], byte[]>(settings, bytes, bytes)) {
       List<TopicPartition> partitions =
-          consumer.partitionsFor(topics.topic(new TableName("shop", table))).stream()
+          consumer.partitionsFor(topics.topic(new TableName(database, table))).stream()
               .map(info -> new TopicPartition(info.topic(), info.partition()))
               .toList();
       consumer.assign(partitions);
