@@ -73,7 +73,7 @@ class DynamoDbCaptureTest {
     table.create();
     source.until(() -> source.snapshots("ordered") == 1);
     source.catchUp("ordered");
-    server.behave(new Behavior(FAST.tick(), 3, 8, Duration.ofSeconds(5), 10));
+    server.behave(new Behavior(FAST.tick(), 5, 6, Duration.ofSeconds(5), 10));
     Map<String, List<String>> seen = new TreeMap<>();
     source.observer = (t, key, row) -> seen.computeIfAbsent(key, k -> new ArrayList<>()).add(row);
     for (int step = 1; step <= 600; step++) {
@@ -89,7 +89,8 @@ class DynamoDbCaptureTest {
         server.advance(Duration.ofMinutes(16));
       }
     }
-    source.untilAsserted(() -> assertEquals(table.changes(), seen));
+    source.untilAsserted(() -> assertEquals(600, source.changes.size()));
+    assertEquals(table.changes(), seen);
     assertEquals(1, source.snapshots("ordered"));
   }
 
@@ -253,7 +254,7 @@ class DynamoDbCaptureTest {
     source =
         new DynamoDbCapture(
             new ChangeSourceSpec(
-                origin, List.of("dynamodb.items"), List.of(), List.of("dynamodb.itmes.v"), 1));
+                origin, List.of("dynamodb.items"), List.of(), List.of("dynamodb.itmes.v"), 2));
     System.setProperty("aws.accessKeyId", DynamoDbServer.ACCESS_KEY);
     System.setProperty("aws.secretAccessKey", DynamoDbServer.SECRET_KEY);
     try {

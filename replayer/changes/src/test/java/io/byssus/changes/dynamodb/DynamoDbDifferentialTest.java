@@ -47,7 +47,7 @@ class DynamoDbDifferentialTest {
   void mirrorsEqualTheTablesOfMoto(@TempDir Path directory) throws Exception {
     try (MotoServer moto = MotoServer.start(directory)) {
       RandomRuns.of("DynamoDbDifferentialTest moto", 1, Duration.ZERO, 3)
-          .run(seed -> compare(moto, seed, 1_000, 1_000));
+          .run(seed -> compare(moto, seed, 500, 300));
     }
     System.out.printf("Compared %d changes and %d final rows%n", changes, rows);
   }

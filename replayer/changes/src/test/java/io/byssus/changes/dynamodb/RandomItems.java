@@ -29,8 +29,10 @@ final class RandomItems {
   private static final List<String> NAMES = List.of("A", "a", "a.b", "byssus", "z z", "é");
 
   private final Random random;
+  private final boolean binary;
 
-  RandomItems(Random random) {
+  RandomItems(Random random, boolean binary) {
+    this.binary = binary;
     this.random = random;
   }
 
@@ -67,7 +69,7 @@ final class RandomItems {
         byte[] bytes = new byte[1 + random.nextInt(5)];
         random.nextBytes(bytes);
         String text = Base64.getEncoder().encodeToString(bytes);
-        yield scalar("B", text, text);
+        yield scalar(binary ? "B" : "S", text, text);
       }
       case 4 -> {
         boolean flag = random.nextBoolean();
@@ -76,7 +78,7 @@ final class RandomItems {
       case 5 -> new Value(JSON.createObjectNode().put("NULL", true), NullNode.instance);
       case 6 -> set("SS", "10", "9", "B", "a", "é");
       case 7 -> set("NS", "-10", "-9.5", "0", "9", "10", "9007199254740993");
-      case 8 -> set("BS", "/w==", "AA==", "AAE=", "YQ==");
+      case 8 -> set(binary ? "BS" : "SS", "/w==", "AA==", "AAE=", "YQ==");
       case 9 -> map(attributes(depth + 1));
       default -> list(depth);
     };

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.byssus.changes.dynamodb.RandomItems.Value;
 import io.byssus.testkit.dynamodb.DynamoDbServer;
+import io.byssus.testkit.dynamodb.MotoServer;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -21,12 +22,12 @@ import java.util.TreeMap;
 /** Writes random items to a table, and keeps every state that each of its rows has had. */
 final class RandomTable {
   private static final int PARTITION_KEYS = 12;
-  private static final String TYPES = "SNB";
 
   final String name;
   private final DynamoDbServer server;
   private final Random random;
   private final RandomItems items;
+  private final String keyTypes;
 
   /** By the JSON of keys. Null is an absent row. */
   private final Map<String, List<String>> history = new HashMap<>();
@@ -39,14 +40,17 @@ final class RandomTable {
     this.server = server;
     this.name = name;
     this.random = random;
-    items = new RandomItems(random);
+    // Moto 5.1 encodes binary values twice in its stream records.
+    boolean binary = !(server instanceof MotoServer);
+    items = new RandomItems(random, binary);
+    keyTypes = binary ? "SNB" : "SN";
   }
 
   /** Creates the table with a random primary key. */
   void create() throws IOException {
     key = new String[1 + random.nextInt(2)];
     for (int i = 0; i < key.length; i++) {
-      key[i] = (i == 0 ? "pk:" : "key2:") + TYPES.charAt(random.nextInt(TYPES.length()));
+      key[i] = (i == 0 ? "pk:" : "key2:") + keyTypes.charAt(random.nextInt(keyTypes.length()));
     }
     server.createTable(name, key);
   }

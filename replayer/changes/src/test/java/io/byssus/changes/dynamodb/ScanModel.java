@@ -116,7 +116,7 @@ final class ScanModel {
 
   private boolean isBusy() {
     return requests > 0
-        || followed != stream
+        || needsReset()
         || cursors.size() < shards.size()
         || shards.stream().anyMatch(shard -> unread(shard) != null);
   }
@@ -133,6 +133,11 @@ final class ScanModel {
       case 6 -> {
         now += RETENTION;
         shards.forEach(shard -> shard.trimmed = shard.changes.size());
+      }
+      case 7 -> {
+        // A snapshot of all tables is requested, which discards the stored offset.
+        followed = -1;
+        horizon = 0;
       }
       default -> write();
     }
@@ -176,9 +181,13 @@ final class ScanModel {
     horizon = keeps(Rule.STORE_THE_HORIZON) ? horizon : 0;
   }
 
-  private void step() {
+  private boolean needsReset() {
     boolean old = now - Math.max(reached, horizon) >= RETENTION;
-    if (followed != stream || (old && keeps(Rule.RESET_IF_RECORDS_MAY_BE_TRIMMED))) {
+    return followed != stream || (old && keeps(Rule.RESET_IF_RECORDS_MAY_BE_TRIMMED));
+  }
+
+  private void step() {
+    if (needsReset()) {
       reset();
       return;
     }

@@ -71,9 +71,9 @@ class DynamoDbComparisonTest {
     assertEquals(
         List.of(
             "dynamodb.items: 3 differ from the database",
-            "  only in the table: 1500 ff00",
-            "  only in the mirror: 1 ff00",
-            "  different: 2 ff00"),
+            "  only in the table: 1500/ff00",
+            "  only in the mirror: 1/ff00",
+            "  different: 2/ff00"),
         compare(spec, mirror, false).lines());
     assertEquals(0, compare(spec, mirror, true).left());
     assertEquals(0, compare(spec, mirror, false).count());
