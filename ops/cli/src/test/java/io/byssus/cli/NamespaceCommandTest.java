@@ -91,6 +91,18 @@ class NamespaceCommandTest {
   }
 
   @Test
+  void aChangeRetentionIsKeptUntilItIsSetToNone() {
+    run(0, "create places --change-retention 2h");
+    run(0, "update places --max-versions 3");
+    assertEquals(7_200_000, dispatcher.namespaces.spec("places").getChangeRetentionMs());
+    run(0, "describe places --json");
+    assertTrue(command.text().contains("change_retention_ms"), command.text());
+    run(2, "update places --change-retention 31d");
+    run(0, "update places --change-retention none");
+    assertEquals(0, dispatcher.namespaces.spec("places").getChangeRetentionMs());
+  }
+
+  @Test
   void aDeletedNamespaceIsListedWhereAskedForAndComesBack() throws IOException {
     run(0, "create places");
     run(0, "delete places");

@@ -45,6 +45,7 @@ final class RandomLog {
           ByteString.copyFromUtf8("s"),
           ByteString.copyFrom(new byte[] {'s', -1}));
   static final int NAMESPACES = 6;
+  private static final int MAX_CHANGE_RETENTION_MILLIS = 16_000;
 
   /**
    * Keeps one version and rarely an expiry, and its versions mostly rise: it has version bounds.
@@ -55,6 +56,7 @@ final class RandomLog {
       List.of("", "a", "b", "ba", "1", "41", "-7", "007", "9223372036854775807", "-", "1x");
 
   private final RandomGenerator random;
+  private final boolean changes;
   private final LogBuilder log = LogBuilder.started();
   private final List<Optional<LogRecord>> records = new ArrayList<>();
   private final List<WriterStamp> stamps = new ArrayList<>();
@@ -63,8 +65,24 @@ final class RandomLog {
   private final long[] rulesVersions = new long[NAMESPACES];
   private int incarnation = 1;
 
+  /** How many of the next writes go to the records that are about to expire together. */
+  private int followUps;
+
+  private int followUpNamespace;
+
   RandomLog(RandomGenerator random, int records) {
+    this(random, records, false);
+  }
+
+  /**
+   * Generates a log.
+   *
+   * @param changes whether rules have change retentions, and some writes make more records expire
+   *     at once than one log record reports
+   */
+  RandomLog(RandomGenerator random, int records, boolean changes) {
     this.random = random;
+    this.changes = changes;
     this.records.add(Optional.of(read(log.entries().get(0))));
     while (log.entries().size() < records) {
       next();
@@ -102,7 +120,7 @@ final class RandomLog {
 
   private void next() {
     log.tick(random.nextInt(random.nextInt(40) == 0 ? 8_000 : 60));
-    int namespace = 1 + random.nextInt(NAMESPACES);
+    int namespace = followUps > 0 ? followUpNamespace : 1 + random.nextInt(NAMESPACES);
     switch (random.nextInt(60)) {
       case 0 -> {
         byte[] rubbish = new byte[random.nextInt(30)];
@@ -175,6 +193,9 @@ final class RandomLog {
     if (random.nextInt(4) > 0) {
       rules.setTombstoneRetentionMs(1 + random.nextInt(3_000));
     }
+    if (changes && random.nextInt(4) > 0) {
+      rules.setChangeRetentionMs(1 + random.nextInt(MAX_CHANGE_RETENTION_MILLIS));
+    }
     return rules.build();
   }
 
@@ -190,6 +211,14 @@ final class RandomLog {
         write.addOperations(operation(namespace).setSortKey(sortKey));
       }
     }
+    if (changes && followUps == 0 && (namespace == 2 || namespace == 3) && random.nextInt(20) == 0) {
+      expireTogether(write);
+      followUpNamespace = namespace;
+      followUps = 8;
+    } else if (followUps > 0) {
+      write.setPartitionKey(PARTITIONS.get(0));
+      followUps--;
+    }
     LogRecord.Builder record =
         LogRecord.newBuilder()
             .setNamespaceId(namespace)
@@ -201,6 +230,20 @@ final class RandomLog {
     }
     append(record);
     writes.add(record.build());
+  }
+
+  /** Replaces a write's operations. The keys that other writes use expire last. */
+  private void expireTogether(Write.Builder write) {
+    Operation.Builder put =
+        Operation.newBuilder()
+            .setPut(value())
+            .setVersion(write.getOperations(0).getVersion())
+            .setLifetime(Lifetime.newBuilder().setTtlMs(1 + random.nextInt(100)));
+    write.clearOperations().setPartitionKey(PARTITIONS.get(0));
+    for (int i = random.nextInt(900); i > 0; i--) {
+      write.addOperations(put.setSortKey(ByteString.copyFromUtf8("k" + i)).build());
+    }
+    SORT_KEYS.forEach(sortKey -> write.addOperations(put.setSortKey(sortKey).build()));
   }
 
   private WriterStamp stamp() {

@@ -35,8 +35,11 @@ final class ShardModel {
   final Map<Integer, TreeMap<RecordKey, ModelRecord>> records = new TreeMap<>();
   private final Set<Integer> dropped = new HashSet<>();
   private final Map<WriterId, Writer> writers = new HashMap<>();
-  private int incarnation;
+  int incarnation;
   long clock;
+
+  /** The writes that were decided and did not fail. */
+  int appliedWrites;
 
   private static final class Writer {
     final Set<Long> decided = new HashSet<>();
@@ -137,6 +140,7 @@ final class ShardModel {
             .build();
       }
     }
+    appliedWrites++;
     int superseded = 0;
     for (Operation operation : write.getOperationsList()) {
       ModelRecord record = record(namespaceId, write, operation);

@@ -9,6 +9,7 @@ import io.byssus.model.FieldProblem;
 import io.byssus.proto.admin.v1.NamespaceSpec;
 import io.byssus.proto.admin.v1.NamespaceState;
 import io.byssus.proto.admin.v1.ReadDefaults;
+import io.byssus.proto.internal.v1.ControlCommand;
 import io.byssus.proto.internal.v1.MapChange;
 import io.byssus.proto.internal.v1.NamespaceEntry;
 import io.byssus.proto.kv.v1.Consistency;
@@ -93,6 +94,28 @@ final class NamespaceLifecycleTest {
             .build();
     live.granted(Commands.namespace(whole));
     assertEquals(whole, spec("places"));
+  }
+
+  @Test
+  void aChangeRetentionRequiresFormatThreeAndIsPartOfTheRules() {
+    ControlCommand retaining =
+        ControlPlaneStateMachine.sealed(
+            Commands.namespace(places().setChangeRetentionMs(1_000).build()));
+    LiveState old = LiveState.ready(1, 1, 1);
+    old.granted(CatalogCommands.at(1, CatalogCommands.raiseFormat(2)));
+    assertEquals(ErrorCode.FORMAT_NOT_RAISED, old.refused(retaining).code());
+
+    old.granted(CatalogCommands.at(1, CatalogCommands.raiseFormat(3)));
+    assertEquals(
+        List.of("spec.change_retention_ms"),
+        fields(
+            old.refused(
+                ControlPlaneStateMachine.sealed(
+                    Commands.namespace(places().setChangeRetentionMs(999).build())))));
+    old.granted(retaining);
+    NamespaceEntry created = old.image().namespace("places").orElseThrow();
+    assertEquals(1_000, created.getRules().getChangeRetentionMs());
+    assertEquals(1_000, NamespaceSpecs.of(created).getChangeRetentionMs());
   }
 
   @Test
