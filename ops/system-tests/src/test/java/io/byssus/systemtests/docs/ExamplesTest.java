@@ -39,6 +39,7 @@ final class ExamplesTest {
           "ops/docs/java.md",
           "ops/docs/sinks.md",
           "ops/docs/capture.md",
+          "ops/docs/sources/namespace.md",
           "ops/docs/views.md",
           "ops/docs/definitions.md",
           "ops/docs/signals.md",

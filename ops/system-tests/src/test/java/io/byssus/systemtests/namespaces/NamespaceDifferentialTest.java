@@ -79,7 +79,7 @@ final class NamespaceDifferentialTest {
   @BeforeAll
   static void start() throws Exception {
     cluster =
-        LocalCluster.start(new LocalClusterConfig(folder, OptionalInt.of(2), OptionalInt.of(2), 0));
+        LocalCluster.start(new LocalClusterConfig(folder, OptionalInt.of(1), OptionalInt.of(2), 0));
   }
 
   @Test

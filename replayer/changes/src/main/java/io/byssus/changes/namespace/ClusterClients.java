@@ -16,7 +16,7 @@ import org.apache.kafka.connect.errors.ConnectException;
  */
 public final class ClusterClients {
   /** Kafka Connect can assign a task to a replayer that has not loaded its definition yet. */
-  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
   private static final Duration INTERVAL = Duration.ofMillis(20);
   private static final List<Registration> CLIENTS = new CopyOnWriteArrayList<>();

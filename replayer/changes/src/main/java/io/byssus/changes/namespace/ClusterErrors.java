@@ -1,10 +1,12 @@
 package io.byssus.changes.namespace;
 
+import io.byssus.client.ByssusClientException;
 import io.byssus.client.DeadlineExceededException;
 import io.byssus.client.OverloadedException;
 import io.byssus.client.UnavailableException;
 import io.byssus.clustermap.Backoff;
 import java.time.Duration;
+import org.apache.kafka.connect.errors.ConnectException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,6 +21,11 @@ final class ClusterErrors {
 
   static Backoff backoff() {
     return new Backoff(Duration.ofMillis(100), Duration.ofSeconds(2));
+  }
+
+  /** The error that ends a task. It has no cause, because the status would repeat its message. */
+  static ConnectException failure(String namespace, ByssusClientException e) {
+    return new ConnectException("failed to read namespace '" + namespace + "': " + e.getMessage());
   }
 
   /** Throws the failure unless the same read can succeed later. */

@@ -18,7 +18,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.apache.kafka.connect.errors.ConnectException;
 
 /** A namespace as the database of a change source, with one table. */
 public final class NamespaceDatabase implements Database {
@@ -111,7 +110,7 @@ public final class NamespaceDatabase implements Database {
                     + " change retention, the retention was off, or the log was recovered")
                 .formatted(name));
       }
-      throw new ConnectException("failed to read namespace '" + name + "': " + e.getMessage(), e);
+      throw ClusterErrors.failure(name, e);
     }
   }
 

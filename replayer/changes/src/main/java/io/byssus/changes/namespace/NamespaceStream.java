@@ -21,7 +21,6 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
-import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.apache.kafka.connect.source.SourceTaskContext;
 
@@ -91,7 +90,7 @@ final class NamespaceStream implements ChangeStream {
         follower = new ShardFollower(namespace, offset.positions());
       }
     } catch (ByssusClientException e) {
-      throw failure(e);
+      throw ClusterErrors.failure(source.name(), e);
     }
   }
 
@@ -108,7 +107,7 @@ final class NamespaceStream implements ChangeStream {
     try {
       fill();
     } catch (ByssusClientException e) {
-      throw failure(e);
+      throw ClusterErrors.failure(source.name(), e);
     }
     if (batch.isEmpty() && System.nanoTime() - storedNanos < HEARTBEAT_NANOS) {
       return List.of();
@@ -190,11 +189,6 @@ final class NamespaceStream implements ChangeStream {
 
   private Map<String, ?> offset() {
     return new NamespaceOffset(namespace.namespaceId(), follower.positions()).toMap(firstSnapshot);
-  }
-
-  private ConnectException failure(ByssusClientException e) {
-    return new ConnectException(
-        "failed to read namespace '" + source.name() + "': " + e.getMessage(), e);
   }
 
   @Override
