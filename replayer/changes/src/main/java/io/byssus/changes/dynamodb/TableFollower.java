@@ -187,7 +187,7 @@ final class TableFollower {
 
   private void listed(long now, Batch batch) {
     if (progress == null) {
-      gap = "it has not been read yet";
+      gap = "capture has just started to read its stream";
     } else if (!progress.arn().equals(info.streamArn())) {
       gap = "its stream was replaced";
     } else if (gap == null && (progress.isTooOld(now) || !progress.list(listing, listingBegan))) {
