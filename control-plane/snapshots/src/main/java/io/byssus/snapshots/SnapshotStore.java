@@ -35,6 +35,7 @@ import java.util.regex.Pattern;
  */
 public final class SnapshotStore {
   private static final String MANIFEST = "manifest";
+  private static final String DAMAGED = ".damaged";
   private static final String NAME = "[A-Za-z0-9][A-Za-z0-9._-]{0,99}";
   private static final Pattern FILE = Pattern.compile(NAME);
   private static final Pattern OBJECT = Pattern.compile("(\\d{1,18})-[0-9a-f]{16}/" + NAME);
@@ -70,6 +71,16 @@ public final class SnapshotStore {
   /** Deletes an object if it exists. */
   public void delete(String object) throws IOException {
     store.delete(prefix + object);
+  }
+
+  /** The empty object whose presence records that another object has the wrong content. */
+  public static String damageMarkOf(String object) {
+    return object + DAMAGED;
+  }
+
+  /** Records that an object has the wrong content, so that {@link #requireComplete} rejects it. */
+  public void markDamaged(String object) throws IOException {
+    store.put(prefix + damageMarkOf(object), new byte[0]);
   }
 
   /** The URL of an object. */
@@ -115,7 +126,7 @@ public final class SnapshotStore {
     return manifest;
   }
 
-  /** Checks that a listing has every object of a manifest, with its size. */
+  /** Checks that a listing has every object of a manifest, with its size and not marked. */
   public void requireComplete(SnapshotManifest manifest, Map<String, Long> listing)
       throws DamagedObjectException {
     for (SnapshotFile file : manifest.getFilesList()) {
@@ -126,6 +137,13 @@ public final class SnapshotStore {
       if (size != file.getSize()) {
         throw DamagedObjectException.corrupt(
             url(""), file.getObject(), "it has " + size + " bytes instead of " + file.getSize());
+      }
+      if (listing.containsKey(damageMarkOf(file.getObject()))) {
+        throw DamagedObjectException.corrupt(
+            url(""),
+            file.getObject(),
+            "its hash does not match; if you repair it, also delete "
+                + url(damageMarkOf(file.getObject())));
       }
     }
   }

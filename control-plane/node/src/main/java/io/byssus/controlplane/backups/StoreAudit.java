@@ -23,6 +23,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Compares the store with the catalog: finds damaged snapshots, and deletes objects that the
@@ -32,6 +34,7 @@ import java.util.function.LongSupplier;
  * no harm, provided that it spares later sequences and has read its newest manifest.
  */
 final class StoreAudit {
+  private static final Logger log = LoggerFactory.getLogger(StoreAudit.class);
   private static final Duration PERIOD = Duration.ofHours(1);
   private static final String GARBAGE = "garbage collection";
 
@@ -151,8 +154,16 @@ final class StoreAudit {
     SnapshotStore objects = new SnapshotStore(store, state.image().clusterId(), shard);
     List<ShardSnapshot> referenced = state.catalog().referenced(shard);
     long newest = state.catalog().sequence(shard);
-    Map<String, Long> listing = referenced.isEmpty() ? Map.of() : objects.list();
-    Set<String> corrupt = health.beginAudit(shard, listing.keySet());
+    Map<String, Long> listing = new HashMap<>(referenced.isEmpty() ? Map.of() : objects.list());
+    for (String corrupt : health.beginAudit(shard, listing.keySet())) {
+      listing.put(SnapshotStore.damageMarkOf(corrupt), 0L);
+      try {
+        objects.markDamaged(corrupt);
+        health.marked(shard, corrupt);
+      } catch (IOException e) {
+        log.warn("Failed to mark a damaged object; the next audit retries: {}", e.getMessage());
+      }
+    }
     Set<String> garbage = new HashSet<>(listing.keySet());
     garbage.removeIf(object -> sequenceOf(object) > newest);
     NavigableMap<Long, String> problems = new TreeMap<>();
@@ -166,11 +177,7 @@ final class StoreAudit {
         newestRead |= snapshot.getSequence() == newest;
         for (SnapshotFile file : manifest.getFilesList()) {
           garbage.remove(file.getObject());
-          if (corrupt.contains(file.getObject())) {
-            problems.put(
-                snapshot.getSequence(),
-                "object " + objects.url(file.getObject()) + " is damaged: its hash does not match");
-          }
+          garbage.remove(SnapshotStore.damageMarkOf(file.getObject()));
         }
         objects.requireComplete(manifest, listing);
       } catch (DamagedObjectException e) {

@@ -38,12 +38,17 @@ final class StoreHealth {
     return suspects.contains(shard);
   }
 
-  /** Begins an audit, and returns the shard's objects that are known to have the wrong content. */
+  /** Begins an audit, and returns the objects that have the wrong content and no mark yet. */
   synchronized Set<String> beginAudit(int shard, Set<String> existing) {
     suspects.remove(shard);
     Set<String> known = corrupt.getOrDefault(shard, new HashSet<>());
     known.retainAll(existing);
     return Set.copyOf(known);
+  }
+
+  /** Notes that the store now records an object's damage, for this leader and later ones. */
+  synchronized void marked(int shard, String object) {
+    corrupt.get(shard).remove(object);
   }
 
   /** Stores the result of an audit: the problem of each damaged snapshot, by its sequence. */

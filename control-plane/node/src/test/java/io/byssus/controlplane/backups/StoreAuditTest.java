@@ -179,6 +179,35 @@ class StoreAuditTest {
   }
 
   @Test
+  void theNextLeaderKnowsOfADamagedObjectUntilItsMarkIsDeleted() throws IOException {
+    String object = cluster.newest(0).getFolder() + "/first.sst";
+    cluster.health.reported(0, object, true);
+    cluster.auditDue();
+
+    cluster.newTerm();
+    cluster.auditDue();
+    assertContains(
+        "also delete " + cluster.objects(0).url(object) + ".damaged",
+        cluster.health.damage().get(0));
+
+    cluster.objects(0).delete(object + ".damaged");
+    cluster.audit.audit(cluster.state, 0);
+    assertEquals(Map.of(), cluster.health.damage());
+  }
+
+  @Test
+  void aMarkIsDeletedWithItsObject() throws IOException {
+    cluster.health.reported(0, cluster.newest(0).getFolder() + "/first.sst", true);
+    cluster.audit.audit(cluster.state, 0);
+    assertTrue(objects().contains("1/first.sst.damaged"));
+
+    replaceBackups("second");
+    raiseFloor();
+    cluster.auditDue();
+    assertEquals(Set.of("2/manifest", "2/second.sst"), objects());
+  }
+
+  @Test
   void anObjectThatOnlyOneServerLacksIsNoDamage() throws IOException {
     cluster.health.reported(0, SnapshotStore.manifestOf(cluster.newest(0)), false);
 
