@@ -10,6 +10,7 @@ import io.byssus.runtime.Await;
 import io.byssus.runtime.DataDirectory;
 import io.byssus.snapshots.BackupStore;
 import io.byssus.snapshots.BackupUrl;
+import io.byssus.snapshots.DamagedObjectException;
 import io.byssus.snapshots.ObjectStore;
 import io.byssus.snapshots.StoreConfig;
 import java.io.IOException;
@@ -99,6 +100,10 @@ record LocalRestore(String requestId, String url, int shards) {
           UUID.randomUUID().toString(),
           backups.url(number),
           backups.read(number).getBackup().getSnapshotsCount());
+    } catch (DamagedObjectException e) {
+      throw new ClusterFailure(
+          "%s; restore another backup, which 'byssus backup list --store %s' shows"
+              .formatted(e.getMessage(), url.store()));
     }
   }
 

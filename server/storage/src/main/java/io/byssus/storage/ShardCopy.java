@@ -61,8 +61,8 @@ public record ShardCopy(
       reader.verifyChecksum();
     } catch (RocksDBException e) {
       throw new IOException(
-          ("the replica's file %s is damaged (%s); check the disk, and move the replica to another"
-                  + " server")
+          ("the replica's file %s is damaged (%s); check the disk, then stop the server, delete the"
+                  + " replica's directory, and start the server")
               .formatted(file.getFileName(), e.getMessage()),
           e);
     }

@@ -28,6 +28,7 @@ import io.byssus.snapshots.StoreConfig;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Optional;
@@ -164,7 +165,7 @@ final class ClusterRestore {
       RestoreClusterCommand.Builder command =
           RestoreClusterCommand.newBuilder()
               .setCluster(examine(running, file.getState().getMap().getCluster()))
-              .setIncarnation(lastIncarnation(opened, source) + 1)
+              .setIncarnation(lastIncarnation(source, opened, store) + 1)
               .setBackup(file.getBackup())
               .setState(file.getState());
       ControlCommand.Builder restore = ControlCommand.newBuilder().setRestoreCluster(command);
@@ -177,10 +178,16 @@ final class ClusterRestore {
     }
   }
 
-  /** Clients may hold positions and versions from a later log, or from an earlier restore. */
-  private static int lastIncarnation(ObjectStore store, BackupStore source) throws IOException {
+  /**
+   * Clients may hold positions and versions from a later log, or from an earlier restore. That
+   * restore's backups are in the source's store or in this cluster's.
+   */
+  static int lastIncarnation(BackupStore source, ObjectStore sourceStore, ObjectStore own)
+      throws IOException {
+    List<BackupStore> clusters = new ArrayList<>(BackupStore.ofAllClusters(sourceStore));
+    clusters.addAll(BackupStore.ofAllClusters(own));
     int last = 1;
-    for (BackupStore cluster : BackupStore.ofAllClusters(store)) {
+    for (BackupStore cluster : clusters) {
       int damaged = 0;
       for (long number : cluster.numbers().descendingSet()) {
         try {
