@@ -1,5 +1,6 @@
 package io.byssus.cli;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -13,8 +14,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -124,7 +128,7 @@ final class CertsCommandTest {
     certs(0, "", "create", SERVER, "--valid-for", "1d");
     Holder before = holder("server-1");
 
-    certs(0, "", "renew", "server-1");
+    certs(0, "", "renew", "server-1", "--valid-for", "2d");
 
     Holder after = holder("server-1");
     assertEquals(before.name(), after.name());
@@ -136,6 +140,25 @@ final class CertsCommandTest {
             .getNotAfter()
             .toInstant()
             .isAfter(holder("admin").certificate().getNotAfter().toInstant()));
+  }
+
+  @Test
+  void renewalAndRotationDoNotExtendAShortLivedCertificate() throws IOException {
+    certs(0, "", "create", SERVER);
+    certs(0, "", "issue", "admin", "on-call", "--valid-for", "12h");
+
+    certs(0, "", "renew");
+    certs(0, "", "rotate", "trust");
+    certs(0, "", "rotate", "switch");
+
+    Map.of("on-call", 12L, "server-1", 365 * 24L)
+        .forEach(
+            (name, hours) -> {
+              Instant expiry =
+                  assertDoesNotThrow(() -> holder(name)).certificate().getNotAfter().toInstant();
+              assertEquals(
+                  hours, Duration.between(Instant.now(), expiry).plusMinutes(30).toHours());
+            });
   }
 
   @Test

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -34,7 +35,7 @@ class ClusterSecurityTest {
     configure(SecurityMode.ENFORCE);
     CertificateTree tree = ClusterSecurity.certificatesIn(data);
     X509Certificate admin = tree.holder("admin").orElseThrow().certificate();
-    tree.renew(tree.holder("server-1").orElseThrow(), Duration.ofDays(-1));
+    tree.renew(tree.holder("server-1").orElseThrow(), Optional.of(Duration.ofDays(-1)));
 
     configure(SecurityMode.ENFORCE);
 

@@ -26,6 +26,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
@@ -101,13 +102,13 @@ final class TlsChangesTest {
                 load,
                 () -> {
                   for (CertificateTree.Holder holder : tree.holders()) {
-                    tree.renew(holder, DAY);
+                    tree.renew(holder, Optional.of(DAY));
                   }
                 });
             distribute(cluster, load, tree::trustNextAuthority);
             Path leftBehind = cluster.directory().resolve("left-behind");
             tree.authority().issue(leftBehind, CertificateRole.ADMIN, "old", List.of(), DAY);
-            distribute(cluster, load, () -> tree.switchAuthority(DAY));
+            distribute(cluster, load, () -> tree.switchAuthority(Optional.of(DAY)));
             try (TlsFiles old = TlsFiles.open(leftBehind, files -> {})) {
               PeerChannel open = connect(cluster, old.credentials());
               try {

@@ -209,6 +209,12 @@ public final class Authority {
     }
   }
 
+  /** The validity with which a certificate was issued. */
+  static Duration validityOf(X509Certificate issued) {
+    return Duration.between(issued.getNotBefore().toInstant(), issued.getNotAfter().toInstant())
+        .minus(CLOCK_SKEW);
+  }
+
   /**
    * Checks that a certificate can name these hosts.
    *

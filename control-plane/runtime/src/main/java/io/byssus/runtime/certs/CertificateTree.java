@@ -146,8 +146,13 @@ public final class CertificateTree {
     return holder(name).orElseThrow();
   }
 
-  /** Replaces a certificate and its key, and keeps its name and hosts. */
-  public Holder renew(Holder holder, Duration validity) throws IOException {
+  /**
+   * Replaces a certificate and its key, and keeps its name and hosts.
+   *
+   * @param wanted empty keeps the length of its validity
+   */
+  public Holder renew(Holder holder, Optional<Duration> wanted) throws IOException {
+    Duration validity = wanted.orElseGet(() -> Authority.validityOf(holder.certificate()));
     CertificateName name = holder.name();
     return new Holder(
         holder.folder(),
@@ -203,7 +208,7 @@ public final class CertificateTree {
   }
 
   /** Step 2: makes the next authority the signing one, and reissues every certificate. */
-  public void switchAuthority(Duration validity) throws IOException {
+  public void switchAuthority(Optional<Duration> validity) throws IOException {
     if (!has(NEXT) && !has(PREVIOUS)) {
       throw outOfOrder("there is no next authority", "trust");
     }

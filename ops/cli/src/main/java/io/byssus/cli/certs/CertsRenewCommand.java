@@ -50,7 +50,7 @@ final class CertsRenewCommand implements Callable<Integer> {
     }
     List<Holder> renewed = new ArrayList<>();
     for (Holder holder : chosen) {
-      renewed.add(tree.renew(holder, validity.get()));
+      renewed.add(tree.renew(holder, validity.given()));
     }
     TreeOption.print(streams, renewed);
     return ExitCodes.OK;

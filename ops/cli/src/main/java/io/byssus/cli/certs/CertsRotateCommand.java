@@ -43,7 +43,7 @@ final class CertsRotateCommand implements Callable<Integer> {
         report("Every ca.crt now contains both authorities.", "run 'byssus certs rotate switch'");
       }
       case "switch" -> {
-        tree.switchAuthority(validity.get());
+        tree.switchAuthority(validity.given());
         report(
             "Every certificate is now from the new authority.", "run 'byssus certs rotate finish'");
       }

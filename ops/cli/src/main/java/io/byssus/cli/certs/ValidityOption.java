@@ -5,6 +5,7 @@ import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.runtime.certs.CertificateTree;
 import java.time.Duration;
+import java.util.Optional;
 import picocli.CommandLine.Option;
 
 /** The validity of the certificates that a command writes. */
@@ -13,11 +14,17 @@ final class ValidityOption {
       names = "--valid-for",
       paramLabel = "TIME",
       converter = DurationText.class,
-      description = "The validity of new certificates, as in 12h or 90d. Default: 365d")
-  private Duration validity = CertificateTree.DEFAULT_VALIDITY;
+      description =
+          "The validity of new certificates, as in 12h or 90d. Default: 365d; a renewed certificate"
+              + " keeps the length of its validity")
+  private Optional<Duration> validity = Optional.empty();
 
   Duration get() {
-    if (validity.isZero()) {
+    return given().orElse(CertificateTree.DEFAULT_VALIDITY);
+  }
+
+  Optional<Duration> given() {
+    if (validity.filter(Duration::isZero).isPresent()) {
       throw new ByssusException(ErrorCode.INVALID_REQUEST, "--valid-for must be above 0");
     }
     return validity;
