@@ -166,7 +166,7 @@ public final class NodeSecurity implements PortSecurity, AutoCloseable {
     ServerCredentials tls =
         TlsServerCredentials.newBuilder()
             .keyManager(files.keyManager())
-            .trustManager(files.trustManager())
+            .trustManager(new UnlistedAuthorities(files.trustManager()))
             .clientAuth(clientAuth)
             .build();
     return NettyServerBuilder.forAddress(

@@ -28,9 +28,11 @@ import io.byssus.proto.kv.v1.ScanResponse;
 import io.byssus.runtime.SecurityMode;
 import io.byssus.runtime.certs.Authority;
 import io.grpc.Channel;
+import io.grpc.ChannelCredentials;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.StatusRuntimeException;
+import io.grpc.TlsChannelCredentials;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
@@ -168,6 +170,28 @@ class AccessInterceptorTest {
     port.security.files().orElseThrow().reload();
 
     failsWith(ErrorCode.UNAUTHENTICATED, () -> get(channel, "cart"));
+  }
+
+  @Test
+  void aClientThatSelectsItsCertificateByIssuerLogsInAfterTheAuthorityIsReplaced()
+      throws IOException {
+    start(SecurityMode.ENFORCE);
+    Authority next = Authority.create("shop");
+    port.issue(next, CertificateRole.DISPATCHER, "dispatcher");
+    port.security.files().orElseThrow().reload();
+    Path renewed = port.issue(next, CertificateRole.USER, "user");
+
+    // Like Go's, the JDK's key manager offers only a certificate of an issuer that the server
+    // names.
+    ChannelCredentials plain =
+        TlsChannelCredentials.newBuilder()
+            .trustManager(renewed.resolve(TlsMaterial.AUTHORITIES).toFile())
+            .keyManager(
+                renewed.resolve(TlsMaterial.CERTIFICATE).toFile(),
+                renewed.resolve(TlsMaterial.KEY).toFile())
+            .build();
+
+    get(port.connect(PeerCredentials.tls(plain, () -> "constant")), "cart");
   }
 
   @Test
