@@ -106,10 +106,7 @@ final class OperationAccess {
 
   /** The permissions to read what any generation reads; empty if there is no such definition. */
   private Optional<List<Permission>> inputs(Operation operation) {
-    if (caller.identity().is(CertificateRole.REPLAYER)) {
-      // Replayers start the scheduled verifications, and read all inputs from Kafka anyway.
-      return Optional.of(List.of());
-    }
+
     if (caller.identity().is(CertificateRole.REPLAYER)) {
       // Replayers read all inputs from Kafka, and start and follow the scheduled verifications.
       return Optional.of(List.of());

@@ -60,6 +60,10 @@ public final class TlsMaterial {
    * @throws IOException with a message that names the file and the problem
    */
   public static TlsMaterial read(Path directory) throws IOException {
+    if (Files.isRegularFile(directory)) {
+      throw new IOException(
+          directory + " is a file; name the directory that contains " + AUTHORITIES);
+    }
     List<X509Certificate> authorities = certificates(directory.resolve(AUTHORITIES));
     Path certificateFile = directory.resolve(CERTIFICATE);
     Path keyFile = directory.resolve(KEY);
@@ -93,7 +97,11 @@ public final class TlsMaterial {
       }
       return List.of(all);
     } catch (CertificateException e) {
-      throw new IOException(file + " is not a PEM certificate file: " + e.getMessage(), e);
+      throw new IOException(
+          file
+              + " is not a PEM certificate file, or contains more than certificates: "
+              + e.getMessage(),
+          e);
     }
   }
 

@@ -163,7 +163,10 @@ final class Authenticator {
     } catch (SSLPeerUnverifiedException e) {
       throw refused("the call has neither a token nor a client certificate; supply one of them");
     } catch (CertificateException e) {
-      throw refused("the client certificate is not accepted: " + e.getMessage());
+      throw refused(
+          "the client certificate is not accepted; it must be unexpired, include its intermediates,"
+              + " and come from an authority in this node's ca.crt: "
+              + e.getMessage());
     }
   }
 
