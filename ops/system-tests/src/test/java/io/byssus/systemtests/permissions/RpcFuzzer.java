@@ -106,7 +106,8 @@ final class RpcFuzzer {
 
   private static boolean isFault(Reply reply) {
     return reply.text().contains("reason: \"" + ErrorCode.INTERNAL_FAULT)
-        || reply.status() == Status.Code.UNKNOWN
+        // A write that outlasts the short deadline is indeterminate, which has this status too.
+        || (reply.status() == Status.Code.UNKNOWN && !reply.has(ErrorCode.INDETERMINATE))
         || reply.status() == Status.Code.INTERNAL;
   }
 
