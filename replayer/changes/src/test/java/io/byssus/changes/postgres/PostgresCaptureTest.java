@@ -3,6 +3,7 @@ package io.byssus.changes.postgres;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.byssus.proto.definitions.v1.PartStatus;
 import io.byssus.tables.ChangeSourceSpec;
@@ -213,6 +214,23 @@ class PostgresCaptureTest {
       mirrors.capture.stopTask();
       server.execute("ALTER TABLE odd.indexed ADD PRIMARY KEY (id), REPLICA IDENTITY DEFAULT");
       mirrors.awaitEqual(server, "odd.indexed");
+    }
+  }
+
+  @Test
+  @Tag("faults")
+  void virtualColumnsAreReadFromTheTableAndNeverMakeAnUpdateFail() throws Exception {
+    assumeTrue(Integer.parseInt(Mirrors.value(server, "SHOW server_version_num")) >= 180_000);
+    server.execute(
+        "CREATE TABLE virtual_a (id int PRIMARY KEY, n int GENERATED ALWAYS AS (id * 2) VIRTUAL)",
+        "CREATE TABLE virtual_b (LIKE virtual_a INCLUDING ALL)",
+        "ALTER TABLE virtual_b REPLICA IDENTITY FULL");
+    try (var mirrors = started("public.virtual_*")) {
+      server.execute(
+          "INSERT INTO virtual_a VALUES (1)",
+          "INSERT INTO virtual_b VALUES (1); UPDATE virtual_b SET id = 2");
+      mirrors.untilEquals(List.of("{\"id\":1,\"n\":2}"), () -> mirrors.rows("public.virtual_a"));
+      assertEquals(List.of("public.virtual_b"), failing(mirrors));
     }
   }
 

@@ -2,7 +2,7 @@ package io.byssus.changes.postgres;
 
 import static io.byssus.changes.postgres.RandomTypes.oneOf;
 
-import io.byssus.changes.postgres.RandomTypes.Type;
+import io.byssus.changes.postgres.RandomTypes.ColumnType;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -25,9 +25,9 @@ final class RandomTable {
 
   private final RandomGenerator random;
   private final String origin;
-  private final Type keyType;
+  private final ColumnType keyType;
   private final boolean partitioned;
-  private final Map<String, Type> columns = new LinkedHashMap<>();
+  private final Map<String, ColumnType> columns = new LinkedHashMap<>();
   private int created;
 
   RandomTable(RandomGenerator random, String name) {
@@ -36,7 +36,7 @@ final class RandomTable {
     origin = name;
     keyType = oneOf(random, RandomTypes.KEYS);
     partitioned = random.nextInt(3) == 0;
-    columns.put("large", new Type("text", false, RandomTypes::large));
+    columns.put("large", new ColumnType("text", false, RandomTypes::large));
     for (int i = random.nextInt(8); i > 0; i--) {
       columns.put("c" + created++, oneOf(random, RandomTypes.ALL));
     }
@@ -99,7 +99,7 @@ final class RandomTable {
     return column + " = " + value(columns.get(column));
   }
 
-  private String value(Type type) {
+  private String value(ColumnType type) {
     return random.nextInt(8) == 0 ? "NULL" : type.random(random);
   }
 
@@ -122,7 +122,7 @@ final class RandomTable {
     String alter = "ALTER TABLE " + name + " ";
     String fresh = "c" + created++;
     String old = oneOf(random, List.copyOf(columns.keySet()));
-    Type type = oneOf(random, RandomTypes.ALL);
+    ColumnType type = oneOf(random, RandomTypes.ALL);
     String value = type.random(random);
     Runnable add = () -> columns.put(fresh, type);
     return switch (random.nextInt(partitioned ? 16 : 11)) {

@@ -28,7 +28,7 @@ final class RandomTypes {
    *
    * @param value returns an SQL expression
    */
-  record Type(String sql, boolean isKey, Function<RandomGenerator, String> value) {
+  record ColumnType(String sql, boolean isKey, Function<RandomGenerator, String> value) {
     String random(RandomGenerator random) {
       return "(" + value.apply(random) + ")::" + sql;
     }
@@ -37,7 +37,7 @@ final class RandomTypes {
   private static final String CHARACTERS = "aZ0 '\"\\\t\n\r\b\f\013\001,{}()/~$%ßЖ日😀\u2028";
   private static final String MOOD = "(enum_range(NULL::mood))[%d]";
 
-  static final List<Type> ALL =
+  static final List<ColumnType> ALL =
       List.of(
           key("smallint", r -> "" + (short) r.nextInt(), "-32768", "32767"),
           key("int", r -> "" + r.nextInt(), "-2147483648", "0"),
@@ -90,19 +90,20 @@ final class RandomTypes {
           key("moment", r -> timestamp(r) + "-08", "infinity"),
           key("blob", RandomTypes::bytes, "\\xff"),
           key("public.citext", RandomTypes::text, "A", "a", "B"),
-          new Type("mood", true, r -> MOOD.formatted(1 + r.nextInt(3))),
-          new Type("feeling", true, r -> MOOD.formatted(1 + r.nextInt(3))),
-          new Type("mood[]", true, r -> "enum_range(NULL::mood)"),
-          new Type("text[]", true, r -> "ARRAY[" + Session.literal(text(r)) + ", NULL, 'NULL']"),
-          new Type("json", false, r -> "'{\"a\":  1, \"a\": " + decimal(r) + "}'"),
-          new Type("point", false, r -> "point(" + r.nextDouble() + ", 1e300)"),
-          new Type("tsvector", false, r -> "'a:1 b:" + (1 + r.nextInt(9)) + "'"),
-          new Type("pair", false, r -> r.nextBoolean() ? "'(,,)'" : "'(1,,\"a,b\")'"),
-          new Type("text", false, RandomTypes::large),
-          new Type("bytea", false, r -> "decode(" + large(r) + ", 'hex')"),
-          new Type("jsonb", false, r -> "jsonb_build_array(" + large(r) + ")"));
+          new ColumnType("mood", true, r -> MOOD.formatted(1 + r.nextInt(3))),
+          new ColumnType("feeling", true, r -> MOOD.formatted(1 + r.nextInt(3))),
+          new ColumnType("mood[]", true, r -> "enum_range(NULL::mood)"),
+          new ColumnType(
+              "text[]", true, r -> "ARRAY[" + Session.literal(text(r)) + ", NULL, 'NULL']"),
+          new ColumnType("json", false, r -> "'{\"a\":  1, \"a\": " + decimal(r) + "}'"),
+          new ColumnType("point", false, r -> "point(" + r.nextDouble() + ", 1e300)"),
+          new ColumnType("tsvector", false, r -> "'a:1 b:" + (1 + r.nextInt(9)) + "'"),
+          new ColumnType("pair", false, r -> r.nextBoolean() ? "'(,,)'" : "'(1,,\"a,b\")'"),
+          new ColumnType("text", false, RandomTypes::large),
+          new ColumnType("bytea", false, r -> "decode(" + large(r) + ", 'hex')"),
+          new ColumnType("jsonb", false, r -> "jsonb_build_array(" + large(r) + ")"));
 
-  static final List<Type> KEYS = ALL.stream().filter(Type::isKey).toList();
+  static final List<ColumnType> KEYS = ALL.stream().filter(ColumnType::isKey).toList();
 
   private RandomTypes() {}
 
@@ -115,8 +116,9 @@ final class RandomTypes {
     return "public.noise(%d, %d)".formatted(random.nextInt(1_000_000), 150 + random.nextInt(150));
   }
 
-  private static Type key(String sql, Function<RandomGenerator, String> usual, String... extremes) {
-    return new Type(
+  private static ColumnType key(
+      String sql, Function<RandomGenerator, String> usual, String... extremes) {
+    return new ColumnType(
         sql,
         true,
         r -> Session.literal(r.nextInt(3) == 0 ? oneOf(r, List.of(extremes)) : usual.apply(r)));

@@ -1,0 +1,46 @@
+package io.byssus.changes.postgres;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.byssus.runtime.config.HostPort;
+import io.byssus.tables.ChangeSourceSpec;
+import io.byssus.tables.ChangeTopics;
+import io.byssus.tables.PostgresOrigin;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class PostgresSettingsTest {
+  @Test
+  void namesReachTheTaskUnchangedAndKafkaConnectExpandsOnlyThePassword() {
+    String name = "${file:other}, a+b";
+    var origin = new PostgresOrigin(new HostPort("::1", 5432), name, name, "pg", Optional.empty());
+    List<String> names = List.of(name + ".*", "b.c");
+    Map<String, String> config =
+        PostgresSettings.of(
+            origin,
+            new ChangeSourceSpec(origin, names, names, List.of(), 1),
+            f -> "${file:" + f + "}");
+    assertEquals(
+        List.of("${file:pg}"), config.values().stream().filter(v -> v.contains("$")).toList());
+    var read = new PostgresSettings(config);
+    assertEquals(new Selection(names, names, List.of()), read.selection());
+    assertEquals(
+        List.of(origin.address(), name, name),
+        List.of(read.origin().address(), read.origin().database(), read.origin().user()));
+  }
+
+  @Test
+  void eachGenerationHasItsOwnValidSlotName() {
+    String source = "a-".repeat(40);
+    String name = PostgresSettings.slotName(ChangeTopics.of("one", source, Integer.MAX_VALUE));
+    assertTrue(name.matches("[a-z0-9_]{1,63}"), name);
+    assertNotEquals(
+        name, PostgresSettings.slotName(ChangeTopics.of("two", source, Integer.MAX_VALUE)));
+    assertTrue(
+        PostgresSettings.slotName(ChangeTopics.of("c", "my-pg", 7)).startsWith("byssus_my_pg_7_"));
+  }
+}
