@@ -211,7 +211,10 @@ final class RandomLog {
         write.addOperations(operation(namespace).setSortKey(sortKey));
       }
     }
-    if (changes && followUps == 0 && (namespace == 2 || namespace == 3) && random.nextInt(20) == 0) {
+    if (changes
+        && followUps == 0
+        && (namespace == 2 || namespace == 3)
+        && random.nextInt(20) == 0) {
       expireTogether(write);
       followUpNamespace = namespace;
       followUps = 8;
