@@ -31,12 +31,12 @@ class DynamoDbDifferentialTest {
   @Test
   @Tag("integration")
   void mirrorsEqualTheTablesOfTheFake() {
-    RandomRuns.of("DynamoDbDifferentialTest", 1, Duration.ofSeconds(1), 60)
+    RandomRuns.of("DynamoDbDifferentialTest", 1, Duration.ofSeconds(1), 100)
         .run(
             seed -> {
               try (FakeDynamoDb fake = FakeDynamoDb.start(seed.part(1))) {
                 fake.behave(behavior(new Random(seed.part(2).value())));
-                compare(fake, seed, 400, 100);
+                compare(fake, seed, 200, 80);
               }
             });
     System.out.printf("Compared %d changes and %d final rows%n", changes, rows);
