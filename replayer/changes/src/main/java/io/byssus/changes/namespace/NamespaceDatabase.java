@@ -12,6 +12,7 @@ import io.byssus.client.admin.NamespaceDescription;
 import io.byssus.model.ErrorCode;
 import io.byssus.tables.NamespaceOrigin;
 import io.byssus.tables.TableName;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -116,7 +117,7 @@ public final class NamespaceDatabase implements Database {
 
   @Override
   public ChangeStream stream() {
-    return new NamespaceStream(client.namespace(name), table);
+    return new NamespaceStream(client.namespace(name), table, Clock.systemUTC());
   }
 
   @Override

@@ -14,6 +14,7 @@ import io.byssus.client.NamespaceChanges;
 import io.byssus.client.RecordChange;
 import io.byssus.client.StoredRecord;
 import io.byssus.tables.TableName;
+import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -50,6 +51,7 @@ final class NamespaceStream implements ChangeStream {
 
   private final Namespace source;
   private final TableName table;
+  private final Clock clock;
   private final List<Emitted> batch = new ArrayList<>();
   private SourceTaskContext context;
   private Map<String, String> partition;
@@ -61,7 +63,8 @@ final class NamespaceStream implements ChangeStream {
   private long batchBytes;
   private long storedNanos = System.nanoTime();
 
-  NamespaceStream(Namespace source, TableName table) {
+  NamespaceStream(Namespace source, TableName table, Clock clock) {
+    this.clock = clock;
     this.source = source;
     this.table = table;
   }
@@ -156,7 +159,7 @@ final class NamespaceStream implements ChangeStream {
     Chunk chunk = copy == null ? null : copy.pending().filter(isDue).orElse(null);
     if (chunk != null) {
       var position = new ShardPosition(chunk.shard(), chunk.position(), false);
-      long millis = System.currentTimeMillis();
+      long millis = clock.millis();
       for (StoredRecord record : chunk.records()) {
         add(Op.READ, RecordRows.of(record), position, millis);
       }
