@@ -107,8 +107,9 @@ public final class ChangeReader {
                   Position.of(after),
                   replaced
                       ? "the log was replaced; copy the shard again"
-                      : "they are retained after position %s only; copy the shard again, and consider a longer change retention"
-                          .formatted(Position.of(floor))));
+                      : "they are retained after position "
+                          + Position.of(floor)
+                          + " only; copy the shard again, and consider a longer change retention"));
     }
   }
 
