@@ -129,7 +129,8 @@ class DefinitionsTest {
         "6:3 spec.mysql.address: missing",
         "6:3 spec.mysql.user: missing",
         "6:3 spec.mysql.passwordFile: missing",
-        "6:3 spec.mysql: only one of spec.mariadb, spec.mysql may be set",
+        "6:3 spec.mysql: only one of spec.dynamodb, spec.mariadb, spec.mysql, spec.namespace,"
+            + " spec.postgresql may be set",
         "7:3 unknown setting spec.tabels; did you mean tables?",
         "9:1 apiVersion: missing",
         "9:1 metadata.name: missing",
