@@ -34,7 +34,8 @@ public record DatabaseCheck(
     return problems.stream()
         .filter(
             p ->
-                !p.startsWith(NO_MATCH) && leftOut.values().stream().noneMatch(why -> why.contains(p)))
+                !p.startsWith(NO_MATCH)
+                    && leftOut.values().stream().noneMatch(why -> why.contains(p)))
         .toList();
   }
 
