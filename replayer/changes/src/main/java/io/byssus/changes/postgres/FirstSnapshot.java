@@ -145,7 +145,7 @@ final class FirstSnapshot implements AutoCloseable {
     session.execute("SET TRANSACTION SNAPSHOT " + Session.literal(exported.snapshot));
     Session.disconnect(replication);
     start = new WalOffset(slot.history(session), exported.lsn, 0, 0, 0, "");
-    millis = System.currentTimeMillis();
+    millis = Long.parseLong(session.text("SELECT (extract(epoch FROM now()) * 1000)::bigint"));
     catalog.tables(session).values().stream()
         .filter(table -> table.isCaptured() && expected.contains(table.name()))
         .forEach(remaining::add);
