@@ -297,7 +297,7 @@ public record SinkSpec(DefinitionName from, List<String> tables, Target target) 
               Memcached::read,
               OPEN_SEARCH,
               OpenSearch::read);
-      Target target = spec.oneSection(targets).orElse(new Namespaces(""));
+      Target target = spec.oneSection(targets, Map.of()).orElse(new Namespaces(""));
       if (view.isPresent() && !tables.isEmpty()) {
         spec.problem("tables", "is only allowed with 'from': a view is always written in full");
       }

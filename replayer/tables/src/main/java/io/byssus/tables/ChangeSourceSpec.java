@@ -20,11 +20,7 @@ import java.util.function.Supplier;
  * @param partitions of each topic; fixed for a generation
  */
 public record ChangeSourceSpec(
-    Origin origin,
-    List<String> tables,
-    List<String> leftOut,
-    List<String> masked,
-    int partitions) {
+    Origin origin, List<String> tables, List<String> leftOut, List<String> masked, int partitions) {
   /** Its kind. */
   public static final DefinitionKind<ChangeSourceSpec> KIND = new Kind();
 
@@ -68,12 +64,16 @@ public record ChangeSourceSpec(
     private static Origin origin(Section spec) {
       Map<String, Function<Section, Origin>> blocks =
           Map.of(
-              "mariadb", r -> DatabaseConnection.read(Engine.MARIADB, r),
-              "mysql", r -> DatabaseConnection.read(Engine.MYSQL, r),
-              "postgresql", PostgresOrigin::read,
-              "dynamodb", DynamoDbOrigin::read);
+              "mariadb",
+              r -> DatabaseConnection.read(Engine.MARIADB, r),
+              "mysql",
+              r -> DatabaseConnection.read(Engine.MYSQL, r),
+              "postgresql",
+              PostgresOrigin::read,
+              "dynamodb",
+              DynamoDbOrigin::read);
       Supplier<Origin> namespace = () -> NamespaceOrigin.read(spec);
-      return spec.oneSetting(blocks, Map.of("namespace", namespace)).required();
+      return spec.oneSection(blocks, Map.of("namespace", namespace)).required();
     }
 
     private static List<String> tables(Section spec, Origin origin) {

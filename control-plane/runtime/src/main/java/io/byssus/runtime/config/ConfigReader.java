@@ -2,6 +2,7 @@ package io.byssus.runtime.config;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -99,9 +100,13 @@ public final class ConfigReader {
     return value;
   }
 
-  /** Where relative paths in the file start. */
-  Path directory() {
-    return directory;
+  /** Resolves a path against the file's directory; null if the text is not a path. */
+  Path toPath(String text) {
+    try {
+      return text.isBlank() ? null : directory.resolve(text).normalize();
+    } catch (InvalidPathException e) {
+      return null;
+    }
   }
 
   /** Whether nothing is read, and all that could be is asked for; see {@link #schema}. */

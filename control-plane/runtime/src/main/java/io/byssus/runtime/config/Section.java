@@ -1,6 +1,5 @@
 package io.byssus.runtime.config;
 
-import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -139,7 +138,7 @@ public final class Section {
 
   /** A path of a file or folder; a relative one starts where the configuration file lies. */
   public Setting<Path> path(String key) {
-    return scalar(key, Path.of(""), Shape.PATH, this::toPath);
+    return scalar(key, Path.of(""), Shape.PATH, config::toPath);
   }
 
   /** One of an enum's constants, written in lower case with hyphens. */
@@ -234,17 +233,10 @@ public final class Section {
   /**
    * One of several groups of settings, by their names. Here an empty one ({@code name:}) counts as
    * present, with all defaults.
-   */
-  public <T> Setting<T> oneSection(Map<String, ? extends Function<Section, ? extends T>> readers) {
-    return oneSetting(readers, Map.of());
-  }
-
-  /**
-   * Like {@link #oneSection}, with further alternatives that are not groups.
    *
-   * @param others each reads the setting of its name from this section, as an optional one
+   * @param others alternatives that are not groups; each reads its setting as an optional one
    */
-  public <T> Setting<T> oneSetting(
+  public <T> Setting<T> oneSection(
       Map<String, ? extends Function<Section, ? extends T>> groups,
       Map<String, ? extends Supplier<? extends T>> others) {
     var sorted = new TreeMap<String, Supplier<? extends T>>(others);
@@ -354,7 +346,12 @@ public final class Section {
     }
     T value = node.get() instanceof ScalarNode scalar ? parse.apply(scalar.getValue()) : null;
     return value == null
-        ? wrong(key, asked, node.get(), given(node.get()) + " is not " + shape.words(), standIn)
+        ? wrong(
+            key,
+            asked,
+            node.get(),
+            YamlNodes.describe(node.get()) + " is not " + shape.words(),
+            standIn)
         : found(key, asked, node.get(), value, standIn);
   }
 
@@ -372,7 +369,8 @@ public final class Section {
       T value = entry instanceof ScalarNode scalar ? parse.apply(scalar.getValue()) : null;
       if (value == null) {
         config.problem(
-            config.place(entry), name(key) + ": " + given(entry) + " is not " + shape.words());
+            config.place(entry),
+            name(key) + ": " + YamlNodes.describe(entry) + " is not " + shape.words());
       } else {
         values.add(value);
       }
@@ -394,25 +392,11 @@ public final class Section {
     return new Setting<>(config, name(key), config.place(node), asked, null, standIn, true);
   }
 
-  private Path toPath(String text) {
-    try {
-      return text.isBlank() ? null : config.directory().resolve(text).normalize();
-    } catch (InvalidPathException e) {
-      return null;
-    }
-  }
-
   private static String matching(Pattern form, String text) {
     return form.matcher(text).matches() ? text : null;
   }
 
   String name(String key) {
     return path.isEmpty() ? key : path + "." + key;
-  }
-
-  private static String given(Node node) {
-    return node instanceof ScalarNode scalar
-        ? '"' + scalar.getValue() + '"'
-        : node instanceof SequenceNode ? "a list" : "a group of settings";
   }
 }

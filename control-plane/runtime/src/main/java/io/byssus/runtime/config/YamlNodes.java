@@ -23,6 +23,7 @@ import org.snakeyaml.engine.v2.nodes.MappingNode;
 import org.snakeyaml.engine.v2.nodes.Node;
 import org.snakeyaml.engine.v2.nodes.NodeTuple;
 import org.snakeyaml.engine.v2.nodes.ScalarNode;
+import org.snakeyaml.engine.v2.nodes.SequenceNode;
 import org.snakeyaml.engine.v2.nodes.Tag;
 import org.snakeyaml.engine.v2.schema.CoreSchema;
 
@@ -88,6 +89,13 @@ final class YamlNodes {
     all.add(new NodeTuple(scalar(key), scalar(text)));
     return Optional.of(
         new NodeTuple(scalar(group), new MappingNode(Tag.MAP, all, FlowStyle.BLOCK)));
+  }
+
+  /** Names a value in an error message. */
+  static String describe(Node node) {
+    return node instanceof ScalarNode scalar
+        ? '"' + scalar.getValue() + '"'
+        : node instanceof SequenceNode ? "a list" : "a group of settings";
   }
 
   private static ScalarNode scalar(String text) {

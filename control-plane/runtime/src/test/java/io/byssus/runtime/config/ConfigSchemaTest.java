@@ -50,7 +50,8 @@ class ConfigSchemaTest {
   void oneOfSeveralGroupsIsAnAlternative() {
     Map<String, Function<Section, String>> targets =
         Map.of("file", r -> r.string("path").required(), "none", r -> "none");
-    Map<String, Object> schema = ConfigReader.schema(r -> r.oneSection(targets).required());
+    Map<String, Object> schema =
+        ConfigReader.schema(r -> r.oneSection(targets, Map.of()).required());
     assertEquals(
         List.of(Map.of("required", List.of("file")), Map.of("required", List.of("none"))),
         schema.get("oneOf"));

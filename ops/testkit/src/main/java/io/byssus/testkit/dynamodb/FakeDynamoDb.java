@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.byssus.testkit.Seed;
 import java.io.IOException;
+import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -111,7 +112,7 @@ public final class FakeDynamoDb implements DynamoDbServer {
   }
 
   private long now() {
-    now = Math.max(now, System.currentTimeMillis() + skipped);
+    now = Math.max(now, Clock.systemUTC().millis() + skipped);
     return now;
   }
 

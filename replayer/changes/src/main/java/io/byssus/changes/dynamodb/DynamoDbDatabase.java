@@ -47,9 +47,9 @@ public final class DynamoDbDatabase implements Database {
   private void check(DynamoDbClients clients, String name) {
     TableName table = DynamoDbSettings.table(name);
     try {
-      Optional<TableInfo> info = TableInfo.read(clients, settings, name);
+      Optional<StreamedTable> info = StreamedTable.read(clients, settings, name);
       info.flatMap(found -> found.format().hiddenKey()).ifPresent(checked.problems()::add);
-      info.flatMap(TableInfo::obstacle).ifPresent(why -> checked.leftOut().put(table, why));
+      info.flatMap(StreamedTable::obstacle).ifPresent(why -> checked.leftOut().put(table, why));
       if (info.isEmpty() || checked.leftOut().containsKey(table)) {
         return;
       }

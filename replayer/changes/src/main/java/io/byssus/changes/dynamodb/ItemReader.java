@@ -44,9 +44,9 @@ final class ItemReader implements TableReader {
       }
       // A table that is not captured gets no watermark, so verification would wait forever.
       format =
-          TableInfo.read(clients, settings, table.table())
+          StreamedTable.read(clients, settings, table.table())
               .filter(info -> info.obstacle().isEmpty())
-              .map(TableInfo::format)
+              .map(StreamedTable::format)
               .orElse(null);
       return format != null;
     } catch (SdkException | IllegalArgumentException e) {

@@ -57,7 +57,7 @@ final class TableFollower {
   private final List<Shard> listing = new ArrayList<>();
   private String lastListed;
   private long listingBegan;
-  private TableInfo info;
+  private StreamedTable info;
   private ItemFormat format;
   private StreamProgress progress;
   private long stored;
@@ -164,7 +164,7 @@ final class TableFollower {
   private boolean describeTable(Batch batch) {
     String problem;
     try {
-      info = TableInfo.read(clients, settings, table.table()).orElse(null);
+      info = StreamedTable.read(clients, settings, table.table()).orElse(null);
       problem = info == null ? null : info.obstacle().orElse(null);
     } catch (SdkException e) {
       // A new table that matches a wildcard must not stop the capture of the others.

@@ -17,6 +17,7 @@ import io.byssus.tables.ChangeTopics;
 import io.byssus.tables.ControlRecords;
 import io.byssus.tables.TableName;
 import io.debezium.DebeziumException;
+import java.time.Clock;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -142,8 +143,9 @@ public final class ChangeSourceTask extends SourceTask {
     changes = server.stream();
     changes.initialize(position == null ? new WithoutPosition(context) : context);
     named(() -> changes.start(config));
-    copies = new TableCopies(changes, topics, out, status, System::currentTimeMillis, this::mark);
-    tables = new TableEvents(server, out, copies, status, database.leftOut().keySet());
+    Clock clock = Clock.systemUTC();
+    copies = new TableCopies(changes, topics, out, status, clock::millis, this::mark);
+    tables = new TableEvents(server, out, copies, status, clock, database.leftOut().keySet());
     long from = whole.map(Read::next).orElse(0L);
     asked.stream().filter(r -> r.next() > from).forEach(this::add);
   }

@@ -8,6 +8,7 @@ import io.byssus.changes.database.RowFormat;
 import io.byssus.changes.database.TableNotice;
 import io.byssus.changes.source.TopicRecords.Position;
 import io.byssus.tables.TableName;
+import java.time.Clock;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -27,6 +28,7 @@ final class TableEvents {
   private final TopicRecords out;
   private final TableCopies copies;
   private final CaptureStatus status;
+  private final Clock clock;
   private final Set<TableName> toEmpty;
   private final Map<TableName, RowFormat> formats = new HashMap<>();
 
@@ -40,11 +42,13 @@ final class TableEvents {
       TopicRecords out,
       TableCopies copies,
       CaptureStatus status,
+      Clock clock,
       Set<TableName> leftOut) {
     this.server = server;
     this.out = out;
     this.copies = copies;
     this.status = status;
+    this.clock = clock;
     toEmpty = new HashSet<>(leftOut);
   }
 
@@ -58,7 +62,7 @@ final class TableEvents {
   void change(RowChange change, Position position, List<SourceRecord> records) {
     copies.passed(change.position());
     if (!status.isLeftOut(change.table())) {
-      add(Change.of(change, System.currentTimeMillis()), position, records);
+      add(Change.of(change, clock.millis()), position, records);
     }
   }
 

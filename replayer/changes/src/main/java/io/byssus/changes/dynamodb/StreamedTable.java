@@ -13,15 +13,16 @@ import software.amazon.awssdk.services.dynamodb.model.TableDescription;
  * @param streamArn identifies the table's current stream, unless there is an obstacle
  * @param obstacle why the table cannot be captured, with the next step
  */
-record TableInfo(ItemFormat format, String streamArn, Optional<String> obstacle) {
+record StreamedTable(ItemFormat format, String streamArn, Optional<String> obstacle) {
   /** Returns empty if the table does not exist. */
-  static Optional<TableInfo> read(DynamoDbClients clients, DynamoDbSettings settings, String name) {
+  static Optional<StreamedTable> read(
+      DynamoDbClients clients, DynamoDbSettings settings, String name) {
     return clients.describe(name).map(table -> of(table, settings));
   }
 
-  private static TableInfo of(TableDescription table, DynamoDbSettings settings) {
+  private static StreamedTable of(TableDescription table, DynamoDbSettings settings) {
     var format = new ItemFormat(table, settings);
-    return new TableInfo(
+    return new StreamedTable(
         format,
         table.latestStreamArn(),
         format.hiddenKey().or(() -> obstacle(table, format, settings)));
