@@ -232,9 +232,7 @@ public final class Section {
 
   /**
    * One of several groups of settings, by their names. Here an empty one ({@code name:}) counts as
-   * present, with all defaults.
-   *
-   * @param others alternatives that are not groups; each reads its setting as an optional one
+   * present, with all defaults. {@code others} are alternatives that read one optional setting.
    */
   public <T> Setting<T> oneSection(
       Map<String, ? extends Function<Section, ? extends T>> groups,
