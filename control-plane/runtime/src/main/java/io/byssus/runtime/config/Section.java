@@ -239,7 +239,6 @@ public final class Section {
       Map<String, ? extends Supplier<? extends T>> others) {
     var sorted = new TreeMap<String, Supplier<? extends T>>(others);
     groups.forEach((key, reader) -> sorted.put(key, () -> group(key, reader)));
-    sorted.keySet().forEach(this::skip);
     var choice = schema.choose(sorted.keySet());
     String names = String.join(", ", sorted.keySet().stream().map(this::name).toList());
     var given =
@@ -250,6 +249,7 @@ public final class Section {
     for (String key : given) {
       value = sorted.get(key).get();
     }
+    sorted.keySet().forEach(this::skip);
     if (given.size() > 1) {
       problem(given.get(1), "only one of " + names + " may be set");
     }

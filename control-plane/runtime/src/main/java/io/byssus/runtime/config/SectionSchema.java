@@ -32,7 +32,7 @@ final class SectionSchema {
   /** A group must be there if anything in it must. */
   void requireGroup(String key) {
     var setting = asked.get(key);
-    if (setting.has("required")) {
+    if (setting.has("required") || setting.needsChoice()) {
       setting.require();
     }
   }
@@ -60,6 +60,9 @@ final class SectionSchema {
         (keys, choice) -> {
           if (keys.size() > 1 || choice.required()) {
             group.put("oneOf", alternatives(keys, choice.required()));
+          }
+          if (choice.required()) {
+            group.needChoice();
           }
         });
   }

@@ -18,6 +18,7 @@ final class SettingSchema {
   private final List<String> sentences = new ArrayList<>();
   private SettingSchema item;
   private boolean required;
+  private boolean needsChoice;
 
   SettingSchema(Map<String, Object> keywords) {
     keywords.forEach(this::put);
@@ -58,6 +59,15 @@ final class SettingSchema {
 
   boolean has(String keyword) {
     return keywords.containsKey(keyword);
+  }
+
+  /** Notes that this group must contain one of several settings. */
+  void needChoice() {
+    needsChoice = true;
+  }
+
+  boolean needsChoice() {
+    return needsChoice;
   }
 
   void require() {
