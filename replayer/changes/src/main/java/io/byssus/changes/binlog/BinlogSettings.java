@@ -100,11 +100,11 @@ public final class BinlogSettings {
     config.put("time.precision.mode", "adaptive_time_microseconds");
     config.put("column.propagate.source.type", ".*");
     config.put("event.converting.failure.handling.mode", "fail");
-    // A transaction ends that often at the most, and an idle task wakes up that often.
+    // The minimum interval between transactions, and the interval at which an idle task wakes up.
     config.put("poll.interval.ms", "20");
     config.put("max.batch.size", "8192");
     config.put("max.queue.size", "32768");
-    // What a capture takes of the heap at the most, however wide the rows are, is a few times this.
+    // A capture's heap use is at most a few times this size, regardless of the size of the rows.
     config.put("max.queue.size.in.bytes", String.valueOf(MAX_QUEUED_BYTES));
     return config;
   }

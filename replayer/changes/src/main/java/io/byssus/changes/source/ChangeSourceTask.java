@@ -39,9 +39,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The stream reports among its records how far its first snapshot is. Before the first row of a
  * table, the ends of its topic are noted; once the snapshot is complete, every partition gets an
- * end of snapshot with them. A sink can then tell which rows are no more. That a snapshot's last
- * row of a table may follow the notice that the table is complete is why all ends wait for the
- * whole. Later snapshots, of single tables, are {@link TableCopies}.
+ * end of snapshot with them. A sink can then identify the deleted rows. That a snapshot's last row
+ * of a table may follow the notice that the table is complete is why all ends wait for the whole.
+ * Later snapshots, of single tables, are {@link TableCopies}.
  */
 public final class ChangeSourceTask extends SourceTask {
   private static final Logger log = LoggerFactory.getLogger(ChangeSourceTask.class);
