@@ -1,0 +1,82 @@
+import { escapeBytes, fromBase64, hex, utf8 } from './bytes.js';
+import { plural } from './format.js';
+import { indentJson, isJson } from './json.js';
+import { html, useMemo, useState } from './preact.js';
+import { CopyButton, Segmented } from './ui.js';
+
+/** Larger documents are indented without colours, because each coloured token is an element. */
+const MAX_COLOURED_TOKENS = 10_000;
+const PREVIEW_BYTES = 240;
+
+/**
+ * A value as JSON, text or hex. Pass either `base64` or `text`.
+ * @param {{base64?: string, text?: string}} props
+ */
+export function Value({ base64, text }) {
+  const { bytes, decoded, formats } = useMemo(() => {
+    const bytes = text === undefined ? fromBase64(base64 ?? '') : new TextEncoder().encode(text);
+    const decoded = utf8(bytes);
+    if (decoded !== undefined && isJson(decoded)) return { bytes, decoded, formats: ['JSON', 'Text', 'Hex'] };
+    const printable = decoded !== undefined && !/(?![\t\n\r])\p{Cc}/u.test(decoded);
+    return printable ? { bytes, decoded, formats: ['Text', 'Hex'] } : { bytes, formats: ['Hex', 'Text'] };
+  }, [base64, text]);
+  const [chosen, setChosen] = useState('');
+  const format = formats.includes(chosen) ? chosen : formats[0];
+  const content = useMemo(() => {
+    if (format === 'Hex') return hexDump(bytes);
+    if (decoded === undefined) return escapeBytes(bytes);
+    return format === 'JSON' ? colouredJson(decoded) : decoded;
+  }, [bytes, format]);
+  const copied = () => (format === 'Hex' ? Array.from(bytes, hex).join('') : (decoded ?? escapeBytes(bytes)));
+
+  return html`<div class="value">
+    <div class="value-bar">
+      <${Segmented} label="Format" options=${formats} value=${format} onChange=${setChosen} />
+      <span class="muted">${plural(bytes.length, 'byte')}</span>
+      <${CopyButton} text=${copied} />
+    </div>
+    <pre class=${format === 'Hex' ? 'code nowrap' : 'code'} tabindex="0">${content}</pre>
+  </div>`;
+}
+
+/**
+ * JSON text, indented and coloured, without a toolbar. Other text is shown unchanged.
+ * @param {{text: string}} props
+ */
+export function Json({ text }) {
+  return html`<pre class="code" tabindex="0">${useMemo(() => (isJson(text) ? colouredJson(text) : text), [text])}</pre>`;
+}
+
+/**
+ * Returns the beginning of a value as one line, for a table cell.
+ * @param {string} base64
+ */
+export function preview(base64) {
+  const start = base64.slice(0, (PREVIEW_BYTES / 3) * 4);
+  const bytes = fromBase64(start);
+  const cut = start.length < base64.length;
+  // The cut may split a character of up to four bytes.
+  for (let dropped = 0; dropped < (cut ? 4 : 1); dropped++) {
+    const text = utf8(bytes.subarray(0, bytes.length - dropped));
+    if (text !== undefined && !/(?![\t\n\r])\p{Cc}/u.test(text)) return cut ? `${text}…` : text;
+  }
+  return escapeBytes(bytes) + (cut ? '…' : '');
+}
+
+/** @param {string} text */
+function colouredJson(text) {
+  const tokens = indentJson(text);
+  if (tokens.length > MAX_COLOURED_TOKENS) return tokens.map((token) => token.text).join('');
+  return tokens.map(({ kind, text }) => (kind ? html`<span class="json-${kind}">${text}</span>` : text));
+}
+
+/** @param {Uint8Array} bytes */
+function hexDump(bytes) {
+  const lines = [];
+  for (let offset = 0; offset < bytes.length; offset += 16) {
+    const row = [...bytes.subarray(offset, offset + 16)];
+    const ascii = row.map((byte) => (byte >= 0x20 && byte < 0x7f ? String.fromCharCode(byte) : '.')).join('');
+    lines.push(`${offset.toString(16).padStart(6, '0')}  ${row.map(hex).join(' ').padEnd(47)}  ${ascii}`);
+  }
+  return lines.join('\n');
+}
