@@ -1,0 +1,90 @@
+// Draws the graph. Nodes are links in reading order, and each pipeline has one SVG image for its edges.
+import { count, plural, rate } from '../../lib/format.js';
+import { html, useMemo, useState } from '../../lib/preact.js';
+import { Badge } from '../../lib/ui.js';
+import { isEndpoint, layOut } from './layout.js';
+import { lineage, mergeTables } from './nodes.js';
+
+/** @typedef {import('./nodes.js').Node} Node */
+
+/** The share of a column's width that a node takes. The rest is for edges. */
+const NODE_WIDTH = 0.8;
+const MIN_COLUMNS = 4;
+
+/** @param {{nodes: Node[], current?: string}} props */
+export function Graph({ nodes, current }) {
+  const pipelines = useMemo(() => layOut(mergeTables(nodes)), [nodes]);
+  const columns = Math.max(MIN_COLUMNS, ...pipelines.map((pipeline) => pipeline.columns));
+  return html`<div class="graph" style=${{ '--columns': `${columns}` }}>
+    ${pipelines.map((pipeline) => html`<${Pipeline} key=${pipeline.id} pipeline=${pipeline} current=${current} />`)}
+  </div>`;
+}
+
+/** @param {{pipeline: import('./layout.js').Pipeline, current?: string}} props */
+function Pipeline({ pipeline: { columns, height, slots, edges }, current }) {
+  const [pointed, setPointed] = useState('');
+  const nodes = slots.flatMap((slot) => slot.node ?? []);
+  const related = new Set(lineage(nodes, ({ id }) => id === pointed));
+  const highlighted = edges.filter(({ from, to }) => related.has(from) && related.has(to));
+  const failing = edges.filter(({ from, to }) => hasProblem(from) && hasProblem(to));
+  const leave = () => setPointed('');
+
+  return html`<div class="pipeline" style=${{ gridColumn: `span ${columns}`, height: `${height}px` }}>
+    <svg viewBox="0 0 ${columns} ${height}" preserveAspectRatio="none" aria-hidden="true">
+      <path d=${outline(edges)} />
+      <path class="edge-stale" d=${outline(failing)} />
+      <path class="edge-related" d=${outline(highlighted)} />
+    </svg>
+    ${slots.map(({ node, column, y, height }) => {
+      if (!node) return null;
+      const box = {
+        left: `${(100 * column) / columns}%`,
+        width: `${(100 * NODE_WIDTH) / columns}%`,
+        top: `${y - height / 2}px`,
+        height: `${height}px`,
+      };
+      const enter = () => setPointed(node.id);
+      return html`<a key=${node.id} class="node ${node.tone} ${isEndpoint(node) ? 'endpoint' : ''}" href=${node.href}
+        style=${box} title=${[`${node.kind} ${node.name}`, node.title].join('\n').trim()}
+        aria-current=${node.id === current ? 'page' : undefined}
+        onMouseEnter=${enter} onFocus=${enter} onMouseLeave=${leave} onBlur=${leave}>
+        <${NodeContent} node=${node} />
+      </a>`;
+    })}
+  </div>`;
+}
+
+/** @param {Node} node */
+const hasProblem = ({ tone }) => tone === 'bad' || tone === 'warn';
+
+/** @param {{node: Node}} props */
+function NodeContent({ node }) {
+  const figures = [
+    node.rate !== undefined && rate(node.rate),
+    node.lag !== undefined && `lag ${count(node.lag)}`,
+  ].filter(Boolean);
+  const badge = node.state && html`<${Badge} tone=${node.tone}>${node.state}<//>`;
+  if (isEndpoint(node)) {
+    return html`<span class="node-name">${node.name}</span>
+      <span class="node-line"><span>${[node.kind, ...figures].join(' · ')}</span>${badge}</span>`;
+  }
+  return html`<span class="node-line"><span>${[node.kind, node.detail].filter(Boolean).join(' · ')}</span>
+      ${Boolean(node.warnings) && html`<span class="text-warn">${plural(node.warnings ?? 0, 'warning')}</span>`}</span>
+    <span class="node-name">${node.name}</span>
+    <span class="node-line"><span>${figures.join(' · ')}</span>${badge}</span>`;
+}
+
+/**
+ * Returns the SVG path of edges. The unit of x is one column.
+ * @param {import('./layout.js').Edge[]} edges
+ */
+function outline(edges) {
+  const bend = (1 - NODE_WIDTH) / 2;
+  const steps = edges.flatMap(({ slots }) =>
+    slots.map(({ node, column, y }, i) => {
+      if (i === 0) return `M${column + NODE_WIDTH} ${y}`;
+      return `C${column - bend} ${slots[i - 1]?.y} ${column - bend} ${y} ${column} ${y}${node ? '' : `h${NODE_WIDTH}`}`;
+    }),
+  );
+  return steps.join('');
+}

@@ -1,0 +1,193 @@
+// Derives rate, lag and problems from the reports of replayers, and traces stale data to its cause.
+import { plural } from '../../lib/format.js';
+
+/**
+ * @typedef {byssus.definitions.v1.Definition} Definition
+ * @typedef {byssus.definitions.v1.Generation} Generation
+ * @typedef {import('../../lib/ui.js').Tone} Tone
+ */
+
+/**
+ * A reason why a generation's results are not current. With `table`, only the readers of that table are affected.
+ * @typedef {{definition: Definition, generation: Generation, tone: 'bad' | 'warn', state: string, text: string,
+ *     part?: string, table?: string}} Problem
+ */
+
+/**
+ * The condition of a definition. `generation` is the one that readers see, or else the newest. `causes` are the
+ * problems of its direct and indirect inputs. A figure is absent if the kind does not report it.
+ * @typedef {{definition: Definition, generation: Generation, rate?: number, lag?: number, problems: Problem[],
+ *     causes: Problem[], warnings: string[], tone: Tone, state: string}} Health
+ */
+
+/** A generation lags if its backlog exceeds both limits. */
+const MAX_LAG_RECORDS = 100;
+const MAX_LAG_SECONDS = 10;
+/** How long replayers may take to report a new generation. */
+const START_TIMEOUT_MS = 30_000;
+
+/** @param {Generation} generation */
+export const partsOf = (generation) => generation.status.flatMap((status) => status.parts);
+
+/**
+ * Whether a part is named after a table, as DATABASE.TABLE.
+ * @param {byssus.definitions.v1.PartStatus} part
+ */
+export const isTablePart = ({ part }) => part.includes('.');
+
+/** @param {Definition} definition */
+export const keyOf = ({ kind, name }) => `${kind}/${name}`;
+
+/**
+ * Whether a definition reads a table of a change source.
+ * @param {Definition} definition
+ * @param {string} source
+ * @param {string} table
+ */
+export function readsTable(definition, source, table) {
+  return definition.reads.some((read) => read.type === 'table' && read.source === source && matches(read.name, table));
+}
+
+/**
+ * @param {string} pattern in which `*` stands for any characters
+ * @param {string} name
+ */
+function matches(pattern, name) {
+  const [first = '', ...middle] = pattern.split('*');
+  const last = middle.pop();
+  if (last === undefined) return name === first;
+  let at = name.startsWith(first) ? first.length : -1;
+  for (const text of middle) {
+    const found = at < 0 ? -1 : name.indexOf(text, at);
+    at = found < 0 ? -1 : found + text.length;
+  }
+  return at >= 0 && name.slice(at).endsWith(last);
+}
+
+/**
+ * Adds the figures of parts that share a task.
+ * @param {byssus.definitions.v1.PartStatus[]} parts
+ */
+export function total(parts) {
+  return {
+    rate: parts.reduce((sum, part) => sum + part.recordsPerSecond, 0),
+    lag: parts.reduce((sum, part) => sum + Number(part.lagRecords), 0),
+  };
+}
+
+/**
+ * @param {string} kind
+ * @param {Generation} generation
+ * @returns {{rate?: number, lag?: number}}
+ */
+export function figures(kind, generation) {
+  const parts = partsOf(generation);
+  if (kind === 'Sink') return parts.some(isTablePart) ? total(parts.filter(isTablePart)) : {};
+  const main = parts.filter(({ part }) => ['capture', 'documents', 'events'].includes(part));
+  if (main.length === 0) return {};
+  const { rate } = total(main);
+  // Every replayer reports the lag of the whole generation. A change source does not report a lag.
+  return kind === 'ChangeSource' ? { rate } : { rate, lag: Math.max(...main.map((part) => Number(part.lagRecords))) };
+}
+
+/**
+ * @param {Definition} definition
+ * @param {Generation} generation
+ * @returns {Problem[]}
+ */
+function problemsOf(definition, generation) {
+  /** @type {(tone: Problem['tone'], state: string, text: string) => Problem} */
+  const problem = (tone, state, text) => ({ definition, generation, tone, state, text });
+  if (generation.state === 'REMOVING') return [];
+  if (generation.frozen) {
+    const text =
+      'The log was replaced or the cluster was restored from a backup, so the results are no longer updated. ' +
+      "Run 'byssus admin rebuild-definitions' to build a new generation.";
+    return [problem('bad', 'Frozen', text)];
+  }
+  const parts = partsOf(generation);
+  const building = generation.state === 'BUILDING';
+  const starting = generation.status.length > 0 || Date.now() - Number(generation.appliedMs) < START_TIMEOUT_MS;
+  if (parts.length === 0 && !(building && starting)) {
+    const text = "No replayer reports that it runs this definition. 'byssus admin nodes' lists the running replayers.";
+    return [problem('bad', 'Not running', text)];
+  }
+  // Several replayers may report the same error.
+  const problems = /** @type {Map<string, Problem>} */ (new Map());
+  for (const part of parts) {
+    const table = definition.kind === 'ChangeSource' && isTablePart(part) ? part.part : undefined;
+    const found = part.error
+      ? problem('bad', 'Error', part.error)
+      : table && part.warnings[0] && problem('warn', 'Suspect', part.warnings[0]);
+    const key = found ? `${table} ${found.text}` : '';
+    if (found && !problems.has(key)) problems.set(key, { ...found, part: part.part, table });
+  }
+  const { rate = 0, lag = 0 } = figures(definition.kind, generation);
+  if (problems.size === 0 && !building && lag > Math.max(MAX_LAG_RECORDS, rate * MAX_LAG_SECONDS)) {
+    const text = `${plural(lag, 'record')} are waiting, which takes more than ${MAX_LAG_SECONDS} seconds at the current rate.`;
+    return [problem('warn', 'Lagging', text)];
+  }
+  return [...problems.values()];
+}
+
+/**
+ * Assesses definitions that were read with their status.
+ * @param {Definition[]} definitions
+ * @returns {Health[]}
+ */
+export function assess(definitions) {
+  const own = new Map(
+    definitions.flatMap((definition) =>
+      definition.generations.map((generation) => [
+        generation.number,
+        { definition, generation, problems: problemsOf(definition, generation) },
+      ]),
+    ),
+  );
+  const traced = /** @type {Map<number, Problem[]>} */ (new Map());
+  /** @type {(definition: Definition, generation: Generation) => Problem[]} */
+  function causesOf(definition, generation) {
+    const causes =
+      traced.get(generation.number) ??
+      generation.inputs.flatMap((reference) => {
+        // An input is missing if the caller may not describe it. A verification has no results that become stale.
+        const input = own.get(reference.generation);
+        if (!input || definition.kind === 'Verification') return [];
+        const direct = input.problems.filter(({ table }) => !table || readsTable(definition, reference.name, table));
+        return [...causesOf(input.definition, input.generation), ...direct];
+      });
+    traced.set(generation.number, [...new Set(causes)]);
+    return traced.get(generation.number) ?? [];
+  }
+
+  return definitions.flatMap((definition) => {
+    const [newest] = definition.generations;
+    if (!newest) return [];
+    const generation = definition.generations.find(({ state }) => state === 'SERVING') ?? newest;
+    const current = own.get(generation.number)?.problems ?? [];
+    const rebuild = (newest === generation ? [] : (own.get(newest.number)?.problems ?? []))
+      .filter(({ text }) => !current.some((problem) => problem.text === text))
+      .map((problem) => /** @type {Problem} */ ({ ...problem, tone: 'warn', state: 'Rebuild fails' }));
+    const problems = [...current, ...rebuild];
+    const causes = generation.state === 'REMOVING' ? [] : causesOf(definition, generation);
+    const warnings = [...new Set([generation, newest].flatMap(partsOf).flatMap((part) => part.warnings))];
+    const summary = summarise(problems, causes, generation, newest);
+    return { definition, generation, ...figures(definition.kind, generation), problems, causes, warnings, ...summary };
+  });
+}
+
+/**
+ * @param {Problem[]} problems
+ * @param {Problem[]} causes
+ * @param {Generation} generation
+ * @param {Generation} newest
+ * @returns {{tone: Tone, state: string}}
+ */
+function summarise(problems, causes, generation, newest) {
+  const worst = problems.find(({ tone }) => tone === 'bad') ?? problems[0];
+  if (worst) return { tone: worst.tone, state: worst.state };
+  if (causes.length > 0) return { tone: 'warn', state: generation.state === 'SERVING' ? 'Stale' : 'Waiting' };
+  if (newest.state === 'REMOVING') return { tone: 'neutral', state: 'Removing' };
+  if (newest.state === 'BUILDING') return { tone: 'info', state: newest === generation ? 'Building' : 'Rebuilding' };
+  return { tone: 'ok', state: 'Serving' };
+}

@@ -1,0 +1,95 @@
+// The Status tab of a definition: its problems and their causes, its figures, its inputs and readers, and its parts.
+import { count, rate } from '../../lib/format.js';
+import { html, useMemo } from '../../lib/preact.js';
+import { href } from '../../lib/router.js';
+import { may } from '../../lib/session.js';
+import { Empty } from '../../lib/states.js';
+import { Table } from '../../lib/table.js';
+import { Badge, Card, Facts, Notice, Stat, Time } from '../../lib/ui.js';
+import { Graph } from './graph.js';
+import { keyOf } from './health.js';
+import { lineage, nodesOf } from './nodes.js';
+import { ProblemNotice } from './problems.js';
+
+/** @typedef {byssus.definitions.v1.PartStatus & {nodeId: string, generation: number}} Part */
+
+const MAX_NOTICES = 10;
+
+/** @param {import('./definition.js').TabProps} props */
+export function Status({ health, all }) {
+  const { definition, generation, problems, causes, lag } = health;
+  const id = keyOf(definition);
+  const nodes = useMemo(() => lineage(nodesOf(all), (node) => node.id === id), [all]);
+  const warnings = health.warnings.filter((warning) => !problems.some(({ text }) => text === warning));
+  const lead = generation.state === 'SERVING' ? 'Stale because of ' : 'Waiting for ';
+  const notices = [
+    ...causes.map((problem) => html`<${ProblemNotice} problem=${problem} lead=${lead} />`),
+    ...problems.map((problem) => html`<${ProblemNotice} problem=${problem} />`),
+    ...warnings.map((warning) => html`<${Notice} tone="warn">${warning}<//>`),
+  ];
+  const parts = definition.generations
+    .filter(({ state }) => state === 'SERVING' || state === 'BUILDING')
+    .flatMap(({ number, status }) =>
+      status.flatMap(({ nodeId, parts }) => parts.map((part) => ({ ...part, nodeId, generation: number }))),
+    )
+    .sort((a, b) => Number(!a.error) - Number(!b.error));
+  const unit = { View: 'documents', ChangeSource: 'changes' }[definition.kind] ?? 'records';
+
+  return html`${notices.slice(0, MAX_NOTICES)}
+    ${notices.length > MAX_NOTICES && html`<p class="muted">${count(notices.length - MAX_NOTICES)} more messages are not shown.</p>`}
+    <div class="stats">
+      ${health.rate !== undefined && html`<${Stat} label="Rate" value=${rate(health.rate)} note="${unit}, over 10 seconds" />`}
+      ${lag !== undefined && html`<${Stat} label="Lag" value=${count(lag)} note="records to process" />`}
+      <${Stat} label="Parts with an error" value=${count(parts.filter(({ error }) => error).length)}
+        note="of ${count(parts.length)}" tone=${parts[0]?.error ? 'bad' : undefined} />
+      <${Stat} label="Generation" value=${generation.number} note=${html`applied <${Time} ms=${generation.appliedMs} />`} />
+    </div>
+    ${nodes.length > 1 && html`<${Card} title="Data flow" flush><${Graph} nodes=${nodes} current=${id} /><//>`}
+    <${Card} title="Parts" note="The tasks that replayers run for this definition" flush>
+      <${Table} label="Parts" columns=${COLUMNS} rows=${parts} pageSize=${20} parameter="page"
+        empty=${html`<${Empty} title="No replayer reports a part" command="byssus admin nodes" />`} />
+    <//>
+    <${Endpoints} health=${health} />`;
+}
+
+/** @param {{health: import('./health.js').Health}} props */
+function Endpoints({ health: { definition, generation } }) {
+  /** @param {byssus.definitions.v1.Endpoint[]} endpoints */
+  const list = (endpoints) =>
+    endpoints.length > 0 && endpoints.map(({ type, name }) => html`<span>${type} <code>${name}</code></span>`);
+  const namespaces = Object.keys(generation.namespaces)
+    .sort()
+    .map((name) => (may('DESCRIBE', `namespace/${name}`) ? html`<a href=${href(['data', name])}>${name}</a>` : html`<span>${name}</span>`));
+  const queue = definition.kind === 'MergeQueue' && html`<a href=${href(['queues', definition.name])}>${definition.name}</a>`;
+  const facts = [
+    ['Reads', list(definition.reads)],
+    ['Writes', list(definition.writes)],
+    ['Namespaces', namespaces.length > 0 && namespaces],
+    ['Merge queue', queue],
+  ];
+  if (!facts.some(([, value]) => value)) return null;
+  return html`<${Card} title="Inputs and results"><div class="endpoints"><${Facts} facts=${facts} /></div><//>`;
+}
+
+/** @type {import('../../lib/table.js').Column<Part>[]} */
+const COLUMNS = [
+  { title: 'Part', class: 'nowrap', cell: ({ part }) => part },
+  { title: 'Replayer', class: 'nowrap', cell: ({ nodeId }) => nodeId || '–' },
+  { title: 'Generation', class: 'number', cell: ({ generation }) => generation },
+  {
+    title: 'State',
+    cell: ({ running, error }) =>
+      html`<${Badge} tone=${error ? 'bad' : running ? 'ok' : 'warn'}>${error ? 'Error' : running ? 'Running' : 'Stopped'}<//>`,
+  },
+  { title: 'Records', class: 'number', cell: ({ records }) => count(records) },
+  { title: 'Rate', class: 'number', cell: ({ recordsPerSecond }) => rate(recordsPerSecond) },
+  { title: 'Lag', class: 'number', cell: ({ part, lagRecords }) => (part === 'capture' ? '–' : count(lagRecords)) },
+  {
+    title: 'Activity',
+    class: 'clip',
+    cell: ({ error, progress, warnings }) => {
+      const text = error || progress || warnings.join('; ');
+      return html`<span class=${error ? 'text-bad' : ''} title=${text}>${text}</span>`;
+    },
+  },
+];

@@ -1,0 +1,54 @@
+// The Users area: `#/users` finds a user, and `#/users/USER` shows the user's timeline.
+import { listDefinitions } from '../../lib/definitions.js';
+import { html } from '../../lib/preact.js';
+import { useQuery } from '../../lib/query.js';
+import { href, navigate } from '../../lib/router.js';
+import { may } from '../../lib/session.js';
+import { Empty, Loaded } from '../../lib/states.js';
+import { Card, Page } from '../../lib/ui.js';
+import { Directory } from './directory.js';
+import { UserTimeline } from './user.js';
+
+/**
+ * A definition whose results the caller may read.
+ * @typedef {{kind: string, name: string}} Source
+ */
+
+const KINDS = ['Segment', 'Session', 'Signal'];
+const REFRESH_MS = 5000;
+
+/** @param {import('../../lib/router.js').Route} route */
+export default function Users({ path: [user], query }) {
+  const sources = useQuery(listSources, [], REFRESH_MS);
+  /** @param {SubmitEvent & {currentTarget: HTMLFormElement}} event */
+  function find(event) {
+    event.preventDefault();
+    navigate(href(['users', `${new FormData(event.currentTarget).get('user')}`]));
+  }
+  const search = html`<form class="row" onSubmit=${find}>
+    <input type="search" name="user" aria-label="User" placeholder="User, as in the events" required />
+    <button type="submit" class="primary">Show timeline</button>
+  </form>`;
+
+  return html`<${Page} title=${user ?? 'Users'} crumbs=${user ? [['Users', href(['users'])]] : []} actions=${search}>
+    <${Loaded} query=${sources}>
+      ${(/** @type {Source[]} */ all) => {
+        if (all.length > 0) return html`<${user ? UserTimeline : Directory} user=${user} sources=${all} query=${query} />`;
+        return html`<${Card}><${Empty} title="No signal, segment or session to read" command="byssus apply -f FILE">
+          Definitions of the kinds Signal, Segment and Session compute per-user results from events.
+        <//><//>`;
+      }}
+    <//>
+  <//>`;
+}
+
+/**
+ * @param {AbortSignal} signal
+ * @returns {Promise<Source[]>}
+ */
+async function listSources(signal) {
+  return (await listDefinitions({}, signal))
+    .filter(({ kind, name }) => KINDS.includes(kind) && may('READ', `namespace/${name}`))
+    .filter(({ name, generations }) => generations.some(({ state, namespaces }) => state === 'SERVING' && Object.hasOwn(namespaces, name)))
+    .map(({ kind, name }) => ({ kind, name }));
+}
