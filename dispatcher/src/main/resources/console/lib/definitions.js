@@ -8,7 +8,11 @@ import { allPages, call } from './api.js';
 export function listDefinitions(request, signal) {
   return allPages(
     (pageToken) =>
-      call('byssus.definitions.v1.DefinitionService/ListDefinitions', { ...request, withoutYaml: true, pageToken }, signal),
+      call(
+        'byssus.definitions.v1.DefinitionService/ListDefinitions',
+        { ...request, withoutYaml: true, pageToken },
+        signal,
+      ),
     (response) => response.definitions,
   );
 }

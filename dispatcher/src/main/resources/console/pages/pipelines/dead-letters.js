@@ -22,7 +22,8 @@ export function DeadLetters({ health: { definition }, query }) {
 /** @param {{sink: string, pageToken: string}} props */
 function Letters({ sink, pageToken }) {
   const page = useQuery(
-    (signal) => call('byssus.changes.v1.ChangeService/ListDeadLetters', { sink, pageSize: PAGE_SIZE, pageToken }, signal),
+    (signal) =>
+      call('byssus.changes.v1.ChangeService/ListDeadLetters', { sink, pageSize: PAGE_SIZE, pageToken }, signal),
     [sink, pageToken],
     REFRESH_MS,
   );

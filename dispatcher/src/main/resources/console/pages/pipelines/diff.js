@@ -39,7 +39,8 @@ function compare(a, b) {
     const common = (x, y) => lengths[x * width + y] ?? 0;
     for (let x = a.length - 1; x >= 0; x--) {
       for (let y = b.length - 1; y >= 0; y--) {
-        lengths[x * width + y] = a[x] === b[y] ? common(x + 1, y + 1) + 1 : Math.max(common(x + 1, y), common(x, y + 1));
+        lengths[x * width + y] =
+          a[x] === b[y] ? common(x + 1, y + 1) + 1 : Math.max(common(x + 1, y), common(x, y + 1));
       }
     }
     while (i < a.length && j < b.length) {

@@ -36,7 +36,8 @@ export function Generations({ health, query, reload }) {
   const columns = [
     {
       title: 'Generation',
-      cell: ({ number }) => html`<a href=${href(['pipelines', kind, name], { tab: 'yaml', generation: number })}>${number}</a>`,
+      cell: ({ number }) =>
+        html`<a href=${href(['pipelines', kind, name], { tab: 'yaml', generation: number })}>${number}</a>`,
     },
     {
       title: 'State',

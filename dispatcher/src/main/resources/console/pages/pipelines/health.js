@@ -26,8 +26,21 @@ const MAX_LAG_SECONDS = 10;
 /** How long replayers may take to report a new generation. */
 const START_TIMEOUT_MS = 30_000;
 
-/** @param {Generation} generation */
-export const partsOf = (generation) => generation.status.flatMap((status) => status.parts);
+/** The control plane reports these normal steps of a build as an error. See GenerationPlanner.obstacles. */
+const BUILD_STEP = /^(waiting for generation |built and catching up)/;
+
+/**
+ * Returns the parts that all nodes report. The control plane's part has no `nodeId`.
+ * @param {Generation} generation
+ */
+export function partsOf(generation) {
+  return generation.status.flatMap(({ nodeId, parts }) =>
+    parts.map((part) => {
+      const waits = !nodeId && part.error.split('; ').every((clause) => BUILD_STEP.test(clause));
+      return { ...part, nodeId, ...(waits && { running: true, error: '', progress: part.error }) };
+    }),
+  );
+}
 
 /**
  * Whether a part is named after a table, as DATABASE.TABLE.
@@ -108,7 +121,7 @@ function problemsOf(definition, generation) {
   const parts = partsOf(generation);
   const building = generation.state === 'BUILDING';
   const starting = generation.status.length > 0 || Date.now() - Number(generation.appliedMs) < START_TIMEOUT_MS;
-  if (parts.length === 0 && !(building && starting)) {
+  if (!parts.some(({ nodeId }) => nodeId) && !(building && starting)) {
     const text = "No replayer reports that it runs this definition. 'byssus admin nodes' lists the running replayers.";
     return [problem('bad', 'Not running', text)];
   }

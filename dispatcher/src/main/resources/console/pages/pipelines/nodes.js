@@ -22,7 +22,14 @@ export function nodesOf(all) {
   const endpoints = /** @type {Map<string, Node>} */ (new Map());
   /** @type {(id: string, kind: string, name: string, inputs: string[]) => Node} */
   function endpoint(id, kind, name, inputs) {
-    const node = endpoints.get(id) ?? { id, kind, name, inputs, tone: 'neutral', href: href(['pipelines'], { node: id }) };
+    const node = endpoints.get(id) ?? {
+      id,
+      kind,
+      name,
+      inputs,
+      tone: 'neutral',
+      href: href(['pipelines'], { node: id }),
+    };
     endpoints.set(id, node);
     return node;
   }
@@ -47,7 +54,9 @@ export function nodesOf(all) {
         ...parts.map(({ part }) => part),
         ...failingTables.filter((node) => node.inputs[0] === `ChangeSource/${input.name}`).map((node) => node.name),
       ];
-      const tables = [...new Set(names)].filter((each) => !each.includes('*') && readsTable(definition, input.name, each));
+      const tables = [...new Set(names)].filter(
+        (each) => !each.includes('*') && readsTable(definition, input.name, each),
+      );
       if (tables.length === 0) return `ChangeSource/${input.name}`;
       return tables.map((each) => {
         const node = table(input.name, each);

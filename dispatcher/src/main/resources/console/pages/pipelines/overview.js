@@ -69,7 +69,10 @@ function Definitions({ all, query }) {
   /** @param {import('./nodes.js').Node} node */
   const selected = (node) =>
     `${node.kind} ${node.name}`.toLowerCase().includes(filter) && (!problemsOnly || needsAttention(node));
-  const shown = useMemo(() => (table ? scope.filter(selected) : lineage(scope, selected)), [scope, table, filter, problemsOnly]);
+  const shown = useMemo(
+    () => (table ? scope.filter(selected) : lineage(scope, selected)),
+    [scope, table, filter, problemsOnly],
+  );
   const ids = new Set(shown.map((node) => node.id));
   const rows = all.filter(({ definition }) => ids.has(keyOf(definition)));
 
@@ -106,7 +109,8 @@ const COLUMNS = [
     title: 'Problem',
     class: 'clip',
     cell: ({ problems: [problem], causes: [cause], warnings: [warning] }) => {
-      const text = problem?.text ?? (cause ? `${cause.definition.kind} ${cause.definition.name}: ${cause.text}` : warning);
+      const text =
+        problem?.text ?? (cause ? `${cause.definition.kind} ${cause.definition.name}: ${cause.text}` : warning);
       return html`<span title=${text}>${text}</span>`;
     },
   },

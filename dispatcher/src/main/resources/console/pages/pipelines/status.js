@@ -7,7 +7,7 @@ import { Empty } from '../../lib/states.js';
 import { Table } from '../../lib/table.js';
 import { Badge, Card, Facts, Notice, Stat, Time } from '../../lib/ui.js';
 import { Graph } from './graph.js';
-import { keyOf } from './health.js';
+import { keyOf, partsOf } from './health.js';
 import { lineage, nodesOf } from './nodes.js';
 import { ProblemNotice } from './problems.js';
 
@@ -29,9 +29,7 @@ export function Status({ health, all }) {
   ];
   const parts = definition.generations
     .filter(({ state }) => state === 'SERVING' || state === 'BUILDING')
-    .flatMap(({ number, status }) =>
-      status.flatMap(({ nodeId, parts }) => parts.map((part) => ({ ...part, nodeId, generation: number }))),
-    )
+    .flatMap((each) => partsOf(each).map((part) => ({ ...part, generation: each.number })))
     .sort((a, b) => Number(!a.error) - Number(!b.error));
   const unit = { View: 'documents', ChangeSource: 'changes' }[definition.kind] ?? 'records';
 
@@ -59,8 +57,13 @@ function Endpoints({ health: { definition, generation } }) {
     endpoints.length > 0 && endpoints.map(({ type, name }) => html`<span>${type} <code>${name}</code></span>`);
   const namespaces = Object.keys(generation.namespaces)
     .sort()
-    .map((name) => (may('DESCRIBE', `namespace/${name}`) ? html`<a href=${href(['data', name])}>${name}</a>` : html`<span>${name}</span>`));
-  const queue = definition.kind === 'MergeQueue' && html`<a href=${href(['queues', definition.name])}>${definition.name}</a>`;
+    .map((name) =>
+      may('DESCRIBE', `namespace/${name}`)
+        ? html`<a href=${href(['data', name])}>${name}</a>`
+        : html`<span>${name}</span>`,
+    );
+  const queue =
+    definition.kind === 'MergeQueue' && html`<a href=${href(['queues', definition.name])}>${definition.name}</a>`;
   const facts = [
     ['Reads', list(definition.reads)],
     ['Writes', list(definition.writes)],
@@ -74,7 +77,7 @@ function Endpoints({ health: { definition, generation } }) {
 /** @type {import('../../lib/table.js').Column<Part>[]} */
 const COLUMNS = [
   { title: 'Part', class: 'nowrap', cell: ({ part }) => part },
-  { title: 'Replayer', class: 'nowrap', cell: ({ nodeId }) => nodeId || '–' },
+  { title: 'Node', class: 'nowrap', cell: ({ nodeId }) => nodeId || 'control plane' },
   { title: 'Generation', class: 'number', cell: ({ generation }) => generation },
   {
     title: 'State',

@@ -21,7 +21,8 @@ export function Verifications({ health: { definition, generation }, query }) {
   const runs = useQuery(
     async (signal) => {
       const all = await allPages(
-        (pageToken) => call('byssus.operations.v1.OperationService/ListOperations', { pageSize: 1000, pageToken }, signal),
+        (pageToken) =>
+          call('byssus.operations.v1.OperationService/ListOperations', { pageSize: 1000, pageToken }, signal),
         (response) => response.operations,
       );
       return all
@@ -80,7 +81,11 @@ function outcome({ state, progress }) {
 const COLUMNS = [
   { title: 'Operation', cell: ({ id }) => html`<a href=${hrefWith({ run: id })}>${id}</a>` },
   { title: 'Outcome', cell: outcome },
-  { title: 'Compared', class: 'number', cell: ({ progress }) => (progress ? `${count(progress.done)} ${progress.unit}` : '–') },
+  {
+    title: 'Compared',
+    class: 'number',
+    cell: ({ progress }) => (progress ? `${count(progress.done)} ${progress.unit}` : '–'),
+  },
   { title: 'Started', class: 'nowrap', cell: ({ startedMs }) => html`<${Time} ms=${startedMs} />` },
   {
     title: 'Duration',

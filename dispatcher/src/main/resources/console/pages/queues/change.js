@@ -113,18 +113,31 @@ function CheckLog({ log: { passed, heading, output, superseded }, open }) {
 async function readLogs(queue, number, signal) {
   const request = { namespace: `${queue}-checks`, partitionKey: textToBase64(`log/${number}`) };
   const records = [];
-  for await (const page of stream('byssus.kv.v1.KvService/Scan', { ...request, options: { consistency: 'LINEARIZABLE' } }, signal)) {
+  for await (const page of stream(
+    'byssus.kv.v1.KvService/Scan',
+    { ...request, options: { consistency: 'LINEARIZABLE' } },
+    signal,
+  )) {
     records.push(...page.records);
   }
   const seen = new Set();
   return records
     .sort((a, b) => (BigInt(a.version) < BigInt(b.version) ? 1 : -1))
     .map((record) => {
-      const [key = '', text = ''] = [record.sortKey, record.value].map((bytes) => new TextDecoder().decode(fromBase64(bytes)));
+      const [key = '', text = ''] = [record.sortKey, record.value].map((bytes) =>
+        new TextDecoder().decode(fromBase64(bytes)),
+      );
       const check = key.slice(key.indexOf('/') + 1);
       const [heading = ''] = text.split('\n', 1);
       const superseded = seen.has(check);
       seen.add(check);
-      return { key, check, passed: key.startsWith('passed/'), heading, output: text.slice(heading.length + 1), superseded };
+      return {
+        key,
+        check,
+        passed: key.startsWith('passed/'),
+        heading,
+        output: text.slice(heading.length + 1),
+        superseded,
+      };
     });
 }

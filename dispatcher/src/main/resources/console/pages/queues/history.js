@@ -16,6 +16,8 @@ import { Commit } from './parts.js';
 
 const PAGE_SIZE = 50;
 const REFRESH_MS = 2000;
+/** @type {Record<string, string>} */
+const VERDICTS = { PASSED: 'Checks passed', FAILED: 'Check failed', LOST: 'Worker lost' };
 
 /** @param {{queue: string, end: number, query: URLSearchParams}} props `end` is the offset of the next event */
 export function History({ queue, end, query }) {
@@ -59,7 +61,11 @@ async function readEvents(queue, to, signal) {
   const from = Math.max(0, to - PAGE_SIZE);
   const all = /** @type {RecordedEvent[]} */ ([]);
   for (let next = from; next < to; ) {
-    const { events } = await call('byssus.mergequeue.v1.MergeQueueService/ListEvents', { queue, fromOffset: `${next}` }, signal);
+    const { events } = await call(
+      'byssus.mergequeue.v1.MergeQueueService/ListEvents',
+      { queue, fromOffset: `${next}` },
+      signal,
+    );
     all.push(...events.filter(({ offset }) => Number(offset) < to));
     next = Number(events.at(-1)?.offset ?? to) + 1;
   }
@@ -74,7 +80,8 @@ async function readEvents(queue, to, signal) {
 function describe(queue, event) {
   const { configured, enqueued, prioritised, cancelled, paused, checked, branchSeen, pushRefused } = event ?? {};
   /** @param {string[]} numbers */
-  const links = (numbers) => numbers.map((number) => html`<a href=${href(['queues', queue, number])}>#${number}</a>${' '}`);
+  const links = (numbers) =>
+    numbers.map((number) => html`<a href=${href(['queues', queue, number])}>#${number}</a>${' '}`);
   if (configured) {
     const { generation, branch, method, checks } = configured;
     const text = `generation ${generation}: ${branch}, ${method.toLowerCase()}, ${plural(checks.length, 'check')}`;
@@ -84,7 +91,8 @@ function describe(queue, event) {
     const { commit, title, author } = enqueued;
     return { title: 'Enqueued', text: html`<${Commit} id=${commit} /> ${title} <span class="muted">${author}</span>` };
   }
-  if (prioritised) return { title: 'Prioritised', text: html`${links([prioritised.change])}has priority ${prioritised.priority}` };
+  if (prioritised)
+    return { title: 'Prioritised', text: html`${links([prioritised.change])}has priority ${prioritised.priority}` };
   if (cancelled) return { title: 'Cancellation requested', text: links([cancelled.change]) };
   if (paused) return paused.on ? { title: 'Paused', tone: 'warn', text: paused.reason } : { title: 'Resumed' };
   if (checked) {
@@ -95,7 +103,7 @@ function describe(queue, event) {
     });
     const subject = line.length === 1 ? 'the branch ' : links(line.at(-1)?.changes ?? []);
     return {
-      title: { PASSED: 'Checks passed', FAILED: 'Check failed', LOST: 'Worker lost' }[`${verdict}`] ?? label(verdict),
+      title: VERDICTS[verdict] ?? label(verdict),
       tone: verdict === 'PASSED' ? 'ok' : verdict === 'LOST' ? 'warn' : 'bad',
       text: html`${subject}${results.join(', ')} <span class="muted">attempt ${attempt}${worker && ` on ${worker}`}</span>
         ${reason && html`<div class="two-lines" title=${reason}>${reason}</div>`}`,
@@ -109,7 +117,11 @@ function describe(queue, event) {
     return { title: rewritten ? 'Branch rewritten' : 'Branch moved', tone: rewritten ? 'bad' : 'info', text };
   }
   if (pushRefused) {
-    return { title: 'Push refused', tone: 'bad', text: html`<${Commit} id=${pushRefused.commit} /> ${pushRefused.reason}` };
+    return {
+      title: 'Push refused',
+      tone: 'bad',
+      text: html`<${Commit} id=${pushRefused.commit} /> ${pushRefused.reason}`,
+    };
   }
   return { title: 'Unknown', text: 'A later Byssus release wrote this event.' };
 }

@@ -52,7 +52,11 @@ function Summary({ queue }) {
   const { data, error } = useQueue(queue, 0, REFRESH_MS);
   if (error) return html`<span class="text-bad">${error.message}</span>`;
   if (!data) return null;
-  const figures = [data.settings?.branch, `${plural(data.waitingTotal, 'change')} waiting`, plural(data.workers.length, 'worker')];
+  const figures = [
+    data.settings?.branch,
+    `${plural(data.waitingTotal, 'change')} waiting`,
+    plural(data.workers.length, 'worker'),
+  ];
   return html`<span class="row"><${QueueBadge} status=${data} />${figures.filter(Boolean).join(' · ')}</span>`;
 }
 

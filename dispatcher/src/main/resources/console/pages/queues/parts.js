@@ -63,7 +63,11 @@ export function PauseButton({ queue, status: { paused }, onDone }) {
   if (!may('MANAGE', `MergeQueue/${queue}`)) return null;
   /** @param {FormData} fields */
   const run = (fields) =>
-    call('byssus.mergequeue.v1.MergeQueueService/PauseQueue', { queue, paused: !paused, reason: `${fields.get('reason') ?? ''}` });
+    call('byssus.mergequeue.v1.MergeQueueService/PauseQueue', {
+      queue,
+      paused: !paused,
+      reason: `${fields.get('reason') ?? ''}`,
+    });
   const verb = paused ? 'Resume' : 'Pause';
   return html`<${ConfirmButton} label=${verb} title="${verb} the queue ${queue}?" run=${run} onDone=${onDone}>
     ${
@@ -81,7 +85,10 @@ export function ChangeActions({ queue, change, onDone, small }) {
   const request = { queue, change: change.number };
   /** @param {FormData} fields */
   const prioritise = (fields) =>
-    call('byssus.mergequeue.v1.MergeQueueService/PrioritiseChange', { ...request, priority: Number(fields.get('priority')) });
+    call('byssus.mergequeue.v1.MergeQueueService/PrioritiseChange', {
+      ...request,
+      priority: Number(fields.get('priority')),
+    });
   const cancel = () => call('byssus.mergequeue.v1.MergeQueueService/CancelChange', request);
   const title = html`<p class="change-title">${change.title}</p>`;
   return html`<span class="change-actions">

@@ -65,7 +65,11 @@ function Line({ queue, status: { waiting, waitingTotal, ended, workers }, reload
     { title: 'Place', class: 'number muted', cell: ({ place }) => place },
     { title: 'Change', class: 'change', cell: (change) => html`<${Summary} queue=${queue} change=${change} />` },
     { title: 'Checks', cell: ({ checks }) => html`<${Checks} checks=${checks} />` },
-    { title: 'Waits for', class: 'detail', cell: ({ waitsFor }) => html`<div class="two-lines" title=${waitsFor}>${waitsFor}</div>` },
+    {
+      title: 'Waits for',
+      class: 'detail',
+      cell: ({ waitsFor }) => html`<div class="two-lines" title=${waitsFor}>${waitsFor}</div>`,
+    },
     {
       title: '',
       class: 'number',
@@ -133,9 +137,15 @@ function finishedColumns(queue) {
       title: 'Detail',
       class: 'detail',
       cell: ({ end, landedAs, reason }) =>
-        end === 'LANDED' ? html`as <${Commit} id=${landedAs} />` : html`<div class="two-lines" title=${reason}>${reason}</div>`,
+        end === 'LANDED'
+          ? html`as <${Commit} id=${landedAs} />`
+          : html`<div class="two-lines" title=${reason}>${reason}</div>`,
     },
-    { title: 'In the queue', class: 'number', cell: ({ enqueuedMs, endedMs }) => duration(Number(endedMs) - Number(enqueuedMs)) },
+    {
+      title: 'In the queue',
+      class: 'number',
+      cell: ({ enqueuedMs, endedMs }) => duration(Number(endedMs) - Number(enqueuedMs)),
+    },
     { title: 'Finished', class: 'number', cell: ({ endedMs }) => html`<${Time} ms=${endedMs} />` },
   ];
 }

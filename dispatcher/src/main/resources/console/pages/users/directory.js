@@ -34,7 +34,8 @@ export function Directory({ sources, query }) {
 /** @param {{segments: string[], segment: string, pageToken: string}} props */
 function Members({ segments, segment, pageToken }) {
   const page = useQuery(
-    (signal) => call('byssus.signals.v1.SignalService/ListMembers', { segment, pageSize: PAGE_SIZE, pageToken }, signal),
+    (signal) =>
+      call('byssus.signals.v1.SignalService/ListMembers', { segment, pageSize: PAGE_SIZE, pageToken }, signal),
     [segment, pageToken],
     REFRESH_MS,
   );
@@ -73,6 +74,10 @@ const MEMBER_COLUMNS = [
 
 /** @type {import('../../lib/table.js').Column<Source>[]} */
 const SOURCE_COLUMNS = [
-  { title: 'Name', class: 'clip', cell: ({ kind, name }) => html`<a href=${href(['pipelines', kind, name])}>${name}</a>` },
+  {
+    title: 'Name',
+    class: 'clip',
+    cell: ({ kind, name }) => html`<a href=${href(['pipelines', kind, name])}>${name}</a>`,
+  },
   { title: 'Kind', cell: ({ kind }) => kind },
 ];

@@ -33,7 +33,8 @@ export default function Users({ path: [user], query }) {
   return html`<${Page} title=${user ?? 'Users'} crumbs=${user ? [['Users', href(['users'])]] : []} actions=${search}>
     <${Loaded} query=${sources}>
       ${(/** @type {Source[]} */ all) => {
-        if (all.length > 0) return html`<${user ? UserTimeline : Directory} user=${user} sources=${all} query=${query} />`;
+        if (all.length > 0)
+          return html`<${user ? UserTimeline : Directory} user=${user} sources=${all} query=${query} />`;
         return html`<${Card}><${Empty} title="No signal, segment or session to read" command="byssus apply -f FILE">
           Definitions of the kinds Signal, Segment and Session compute per-user results from events.
         <//><//>`;
@@ -49,6 +50,8 @@ export default function Users({ path: [user], query }) {
 async function listSources(signal) {
   return (await listDefinitions({}, signal))
     .filter(({ kind, name }) => KINDS.includes(kind) && may('READ', `namespace/${name}`))
-    .filter(({ name, generations }) => generations.some(({ state, namespaces }) => state === 'SERVING' && Object.hasOwn(namespaces, name)))
+    .filter(({ name, generations }) =>
+      generations.some(({ state, namespaces }) => state === 'SERVING' && Object.hasOwn(namespaces, name)),
+    )
     .map(({ kind, name }) => ({ kind, name }));
 }

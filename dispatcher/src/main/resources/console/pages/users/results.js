@@ -31,7 +31,9 @@ export async function readResults(sources, user, { from = -Infinity, to }, signa
       let own = response.results[position];
       // A response of 3 MiB has no room for the last definitions.
       if (own?.more && own.results.length === 0) {
-        [own] = (await call('byssus.signals.v1.SignalService/Query', { ...request, names: [source.name] }, signal)).results;
+        [own] = (
+          await call('byssus.signals.v1.SignalService/Query', { ...request, names: [source.name] }, signal)
+        ).results;
       }
       const found = (own?.results ?? []).map((result) => entry(source, result));
       const oldest = found.at(-1);
@@ -41,7 +43,9 @@ export async function readResults(sources, user, { from = -Infinity, to }, signa
   }
   const first = Math.max(from, cut);
   return {
-    entries: entries.filter(({ start, end = start }) => start >= first || end > first).sort((a, b) => b.start - a.start),
+    entries: entries
+      .filter(({ start, end = start }) => start >= first || end > first)
+      .sort((a, b) => b.start - a.start),
     cut: Number.isFinite(cut) ? cut : undefined,
   };
 }

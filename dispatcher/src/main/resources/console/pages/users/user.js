@@ -18,7 +18,10 @@ const MIN_SPAN_MS = 60_000;
 const MAX_TIME_MS = 8.64e15;
 const PREVIEW_CHARACTERS = 300;
 const PERIODS = new Map(
-  Object.entries({ '15m': 0.25, '1h': 1, '24h': 24, '7d': 168, '30d': 720 }).map(([name, hours]) => [name, hours * 3_600_000]),
+  Object.entries({ '15m': 0.25, '1h': 1, '24h': 24, '7d': 168, '30d': 720 }).map(([name, hours]) => [
+    name,
+    hours * 3_600_000,
+  ]),
 );
 
 /** @param {{user: string, sources: import('./index.js').Source[], query: URLSearchParams}} props */
@@ -59,7 +62,10 @@ export function UserTimeline({ user, sources: all, query }) {
               command="byssus signals send TOPIC FILE">Results appear a few seconds after the user's events.<//>`;
           }
           // An open session or membership ends in the future, which the axis omits.
-          const last = entries.reduce((max, { start, end = start }) => Math.max(max, start, Math.min(end, now)), span ? now : -Infinity);
+          const last = entries.reduce(
+            (max, { start, end = start }) => Math.max(max, start, Math.min(end, now)),
+            span ? now : -Infinity,
+          );
           const first = Math.min(cut ?? from ?? entries.at(-1)?.start ?? last, last - MIN_SPAN_MS);
           // `before` is exclusive, and more results may have the time `cut`.
           const earlier = cut !== undefined && hrefWith({ before: cut + 1 === before ? cut : cut + 1, page: '' });
@@ -101,7 +107,11 @@ function Entries({ entries, selected }) {
 
 /** @type {import('../../lib/table.js').Column<Entry>[]} */
 const COLUMNS = [
-  { title: 'Time', class: 'nowrap', cell: ({ key, start }) => html`<a href=${hrefWith({ result: key })}>${dateTime(start)}</a>` },
+  {
+    title: 'Time',
+    class: 'nowrap',
+    cell: ({ key, start }) => html`<a href=${hrefWith({ result: key })}>${dateTime(start)}</a>`,
+  },
   {
     title: 'Definition',
     class: 'nowrap',

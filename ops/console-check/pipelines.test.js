@@ -1,0 +1,134 @@
+// The figures, causes, layout and differences that the Pipelines pages compute.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { diffLines } from '../../dispatcher/src/main/resources/console/pages/pipelines/diff.js';
+import { assess } from '../../dispatcher/src/main/resources/console/pages/pipelines/health.js';
+import { layOut } from '../../dispatcher/src/main/resources/console/pages/pipelines/layout.js';
+
+const part = (name, fields) => ({
+  part: name,
+  error: '',
+  warnings: [],
+  recordsPerSecond: 0,
+  lagRecords: '0',
+  ...fields,
+});
+const replayers = (...parts) => parts.map((each, i) => ({ nodeId: `replayer-${i}`, parts: each }));
+const generation = (number, status, fields) => ({
+  number,
+  state: 'SERVING',
+  appliedMs: '1',
+  inputs: [],
+  status,
+  ...fields,
+});
+const definition = (kind, name, generations, reads = []) => ({ kind, name, generations, reads });
+const source = (...parts) =>
+  definition('ChangeSource', 'shop', [generation(1, replayers([part('capture'), ...parts]))]);
+const states = (...definitions) => assess(definitions).map(({ state }) => state);
+
+function reader(kind, number, table, status = replayers([part('documents')])) {
+  const inputs = [{ kind: 'ChangeSource', name: 'shop', generation: 1 }];
+  const reads = [{ type: 'table', source: 'shop', name: table }];
+  return definition(kind, `reader-${number}`, [generation(number, status, { inputs })], reads);
+}
+
+test('the lag of a view is counted once, and the lag of a sink is the sum of its tables', () => {
+  const busy = (name) => part(name, { recordsPerSecond: 5, lagRecords: '20' });
+  const view = replayers([busy('documents'), busy('shop.a')], [busy('documents')]);
+  const sink = replayers([busy('shop.a'), busy('dead letters')], [busy('shop.a'), busy('shop.b')]);
+  const all = assess([source(), reader('View', 2, 'shop.a', view), reader('Sink', 3, '*.*', sink)]);
+  assert.deepEqual(
+    all.map(({ rate, lag }) => [rate, lag]),
+    [
+      [0, undefined],
+      [10, 20],
+      [15, 60],
+    ],
+  );
+});
+
+test('a failing table makes only its direct and indirect readers stale', () => {
+  const inputs = [{ kind: 'View', name: 'reader-2', generation: 2 }];
+  const all = assess([
+    source(part('shop.orders', { error: 'no primary key' })),
+    reader('View', 2, 'shop.orders'),
+    reader('View', 3, 'shop.order'),
+    reader('Sink', 4, 's*p.*ers'),
+    reader('Sink', 5, 'shop.orders*s'),
+    definition('Sink', 'cache', [generation(6, replayers([part('view.documents')]), { inputs })]),
+  ]);
+  assert.deepEqual(
+    all.map(({ state }) => state),
+    ['Error', 'Stale', 'Serving', 'Stale', 'Serving', 'Stale'],
+  );
+  assert.deepEqual(all[5].causes, all[0].problems);
+});
+
+test('a backlog is a problem only if it is large and lasts', () => {
+  const behind = (number, lagRecords, recordsPerSecond) =>
+    reader('View', number, 'shop.a', replayers([part('documents', { lagRecords, recordsPerSecond })]));
+  assert.deepEqual(states(behind(2, '100', 0), behind(3, '101', 0), behind(4, '5000', 500), behind(5, '5001', 500)), [
+    'Serving',
+    'Lagging',
+    'Serving',
+    'Lagging',
+  ]);
+});
+
+test('frozen, stopped, waiting and failing generations are distinguished', () => {
+  const running = replayers([part('events')]);
+  const rebuilt = (number, error) => {
+    const status = [{ nodeId: '', parts: [part('names', { error })] }, ...running];
+    return definition('Signal', 'a', [
+      generation(number, status, { state: 'BUILDING' }),
+      generation(number + 1, running),
+    ]);
+  };
+  assert.deepEqual(
+    states(
+      definition('Signal', 'frozen', [generation(1, [], { frozen: true })]),
+      definition('Signal', 'stopped', [generation(2, [])]),
+      definition('Signal', 'new', [generation(3, [], { state: 'BUILDING', appliedMs: `${Date.now()}` })]),
+      rebuilt(
+        4,
+        'waiting for generation 9 of Signal b to be built; built and catching up: 7 records behind its source',
+      ),
+      rebuilt(6, 'the name a is taken'),
+    ),
+    ['Frozen', 'Not running', 'Building', 'Rebuilding', 'Rebuild fails'],
+  );
+});
+
+test('the nodes of 200 definitions do not overlap, and every edge leads to the right', () => {
+  const nodes = Array.from({ length: 200 }, (_, i) => ({
+    id: `${i}`,
+    kind: i % 5 ? 'View' : 'Table',
+    inputs: i % 50 < 2 ? [] : [...new Set([i - (i % 50), i - (i % 50) + ((i * 7) % (i % 50))])].map(String),
+  }));
+  const pipelines = layOut(nodes);
+  const slots = pipelines.map((pipeline) => pipeline.slots.filter((slot) => slot.node));
+  assert.equal(slots.flat().length, 200);
+  for (const [i, { edges, height }] of pipelines.entries()) {
+    for (const a of slots[i]) {
+      assert.ok(a.y - a.height / 2 > -0.001 && a.y + a.height / 2 <= height);
+      const others = slots[i].filter((b) => b !== a && b.column === a.column);
+      assert.ok(others.every((b) => Math.abs(a.y - b.y) > (a.height + b.height) / 2));
+    }
+    for (const edge of edges) assert.ok(edge.slots.every((slot, k) => slot.column === edge.slots[0].column + k));
+  }
+  assert.equal(pipelines.flatMap(({ edges }) => edges).length, nodes.flatMap(({ inputs }) => inputs).length);
+});
+
+test('a difference is minimal and contains both texts', () => {
+  const shown = (before, after) => diffLines(before, after).map(({ sign, text }) => sign + text);
+  assert.deepEqual(shown('a\nb\nc\nd\n', 'a\nx\nc\ne\nd\n'), [' a', '-b', '+x', ' c', '+e', ' d']);
+  assert.deepEqual(shown('a\na', 'a'), [' a', '-a']);
+  const lines = (count, step) => Array.from({ length: count }, (_, i) => (i * step) % 11).join('\n');
+  for (const count of [40, 3000]) {
+    const [before, after] = [lines(count, 3), lines(count + 1, 7)];
+    const without = (omitted) => diffLines(before, after).flatMap(({ sign, text }) => (sign === omitted ? [] : text));
+    assert.equal(without('+').join('\n'), before);
+    assert.equal(without('-').join('\n'), after);
+  }
+});
