@@ -30,7 +30,7 @@ export function SignIn({ error, onToken, onCancel }) {
       <button type="submit" class="primary">Sign in</button>
       ${onCancel && html`<button type="button" onClick=${onCancel}>Continue without a token</button>`}
       <p class="muted">The token is kept until you close this browser tab. An administrator creates one with:</p>
-      <${Command} text="byssus admin tokens create NAME" />
+      <${Command} text="byssus token create NAME" />
     </form>
   </main>`;
 }

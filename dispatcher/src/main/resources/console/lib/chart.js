@@ -79,7 +79,13 @@ function options(element, height, series, format, onPoint) {
         grid: { show: false },
         values: (_, ticks, _axis, _space, step) => ticks.map((tick) => clock(tick).slice(0, step < 60_000 ? 8 : 5)),
       },
-      { ...axis, size: 58, space: 28, grid: { stroke: colour('line'), width: 1 }, values: (_, ticks) => ticks.map(format) },
+      {
+        ...axis,
+        size: 58,
+        space: 28,
+        grid: { stroke: colour('line'), width: 1 },
+        values: (_, ticks) => ticks.map(format),
+      },
     ],
     series: [
       {},

@@ -97,7 +97,9 @@ export function dateTime(epochMs) {
 export function ago(epochMs) {
   const seconds = Math.trunc((Date.now() - Number(epochMs)) / 1000);
   if (seconds === 0) return 'now';
-  const text = duration(Math.abs(seconds) * 1000).split(' ', 2).join(' ');
+  const text = duration(Math.abs(seconds) * 1000)
+    .split(' ', 2)
+    .join(' ');
   return seconds > 0 ? `${text} ago` : `in ${text}`;
 }
 

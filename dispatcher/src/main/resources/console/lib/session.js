@@ -15,7 +15,9 @@ export function may(level, resource) {
   if (!caller) return false;
   if (caller.mode !== 'enforce' || caller.admin) return true;
   return caller.roles.some((role) =>
-    role.grants.some((grant) => LEVELS.indexOf(grant.level) >= LEVELS.indexOf(level) && covers(grant.resource, resource)),
+    role.grants.some(
+      (grant) => LEVELS.indexOf(grant.level) >= LEVELS.indexOf(level) && covers(grant.resource, resource),
+    ),
   );
 }
 
@@ -24,6 +26,18 @@ export function may(level, resource) {
  * @param {string} resource
  */
 function covers(pattern, resource) {
-  if (!pattern.endsWith('*')) return pattern === resource;
-  return resource.startsWith(pattern.slice(0, -1)) && resource.includes('/_') === pattern.includes('/_');
+  const [type, name] = split(resource);
+  const [patternType, patternName] = split(pattern);
+  if (type !== patternType) return false;
+  if (patternName === '*') return !name.startsWith('_');
+  return patternName.endsWith('*') ? name.startsWith(patternName.slice(0, -1)) : name === patternName;
+}
+
+/**
+ * @param {string} resource
+ * @returns {[type: string, name: string]}
+ */
+function split(resource) {
+  const [type = '', ...name] = resource.split('/');
+  return [type.toLowerCase(), name.join('/')];
 }

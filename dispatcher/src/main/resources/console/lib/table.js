@@ -4,6 +4,10 @@ import { replaceParameters, route } from './router.js';
 
 /** @typedef {import('preact').ComponentChildren} Children */
 
+const MAX_REMEMBERED_PAGES = 1000;
+/** @type {Map<string, string>} */
+const previousTokens = new Map();
+
 /**
  * A column. Its `class` is any of `number` (aligned right), `mono`, `nowrap` and `clip` (one line that takes the
  * remaining width).
@@ -60,6 +64,23 @@ export function Pager({ previous, next, previousText = 'Previous', children }) {
     <button type="button" disabled=${!previous} onClick=${previous || undefined}>${previousText}</button>
     <button type="button" disabled=${!next} onClick=${next || undefined}>Next</button>
   </div>`;
+}
+
+/**
+ * The buttons below a list that the API pages. The page token is the address's parameter `page`. A token leads only
+ * forwards, so on a page that was opened by its address, the first button returns to the first page.
+ * @param {{next: string, children?: Children}} props
+ */
+export function TokenPager({ next, children }) {
+  const current = route.value.query.get('page') ?? '';
+  const previous = previousTokens.get(current);
+  function forwards() {
+    if (previousTokens.size >= MAX_REMEMBERED_PAGES) previousTokens.clear();
+    previousTokens.set(next, current);
+    replaceParameters({ page: next });
+  }
+  return html`<${Pager} previous=${current !== '' && (() => replaceParameters({ page: previous }))} next=${next !== '' && forwards}
+    previousText=${current && previous === undefined ? 'First' : 'Previous'}>${children}<//>`;
 }
 
 /**

@@ -1,0 +1,23 @@
+import { ApiError, stream } from './api.js';
+import { useQuery } from './query.js';
+
+/**
+ * Polls one operation. A browser has few connections to a host, so the stream is closed after the current state.
+ * @param {string} id
+ */
+export function useOperation(id) {
+  return useQuery(
+    async (signal) => {
+      for await (const { operation } of stream(
+        'byssus.operations.v1.OperationService/WatchOperation',
+        { id },
+        signal,
+      )) {
+        if (operation) return operation;
+      }
+      throw new ApiError('unavailable', `The dispatcher did not return operation ${id}.`);
+    },
+    [id],
+    1000,
+  );
+}

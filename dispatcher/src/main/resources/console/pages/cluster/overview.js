@@ -1,0 +1,90 @@
+import { call } from '../../lib/api.js';
+import { Chart } from '../../lib/chart.js';
+import { ago, compact, count, duration, plural, rate, size } from '../../lib/format.js';
+import { html } from '../../lib/preact.js';
+import { useQuery } from '../../lib/query.js';
+import { Loaded } from '../../lib/states.js';
+import { Card, Stat } from '../../lib/ui.js';
+import { ShardGrid } from './grid.js';
+import { Health, useHealth } from './health.js';
+import { diskBytes, usePlacement } from './placement.js';
+import { Moves } from './shards.js';
+
+const UNKNOWN = '–';
+
+export function Overview() {
+  const health = useHealth();
+  const placement = usePlacement();
+  const traffic = useQuery((signal) => call('byssus.admin.v1.AdminService/GetTraffic', {}, signal), [], 5000);
+  /** @type {<T>(query: import('../../lib/query.js').Query<T>) => T | undefined} */
+  const current = (query) => (query.error ? undefined : query.data);
+
+  return html`<${Health} query=${health} />
+    <${Figures} placement=${current(placement)} sample=${current(traffic)?.samples.at(-1)} backups=${current(health)?.backups} />
+    <${Loaded} query=${traffic}>${(/** @type {byssus.admin.v1.GetTrafficResponse} */ data) => html`<${Charts} traffic=${data} />`}<//>
+    <${Loaded} query=${placement}>
+      ${(/** @type {import('./placement.js').Placement} */ data) => html`<${ShardGrid} placement=${data} /><${Moves} shards=${data.shards} />`}
+    <//>`;
+}
+
+/**
+ * @param {{placement?: import('./placement.js').Placement, sample?: byssus.admin.v1.TrafficSample,
+ *     backups?: byssus.admin.v1.GetBackupStatusResponse}} props
+ */
+function Figures({ placement, sample, backups }) {
+  const nodes = placement?.nodes ?? [];
+  const down = nodes.filter((node) => !node.up).length;
+  const replicas = placement?.shards.flatMap((shard) => shard.replicas) ?? [];
+  const late = replicas.filter((replica) => replica.condition !== 'caught-up').length;
+  /** @type {(missing: number, total: number) => string} */
+  const share = (missing, total) => (placement ? `${count(total - missing)} of ${count(total)}` : UNKNOWN);
+  /** @type {(label: string, traffic?: byssus.admin.v1.Traffic) => unknown} */
+  const throughput = (label, traffic) =>
+    html`<${Stat} label=${label} value=${traffic ? rate(traffic.perSecond) : UNKNOWN}
+      note=${traffic?.p99Ms !== undefined && `p99 ${duration(traffic.p99Ms)}`} />`;
+  const last = backups?.lastBackup;
+
+  return html`<div class="stats">
+    <${Stat} label="Nodes up" value=${share(down, nodes.length)} tone=${down ? 'bad' : undefined}
+      note=${placement && plural(nodes.filter((node) => node.role === 'SERVER').length, 'server')} />
+    <${Stat} label="Replicas caught up" value=${share(late, replicas.length)} tone=${late ? 'warn' : undefined}
+      note=${placement && plural(placement.shards.length, 'shard')} />
+    ${throughput('Reads', sample?.reads)} ${throughput('Writes', sample?.writes)}
+    <${Stat} label="Data on disk" value=${placement ? size(diskBytes(replicas)) : UNKNOWN} note=${down ? 'servers that are up' : 'all replicas'} />
+    <${Stat} label="Last backup" value=${last ? ago(last.startedMs) : backups ? 'None' : UNKNOWN}
+      note=${last ? size(last.bytes) : backups && !backups.storeUrl && 'no object store'} />
+  </div>`;
+}
+
+/** @param {{traffic: byssus.admin.v1.GetTrafficResponse}} props */
+function Charts({ traffic: { samples, intervalMs } }) {
+  // A point without values interrupts the lines where intervals are missing.
+  const points = samples.flatMap((sample, i) => {
+    const gap = Number(sample.endMs) - Number(samples[i - 1]?.endMs ?? sample.endMs) > intervalMs * 1.5;
+    return gap ? [{ endMs: `${Number(sample.endMs) - intervalMs}` }, sample] : [sample];
+  });
+  const timesMs = points.map((point) => Number(point.endMs));
+  /** @param {(sample: byssus.admin.v1.TrafficSample) => number | undefined} pick */
+  const values = (pick) => points.map((point) => pick(point) ?? null);
+  const failed = values(({ reads, writes }) => reads && writes && reads.failedPerSecond + writes.failedPerSecond);
+  const throughput = [
+    { label: 'Reads', colour: 1, values: values((sample) => sample.reads?.perSecond) },
+    { label: 'Writes', colour: 2, values: values((sample) => sample.writes?.perSecond) },
+    { label: 'Failed', colour: 'bad', values: failed },
+  ];
+  const latency = [
+    { label: 'Read p50', colour: 1, values: values((sample) => sample.reads?.p50Ms) },
+    { label: 'p99', colour: 1, dashed: true, values: values((sample) => sample.reads?.p99Ms) },
+    { label: 'Write p50', colour: 2, values: values((sample) => sample.writes?.p50Ms) },
+    { label: 'p99', colour: 2, dashed: true, values: values((sample) => sample.writes?.p99Ms) },
+  ];
+
+  return html`<div class="columns">
+    <${Card} title="Throughput" note="requests per second">
+      <${Chart} label="Throughput" timesMs=${timesMs} series=${throughput} format=${compact} height=${132} />
+    <//>
+    <${Card} title="Latency" note="reads timed on servers, writes on dispatchers">
+      <${Chart} label="Latency" timesMs=${timesMs} series=${latency} format=${duration} height=${132} />
+    <//>
+  </div>`;
+}

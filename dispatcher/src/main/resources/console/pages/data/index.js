@@ -1,0 +1,84 @@
+// The Data area: `#/data` and `#/data/NAMESPACE`.
+import { call } from '../../lib/api.js';
+import { html } from '../../lib/preact.js';
+import { useQuery } from '../../lib/query.js';
+import { href } from '../../lib/router.js';
+import { may } from '../../lib/session.js';
+import { Forbidden, Loaded } from '../../lib/states.js';
+import { Card, Page, Tabs } from '../../lib/ui.js';
+import { Namespaces } from './namespaces.js';
+import { Records } from './records.js';
+import { Settings } from './settings.js';
+import { Tail } from './tail.js';
+import { sizeSummary } from './usage.js';
+
+/**
+ * What the views of a namespace receive. `owner` is the definition that writes it, if the caller may see that.
+ * @typedef {{name: string, namespace: byssus.admin.v1.Namespace, sizes?: byssus.admin.v1.NamespaceSizes,
+ *     owner?: byssus.definitions.v1.Definition, query: URLSearchParams}} NamespaceView
+ */
+
+const VIEWS = [
+  { id: '', title: 'Records', view: Records },
+  { id: 'changes', title: 'Live changes', view: Tail },
+  { id: 'settings', title: 'Settings and quota', view: Settings },
+];
+
+/** @param {import('../../lib/router.js').Route} route */
+export default function DataPage({ path: [name], query }) {
+  return name ? html`<${NamespacePage} name=${name} query=${query} />` : html`<${Namespaces} query=${query} />`;
+}
+
+/** @param {{name: string, query: URLSearchParams}} props */
+function NamespacePage({ name, query }) {
+  const described = useQuery(
+    (signal) => call('byssus.admin.v1.AdminService/DescribeNamespace', { name }, signal),
+    [name],
+    10_000,
+  );
+  const served = described.data?.namespace?.servedAs;
+  const found = useQuery(async (signal) => ({ owner: served ? await findOwner(served, signal) : undefined }), [served]);
+  const owner = found.data?.owner;
+  const current = VIEWS.find(({ id }) => id === query.get('tab')) ?? { id: '', view: Records };
+  const tabs = VIEWS.map(({ id, title }) => ({ id, title, href: href(['data', name], { tab: id }) }));
+  const summary = html`<span class="muted">${sizeSummary(described.data?.sizes)}</span>`;
+  const writer =
+    owner &&
+    html`<span class="muted">Written by <a href=${href(['pipelines', owner.kind, owner.name])}>${owner.kind} ${owner.name}</a></span>`;
+
+  /** @param {byssus.admin.v1.DescribeNamespaceResponse} response */
+  function content({ namespace, sizes }) {
+    if (current.id !== 'settings' && !may('READ', `namespace/${name}`)) {
+      return html`<${Card}><${Forbidden} permission="read namespace/${name}" /><//>`;
+    }
+    // The owner determines which stream has the changes.
+    if (current.id === 'changes' && !found.data) return html`<${Loaded} query=${found} />`;
+    return html`<${current.view} name=${name} namespace=${namespace} sizes=${sizes} owner=${owner} query=${query} />`;
+  }
+
+  return html`<${Page} title=${name} crumbs=${[['Data', href(['data'])]]} badge=${summary} actions=${writer}>
+    <${Tabs} tabs=${tabs} current=${current.id} />
+    <${Loaded} query=${described}>${content}<//>
+  <//>`;
+}
+
+/**
+ * @param {string} name
+ * @param {AbortSignal} signal
+ */
+async function findOwner(name, signal) {
+  let pageToken = '';
+  do {
+    const page = await call(
+      'byssus.definitions.v1.DefinitionService/ListDefinitions',
+      { withoutYaml: true, pageToken },
+      signal,
+    );
+    const owner = page.definitions.find(({ generations }) =>
+      generations.some(({ state, namespaces }) => state === 'SERVING' && Object.hasOwn(namespaces, name)),
+    );
+    if (owner) return owner;
+    pageToken = page.nextPageToken;
+  } while (pageToken);
+  return undefined;
+}

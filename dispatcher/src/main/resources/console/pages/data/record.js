@@ -1,0 +1,90 @@
+import { call } from '../../lib/api.js';
+import { parseKey } from '../../lib/bytes.js';
+import { dateTime, duration, shellWord } from '../../lib/format.js';
+import { html } from '../../lib/preact.js';
+import { useQuery } from '../../lib/query.js';
+import { hrefWith, replaceParameters } from '../../lib/router.js';
+import { Empty, Loaded } from '../../lib/states.js';
+import { Pager, Table } from '../../lib/table.js';
+import { Badge, Card, Facts } from '../../lib/ui.js';
+import { preview, Value } from '../../lib/value.js';
+import { SourceRows } from './source-rows.js';
+
+const VERSIONS_PER_PAGE = 10;
+
+/**
+ * One record, in the version that the parameter `version` names, or else in its newest.
+ * @param {import('./index.js').NamespaceView & {keyText: string}} props
+ */
+export function RecordPanel({ name, namespace, owner, query, keyText }) {
+  const key = parseKey(keyText);
+  const version = query.get('version') ?? '';
+  const read = useQuery(
+    (signal) => call('byssus.kv.v1.KvService/Get', { namespace: name, key, atVersion: version || '0' }, signal),
+    [version],
+  );
+  const actions = html`${version && html`<a href=${hrefWith({ version: '' })}>Newest version</a>`}
+    <button type="button" class="small" onClick=${read.reload}>Refresh</button>
+    <a href=${hrefWith({ key: '', version: '', older: '', explain: '' })}>Close</a>`;
+
+  /** @param {byssus.kv.v1.GetResponse} response */
+  function content({ record, context }) {
+    if (!record) {
+      const writable = !namespace.servedAs && !version && namespace.spec?.conflictRule !== 'VERSION';
+      return html`<${Empty} title=${version ? 'This version is deleted or no longer kept' : 'No record has this key'}
+        command=${writable && `byssus kv put ${name} -- ${shellWord(keyText)} VALUE`} />`;
+    }
+    return html`<${Value} base64=${record.value} />
+      <${Facts} facts=${[
+        ['Version', html`<code>${record.version}</code>`],
+        ['Expires', Number(record.expiresMs) ? dateTime(record.expiresMs) : 'Never'],
+        ['Shard', context?.shard],
+        ['Replica behind for', context && Number(context.ageMs) > 0 && duration(context.ageMs)],
+      ]} />`;
+  }
+
+  return html`<div class="stack record">
+    <${Card} title=${html`<code class="record-key">${keyText}</code>`} actions=${actions}><${Loaded} query=${read}>${content}<//><//>
+    ${owner?.kind === 'View' && html`<${SourceRows} view=${owner.name} recordKey=${key} id=${query.get('explain')} />`}
+    ${read.data && html`<${Versions} name=${name} namespace=${namespace} recordKey=${key} shown=${read.data.record?.version} older=${query.get('older') ?? ''} />`}
+  </div>`;
+}
+
+/**
+ * @param {{name: string, namespace: byssus.admin.v1.Namespace, recordKey: byssus.kv.v1.Key, shown?: string,
+ *     older: string}} props `older` is a page token
+ */
+function Versions({ name, namespace, recordKey: key, shown, older }) {
+  const list = useQuery(
+    (signal) =>
+      call(
+        'byssus.kv.v1.KvService/ListVersions',
+        { namespace: name, key, limit: VERSIONS_PER_PAGE, pageToken: older },
+        signal,
+      ),
+    [older, shown],
+  );
+  const kept = namespace.spec?.maxVersions || 1;
+  /** @type {import('../../lib/table.js').Column<byssus.kv.v1.RecordVersion>[]} */
+  const columns = [
+    { title: 'Version', class: 'mono', cell: ({ version }) => html`<a href=${hrefWith({ version })}>${version}</a>` },
+    {
+      title: 'Value',
+      class: 'mono clip',
+      cell: ({ value }) => (value === undefined ? html`<${Badge}>Deleted<//>` : preview(value)),
+    },
+  ];
+  return html`<${Card} title="Versions" note=${kept === 1 ? 'The namespace keeps only the newest.' : `The namespace keeps up to ${kept}.`} flush>
+    <${Loaded} query=${list}>
+      ${(/** @type {byssus.kv.v1.ListVersionsResponse} */ { versions, nextPageToken }) => html`<div>
+        <${Table} label="Versions" columns=${columns} rows=${versions} empty=${html`<${Empty} title="No versions" />`}
+          selected=${(/** @type {byssus.kv.v1.RecordVersion} */ row) => row.version === shown} />
+        ${
+          (older || nextPageToken) &&
+          html`<${Pager} previousText="First" previous=${older && (() => replaceParameters({ older: '' }))}
+            next=${nextPageToken && (() => replaceParameters({ older: nextPageToken }))}>Newest first<//>`
+        }
+      </div>`}
+    <//>
+  <//>`;
+}
