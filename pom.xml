@@ -97,6 +97,7 @@
     <junit.version>6.1.3</junit.version>
     <parquet-floor.version>1.64</parquet-floor.version>
     <awaitility.version>4.3.0</awaitility.version>
+    <selenium.version>4.53.0</selenium.version>
     <jqwik.version>1.10.1</jqwik.version>
     <lz4.version>1.11.4</lz4.version>
     <surefire.version>3.6.0</surefire.version>
@@ -108,6 +109,8 @@
     <bouncycastle.version>1.87</bouncycastle.version>
     <jedis.version>6.2.0</jedis.version>
     <aws.version>2.59.7</aws.version>
+    <htm.version>3.1.1</htm.version>
+    <uplot.version>1.6.30</uplot.version>
     <jersey.version>3.1.10</jersey.version>
     <errorprone.version>2.42.0</errorprone.version>
     <google-java-format.version>1.28.0</google-java-format.version>
@@ -347,6 +350,18 @@
         <groupId>org.jspecify</groupId>
         <artifactId>jspecify</artifactId>
         <version>${jspecify.version}</version>
+      </dependency>
+
+      <!-- The console's browser libraries, which the dispatcher serves from these jars. htm contains Preact. -->
+      <dependency>
+        <groupId>org.mvnpm</groupId>
+        <artifactId>htm</artifactId>
+        <version>${htm.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.webjars.npm</groupId>
+        <artifactId>uplot</artifactId>
+        <version>${uplot.version}</version>
       </dependency>
 
       <!-- The log -->

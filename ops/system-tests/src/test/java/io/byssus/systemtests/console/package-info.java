@@ -1,0 +1,2 @@
+/** Tests of the web console in headless Chromium. */
+package io.byssus.systemtests.console;
