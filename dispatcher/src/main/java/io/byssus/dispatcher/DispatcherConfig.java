@@ -1,5 +1,6 @@
 package io.byssus.dispatcher;
 
+import io.byssus.dispatcher.http.HttpConfig;
 import io.byssus.runtime.ProcessConfig;
 import io.byssus.runtime.config.ConfigReader;
 import io.byssus.runtime.config.HostPort;
@@ -25,6 +26,7 @@ import java.util.Optional;
  * @param lagLimit how far in time the fastest replica of a shard may be behind before the shard's
  *     writes are refused
  * @param mostCalls how many calls may be open before new ones are refused
+ * @param http absent if the HTTP port is off
  */
 public record DispatcherConfig(
     String nodeId,
@@ -34,7 +36,8 @@ public record DispatcherConfig(
     KafkaClients kafka,
     Optional<Path> data,
     Duration lagLimit,
-    int mostCalls)
+    int mostCalls,
+    Optional<HttpConfig> http)
     implements NodeConfig {
   private static final HostPort LISTEN = new HostPort("127.0.0.1", 7400);
   private static final HostPort METRICS = new HostPort("127.0.0.1", 9400);
@@ -49,7 +52,16 @@ public record DispatcherConfig(
   /** A dispatcher with the usual bounds, no labels and no data directory. */
   public DispatcherConfig(
       String nodeId, ProcessConfig process, List<HostPort> controlPlane, KafkaClients kafka) {
-    this(nodeId, Map.of(), process, controlPlane, kafka, Optional.empty(), LAG_LIMIT, MOST_CALLS);
+    this(
+        nodeId,
+        Map.of(),
+        process,
+        controlPlane,
+        kafka,
+        Optional.empty(),
+        LAG_LIMIT,
+        MOST_CALLS,
+        Optional.empty());
   }
 
   /**
@@ -63,12 +75,17 @@ public record DispatcherConfig(
 
   /** Reads the settings from the root of a file. */
   public static DispatcherConfig read(Section r) {
-    return new DispatcherConfig(
-        r.string("node-id").about("the name of this process, unique in the cluster").required(),
+    String nodeId =
+        r.string("node-id").about("the name of this process, unique in the cluster").required();
+    Map<String, String> labels =
         r.properties("labels")
             .about("key-value labels that describe this node; informational only")
-            .orElse(Map.of()),
-        ProcessConfig.read(r, LISTEN, METRICS),
+            .orElse(Map.of());
+    ProcessConfig process = ProcessConfig.read(r, LISTEN, METRICS);
+    return new DispatcherConfig(
+        nodeId,
+        labels,
+        process,
         NodeConfig.readControlPlane(r),
         NodeConfig.readKafka(r),
         r.path("data")
@@ -83,6 +100,7 @@ public record DispatcherConfig(
             .orElse(LAG_LIMIT),
         r.integer("most-calls", 1, 1_000_000)
             .about("the maximum number of concurrent gRPC calls; further calls are refused")
-            .orElse(MOST_CALLS));
+            .orElse(MOST_CALLS),
+        HttpConfig.read(r, process));
   }
 }

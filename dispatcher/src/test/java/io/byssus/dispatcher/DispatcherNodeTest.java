@@ -303,7 +303,8 @@ class DispatcherNodeTest {
             new KafkaClients("127.0.0.1:1"),
             data,
             Duration.ofSeconds(60),
-            mostCalls);
+            mostCalls,
+            Optional.empty());
     return closing(
         new NodeRuntime()
             .start(

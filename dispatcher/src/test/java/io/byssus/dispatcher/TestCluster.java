@@ -144,7 +144,8 @@ public final class TestCluster implements AutoCloseable {
             new KafkaClients("127.0.0.1:1"),
             Optional.empty(),
             Duration.ofSeconds(60),
-            4_000);
+            4_000,
+            Optional.empty());
     return new NodeRuntime().start(new DispatcherAssembly(config, clock(), cluster -> log, hooks));
   }
 

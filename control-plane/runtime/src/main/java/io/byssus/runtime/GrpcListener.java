@@ -5,6 +5,7 @@ import io.byssus.runtime.config.HostPort;
 import io.grpc.BindableService;
 import io.grpc.MethodDescriptor;
 import io.grpc.Server;
+import io.grpc.ServerBuilder;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
@@ -24,8 +25,11 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,6 +46,7 @@ import org.slf4j.LoggerFactory;
 public final class GrpcListener implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(GrpcListener.class);
   private static final Duration DRAIN_LIMIT = Duration.ofSeconds(10);
+  private static final Duration DRAIN_POLL = Duration.ofMillis(10);
   private static final Duration END_LIMIT = Duration.ofSeconds(2);
   private static final int MAX_HEADER_BYTES = 16 << 10;
 
@@ -53,6 +58,8 @@ public final class GrpcListener implements AutoCloseable {
   private final CallMetrics metrics;
   private final CallAdmission admission;
   private final HealthStatusManager health;
+  private final Consumer<ServerBuilder<?>> services;
+  private final List<InProcessCalls> inProcess = new CopyOnWriteArrayList<>();
   private final AtomicBoolean closed = new AtomicBoolean();
 
   private GrpcListener(
@@ -60,12 +67,14 @@ public final class GrpcListener implements AutoCloseable {
       Server server,
       CallMetrics metrics,
       CallAdmission admission,
-      HealthStatusManager health) {
+      HealthStatusManager health,
+      Consumer<ServerBuilder<?>> services) {
     this.address = address;
     this.server = server;
     this.metrics = metrics;
     this.admission = admission;
     this.health = health;
+    this.services = services;
   }
 
   /** Puts together a listener on an address; port 0 takes any free one. */
@@ -83,6 +92,17 @@ public final class GrpcListener implements AutoCloseable {
     return metrics.open();
   }
 
+  /**
+   * Opens a way to call this listener's services without a socket, until the listener is closed.
+   *
+   * @param executor runs the callers' listeners, and the handlers that never block
+   */
+  public InProcessCalls openInProcess(Executor executor) throws IOException {
+    InProcessCalls calls = new InProcessCalls(services, executor);
+    inProcess.add(calls);
+    return calls;
+  }
+
   @Override
   public void close() {
     if (!closed.compareAndSet(false, true)) {
@@ -90,12 +110,10 @@ public final class GrpcListener implements AutoCloseable {
     }
     health.enterTerminalState();
     server.shutdown();
+    inProcess.forEach(InProcessCalls::shutdown);
     try {
-      long deadline = System.nanoTime() + DRAIN_LIMIT.toNanos();
       // The server counts endless calls too, so its own end is not what to wait for.
-      while (metrics.openFinite() > 0 && System.nanoTime() < deadline) {
-        server.awaitTermination(10, TimeUnit.MILLISECONDS);
-      }
+      Await.until(DRAIN_LIMIT, DRAIN_POLL, () -> metrics.openFinite() == 0);
       if (metrics.openFinite() > 0) {
         log.warn(
             "Aborting gRPC calls that are still in progress at shutdown: open={}",
@@ -107,6 +125,7 @@ public final class GrpcListener implements AutoCloseable {
       server.shutdownNow();
       Thread.currentThread().interrupt();
     } finally {
+      inProcess.forEach(InProcessCalls::shutdownNow);
       admission.close();
     }
   }
@@ -242,27 +261,29 @@ public final class GrpcListener implements AutoCloseable {
               eventLoopMethods,
               Set.of(HealthGrpc.SERVICE_NAME));
       var resting = new RestingCallers(restingBytes, endless);
+      Consumer<ServerBuilder<?>> serving =
+          any -> {
+            any.callExecutor(admission).addStreamTracerFactory(metrics);
+            // The last one added is the outermost.
+            any.intercept(resting).intercept(new ErrorInterceptor());
+            guard.ifPresent(any::intercept);
+            any.intercept(admission).intercept(new RequestIdInterceptor());
+            services.forEach(service -> any.addService(MalformedRequests.asNull(service)));
+          };
       var socket = listen.toSocketAddress();
       var builder =
           security
               .map(port -> port.server(socket))
               .orElseGet(() -> NettyServerBuilder.forAddress(socket))
               .directExecutor()
-              .callExecutor(admission)
-              .addStreamTracerFactory(metrics)
               .maxInboundMessageSize(Limits.MAX_GRPC_MESSAGE_BYTES)
               .maxInboundMetadataSize(MAX_HEADER_BYTES)
               .permitKeepAliveTime(5, TimeUnit.SECONDS)
               .permitKeepAliveWithoutCalls(true)
               .keepAliveTime(30, TimeUnit.SECONDS)
               .keepAliveTimeout(10, TimeUnit.SECONDS)
-              .handshakeTimeout(10, TimeUnit.SECONDS)
-              // The last one added is the outermost.
-              .intercept(resting)
-              .intercept(new ErrorInterceptor());
-      guard.ifPresent(builder::intercept);
-      builder.intercept(admission).intercept(new RequestIdInterceptor());
-      services.forEach(service -> builder.addService(MalformedRequests.asNull(service)));
+              .handshakeTimeout(10, TimeUnit.SECONDS);
+      serving.accept(builder);
       loops.ifPresent(own -> own.drive(builder));
       var server = builder.build();
       try {
@@ -283,7 +304,7 @@ public final class GrpcListener implements AutoCloseable {
           .register(registry);
       var address = listen.withPort(server.getPort());
       log.info("gRPC listening address={}", address);
-      return new GrpcListener(address, server, metrics, admission, health);
+      return new GrpcListener(address, server, metrics, admission, health, serving);
     }
 
     @SuppressWarnings("deprecation") // It is what released tools ask.

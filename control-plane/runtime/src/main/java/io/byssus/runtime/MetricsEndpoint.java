@@ -2,23 +2,12 @@ package io.byssus.runtime;
 
 import io.byssus.clustermap.tls.TlsFiles;
 import io.byssus.runtime.config.HostPort;
-import io.netty.bootstrap.ServerBootstrap;
-import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelInitializer;
-import io.netty.channel.ChannelOption;
-import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.SocketChannel;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.codec.http.HttpObjectAggregator;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.timeout.IdleStateHandler;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.security.GeneralSecurityException;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -43,14 +32,10 @@ public final class MetricsEndpoint implements AutoCloseable {
   private static final int MOST_REQUEST_BYTES = 4 << 10;
   private static final int SILENCE_SECONDS = 30;
 
-  private final HostPort address;
-  private final Channel channel;
-  private final EventLoopGroup thread;
+  private final HttpListener listener;
 
-  private MetricsEndpoint(HostPort address, Channel channel, EventLoopGroup thread) {
-    this.address = address;
-    this.channel = channel;
-    this.thread = thread;
+  private MetricsEndpoint(HttpListener listener) {
+    this.listener = listener;
   }
 
   /**
@@ -68,45 +53,27 @@ public final class MetricsEndpoint implements AutoCloseable {
       HostPort listen, ProcessMetrics metrics, Readiness readiness, Optional<TlsFiles> certificates)
       throws IOException {
     Optional<SSLContext> tls = certificates.map(MetricsEndpoint::tls);
-    var thread =
-        new MultiThreadIoEventLoopGroup(
-            1, new DefaultThreadFactory("metrics-http", true), NioIoHandler.newFactory());
     var connections = new OpenConnections(MOST_CONNECTIONS);
-    ChannelFuture bound =
-        new ServerBootstrap()
-            .group(thread)
-            .channel(NioServerSocketChannel.class)
-            .option(ChannelOption.SO_REUSEADDR, true)
-            .childHandler(
-                new ChannelInitializer<SocketChannel>() {
-                  @Override
-                  protected void initChannel(SocketChannel connection) {
-                    tls.ifPresent(context -> connection.pipeline().addLast(encrypting(context)));
-                    admit(connection, connections, metrics, readiness);
-                  }
-                })
-            .bind(listen.toSocketAddress())
-            .awaitUninterruptibly();
-    if (!bound.isSuccess()) {
-      end(thread);
-      throw new IOException(
-          "cannot listen on " + listen + ": " + bound.cause().getMessage(), bound.cause());
-    }
-    int port = ((InetSocketAddress) bound.channel().localAddress()).getPort();
-    var address = listen.withPort(port);
-    log.info("metrics listening address={}", address);
-    return new MetricsEndpoint(address, bound.channel(), thread);
+    var listener =
+        HttpListener.start(
+            "metrics-http",
+            listen,
+            connection -> {
+              tls.ifPresent(context -> connection.pipeline().addLast(encrypting(context)));
+              admit(connection, connections, metrics, readiness);
+            });
+    log.info("metrics listening address={}", listener.address());
+    return new MetricsEndpoint(listener);
   }
 
   /** Where it listens, with the real port. */
   public HostPort address() {
-    return address;
+    return listener.address();
   }
 
   @Override
   public void close() {
-    channel.close().awaitUninterruptibly();
-    end(thread);
+    listener.close();
   }
 
   private static SSLContext tls(TlsFiles files) {
@@ -138,9 +105,5 @@ public final class MetricsEndpoint implements AutoCloseable {
         .addLast(new HttpServerCodec())
         .addLast(new HttpObjectAggregator(MOST_REQUEST_BYTES))
         .addLast(new MetricsHandler(metrics::scrape, readiness, connections));
-  }
-
-  private static void end(EventLoopGroup thread) {
-    thread.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
   }
 }

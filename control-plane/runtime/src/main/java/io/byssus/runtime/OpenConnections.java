@@ -1,6 +1,7 @@
 package io.byssus.runtime;
 
 import io.netty.channel.Channel;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -12,18 +13,19 @@ import java.util.Set;
  *
  * <p>For the port's one thread.
  */
-final class OpenConnections {
+public final class OpenConnections {
   private final int most;
   private final Set<Channel> longestSilentFirst = new LinkedHashSet<>();
+  private final Set<Channel> busy = new HashSet<>();
 
-  OpenConnections(int most) {
+  public OpenConnections(int most) {
     this.most = most;
   }
 
-  void opened(Channel connection) {
-    connection.closeFuture().addListener(closed -> longestSilentFirst.remove(connection));
+  public void opened(Channel connection) {
+    connection.closeFuture().addListener(closed -> used(connection));
     used(connection);
-    if (longestSilentFirst.size() > most) {
+    if (longestSilentFirst.size() + busy.size() > most) {
       Iterator<Channel> eldest = longestSilentFirst.iterator();
       Channel silent = eldest.next();
       eldest.remove();
@@ -32,10 +34,18 @@ final class OpenConnections {
   }
 
   /** Something came on a connection, or an answer has gone out. */
-  void used(Channel connection) {
+  public void used(Channel connection) {
+    busy.remove(connection);
     longestSilentFirst.remove(connection);
     if (connection.isOpen()) {
       longestSilentFirst.add(connection);
+    }
+  }
+
+  /** Exempts a connection until its next use. If all are busy, a new connection is closed. */
+  public void busy(Channel connection) {
+    if (longestSilentFirst.remove(connection)) {
+      busy.add(connection);
     }
   }
 }

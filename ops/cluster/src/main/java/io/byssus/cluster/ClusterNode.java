@@ -1,6 +1,7 @@
 package io.byssus.cluster;
 
 import java.nio.file.Path;
+import java.util.List;
 
 /**
  * A node of a cluster on this machine: its name, its ports and its folder. All of it stays the same
@@ -70,6 +71,15 @@ record ClusterNode(
 
   String loginAddress() {
     return loopback(loginPort());
+  }
+
+  /** A dispatcher has no Raft port, and uses that number for HTTP if HTTP is on. */
+  String httpAddress() {
+    return loopback(raftPort);
+  }
+
+  String httpUrl(ClusterSecurity security) {
+    return (security.acceptTls(List.of(name)) ? "https://" : "http://") + httpAddress();
   }
 
   String raftListenAddress() {

@@ -129,6 +129,11 @@ public final class ClusterProcesses implements AutoCloseable {
     return node(node).metricsAddress();
   }
 
+  /** The URL of a dispatcher's HTTP port, without a path. See {@link ProcessesConfig#withHttp}. */
+  public String httpUrl(String dispatcher) {
+    return node(dispatcher).httpUrl(security);
+  }
+
   /** Where others are told to reach the nodes of a role: host:port each. */
   public List<String> addresses(NodeRole role) {
     return nodes(role).stream().map(this::address).toList();

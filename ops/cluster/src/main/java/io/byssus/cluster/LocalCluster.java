@@ -62,6 +62,7 @@ public final class LocalCluster implements AutoCloseable {
   private final SecurityMode mode;
   private final ClusterSecurity security;
   private String endpoint;
+  private Optional<String> httpUrl = Optional.empty();
 
   private LocalCluster(
       LocalClusterConfig config, Consumer<String> progress, Consumer<Throwable> onFault) {
@@ -104,6 +105,15 @@ public final class LocalCluster implements AutoCloseable {
   /** Where the dispatcher takes calls: host:port. */
   public String endpoint() {
     return endpoint;
+  }
+
+  /**
+   * The URL of the console and the HTTP API, without a path.
+   *
+   * @throws IllegalStateException if the port is off
+   */
+  public String httpUrl() {
+    return httpUrl.orElseThrow(() -> new IllegalStateException("the HTTP port is off"));
   }
 
   /** The certificates of a cluster with security. */
@@ -161,6 +171,7 @@ public final class LocalCluster implements AutoCloseable {
     LocalStore store = LocalStore.settle(directory, config.backups());
     refuseTaken(config.port(), "choose another port with --port");
     refuseTaken(config.kafkaPort(), "choose another port with --kafka-port");
+    refuseTaken(config.httpPort().orElse(0), "choose another port with --http-port");
     refuseTaken(
         shape.raftPort(),
         "stop that process, because the port is needed by the cluster in " + config.data());
@@ -181,7 +192,7 @@ public final class LocalCluster implements AutoCloseable {
     parts.closeAtStop(
         "control plane",
         ControlPlaneNode.start(ConfigReader.read(controlPlane, ControlPlaneConfig::read)));
-    startNodes(shape, store);
+    startNodes(shape, store, config.httpPort().isPresent());
     InitClusterRequest settings = settings(shape);
     try (ControlPlaneClient client = connectToControlPlane()) {
       if (restore.isPresent()) {
@@ -201,7 +212,7 @@ public final class LocalCluster implements AutoCloseable {
         security.controlPlane(List.of(name(NodeRole.CONTROL_PLANE, 1))));
   }
 
-  private void startNodes(LocalShape shape, LocalStore store) throws IOException {
+  private void startNodes(LocalShape shape, LocalStore store, boolean http) throws IOException {
     Map<String, Object> serverSettings = new LinkedHashMap<>(SMALL_STORAGE);
     serverSettings.putAll(store.serverSettings());
     for (int number = 1; number <= shape.servers(); number++) {
@@ -211,9 +222,13 @@ public final class LocalCluster implements AutoCloseable {
       startNode(name(NodeRole.SERVER, number), () -> ServerMain.start(server));
     }
     progress.accept("the dispatcher to start");
-    DispatcherConfig dispatcher = DispatcherConfig.read(file(NodeRole.DISPATCHER, 1, Map.of()));
+    Map<String, Object> dispatcherSettings =
+        http ? Map.of(NodeSettings.HTTP, NodeSettings.OWN_ADDRESS) : Map.of();
+    DispatcherConfig dispatcher =
+        DispatcherConfig.read(file(NodeRole.DISPATCHER, 1, dispatcherSettings));
     startNode("dispatcher", () -> DispatcherMain.start(dispatcher));
     endpoint = addresses(NodeRole.DISPATCHER).get(0);
+    httpUrl = Optional.of(node(NodeRole.DISPATCHER, 1).httpUrl(security)).filter(url -> http);
     ReplayerConfig replayer = ReplayerConfig.read(file(NodeRole.REPLAYER, 1, Map.of()));
     startNode("replayer", () -> ReplayerMain.start(replayer));
   }
@@ -250,7 +265,7 @@ public final class LocalCluster implements AutoCloseable {
             NodeRole.DISPATCHER,
             config.port() == 0 ? ports.next() : config.port(),
             ports.next(),
-            0,
+            config.httpPort().orElse(0) == 0 ? ports.next() : config.httpPort().getAsInt(),
             data.resolve(dispatcher)));
     nodes.add(ClusterNode.place(name(NodeRole.REPLAYER, 1), NodeRole.REPLAYER, data, ports));
   }
@@ -266,13 +281,19 @@ public final class LocalCluster implements AutoCloseable {
 
   /** Writes the configuration of a node, and tells where. */
   private Path file(NodeRole role, int number, Map<String, Object> more) throws IOException {
-    ClusterNode node =
-        nodes.stream().filter(n -> n.name().equals(name(role, number))).findFirst().orElseThrow();
+    ClusterNode node = node(role, number);
     Files.createDirectories(node.data());
     Map<String, Object> own = new LinkedHashMap<>(more);
     own.putAll(ClusterSecurity.settings(mode));
     return Files.writeString(
         node.configuration(), NodeSettings.yaml(node, nodes, security.complete(node, own)));
+  }
+
+  private ClusterNode node(NodeRole role, int number) {
+    return nodes.stream()
+        .filter(n -> n.name().equals(name(role, number)))
+        .findFirst()
+        .orElseThrow();
   }
 
   private static String name(NodeRole role, int number) {

@@ -16,6 +16,7 @@ import java.util.OptionalInt;
  * @param kafkaPort Kafka's port; 0: any free one
  * @param backups the object store, the backup schedule, and the backup to start from
  * @param security the mode of every node
+ * @param httpPort the port of the HTTP API and the console; 0: any free one; empty: off
  */
 public record LocalClusterConfig(
     Path data,
@@ -24,9 +25,11 @@ public record LocalClusterConfig(
     int port,
     int kafkaPort,
     LocalBackupConfig backups,
-    SecurityMode security) {
+    SecurityMode security,
+    OptionalInt httpPort) {
   private static final int MAX_SERVERS = 9;
   private static final int MAX_SHARDS = 1_024;
+  private static final int HTTP_PORT_OFFSET = 5;
 
   /** Checks the ranges. */
   public LocalClusterConfig {
@@ -46,6 +49,13 @@ public record LocalClusterConfig(
     if (port != 0 && port == kafkaPort) {
       throw new ClusterFailure("--port and --kafka-port must differ, but both are " + port);
     }
+    int http = httpPort.orElse(0);
+    if (http < 0 || http > 65_535) {
+      throw new ClusterFailure("--http-port must be 0 to 65535, got " + http);
+    }
+    if (http != 0 && (http == port || http == kafkaPort)) {
+      throw new ClusterFailure("--http-port must differ from --port and --kafka-port, got " + http);
+    }
   }
 
   /** Without security. */
@@ -56,7 +66,7 @@ public record LocalClusterConfig(
       int port,
       int kafkaPort,
       LocalBackupConfig backups) {
-    this(data, servers, shards, port, kafkaPort, backups, SecurityMode.OFF);
+    this(data, servers, shards, port, kafkaPort, backups, SecurityMode.OFF, OptionalInt.empty());
   }
 
   /** With the previous backup settings. */
@@ -77,16 +87,33 @@ public record LocalClusterConfig(
 
   /** The same with other backup settings. */
   public LocalClusterConfig withBackups(LocalBackupConfig backups) {
-    return new LocalClusterConfig(data, servers, shards, port, kafkaPort, backups, security);
+    return new LocalClusterConfig(
+        data, servers, shards, port, kafkaPort, backups, security, httpPort);
   }
 
   /** The same with a security mode; the cluster creates its own certificates. */
   public LocalClusterConfig withSecurity(SecurityMode mode) {
-    return new LocalClusterConfig(data, servers, shards, port, kafkaPort, backups, mode);
+    return new LocalClusterConfig(data, servers, shards, port, kafkaPort, backups, mode, httpPort);
+  }
+
+  /** The same with the HTTP API and the console on a port; 0: any free one. */
+  public LocalClusterConfig withHttpPort(int http) {
+    return new LocalClusterConfig(
+        data, servers, shards, port, kafkaPort, backups, security, OptionalInt.of(http));
+  }
+
+  /**
+   * The same with HTTP on the dispatcher's port plus 5, or on any free port if that is taken, so
+   * that the default never prevents a start.
+   */
+  public LocalClusterConfig withUsualHttpPort() {
+    int usual = port + HTTP_PORT_OFFSET;
+    boolean free = port != 0 && usual <= 65_535 && usual != kafkaPort && FreePorts.isFree(usual);
+    return withHttpPort(free ? usual : 0);
   }
 
   LocalClusterConfig withShards(int count) {
     return new LocalClusterConfig(
-        data, servers, OptionalInt.of(count), port, kafkaPort, backups, security);
+        data, servers, OptionalInt.of(count), port, kafkaPort, backups, security, httpPort);
   }
 }

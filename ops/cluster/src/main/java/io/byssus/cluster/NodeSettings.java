@@ -17,6 +17,12 @@ final class NodeSettings {
   static final String SECRETS = "secrets";
   static final String HISTORY = "history";
 
+  /** The key that turns a dispatcher's HTTP port on. */
+  static final String HTTP = "http-listen";
+
+  /** A value of {@link #HTTP} that stands for the node's own HTTP address. */
+  static final String OWN_ADDRESS = "own";
+
   private NodeSettings() {}
 
   /**
@@ -55,6 +61,7 @@ final class NodeSettings {
                 .map(ClusterNode::address)
                 .collect(Collectors.joining(","))));
     settings.putAll(more);
+    settings.replace(HTTP, OWN_ADDRESS, node.httpAddress());
     return new Dump(DumpSettings.builder().setDefaultFlowStyle(FlowStyle.BLOCK).build())
         .dumpToString(settings);
   }

@@ -154,6 +154,11 @@ public record ProcessesConfig(
     return secured;
   }
 
+  /** The same with the HTTP port on every dispatcher. Earlier releases reject the setting. */
+  public ProcessesConfig withHttp() {
+    return withSetting(NodeRole.DISPATCHER, NodeSettings.HTTP, NodeSettings.OWN_ADDRESS);
+  }
+
   /** The same with one more system property for the JVMs of a role. */
   public ProcessesConfig withProperty(NodeRole role, String key, String value) {
     return withRoles(settings, with(properties, role, key, value), jvms);

@@ -23,7 +23,8 @@ record SecureLocalCluster(Path directory, LocalCluster cluster, ByssusClient adm
         LocalCluster.start(
             new LocalClusterConfig(
                     directory.resolve("data"), OptionalInt.of(1), OptionalInt.of(2), 0)
-                .withSecurity(SecurityMode.ENFORCE));
+                .withSecurity(SecurityMode.ENFORCE)
+                .withHttpPort(0));
     Path trust = Files.createDirectories(directory.resolve("trust"));
     Files.copy(cluster.adminDirectory().resolve("ca.crt"), trust.resolve("ca.crt"));
     return new SecureLocalCluster(

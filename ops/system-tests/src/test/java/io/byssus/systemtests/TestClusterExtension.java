@@ -77,7 +77,7 @@ public final class TestClusterExtension
     return new TestClusterExtension(
         "shared",
         16,
-        config -> config.withNodes(3, 3, 2).withReplayers(1),
+        config -> config.withNodes(3, 3, 2).withReplayers(1).withHttp(),
         needsUnused,
         closeAfterClass);
   }

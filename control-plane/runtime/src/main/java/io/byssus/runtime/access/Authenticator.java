@@ -161,7 +161,9 @@ final class Authenticator {
       return new Verified(
           material, chain, new Identity(name.principal(), List.of(), Optional.of(name), expires));
     } catch (SSLPeerUnverifiedException e) {
-      throw refused("the call has neither a token nor a client certificate; supply one of them");
+      throw refused(
+          "the call has neither a token nor a client certificate; supply one of them (over HTTP, a"
+              + " bearer token)");
     } catch (CertificateException e) {
       throw refused(
           "the client certificate is not accepted; it must be unexpired, include its intermediates,"

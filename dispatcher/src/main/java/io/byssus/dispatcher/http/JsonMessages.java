@@ -1,0 +1,184 @@
+package io.byssus.dispatcher.http;
+
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import com.google.gson.Strictness;
+import com.google.gson.stream.JsonReader;
+import com.google.gson.stream.JsonToken;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.DynamicMessage;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
+import com.google.protobuf.util.JsonFormat;
+import io.byssus.model.ByssusException;
+import java.io.IOException;
+import java.io.StringReader;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+/** Converts between Protobuf messages and their standard JSON form, within limits. */
+final class JsonMessages {
+  static final int MAX_DEPTH = 32;
+
+  /** The parser builds a tree, in which a value of two bytes takes about a hundred. */
+  static final int MAX_VALUES = 100_000;
+
+  static final ByteString NEWLINE = ByteString.copyFromUtf8("\n");
+
+  /** Rejects unknown fields: a misspelt condition must not become an unconditional write. */
+  private static final JsonFormat.Parser PARSER = JsonFormat.parser();
+
+  private static final JsonFormat.Printer PRINTER =
+      JsonFormat.printer().alwaysPrintFieldsWithNoPresence().omittingInsignificantWhitespace();
+
+  private JsonMessages() {}
+
+  static ByteString print(Message message) {
+    try {
+      return ByteString.copyFromUtf8(PRINTER.print(message));
+    } catch (InvalidProtocolBufferException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /**
+   * Parses a request of the same type as {@code empty}. Zero bytes are an empty request.
+   *
+   * @throws ByssusException if the JSON is invalid, exceeds a limit, or does not match the type
+   */
+  static Message parse(ByteString json, Message empty) {
+    if (json.isEmpty()) {
+      return empty;
+    }
+    if (!json.isValidUtf8()) {
+      throw ByssusException.invalid("request", "is not valid UTF-8");
+    }
+    String text = json.toStringUtf8();
+    checkSyntax(text);
+    try {
+      Message.Builder request = empty.newBuilderForType();
+      PARSER.merge(text, request);
+      return request.build();
+    } catch (InvalidProtocolBufferException e) {
+      checkFields("", JsonParser.parseString(text).getAsJsonObject(), empty.getDescriptorForType());
+      throw ByssusException.invalid("request", "is invalid: " + e.getMessage());
+    }
+  }
+
+  /** Protobuf's parser accepts invalid JSON and trailing text, and has no limits of its own. */
+  private static void checkSyntax(String text) {
+    JsonReader reader = new JsonReader(new StringReader(text));
+    reader.setStrictness(Strictness.STRICT);
+    int depth = 0;
+    int values = 0;
+    try {
+      if (reader.peek() != JsonToken.BEGIN_OBJECT) {
+        throw ByssusException.invalid("request", "must be a JSON object");
+      }
+      for (JsonToken token; (token = reader.peek()) != JsonToken.END_DOCUMENT; ) {
+        int change = consume(reader, token);
+        depth += change;
+        if (depth > MAX_DEPTH) {
+          throw ByssusException.invalid(
+              "request", "must have at most " + MAX_DEPTH + " levels of nesting");
+        }
+        if (change >= 0 && token != JsonToken.NAME && ++values > MAX_VALUES) {
+          throw ByssusException.invalid(
+              "request", "must have at most " + MAX_VALUES + " JSON values; send smaller requests");
+        }
+      }
+    } catch (IOException e) {
+      throw ByssusException.invalid("request", "is not valid JSON at " + reader.getPath());
+    }
+  }
+
+  /** Returns the change of depth. */
+  private static int consume(JsonReader reader, JsonToken token) throws IOException {
+    switch (token) {
+      case BEGIN_OBJECT -> reader.beginObject();
+      case BEGIN_ARRAY -> reader.beginArray();
+      case END_OBJECT -> reader.endObject();
+      case END_ARRAY -> reader.endArray();
+      case NAME -> checkUnicode(reader.nextName(), reader);
+      case STRING -> checkUnicode(reader.nextString(), reader);
+      default -> reader.skipValue();
+    }
+    return switch (token) {
+      case BEGIN_OBJECT, BEGIN_ARRAY -> 1;
+      case END_OBJECT, END_ARRAY -> -1;
+      default -> 0;
+    };
+  }
+
+  /** A JSON escape can produce text that UTF-8, and therefore gRPC, cannot carry. */
+  private static void checkUnicode(String text, JsonReader reader) {
+    if (text.codePoints()
+        .anyMatch(c -> c >= Character.MIN_SURROGATE && c <= Character.MAX_SURROGATE)) {
+      throw ByssusException.invalid(
+          "request", "has an unpaired surrogate at " + reader.getPreviousPath());
+    }
+  }
+
+  /** Throws for the first invalid field, because Protobuf's messages often do not name it. */
+  private static void checkFields(String prefix, JsonObject object, Descriptor type) {
+    for (Map.Entry<String, JsonElement> member : object.entrySet()) {
+      String name = member.getKey();
+      JsonElement value = member.getValue();
+      FieldDescriptor field =
+          type.getFields().stream()
+              .filter(each -> each.getJsonName().equals(name) || each.getName().equals(name))
+              .findFirst()
+              .orElseThrow(() -> unknownField(prefix + name, type));
+      boolean nested = field.getType() == FieldDescriptor.Type.MESSAGE && !field.isMapField();
+      if (nested && !field.isRepeated() && value.isJsonObject()) {
+        checkFields(prefix + name + ".", value.getAsJsonObject(), field.getMessageType());
+      } else if (nested && field.isRepeated() && isArrayOfObjects(value)) {
+        List<JsonElement> items = value.getAsJsonArray().asList();
+        for (int i = 0; i < items.size(); i++) {
+          String item = prefix + name + "[" + i + "].";
+          checkFields(item, items.get(i).getAsJsonObject(), field.getMessageType());
+        }
+      } else {
+        checkValue(prefix + name, field, value);
+      }
+    }
+  }
+
+  private static boolean isArrayOfObjects(JsonElement value) {
+    return value.isJsonArray()
+        && value.getAsJsonArray().asList().stream().allMatch(JsonElement::isJsonObject);
+  }
+
+  private static ByssusException unknownField(String path, Descriptor type) {
+    List<String> names = type.getFields().stream().map(FieldDescriptor::getJsonName).toList();
+    return ByssusException.invalid(
+        path, "is not a field of " + type.getName() + ", which has the fields " + names);
+  }
+
+  private static void checkValue(String path, FieldDescriptor field, JsonElement value) {
+    JsonObject alone = new JsonObject();
+    alone.add(field.getName(), value);
+    try {
+      PARSER.merge(alone.toString(), DynamicMessage.newBuilder(field.getContainingType()));
+    } catch (InvalidProtocolBufferException e) {
+      String list = field.isRepeated() && !field.isMapField() ? "an array, each item " : "";
+      throw ByssusException.invalid(path, "must be " + list + expected(field));
+    }
+  }
+
+  private static String expected(FieldDescriptor field) {
+    return switch (field.getJavaType()) {
+      case BYTE_STRING -> "a string in Base64";
+      case STRING -> "a string";
+      case BOOLEAN -> "true or false";
+      case ENUM -> "one of " + field.getEnumType().getValues();
+      case MESSAGE -> field.isMapField() ? "an object with valid entries" : "an object";
+      default -> "a number of the type " + field.getType().name().toLowerCase(Locale.ROOT);
+    };
+  }
+}
