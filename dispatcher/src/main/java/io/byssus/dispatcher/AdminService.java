@@ -2,6 +2,8 @@ package io.byssus.dispatcher;
 
 import io.byssus.clustermap.reads.CallDeadline;
 import io.byssus.dispatcher.calls.LeaderCalls;
+import io.byssus.model.ByssusException;
+import io.byssus.model.ErrorCode;
 import io.byssus.model.Permission;
 import io.byssus.proto.access.v1.Level;
 import io.byssus.proto.admin.v1.AdminServiceGrpc;
@@ -23,6 +25,8 @@ import io.byssus.proto.admin.v1.FinishUpgradeRequest;
 import io.byssus.proto.admin.v1.FinishUpgradeResponse;
 import io.byssus.proto.admin.v1.GetQuotaUsageRequest;
 import io.byssus.proto.admin.v1.GetQuotaUsageResponse;
+import io.byssus.proto.admin.v1.GetTrafficRequest;
+import io.byssus.proto.admin.v1.GetTrafficResponse;
 import io.byssus.proto.admin.v1.InitClusterRequest;
 import io.byssus.proto.admin.v1.InitClusterResponse;
 import io.byssus.proto.admin.v1.ListNamespacesRequest;
@@ -34,6 +38,8 @@ import io.byssus.proto.admin.v1.ListShardsResponse;
 import io.byssus.proto.admin.v1.MoveShardRequest;
 import io.byssus.proto.admin.v1.MoveShardResponse;
 import io.byssus.proto.admin.v1.Namespace;
+import io.byssus.proto.admin.v1.NamespaceState;
+import io.byssus.proto.admin.v1.NamespaceUsage;
 import io.byssus.proto.admin.v1.PlanRebalanceRequest;
 import io.byssus.proto.admin.v1.PlanRebalanceResponse;
 import io.byssus.proto.admin.v1.RebalanceRequest;
@@ -143,11 +149,40 @@ final class AdminService extends AdminServiceImplBase {
   public void listNamespaces(
       ListNamespacesRequest request, StreamObserver<ListNamespacesResponse> caller) {
     Caller reader = Caller.current();
-    ListNamespacesResponse all = ask(LIMIT, stub -> stub.listNamespaces(request));
+    CallDeadline deadline = CallDeadline.after(leader.limit(LIMIT), leader.nanoTime());
+    var unfiltered =
+        ListNamespacesRequest.newBuilder().setIncludeDeleted(request.getIncludeDeleted()).build();
+    ListNamespacesResponse all = ask(LIMIT, stub -> stub.listNamespaces(unfiltered));
     List<Namespace> visible =
         reader.filter(all.getNamespacesList(), namespace -> toDescribe(reader, namespace));
-    caller.onNext(all.toBuilder().clearNamespaces().addAllNamespaces(visible).build());
+    ListNamespacesResponse.Builder page = NamespacePage.of(visible, request);
+    if (request.getWithUsage()) {
+      CallDeadline forSizes = deadline.atMost(SIZES_LIMIT);
+      page.getNamespacesList().stream()
+          .filter(namespace -> namespace.getState() == NamespaceState.ACTIVE)
+          .forEach(each -> page.putUsage(each.getNamespaceId(), usage(each, forSizes)));
+    }
+    caller.onNext(page.build());
     caller.onCompleted();
+  }
+
+  private NamespaceUsage usage(Namespace namespace, CallDeadline deadline) {
+    var usage =
+        NamespaceUsage.newBuilder().setSizes(sizer.sizes(namespace.getNamespaceId(), deadline));
+    if (namespace.hasQuota()) {
+      var request =
+          GetQuotaUsageRequest.newBuilder().setNamespace(namespace.getSpec().getName()).build();
+      try {
+        GetQuotaUsageResponse used = ask(LIMIT, stub -> stub.getQuotaUsage(request));
+        usage.setQuotaUsage(used);
+      } catch (ByssusException e) {
+        // A namespace that was deleted since the listing has no usage.
+        if (e.code() != ErrorCode.NAMESPACE_NOT_FOUND) {
+          throw e;
+        }
+      }
+    }
+    return usage.build();
   }
 
   /** A served namespace is visible under either of its names. */
@@ -179,6 +214,11 @@ final class AdminService extends AdminServiceImplBase {
   @Override
   public void listShards(ListShardsRequest request, StreamObserver<ListShardsResponse> caller) {
     passOn(AdminServiceBlockingStub::listShards, request, caller);
+  }
+
+  @Override
+  public void getTraffic(GetTrafficRequest request, StreamObserver<GetTrafficResponse> caller) {
+    passOn(AdminServiceBlockingStub::getTraffic, request, caller);
   }
 
   @Override
@@ -220,10 +260,19 @@ final class AdminService extends AdminServiceImplBase {
 
   @Override
   public void checkTopics(CheckTopicsRequest request, StreamObserver<CheckTopicsResponse> caller) {
+    caller.onNext(topics(request, leader.limit(LIMIT)));
+    caller.onCompleted();
+  }
+
+  /** Checks the topics that the current caller may describe. */
+  CheckTopicsResponse topics(CheckTopicsRequest request, Duration timeout) {
     CheckTopicsRequest.Builder extended = request.toBuilder();
     extended.getSelectionBuilder().addAllEventTopics(eventTopics.get());
     CheckTopicsResponse.Builder response =
-        ask(LIMIT, stub -> stub.checkTopics(extended.build())).toBuilder();
+        leader
+            .controlPlane()
+            .call(timeout, to -> AdminServiceGrpc.newBlockingStub(to).checkTopics(extended.build()))
+            .toBuilder();
     // Topic names contain the names of definitions and tables.
     List<TopicReplication> visible =
         Caller.current()
@@ -231,8 +280,7 @@ final class AdminService extends AdminServiceImplBase {
                 response.getReport().getTopicsList(),
                 topic -> new Permission(Level.DESCRIBE, "topic", topic.getTopic()));
     response.getReportBuilder().clearTopics().addAllTopics(visible);
-    caller.onNext(response.build());
-    caller.onCompleted();
+    return response.build();
   }
 
   @Override

@@ -18,9 +18,12 @@ import io.byssus.dispatcher.calls.NamespaceResolver;
 import io.byssus.dispatcher.calls.StampClock;
 import io.byssus.dispatcher.calls.TestHooks;
 import io.byssus.dispatcher.definitions.DefinitionService;
+import io.byssus.dispatcher.http.HttpConfig;
+import io.byssus.dispatcher.http.HttpEndpoint;
 import io.byssus.dispatcher.operations.OperationService;
 import io.byssus.dispatcher.reads.CollectedReads;
 import io.byssus.dispatcher.reads.ReadPath;
+import io.byssus.dispatcher.reads.TailService;
 import io.byssus.dispatcher.writes.FullNamespaces;
 import io.byssus.dispatcher.writes.WriteParts;
 import io.byssus.dispatcher.writes.WriteStreamHost;
@@ -38,6 +41,7 @@ import io.byssus.runtime.GrpcListener;
 import io.byssus.runtime.PaidCalls;
 import io.byssus.runtime.RequestId;
 import io.byssus.runtime.ServiceLoop;
+import io.byssus.runtime.TrafficMeters;
 import io.byssus.runtime.access.NamespaceIds;
 import io.byssus.runtime.membership.WatchHub;
 import io.byssus.runtime.node.NodeRuntime;
@@ -249,22 +253,32 @@ final class DispatcherAssembly implements NodeRuntime.Assembly {
             families.stream()
                 .flatMap(family -> family.eventTopics(context).stream())
                 .collect(Collectors.toSet());
+    AdminService admin =
+        new AdminService(leader, new NamespaceIds(map::current), sizer, eventTopics);
+    TailService tails = new TailService(reads, System::nanoTime);
     List<BindableService> rarelyCalled = new ArrayList<>();
     families.forEach(family -> rarelyCalled.addAll(family.dispatcherServices(context)));
     rarelyCalled.addAll(
         List.of(
-            new AdminService(leader, new NamespaceIds(map::current), sizer, eventTopics),
+            admin,
+            new StatusService(leader, admin),
+            tails,
             leader.forwarding(BackupServiceGrpc.getServiceDescriptor()),
             new AccessService(leader),
             new DefinitionService(leader, context::clusterName),
             operations));
     GrpcListener listener = listen(node, kv, new MapService(watches), rarelyCalled, loops);
     try {
+      if (config.http().isPresent()) {
+        HttpConfig http = config.http().get();
+        node.warnIfUnprotected(http.listen());
+        node.closeAtStop("HTTP port", HttpEndpoint.start(http, listener, node.security()));
+      }
       node.startLease(
           config,
           NodeRole.DISPATCHER,
           UUID.randomUUID().toString(),
-          quotas::report,
+          heartbeat -> quotas.report(heartbeat.setWrites(TrafficMeters.writes(metrics))),
           quotas::answered);
       node.closeAtStop("log", logHost);
     } finally {
@@ -275,6 +289,7 @@ final class DispatcherAssembly implements NodeRuntime.Assembly {
       node.closeAtStop("streams of the map", watches::endStreams);
       context.streamHosts().forEach((type, host) -> node.closeAtStop(type.getSimpleName(), host));
       node.closeAtStop("streams of operations", operations);
+      node.closeAtStop("tails", tails);
     }
     mapLoop.start();
     map.listen(image -> mapLoop.wakeUp());

@@ -204,6 +204,11 @@ public final class ByssusClient implements AutoCloseable {
     return definitions;
   }
 
+  /** The cluster's health, traffic and sizes. */
+  public StatusClient status() {
+    return new StatusClient(this, adminDeadline);
+  }
+
   /** Backups, and recovery from them. */
   public BackupsClient backups() {
     return new BackupsClient(this, adminDeadline);

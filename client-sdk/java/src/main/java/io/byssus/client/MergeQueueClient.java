@@ -4,9 +4,11 @@ import io.byssus.client.mergequeue.ChangeState;
 import io.byssus.client.mergequeue.NewChange;
 import io.byssus.client.mergequeue.QueueStatus;
 import io.byssus.client.mergequeue.QueuedChange;
+import io.byssus.client.mergequeue.QueuedChange.CheckState;
 import io.byssus.model.FieldProblem;
 import io.byssus.proto.mergequeue.v1.CancelChangeRequest;
 import io.byssus.proto.mergequeue.v1.Change;
+import io.byssus.proto.mergequeue.v1.CheckStatus;
 import io.byssus.proto.mergequeue.v1.EnqueueRequest;
 import io.byssus.proto.mergequeue.v1.GetQueueRequest;
 import io.byssus.proto.mergequeue.v1.GetQueueResponse;
@@ -173,7 +175,9 @@ public final class MergeQueueClient {
         status.getPauseReason(),
         status.getProblem(),
         status.getWaitingList().stream()
-            .map(waiting -> change(waiting.getChange(), waiting.getWaitsFor()))
+            .map(
+                waiting ->
+                    change(waiting.getChange(), waiting.getWaitsFor(), waiting.getChecksList()))
             .toList(),
         status.getEndedList().stream().map(ended -> change(ended, "")).toList(),
         status.getWorkersList().stream()
@@ -185,6 +189,10 @@ public final class MergeQueueClient {
   }
 
   private static QueuedChange change(Change change, String waitsFor) {
+    return change(change, waitsFor, List.of());
+  }
+
+  private static QueuedChange change(Change change, String waitsFor, List<CheckStatus> checks) {
     ChangeState state =
         switch (change.getEnd()) {
           case WAITS, UNRECOGNIZED -> ChangeState.WAITING;
@@ -204,6 +212,18 @@ public final class MergeQueueClient {
         Instant.ofEpochMilli(change.getEnqueuedMs()),
         state,
         state == ChangeState.WAITING ? waitsFor : change.getReason(),
-        change.getLandedAs());
+        change.getLandedAs(),
+        checks.stream().map(MergeQueueClient::check).toList());
+  }
+
+  private static QueuedChange.Check check(CheckStatus check) {
+    return new QueuedChange.Check(
+        check.getName(),
+        switch (check.getState()) {
+          case CHECK_RUNNING -> CheckState.RUNNING;
+          case CHECK_PASSED -> CheckState.PASSED;
+          case CHECK_FAILED -> CheckState.FAILED;
+          case CHECK_PENDING, CHECK_STATE_UNSPECIFIED, UNRECOGNIZED -> CheckState.PENDING;
+        });
   }
 }

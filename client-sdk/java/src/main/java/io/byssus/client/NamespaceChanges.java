@@ -9,9 +9,12 @@ import io.byssus.model.Position;
 import io.byssus.proto.kv.v1.ReadChangesResponse;
 import io.byssus.proto.kv.v1.ReadChunkResponse;
 import io.byssus.proto.kv.v1.ReadContext;
+import io.byssus.proto.kv.v1.TailChangesResponse;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 
 /**
  * Reads the changes of a namespace that has a change retention, shard by shard. From {@link
@@ -113,6 +116,26 @@ public final class NamespaceChanges {
     CompletableFuture<ChangePage> page = calls.onCallbackExecutor(read, NamespaceChanges::page);
     Cancellations.passOn(page, failure -> read.cancel(false));
     return page;
+  }
+
+  /**
+   * Passes the new changes of all shards to a listener, on the calling thread, until the listener
+   * returns false. This is meant for inspection: if the stream breaks, it continues with new
+   * changes and skips those in between. The listener receives an empty list whenever the stream
+   * begins.
+   *
+   * @param partitionKeyPrefix selects the records; empty: all
+   */
+  public void tail(byte[] partitionKeyPrefix, Predicate<List<RecordChange>> listener) {
+    try (var stream = reads.tail(partitionKeyPrefix)) {
+      Optional<TailChangesResponse> next = stream.next();
+      while (next.isPresent()
+          && listener.test(next.get().getChangesList().stream().map(RecordChange::new).toList())) {
+        next = stream.next();
+      }
+    } catch (InterruptedException e) {
+      throw Blocking.interrupted(e);
+    }
   }
 
   private static ChangePage page(ReadChangesResponse response) {

@@ -31,8 +31,9 @@ import java.util.function.Supplier;
 public final class DefinitionService extends DefinitionServiceImplBase {
   private final StoredDefinitions stored;
   private final Supplier<String> clusterName;
+  private final DefinitionEndpoints endpoints = new DefinitionEndpoints();
 
-  /** A service that keeps nothing itself. */
+  /** A service that stores nothing itself. */
   public DefinitionService(LeaderCalls leader, Supplier<String> clusterName) {
     this.clusterName = clusterName;
     stored = new StoredDefinitions(leader);
@@ -54,7 +55,8 @@ public final class DefinitionService extends DefinitionServiceImplBase {
   public void getDefinition(
       GetDefinitionRequest request, StreamObserver<GetDefinitionResponse> caller) {
     StoredDefinition found = find(new DefinitionName(request.getKind(), request.getName()));
-    answer(caller, GetDefinitionResponse.newBuilder().setDefinition(toResponse(found)).build());
+    Definition.Builder shown = toResponse(found).toBuilder().mergeFrom(endpoints.of(found));
+    answer(caller, GetDefinitionResponse.newBuilder().setDefinition(shown).build());
   }
 
   @Override
@@ -64,6 +66,7 @@ public final class DefinitionService extends DefinitionServiceImplBase {
     ListStoredDefinitionsRequest.Builder next =
         ListStoredDefinitionsRequest.newBuilder()
             .setKind(request.getKind())
+            .setWithStatus(request.getWithStatus())
             .setPageSize(request.getPageSize())
             .setPageToken(request.getPageToken());
     List<StoredDefinition> visible;
@@ -76,7 +79,16 @@ public final class DefinitionService extends DefinitionServiceImplBase {
     boolean cut = request.getPageSize() > 0 && visible.size() > request.getPageSize();
     List<StoredDefinition> listed = cut ? visible.subList(0, request.getPageSize()) : visible;
     ListDefinitionsResponse.Builder response = ListDefinitionsResponse.newBuilder();
-    listed.forEach(each -> response.addDefinitions(toResponse(each)));
+    for (StoredDefinition each : listed) {
+      Definition.Builder shown = toResponse(each).toBuilder();
+      if (request.getWithStatus()) {
+        shown.mergeFrom(endpoints.of(each));
+      }
+      if (request.getWithoutYaml()) {
+        shown.getGenerationsBuilderList().forEach(Generation.Builder::clearYaml);
+      }
+      response.addDefinitions(shown);
+    }
     if (cut || !next.getPageToken().isEmpty()) {
       // The control plane's token names its last definition, which can be a hidden one.
       StoredDefinition last = listed.get(listed.size() - 1);

@@ -1,5 +1,6 @@
 package io.byssus.definitions;
 
+import io.byssus.proto.definitions.v1.Endpoint;
 import io.byssus.runtime.config.Section;
 import java.util.List;
 import java.util.Map;
@@ -37,6 +38,18 @@ public interface DefinitionKind<T> {
 
   /** Like {@link #refusals}, for the settings that only a cluster without security accepts. */
   default List<String> insecureSettings(T spec) {
+    return List.of();
+  }
+
+  /** What a definition reads, besides the definitions that it references. */
+  default List<Endpoint> reads(T spec) {
+    return spec instanceof ReadsTopics reader
+        ? reader.topics().stream().distinct().map(name -> Endpoints.of(Needs.TOPIC, name)).toList()
+        : List.of();
+  }
+
+  /** What a definition writes, besides the namespaces that its generations report. */
+  default List<Endpoint> writes(String name, T spec) {
     return List.of();
   }
 

@@ -27,6 +27,7 @@ final class HostedGeneration {
 
   private final Surroundings surroundings;
   private final Backoff pauses = new Backoff(FIRST_PAUSE, LONGEST_PAUSE);
+  private final PartRates rates = new PartRates();
   private ReadGeneration read;
   private Optional<GenerationRun> run = Optional.empty();
   private String failure = "";
@@ -224,6 +225,7 @@ final class HostedGeneration {
     if (!problem.isEmpty()) {
       report.addParts(PartStatus.newBuilder().setPart("definition").setError(problem));
     }
+    rates.addTo(report, System.nanoTime());
     return ReportLimits.keep(report.setGeneration(read().number()));
   }
 }

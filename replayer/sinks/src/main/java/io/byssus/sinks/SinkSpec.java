@@ -2,8 +2,10 @@ package io.byssus.sinks;
 
 import io.byssus.definitions.DefinitionKind;
 import io.byssus.definitions.DefinitionName;
+import io.byssus.definitions.Endpoints;
 import io.byssus.definitions.Needs;
 import io.byssus.model.NamespaceNames;
+import io.byssus.proto.definitions.v1.Endpoint;
 import io.byssus.runtime.config.HostPort;
 import io.byssus.runtime.config.Section;
 import io.byssus.runtime.config.Setting;
@@ -314,6 +316,26 @@ public record SinkSpec(DefinitionName from, List<String> tables, Target target) 
     @Override
     public Needs needs(String name, SinkSpec spec) {
       return SinkNeeds.of(name, spec);
+    }
+
+    @Override
+    public List<Endpoint> reads(SinkSpec spec) {
+      List<String> tables = spec.tables().isEmpty() ? List.of("*.*") : spec.tables();
+      return spec.ofView() ? List.of() : Endpoints.tables(spec.from().name(), tables);
+    }
+
+    @Override
+    public List<Endpoint> writes(String name, SinkSpec spec) {
+      if (spec.target() instanceof OpenSearch search) {
+        return List.of(Endpoints.of("opensearch", search.url()));
+      } else if (spec.target() instanceof Redis redis) {
+        return List.of(Endpoints.of("redis", redis.address().toString()));
+      } else if (spec.target() instanceof Memcached cache) {
+        return cache.addresses().stream()
+            .map(at -> Endpoints.of("memcached", at.toString()))
+            .toList();
+      }
+      return List.of();
     }
 
     @Override

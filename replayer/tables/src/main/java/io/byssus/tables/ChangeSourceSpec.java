@@ -1,7 +1,9 @@
 package io.byssus.tables;
 
 import io.byssus.definitions.DefinitionKind;
+import io.byssus.definitions.Endpoints;
 import io.byssus.definitions.Needs;
+import io.byssus.proto.definitions.v1.Endpoint;
 import io.byssus.runtime.config.Section;
 import io.byssus.runtime.config.Setting;
 import io.byssus.tables.DatabaseConnection.Engine;
@@ -106,6 +108,16 @@ public record ChangeSourceSpec(
     @Override
     public Needs needs(String name, ChangeSourceSpec spec) {
       return spec.origin().needs();
+    }
+
+    @Override
+    public List<Endpoint> reads(ChangeSourceSpec spec) {
+      return List.of(spec.origin().describe());
+    }
+
+    @Override
+    public List<Endpoint> writes(String name, ChangeSourceSpec spec) {
+      return Endpoints.tables(name, spec.tables());
     }
 
     @Override

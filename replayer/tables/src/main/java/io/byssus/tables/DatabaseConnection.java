@@ -1,7 +1,9 @@
 package io.byssus.tables;
 
+import io.byssus.definitions.Endpoints;
 import io.byssus.definitions.Needs;
 import io.byssus.model.Permission;
+import io.byssus.proto.definitions.v1.Endpoint;
 import io.byssus.runtime.config.HostPort;
 import io.byssus.runtime.config.Section;
 import java.sql.Connection;
@@ -9,6 +11,7 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
@@ -115,6 +118,11 @@ public record DatabaseConnection(
     tls.flatMap(Tls::certificateFile)
         .ifPresent(file -> settings.put("serverSslCert", secrets.apply(file)));
     return settings;
+  }
+
+  @Override
+  public Endpoint describe() {
+    return Endpoints.of(engine.name().toLowerCase(Locale.ROOT), address.toString());
   }
 
   @Override

@@ -1,6 +1,8 @@
 package io.byssus.tables;
 
+import io.byssus.definitions.Endpoints;
 import io.byssus.definitions.Needs;
+import io.byssus.proto.definitions.v1.Endpoint;
 import io.byssus.runtime.config.Section;
 import java.time.Duration;
 import java.util.Optional;
@@ -67,6 +69,11 @@ public record DynamoDbOrigin(
     return r.matching(key, DatabaseConnection.FILE_NAME, "a file name without a directory")
         .about("a file with " + content + ", in the replayers' secrets directory")
         .optional();
+  }
+
+  @Override
+  public Endpoint describe() {
+    return Endpoints.of(DATABASE, endpoint.orElse(region));
   }
 
   @Override

@@ -1,9 +1,11 @@
 package io.byssus.tables;
 
+import io.byssus.definitions.Endpoints;
 import io.byssus.definitions.Needs;
 import io.byssus.model.NamespaceNames;
 import io.byssus.model.Permission;
 import io.byssus.proto.access.v1.Level;
+import io.byssus.proto.definitions.v1.Endpoint;
 import io.byssus.runtime.config.Section;
 import java.util.List;
 
@@ -44,6 +46,11 @@ public record NamespaceOrigin(String name) implements Origin {
   /** The table that the namespace is captured as. */
   public TableName table() {
     return new TableName("namespace", name);
+  }
+
+  @Override
+  public Endpoint describe() {
+    return Endpoints.of("namespace", name);
   }
 
   @Override

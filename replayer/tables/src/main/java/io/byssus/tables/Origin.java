@@ -1,6 +1,7 @@
 package io.byssus.tables;
 
 import io.byssus.definitions.Needs;
+import io.byssus.proto.definitions.v1.Endpoint;
 import java.util.List;
 
 /** The system that a change source reads. Each block of a {@code ChangeSource} has one record. */
@@ -8,6 +9,9 @@ public sealed interface Origin
     permits DatabaseConnection, DynamoDbOrigin, NamespaceOrigin, PostgresOrigin {
   /** The permissions that the author of the definition needs. */
   Needs needs();
+
+  /** The system's type and address. */
+  Endpoint describe();
 
   /** See {@link io.byssus.definitions.DefinitionKind#refusals}. */
   default List<String> refusals() {

@@ -1,6 +1,8 @@
 package io.byssus.tables;
 
+import io.byssus.definitions.Endpoints;
 import io.byssus.definitions.Needs;
+import io.byssus.proto.definitions.v1.Endpoint;
 import io.byssus.runtime.config.HostPort;
 import io.byssus.runtime.config.Section;
 import io.byssus.tables.DatabaseConnection.Tls;
@@ -67,6 +69,11 @@ public record PostgresOrigin(
             .about("a file with the password, in the replayers' secrets directory")
             .required(),
         Tls.of(r));
+  }
+
+  @Override
+  public Endpoint describe() {
+    return Endpoints.of("postgresql", address + "/" + database);
   }
 
   @Override

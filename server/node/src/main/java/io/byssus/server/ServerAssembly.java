@@ -10,6 +10,7 @@ import io.byssus.proto.internal.v1.ShardServiceGrpc;
 import io.byssus.runtime.ClockWatch;
 import io.byssus.runtime.DataDirectory;
 import io.byssus.runtime.PaidCalls;
+import io.byssus.runtime.TrafficMeters;
 import io.byssus.runtime.membership.NodeLease;
 import io.byssus.runtime.node.NodeRuntime;
 import io.byssus.runtime.quotas.QuotaGate;
@@ -181,6 +182,7 @@ final class ServerAssembly implements NodeRuntime.Assembly {
               damage.report(heartbeat);
               restores.report(heartbeat);
               heartbeat
+                  .setReads(TrafficMeters.reads(metrics))
                   .addAllReplicas(UndroppedNamespaces.reports(map.current(), host))
                   .addAllKeptCopies(host.keptCopies().reports(map.current()));
             },

@@ -9,13 +9,35 @@ import java.util.Optional;
  * @param kind such as ChangeSource
  * @param name unique within the kind
  * @param generations the newest first
+ * @param reads what the newest generation reads besides other definitions; empty in listings
+ * @param writes what the newest generation writes besides its namespaces; empty in listings
  */
 public record DefinitionDescription(
-    String kind, String name, List<GenerationDescription> generations) {
-  /** Copies the list. */
+    String kind,
+    String name,
+    List<GenerationDescription> generations,
+    List<Endpoint> reads,
+    List<Endpoint> writes) {
+  /** Copies the lists. */
   public DefinitionDescription {
     generations = List.copyOf(generations);
+    reads = List.copyOf(reads);
+    writes = List.copyOf(writes);
   }
+
+  /** A definition without endpoints. */
+  public DefinitionDescription(String kind, String name, List<GenerationDescription> generations) {
+    this(kind, name, generations, List.of(), List.of());
+  }
+
+  /**
+   * Something that a definition reads or writes.
+   *
+   * @param type such as {@code table}, {@code topic} or {@code redis}
+   * @param name its name or address; in a table's name, * stands for any characters
+   * @param source for a table, the change source that captures it; otherwise empty
+   */
+  public record Endpoint(String type, String name, String source) {}
 
   /** The generation to which its names lead; empty where none is complete yet. */
   public Optional<GenerationDescription> serving() {

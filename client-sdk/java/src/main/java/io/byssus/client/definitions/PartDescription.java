@@ -14,6 +14,7 @@ import java.util.List;
  * @param progress what it is doing, for people
  * @param warnings what is allowed, and may surprise: a sentence each
  * @param refused whether {@code error} lasts until somebody changes the definition or what it reads
+ * @param recordsPerSecond the increase of {@code records} per second, over about 10 seconds
  */
 public record PartDescription(
     String nodeId,
@@ -24,7 +25,22 @@ public record PartDescription(
     long lagRecords,
     String progress,
     List<String> warnings,
-    boolean refused) {
+    boolean refused,
+    double recordsPerSecond) {
+  /** A part without a rate. */
+  public PartDescription(
+      String nodeId,
+      String part,
+      boolean running,
+      String error,
+      long records,
+      long lagRecords,
+      String progress,
+      List<String> warnings,
+      boolean refused) {
+    this(nodeId, part, running, error, records, lagRecords, progress, warnings, refused, 0);
+  }
+
   /** Copies the list. */
   public PartDescription {
     warnings = List.copyOf(warnings);

@@ -1,6 +1,7 @@
 package io.byssus.client.mergequeue;
 
 import java.time.Instant;
+import java.util.List;
 
 /**
  * A change as a queue knows it.
@@ -16,6 +17,7 @@ import java.time.Instant;
  * @param state where it stands
  * @param reason while it waits: what for; evicted, withdrawn or dropped: why; else empty
  * @param landedAs the commit on the branch that brought it; empty: it has never landed
+ * @param checks while it waits: the state of each check; otherwise empty
  */
 public record QueuedChange(
     long number,
@@ -28,4 +30,48 @@ public record QueuedChange(
     Instant enqueued,
     ChangeState state,
     String reason,
-    String landedAs) {}
+    String landedAs,
+    List<Check> checks) {
+  /** Copies the list. */
+  public QueuedChange {
+    checks = List.copyOf(checks);
+  }
+
+  /** A change without the states of its checks. */
+  public QueuedChange(
+      long number,
+      String commit,
+      String title,
+      String author,
+      long needs,
+      int priority,
+      String source,
+      Instant enqueued,
+      ChangeState state,
+      String reason,
+      String landedAs) {
+    this(
+        number, commit, title, author, needs, priority, source, enqueued, state, reason, landedAs,
+        List.of());
+  }
+
+  /**
+   * One check of the change.
+   *
+   * @param name the check's name in the queue's definition
+   * @param state its state on the change's current candidate
+   */
+  public record Check(String name, CheckState state) {}
+
+  /** The state of a check. */
+  public enum CheckState {
+    /** It has not started, or was skipped because of a conflict or an earlier failure. */
+    PENDING,
+    /** A worker is running it, or is waiting for its result. */
+    RUNNING,
+    /** It has passed. */
+    PASSED,
+    /** It has failed. */
+    FAILED
+  }
+}

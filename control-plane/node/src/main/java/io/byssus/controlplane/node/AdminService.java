@@ -20,6 +20,8 @@ import io.byssus.proto.admin.v1.FinishUpgradeRequest;
 import io.byssus.proto.admin.v1.FinishUpgradeResponse;
 import io.byssus.proto.admin.v1.GetQuotaUsageRequest;
 import io.byssus.proto.admin.v1.GetQuotaUsageResponse;
+import io.byssus.proto.admin.v1.GetTrafficRequest;
+import io.byssus.proto.admin.v1.GetTrafficResponse;
 import io.byssus.proto.admin.v1.InitClusterRequest;
 import io.byssus.proto.admin.v1.InitClusterResponse;
 import io.byssus.proto.admin.v1.ListNamespacesRequest;
@@ -82,6 +84,7 @@ final class AdminService extends AdminServiceGrpc.AdminServiceImplBase {
   private final PlacementAdmin placement;
   private final QuotaAdmin quotas;
   private final TopicAdmin topics;
+  private final TrafficHistory traffic;
   private final UpgradeLoop upgrade;
   private final Supplier<UUID> ids;
   private final LongSupplier nanos;
@@ -96,6 +99,7 @@ final class AdminService extends AdminServiceGrpc.AdminServiceImplBase {
       PlacementAdmin placement,
       QuotaAdmin quotas,
       TopicAdmin topics,
+      TrafficHistory traffic,
       UpgradeLoop upgrade,
       Supplier<UUID> ids,
       LongSupplier nanos) {
@@ -107,6 +111,7 @@ final class AdminService extends AdminServiceGrpc.AdminServiceImplBase {
     this.placement = placement;
     this.quotas = quotas;
     this.topics = topics;
+    this.traffic = traffic;
     this.upgrade = upgrade;
     this.ids = ids;
     this.nanos = nanos;
@@ -345,6 +350,12 @@ final class AdminService extends AdminServiceGrpc.AdminServiceImplBase {
   public void getQuotaUsage(
       GetQuotaUsageRequest request, StreamObserver<GetQuotaUsageResponse> answer) {
     send(answer, quotas.usage(request));
+  }
+
+  @Override
+  public void getTraffic(GetTrafficRequest request, StreamObserver<GetTrafficResponse> answer) {
+    leadership.require();
+    send(answer, traffic.samples());
   }
 
   @Override

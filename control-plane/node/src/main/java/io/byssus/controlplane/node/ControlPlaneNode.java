@@ -90,8 +90,10 @@ public final class ControlPlaneNode implements AutoCloseable {
     ShardPlacement placement =
         new ShardPlacement(leases, config.replaceAfter(), config.balanceAfter(), nanos);
     QuotaLedger quotas = new QuotaLedger(config.lease(), nanos.getAsLong());
+    TrafficHistory traffic = new TrafficHistory(clock, config.lease());
     state.onLeadership(
         term -> {
+          traffic.begin();
           leases.begin(nanos.getAsLong());
           quotas.begin(nanos.getAsLong());
           placement.begin();
@@ -156,6 +158,7 @@ public final class ControlPlaneNode implements AutoCloseable {
             new PlacementAdmin(leadership, placement),
             new QuotaAdmin(leadership, quotas, nanos),
             new TopicAdmin(leadership, logProvisioner),
+            traffic,
             upgrade,
             UUID::randomUUID,
             nanos);
@@ -178,6 +181,7 @@ public final class ControlPlaneNode implements AutoCloseable {
                         leases,
                         placement,
                         quotas,
+                        traffic,
                         backups,
                         releases,
                         config.lease(),

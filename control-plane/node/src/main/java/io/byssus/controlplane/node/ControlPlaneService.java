@@ -48,6 +48,7 @@ final class ControlPlaneService extends ControlPlaneServiceGrpc.ControlPlaneServ
   private final LeaseTable leases;
   private final ShardPlacement placement;
   private final QuotaLedger quotas;
+  private final TrafficHistory traffic;
   private final BackupHost backups;
   private final ReleaseSurvey releases;
   private final Duration lease;
@@ -60,6 +61,7 @@ final class ControlPlaneService extends ControlPlaneServiceGrpc.ControlPlaneServ
       LeaseTable leases,
       ShardPlacement placement,
       QuotaLedger quotas,
+      TrafficHistory traffic,
       BackupHost backups,
       ReleaseSurvey releases,
       Duration lease,
@@ -70,6 +72,7 @@ final class ControlPlaneService extends ControlPlaneServiceGrpc.ControlPlaneServ
     this.leases = leases;
     this.placement = placement;
     this.quotas = quotas;
+    this.traffic = traffic;
     this.backups = backups;
     this.releases = releases;
     this.lease = lease;
@@ -170,6 +173,7 @@ final class ControlPlaneService extends ControlPlaneServiceGrpc.ControlPlaneServ
             request.getGenerationsList(),
             request.getOperationsList()));
     releases.reported(node.getNodeId(), node.getInstanceId(), request.getHighestFormat());
+    traffic.record(request);
     releases.reportedPorts(node.getNodeId(), request.getUnprotected());
     if (!node.getUp()) {
       log.info("Node rejoined: node={} address={}", node.getNodeId(), node.getAddress());

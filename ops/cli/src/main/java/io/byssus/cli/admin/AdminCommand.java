@@ -27,6 +27,7 @@ public final class AdminCommand {
     return new CommandLine(new AdminCommand())
         .addSubcommand(new AdminInitCommand(streams))
         .addSubcommand(new AdminStatusCommand(streams))
+        .addSubcommand(new AdminTrafficCommand(streams))
         .addSubcommand(new AdminMoveShardCommand(streams))
         .addSubcommand(new AdminDrainCommand(streams))
         .addSubcommand(new AdminRebalanceCommand(streams))

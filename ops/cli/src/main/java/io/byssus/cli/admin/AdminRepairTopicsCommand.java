@@ -11,6 +11,7 @@ import io.byssus.cli.text.Table;
 import io.byssus.client.AdminClient;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.admin.TopicReport;
+import io.byssus.clustermap.health.ClusterHealth;
 import io.byssus.runtime.Await;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -91,7 +92,8 @@ final class AdminRepairTopicsCommand implements Callable<Integer> {
   }
 
   private void print(TopicReport found) {
-    String wanted = ClusterHealth.replication(found);
+    String wanted =
+        ClusterHealth.replication(found.logReplicationFactor(), found.logMinInsyncReplicas());
     if (found.topics().isEmpty()) {
       streams.out().println("every topic has at least the log's " + wanted);
       return;

@@ -7,10 +7,7 @@ import io.byssus.cli.core.ExitCodes;
 import io.byssus.cli.core.Output;
 import io.byssus.cli.core.Streams;
 import io.byssus.client.ByssusClient;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Comparator;
+import io.byssus.client.admin.HealthReport;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
@@ -28,9 +25,6 @@ import picocli.CommandLine.Mixin;
     },
     footer = {"", "Example:", "  byssus admin status"})
 final class AdminStatusCommand implements Callable<Integer> {
-  // The status must arrive promptly while Kafka is down.
-  private static final Duration TOPICS_TIMEOUT = Duration.ofSeconds(5);
-
   private final Streams streams;
 
   @Mixin private Connection connection;
@@ -42,44 +36,34 @@ final class AdminStatusCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    List<ClusterHealth.Finding> findings = new ArrayList<>();
-    BackupHealth backups;
+    HealthReport health;
     try (ByssusClient client = connection.open()) {
-      Duration timeout = Collections.min(List.of(TOPICS_TIMEOUT, connection.timeout()));
-      findings.addAll(
-          ClusterHealth.of(
-              client.admin().describeCluster(),
-              client.admin().listNodes(),
-              client.admin().listShards(),
-              () -> client.admin().withDeadline(timeout).checkTopics(List.of())));
-      backups = BackupHealth.of(client.backups().withDeadline(timeout)::status);
+      health = client.status().health();
     }
-    findings.addAll(backups.findings());
-    findings.sort(Comparator.comparing(ClusterHealth.Finding::weight));
-    boolean well =
-        findings.stream().allMatch(finding -> finding.weight() == ClusterHealth.Weight.NOTE);
+    List<HealthReport.Finding> findings = health.findings();
+    boolean well = health.healthy();
     if (output.json()) {
       Output.printAll(streams, findings, AdminStatusCommand::json);
     } else {
       streams.out().println(well ? "the cluster is healthy" : "the cluster is not healthy");
-      for (ClusterHealth.Finding finding : findings) {
-        streams.out().println(name(finding) + ": " + finding.what());
-        streams.out().println("  " + finding.next());
+      for (HealthReport.Finding finding : findings) {
+        streams.out().println(name(finding) + ": " + finding.problem());
+        streams.out().println("  " + finding.remedy());
       }
-      backups.facts().forEach(streams.out()::println);
+      health.backups().map(BackupFacts::of).orElse(List.of()).forEach(streams.out()::println);
     }
     return well ? ExitCodes.OK : ExitCodes.FAILED;
   }
 
-  private static String name(ClusterHealth.Finding finding) {
-    return finding.weight().name().toLowerCase(Locale.ROOT);
+  private static String name(HealthReport.Finding finding) {
+    return finding.severity().name().toLowerCase(Locale.ROOT);
   }
 
-  private static ObjectNode json(ClusterHealth.Finding finding) {
+  private static ObjectNode json(HealthReport.Finding finding) {
     ObjectNode object = JsonNodeFactory.instance.objectNode();
     object.put("weight", name(finding));
-    object.put("what", finding.what());
-    object.put("next", finding.next());
+    object.put("what", finding.problem());
+    object.put("next", finding.remedy());
     return object;
   }
 }

@@ -34,7 +34,16 @@ final class DefinitionJson {
     object.put("name", definition.name());
     ArrayNode generations = object.putArray("generations");
     definition.generations().forEach(each -> generations.add(generation(each)));
+    definition.reads().forEach(each -> put(object.withArrayProperty("reads").addObject(), each));
+    definition.writes().forEach(each -> put(object.withArrayProperty("writes").addObject(), each));
     return object;
+  }
+
+  private static void put(ObjectNode object, DefinitionDescription.Endpoint endpoint) {
+    object.put("type", endpoint.type()).put("name", endpoint.name());
+    if (!endpoint.source().isEmpty()) {
+      object.put("source", endpoint.source());
+    }
   }
 
   private static ObjectNode generation(GenerationDescription generation) {
@@ -70,6 +79,7 @@ final class DefinitionJson {
     object.put("running", part.running());
     object.put("error", part.error());
     object.put("records", part.records());
+    object.put("records_per_second", part.recordsPerSecond());
     object.put("lag_records", part.lagRecords());
     object.put("progress", part.progress());
     ArrayNode warnings = object.putArray("warnings");

@@ -44,6 +44,7 @@ public final class KvCommand {
         .addSubcommand(new KvMgetCommand(streams))
         .addSubcommand(new KvScanCommand(streams))
         .addSubcommand(new KvVersionsCommand(streams))
+        .addSubcommand(new KvTailCommand(streams))
         .addSubcommand(new KvIncrCommand(streams))
         .addSubcommand(new KvDeleteCommand(streams));
   }

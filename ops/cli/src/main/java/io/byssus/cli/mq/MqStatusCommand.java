@@ -65,7 +65,11 @@ final class MqStatusCommand implements Callable<Integer> {
       print(status);
       while (watch) {
         QueueStatus next = target.await(status);
-        if (next.revision() != status.revision()) {
+        // Only the JSON shows the progress of checks, which also raises the revision.
+        if (next.revision() != status.revision()
+            && (output.json()
+                || !MergeQueueText.lines(next, ended)
+                    .equals(MergeQueueText.lines(status, ended)))) {
           streams.out().println();
           print(next);
         }

@@ -4,9 +4,14 @@ import io.byssus.cli.core.Connection;
 import io.byssus.cli.core.ExitCodes;
 import io.byssus.cli.core.Output;
 import io.byssus.cli.core.Streams;
+import io.byssus.cli.core.TransferProgress;
+import io.byssus.cli.text.ByteCount;
+import io.byssus.cli.text.Table;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.admin.NamespaceDescription;
+import io.byssus.client.admin.NamespaceSizes;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -25,6 +30,11 @@ final class NamespacesListCommand implements Callable<Integer> {
       description = "Include deleted namespaces that can still be undeleted.")
   private boolean deleted;
 
+  @Option(
+      names = "--sizes",
+      description = "Show the estimated size of each active namespace instead of its settings.")
+  private boolean sizes;
+
   NamespacesListCommand(Streams streams) {
     this.streams = streams;
   }
@@ -32,14 +42,29 @@ final class NamespacesListCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     try (ByssusClient client = connection.open()) {
-      List<NamespaceDescription> namespaces = client.admin().listNamespaces(deleted);
+      List<NamespaceDescription> namespaces =
+          sizes ? client.status().namespaceSizes() : client.admin().listNamespaces(deleted);
       output.print(
           streams,
           namespaces,
           NamespaceJson::of,
-          NamespacesCommand.table(namespaces),
+          sizes ? sizeTable(namespaces) : NamespacesCommand.table(namespaces),
           "no namespaces");
     }
     return ExitCodes.OK;
+  }
+
+  private static Table sizeTable(List<NamespaceDescription> namespaces) {
+    Table table = new Table("NAME", "SERVED AS", ">RECORDS", ">ON DISK", ">SHARDS COUNTED");
+    for (NamespaceDescription namespace : namespaces) {
+      Optional<NamespaceSizes> size = namespace.sizes();
+      table.row(
+          namespace.name(),
+          namespace.servedAs().orElse(""),
+          size.map(each -> TransferProgress.number(each.recordsEstimate())).orElse("-"),
+          size.map(each -> ByteCount.show(each.diskBytes())).orElse("-"),
+          size.map(each -> each.shardsCounted() + " of " + each.shardCount()).orElse("-"));
+    }
+    return table;
   }
 }

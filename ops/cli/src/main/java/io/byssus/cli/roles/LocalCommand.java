@@ -1,6 +1,5 @@
 package io.byssus.cli.roles;
 
-import io.byssus.cli.admin.HaltAdvice;
 import io.byssus.cli.core.ClusterContext;
 import io.byssus.cli.core.ContextFile;
 import io.byssus.cli.core.ExitCodes;
@@ -11,6 +10,7 @@ import io.byssus.cluster.LocalBackupConfig;
 import io.byssus.cluster.LocalCluster;
 import io.byssus.cluster.LocalClusterConfig;
 import io.byssus.cluster.NodeRole;
+import io.byssus.clustermap.health.HaltAdvice;
 import io.byssus.model.ByssusException;
 import io.byssus.runtime.ExitWithStdin;
 import io.byssus.runtime.ProcessLifecycle;
@@ -35,11 +35,11 @@ import picocli.CommandLine.Option;
     description = {
       "Runs a cluster in one process on this machine, until Ctrl-C.",
       "It runs Kafka, a control plane, servers, a dispatcher and a replayer, all on loopback. When"
-          + " the cluster is usable, it prints a line with 'ready' and the addresses of the"
-          + " dispatcher and Kafka. All data is stored in the data directory and survives restarts"
-          + " and crashes. That directory also holds the log file byssus.log, the passwords and"
-          + " other secrets that definitions refer to (in secrets/), and third-party connectors (in"
-          + " plugins/).",
+          + " the cluster is usable, it prints the address of the web console, and a line with"
+          + " 'ready' and the addresses of the dispatcher and Kafka. All data is stored in the data"
+          + " directory and survives restarts and crashes. That directory also holds the log file"
+          + " byssus.log, the passwords and other secrets that definitions refer to (in secrets/),"
+          + " and third-party connectors (in plugins/).",
       "The cluster takes backups into an object store, by default store/ in the data directory, and"
           + " trims its log. To survive the loss of that disk, use --store."
     },
@@ -97,6 +97,17 @@ public final class LocalCommand implements Callable<Integer> {
   private int kafkaPort;
 
   @Option(
+      names = "--http-port",
+      paramLabel = "PORT",
+      description =
+          "The port of the console and the HTTP API; 0: any free one. Default: --port plus 5 (7405)"
+              + " if that is free, otherwise any free one")
+  private Integer httpPort;
+
+  @Option(names = "--no-http", description = "Do not serve the console and the HTTP API.")
+  private boolean noHttp;
+
+  @Option(
       names = "--secure",
       description =
           "Require TLS and permissions. Creates certificates in tls/ in the data directory, and the"
@@ -119,6 +130,9 @@ public final class LocalCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
+    if (noHttp && httpPort != null) {
+      throw ByssusException.invalid("--http-port", "cannot be combined with --no-http");
+    }
     LocalBackupConfig backupConfig = backups.config();
     Files.createDirectories(data);
     Logging.toFile(data.resolve("byssus.log"));
@@ -142,6 +156,10 @@ public final class LocalCommand implements Callable<Integer> {
               "byssus: the backup is restored. If it has definitions, they are frozen until you run"
                   + " 'byssus admin rebuild-definitions'. Omit --from-backup at the next start.");
     }
+    if (!noHttp) {
+      // Scripts parse the single line on standard output.
+      streams.err().println("byssus: the console and the HTTP API are at " + cluster.httpUrl());
+    }
     String kafka = cluster.addresses(NodeRole.KAFKA).get(0);
     streams
         .out()
@@ -156,6 +174,9 @@ public final class LocalCommand implements Callable<Integer> {
         new LocalClusterConfig(
                 data, optional(servers), optional(shards), port, kafkaPort, backupConfig)
             .withSecurity(secure ? SecurityMode.ENFORCE : SecurityMode.OFF);
+    if (!noHttp) {
+      config = httpPort == null ? config.withUsualHttpPort() : config.withHttpPort(httpPort);
+    }
     try {
       return lifecycle.closeAtStop(
           "local cluster",

@@ -33,6 +33,7 @@ final class LeaseTable {
     private String worker = "";
     private boolean renewed;
     private long until;
+    private int checksPassed;
 
     /** It is given to nobody before. */
     private long restsUntil;
@@ -45,6 +46,7 @@ final class LeaseTable {
     private void end(long rest) {
       worker = "";
       renewed = false;
+      checksPassed = 0;
       restsUntil = rest;
     }
   }
@@ -150,6 +152,22 @@ final class LeaseTable {
       }
     }
     return lost;
+  }
+
+  /** Records the progress of a leased action, and returns whether it has changed. */
+  synchronized boolean progress(Action action, int checksPassed) {
+    Lease lease = leases.get(key(action));
+    if (lease == null || lease.checksPassed == checksPassed) {
+      return false;
+    }
+    lease.checksPassed = checksPassed;
+    return true;
+  }
+
+  /** How many checks of an action have passed, as its worker last reported. */
+  synchronized int checksPassed(Action action) {
+    Lease lease = leases.get(key(action));
+    return lease == null ? 0 : lease.checksPassed;
   }
 
   /** Who works on an action; empty: nobody. */

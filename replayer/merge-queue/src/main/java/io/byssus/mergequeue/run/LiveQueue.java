@@ -174,8 +174,12 @@ public final class LiveQueue implements AutoCloseable {
     return action;
   }
 
-  boolean renew(String worker, Action action) {
-    return leases.renew(worker, action, System.nanoTime());
+  boolean renew(String worker, Action action, int checksPassed) {
+    boolean wanted = leases.renew(worker, action, System.nanoTime());
+    if (wanted && leases.progress(action, checksPassed)) {
+      changed();
+    }
+    return wanted;
   }
 
   void giveBack(String worker, Action action) {
@@ -196,7 +200,7 @@ public final class LiveQueue implements AutoCloseable {
     QueueView now = view;
     Map<Action, String> who = new LinkedHashMap<>();
     now.actions().forEach(action -> who.put(action, leases.worker(action)));
-    return new QueueBoard(now, who, workers.list(who, System.nanoTime()));
+    return new QueueBoard(now, who, workers.list(who, System.nanoTime()), leases::checksPassed);
   }
 
   List<RecordedEvent> history(long from) {

@@ -226,7 +226,7 @@ public final class MergeQueueService extends MergeQueueServiceImplBase {
     if (request.getGiveBack()) {
       queue.giveBack(request.getWorker(), request.getAction());
     } else {
-      wanted = queue.renew(request.getWorker(), request.getAction());
+      wanted = queue.renew(request.getWorker(), request.getAction(), request.getChecksPassed());
     }
     answer(
         CompletableFuture.completedFuture(

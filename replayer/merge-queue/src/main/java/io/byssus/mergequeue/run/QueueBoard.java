@@ -5,6 +5,7 @@ import io.byssus.mergequeue.state.MergeQueueState;
 import io.byssus.proto.mergequeue.v1.Action;
 import io.byssus.proto.mergequeue.v1.Candidate;
 import io.byssus.proto.mergequeue.v1.Change;
+import io.byssus.proto.mergequeue.v1.CheckStatus;
 import io.byssus.proto.mergequeue.v1.GetQueueResponse;
 import io.byssus.proto.mergequeue.v1.Step;
 import io.byssus.proto.mergequeue.v1.Verdict;
@@ -15,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.ToIntFunction;
 
 /** What a queue is doing, in words for people. */
 final class QueueBoard {
@@ -26,6 +28,8 @@ final class QueueBoard {
   private final List<WorkerStatus> workers;
   private final Set<Long> pushing;
   private final boolean broken;
+  private final ToIntFunction<Action> checksPassed;
+  private final CheckStates checkStates;
 
   /** The check that is due or under way of each change, with who runs it. */
   private final Map<Long, Map.Entry<Action, String>> checks = new HashMap<>();
@@ -33,10 +37,16 @@ final class QueueBoard {
   /** What is known of the newest candidate of each change. */
   private final Map<Long, Candidate> known = new HashMap<>();
 
-  QueueBoard(QueueView view, Map<Action, String> actions, List<WorkerStatus> workers) {
+  QueueBoard(
+      QueueView view,
+      Map<Action, String> actions,
+      List<WorkerStatus> workers,
+      ToIntFunction<Action> checksPassed) {
     this.view = view;
     this.state = view.state();
     this.workers = workers;
+    this.checksPassed = checksPassed;
+    this.checkStates = new CheckStates(state.queue().getSettings());
     this.pushing = Lines.changes(state.queue().getPushingList());
     Candidate tip = state.candidates().get(state.queue().getTip().getName());
     this.broken = tip != null && tip.getVerdict() == Verdict.FAILED;
@@ -93,6 +103,7 @@ final class QueueBoard {
           WaitingChange.newBuilder()
               .setChange(change)
               .setWaitsFor(waitsFor(change, place++))
+              .addAllChecks(checks(change.getNumber()))
               .build();
       bytes += waiting.getSerializedSize();
       if (bytes < MOST_BYTES) {
@@ -140,6 +151,18 @@ final class QueueBoard {
             + "; no change is evicted from the queue because of this failure, and a change that"
             + " fixes it can land"
         : "";
+  }
+
+  private List<CheckStatus> checks(long change) {
+    Map.Entry<Action, String> run = checks.get(change);
+    if (pushing.contains(change)) {
+      return checkStates.passed();
+    } else if (run != null) {
+      return run.getValue().isEmpty()
+          ? checkStates.pending()
+          : checkStates.running(checksPassed.applyAsInt(run.getKey()));
+    }
+    return checkStates.of(known.getOrDefault(change, Candidate.getDefaultInstance()));
   }
 
   private String waitsFor(Change change, int place) {

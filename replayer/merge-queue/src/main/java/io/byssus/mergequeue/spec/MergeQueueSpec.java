@@ -2,8 +2,10 @@ package io.byssus.mergequeue.spec;
 
 import io.byssus.definitions.DefinitionKind;
 import io.byssus.definitions.DefinitionName;
+import io.byssus.definitions.Endpoints;
 import io.byssus.definitions.Needs;
 import io.byssus.definitions.yaml.Definitions;
+import io.byssus.proto.definitions.v1.Endpoint;
 import io.byssus.runtime.config.ConfigException;
 import io.byssus.runtime.config.Section;
 import java.util.HashSet;
@@ -128,6 +130,11 @@ public record MergeQueueSpec(
     @Override
     public Needs needs(String name, MergeQueueSpec spec) {
       return new Needs().serves(checksNamespace(name));
+    }
+
+    @Override
+    public List<Endpoint> writes(String name, MergeQueueSpec spec) {
+      return List.of(Endpoints.of("repository", RepositoryUrls.redact(spec.repository())));
     }
 
     @Override

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,6 +39,7 @@ final class CandidateCheck {
   private final Context context;
   private final Action action;
   private final Checked.Builder report;
+  private final AtomicInteger passed = new AtomicInteger();
   private volatile boolean stopped;
   private volatile Optional<CheckProcess> process = Optional.empty();
   private String commit = "";
@@ -75,6 +77,11 @@ final class CandidateCheck {
   /** What it came to. */
   Checked report() {
     return report.build();
+  }
+
+  /** How many checks have passed so far; for any thread. */
+  int passed() {
+    return passed.get();
   }
 
   boolean isStopped() {
@@ -151,6 +158,7 @@ final class CandidateCheck {
                     .setName(check.getName())
                     .setPassed(true)
                     .setKeptFrom(from)));
+    kept.ifPresent(from -> passed.incrementAndGet());
     return kept.isPresent();
   }
 
@@ -239,7 +247,9 @@ final class CandidateCheck {
             .setPassed(problem.isEmpty())
             .setTookMs(TimeUnit.NANOSECONDS.toMillis(nanos))
             .setReportedBy(reporter));
-    if (!problem.isEmpty()) {
+    if (problem.isEmpty()) {
+      passed.incrementAndGet();
+    } else {
       report.setVerdict(Verdict.FAILED).setReason("check '" + check.getName() + "': " + problem);
     }
   }

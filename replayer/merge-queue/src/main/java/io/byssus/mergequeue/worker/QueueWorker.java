@@ -200,7 +200,7 @@ public final class QueueWorker implements AutoCloseable {
             .build());
   }
 
-  private boolean renew(Action action, boolean giveBack) {
+  private boolean renew(Action action, boolean giveBack, int checksPassed) {
     return queue
         .call(
             MergeQueueServiceGrpc.getRenewLeaseMethod(),
@@ -209,6 +209,7 @@ public final class QueueWorker implements AutoCloseable {
                 .setWorker(name)
                 .setAction(action)
                 .setGiveBack(giveBack)
+                .setChecksPassed(checksPassed)
                 .setProblem(problem())
                 .build())
         .getWanted();
@@ -216,7 +217,7 @@ public final class QueueWorker implements AutoCloseable {
 
   private void renew(CandidateCheck check) {
     try {
-      if (!renew(check.action(), false)) {
+      if (!renew(check.action(), false, check.passed())) {
         check.stop();
       }
       problems.remove(REPORTING);
@@ -253,7 +254,7 @@ public final class QueueWorker implements AutoCloseable {
         running.remove(check);
       }
       hindered(CHECKING, e);
-      renew(lease.getAction(), true);
+      renew(lease.getAction(), true, 0);
       throw e;
     }
   }
@@ -326,7 +327,7 @@ public final class QueueWorker implements AutoCloseable {
         return;
       }
       Action action = lease.getAction();
-      if (!renew(action, false)) {
+      if (!renew(action, false, 0)) {
         return;
       }
       log.accept("pushes " + WorkerLines.changes(action.getLineList()));
@@ -336,7 +337,7 @@ public final class QueueWorker implements AutoCloseable {
       } catch (GitException e) {
         failedAt = known.getTip();
         hindered(PUSHING, e);
-        renew(action, true);
+        renew(action, true, 0);
         return;
       }
       problems.remove(PUSHING);
@@ -387,7 +388,7 @@ public final class QueueWorker implements AutoCloseable {
     loops.forEach(ServiceLoop::close);
     for (CandidateCheck check : left) {
       try {
-        renew(check.action(), true);
+        renew(check.action(), true, 0);
       } catch (RuntimeException e) {
         // The lease ends by itself.
         return;

@@ -3,7 +3,9 @@ package io.byssus.views.spec;
 import io.byssus.definitions.ClassName;
 import io.byssus.definitions.DefinitionKind;
 import io.byssus.definitions.DefinitionName;
+import io.byssus.definitions.Endpoints;
 import io.byssus.definitions.Needs;
+import io.byssus.proto.definitions.v1.Endpoint;
 import io.byssus.runtime.config.Section;
 import io.byssus.runtime.config.SettingTree;
 import io.byssus.sinks.SinkSpec;
@@ -115,6 +117,14 @@ public record ViewSpec(
       Needs needs = new Needs().serves(name);
       spec.function().ifPresent(needs::plugin);
       return needs;
+    }
+
+    @Override
+    public List<Endpoint> reads(ViewSpec spec) {
+      return spec.tables()
+          .distinct()
+          .map(each -> Endpoints.table(each.source(), each.table()))
+          .toList();
     }
 
     @Override

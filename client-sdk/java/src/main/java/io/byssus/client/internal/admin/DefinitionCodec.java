@@ -8,6 +8,7 @@ import io.byssus.client.definitions.GenerationInput;
 import io.byssus.client.definitions.GenerationState;
 import io.byssus.client.definitions.PartDescription;
 import io.byssus.proto.definitions.v1.Definition;
+import io.byssus.proto.definitions.v1.Endpoint;
 import io.byssus.proto.definitions.v1.Generation;
 import io.byssus.proto.definitions.v1.GenerationStatus;
 import io.byssus.proto.definitions.v1.PartStatus;
@@ -41,7 +42,18 @@ public final class DefinitionCodec {
     return new DefinitionDescription(
         definition.getKind(),
         definition.getName(),
-        definition.getGenerationsList().stream().map(DefinitionCodec::generation).toList());
+        definition.getGenerationsList().stream().map(DefinitionCodec::generation).toList(),
+        endpoints(definition.getReadsList()),
+        endpoints(definition.getWritesList()));
+  }
+
+  private static List<DefinitionDescription.Endpoint> endpoints(List<Endpoint> endpoints) {
+    return endpoints.stream()
+        .map(
+            each ->
+                new DefinitionDescription.Endpoint(
+                    each.getType(), each.getName(), each.getSource()))
+        .toList();
   }
 
   private static GenerationDescription generation(Generation generation) {
@@ -88,6 +100,7 @@ public final class DefinitionCodec {
         part.getLagRecords(),
         part.getProgress(),
         part.getWarningsList(),
-        part.getRefused());
+        part.getRefused(),
+        part.getRecordsPerSecond());
   }
 }

@@ -2,6 +2,7 @@ package io.byssus.client.internal.reads;
 
 import static io.byssus.client.internal.Access.access;
 
+import com.google.protobuf.ByteString;
 import io.byssus.client.Criticality;
 import io.byssus.client.Key;
 import io.byssus.client.ReadOptions;
@@ -13,6 +14,7 @@ import io.byssus.client.calls.RetriedCall;
 import io.byssus.client.internal.Blocking;
 import io.byssus.client.internal.Failures;
 import io.byssus.client.internal.ReadTerms;
+import io.byssus.client.internal.admin.ResumedStream;
 import io.byssus.model.ErrorCode;
 import io.byssus.model.Position;
 import io.byssus.proto.kv.v1.KvServiceGrpc;
@@ -20,6 +22,9 @@ import io.byssus.proto.kv.v1.ReadChangesRequest;
 import io.byssus.proto.kv.v1.ReadChangesResponse;
 import io.byssus.proto.kv.v1.ReadChunkRequest;
 import io.byssus.proto.kv.v1.ReadChunkResponse;
+import io.byssus.proto.kv.v1.TailChangesRequest;
+import io.byssus.proto.kv.v1.TailChangesResponse;
+import io.byssus.proto.kv.v1.TailServiceGrpc;
 import io.grpc.MethodDescriptor;
 import java.time.Duration;
 import java.util.Optional;
@@ -130,6 +135,20 @@ public record ChangeReads(ReadPath path, String name, ResolvedNamespace namespac
         result,
         result::complete);
     return result;
+  }
+
+  public ResumedStream<TailChangesRequest, TailChangesResponse> tail(byte[] prefix) {
+    TailChangesRequest request =
+        TailChangesRequest.newBuilder()
+            .setNamespace(name)
+            .setPartitionKeyPrefix(ByteString.copyFrom(prefix))
+            .build();
+    return new ResumedStream<>(
+        path.calls(),
+        TailServiceGrpc.getTailChangesMethod(),
+        () -> request,
+        path.defaults().requestId(),
+        Durations.nanos(path.defaults().readDeadline()));
   }
 
   private ReadChangesRequest.Builder request(int shard) {

@@ -1,4 +1,4 @@
-package io.byssus.cli.admin;
+package io.byssus.clustermap.health;
 
 /** The next step for an operator whose replica has halted. */
 public final class HaltAdvice {

@@ -1,0 +1,117 @@
+package io.byssus.client;
+
+import io.byssus.client.admin.HealthReport;
+import io.byssus.client.admin.NamespaceDescription;
+import io.byssus.client.admin.TrafficSample;
+import io.byssus.client.internal.admin.StatusCodec;
+import io.byssus.clustermap.health.AdminCalls;
+import io.byssus.clustermap.health.ClusterHealth;
+import io.byssus.model.ByssusException;
+import io.byssus.model.ErrorCode;
+import io.byssus.proto.admin.v1.AdminServiceGrpc;
+import io.byssus.proto.admin.v1.BackupServiceGrpc;
+import io.byssus.proto.admin.v1.CheckHealthRequest;
+import io.byssus.proto.admin.v1.CheckHealthResponse;
+import io.byssus.proto.admin.v1.CheckTopicsRequest;
+import io.byssus.proto.admin.v1.GetBackupStatusRequest;
+import io.byssus.proto.admin.v1.GetTrafficRequest;
+import io.byssus.proto.admin.v1.ListNamespacesRequest;
+import io.byssus.proto.admin.v1.ListNamespacesResponse;
+import io.byssus.proto.admin.v1.StatusServiceGrpc;
+import io.grpc.MethodDescriptor;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+
+/** The health, traffic and sizes of a cluster. Methods throw as those of {@link AdminClient} do. */
+public final class StatusClient {
+  /** The status must arrive promptly while Kafka is down. */
+  private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(5);
+
+  private static final int SIZES_PAGE = 100;
+
+  private final ByssusClient client;
+  private final Duration deadline;
+
+  StatusClient(ByssusClient client, Duration deadline) {
+    this.client = client;
+    this.deadline = deadline;
+  }
+
+  /**
+   * Checks the nodes, shards, Kafka topics and backups. Requires {@code describe} on the cluster.
+   */
+  public HealthReport health() {
+    try {
+      return StatusCodec.health(
+          client.call(
+              deadline,
+              StatusServiceGrpc.getCheckHealthMethod(),
+              CheckHealthRequest.getDefaultInstance()));
+    } catch (RefusedException e) {
+      if (e.code() != ErrorCode.NOT_SUPPORTED) {
+        throw e;
+      }
+      // The endpoint is a control-plane member, or a dispatcher of an older release.
+      return StatusCodec.health(checkLocally());
+    }
+  }
+
+  private CheckHealthResponse checkLocally() {
+    AdminCalls admin =
+        new AdminCalls() {
+          @Override
+          public <Q, R> R call(MethodDescriptor<Q, R> method, Q request) {
+            return client.call(deadline, method, request);
+          }
+        };
+    return ClusterHealth.check(
+        admin,
+        () ->
+            optionalCheck(
+                    AdminServiceGrpc.getCheckTopicsMethod(),
+                    CheckTopicsRequest.getDefaultInstance())
+                .getReport(),
+        () ->
+            optionalCheck(
+                BackupServiceGrpc.getGetBackupStatusMethod(),
+                GetBackupStatusRequest.getDefaultInstance()));
+  }
+
+  private <Q, R> R optionalCheck(MethodDescriptor<Q, R> method, Q request) {
+    try {
+      return client.call(Collections.min(List.of(CHECK_TIMEOUT, deadline)), method, request);
+    } catch (ByssusClientException e) {
+      throw new ByssusException(e.code(), e.getMessage(), e);
+    }
+  }
+
+  /**
+   * Returns the traffic of the last 15 minutes, oldest first. The history restarts when the control
+   * plane's leader changes. Requires {@code describe} on the cluster.
+   */
+  public List<TrafficSample> traffic() {
+    return StatusCodec.traffic(
+        client.call(
+            deadline,
+            AdminServiceGrpc.getGetTrafficMethod(),
+            GetTrafficRequest.getDefaultInstance()));
+  }
+
+  /**
+   * Returns the active namespaces with their sizes, ordered by the name under which they are read.
+   * Sizes are empty if the endpoint is a control-plane member or runs an older release.
+   */
+  public List<NamespaceDescription> namespaceSizes() {
+    List<NamespaceDescription> all = new ArrayList<>();
+    var request = ListNamespacesRequest.newBuilder().setWithUsage(true).setPageSize(SIZES_PAGE);
+    do {
+      ListNamespacesResponse page =
+          client.call(deadline, AdminServiceGrpc.getListNamespacesMethod(), request.build());
+      all.addAll(StatusCodec.namespaces(page));
+      request.setPageToken(page.getNextPageToken());
+    } while (!request.getPageToken().isEmpty());
+    return List.copyOf(all);
+  }
+}

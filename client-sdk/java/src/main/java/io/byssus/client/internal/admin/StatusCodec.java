@@ -1,0 +1,75 @@
+package io.byssus.client.internal.admin;
+
+import io.byssus.client.admin.HealthReport;
+import io.byssus.client.admin.HealthReport.Finding;
+import io.byssus.client.admin.HealthReport.Severity;
+import io.byssus.client.admin.NamespaceDescription;
+import io.byssus.client.admin.TrafficSample;
+import io.byssus.proto.admin.v1.CheckHealthResponse;
+import io.byssus.proto.admin.v1.DescribeNamespaceResponse;
+import io.byssus.proto.admin.v1.GetTrafficResponse;
+import io.byssus.proto.admin.v1.HealthFinding;
+import io.byssus.proto.admin.v1.ListNamespacesResponse;
+import io.byssus.proto.admin.v1.Namespace;
+import io.byssus.proto.admin.v1.Traffic;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalDouble;
+
+/** Converts the responses about health and traffic. */
+public final class StatusCodec {
+  private StatusCodec() {}
+
+  public static HealthReport health(CheckHealthResponse response) {
+    return new HealthReport(
+        response.getHealthy(),
+        response.getFindingsList().stream().map(StatusCodec::finding).toList(),
+        response.hasBackups()
+            ? Optional.of(BackupCodec.status(response.getBackups()))
+            : Optional.empty());
+  }
+
+  private static Finding finding(HealthFinding finding) {
+    Severity severity =
+        switch (finding.getSeverity()) {
+          case FAULT -> Severity.FAULT;
+          case RISK -> Severity.RISK;
+          case NOTE, SEVERITY_UNSPECIFIED, UNRECOGNIZED -> Severity.NOTE;
+        };
+    return new Finding(severity, finding.getProblem(), finding.getRemedy());
+  }
+
+  public static List<TrafficSample> traffic(GetTrafficResponse response) {
+    return response.getSamplesList().stream()
+        .map(
+            each ->
+                new TrafficSample(
+                    Instant.ofEpochMilli(each.getEndMs()),
+                    traffic(each.getReads()),
+                    traffic(each.getWrites())))
+        .toList();
+  }
+
+  private static TrafficSample.Traffic traffic(Traffic traffic) {
+    return new TrafficSample.Traffic(
+        traffic.getPerSecond(),
+        traffic.getFailedPerSecond(),
+        traffic.hasP50Ms() ? OptionalDouble.of(traffic.getP50Ms()) : OptionalDouble.empty(),
+        traffic.hasP99Ms() ? OptionalDouble.of(traffic.getP99Ms()) : OptionalDouble.empty());
+  }
+
+  /** The namespaces of a page, with their sizes if the page has them. */
+  public static List<NamespaceDescription> namespaces(ListNamespacesResponse page) {
+    List<NamespaceDescription> all = new ArrayList<>();
+    for (Namespace namespace : page.getNamespacesList()) {
+      var described = DescribeNamespaceResponse.newBuilder().setNamespace(namespace);
+      if (page.containsUsage(namespace.getNamespaceId())) {
+        described.setSizes(page.getUsageOrThrow(namespace.getNamespaceId()).getSizes());
+      }
+      all.add(NamespaceCodec.description(described.build()));
+    }
+    return all;
+  }
+}

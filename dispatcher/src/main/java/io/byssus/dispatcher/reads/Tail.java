@@ -1,0 +1,179 @@
+package io.byssus.dispatcher.reads;
+
+import io.byssus.dispatcher.calls.UnaryAnswer;
+import io.byssus.model.ByssusException;
+import io.byssus.model.ErrorCode;
+import io.byssus.proto.kv.v1.ReadChangesRequest;
+import io.byssus.proto.kv.v1.ReadChangesResponse;
+import io.byssus.proto.kv.v1.RecordChange;
+import io.byssus.proto.kv.v1.ResolveResponse;
+import io.byssus.proto.kv.v1.TailChangesRequest;
+import io.byssus.proto.kv.v1.TailChangesResponse;
+import io.grpc.stub.ServerCallStreamObserver;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/**
+ * One live tail: a long poll of each shard, merged into one stream.
+ *
+ * <p>A response that arrives while the caller is not reading is discarded and requested again
+ * later, so a slow caller occupies no memory and misses no change. All state belongs to one thread.
+ */
+final class Tail {
+  private static final int WAIT_MS = 4_000;
+  private static final int MAX_BYTES = 64 * 1024;
+
+  /** Collects the changes of a busy shard into fewer responses. */
+  private static final long BATCH_DELAY_MS = 100;
+
+  private static final long RETRY_DELAY_MS = 1_000;
+  private static final int MAX_START_ATTEMPTS = 3;
+
+  private final TailChangesRequest request;
+  private final ServerCallStreamObserver<TailChangesResponse> caller;
+  private final Function<ReadChangesRequest, CompletableFuture<ReadChangesResponse>> reads;
+  private final ScheduledExecutorService thread;
+
+  /** The next read of each shard that waits for the stream to begin or for the caller to read. */
+  private final List<ReadChangesRequest> paused = new ArrayList<>();
+
+  private int shardsWithoutPosition;
+  private volatile boolean failed;
+
+  Tail(
+      TailChangesRequest request,
+      ServerCallStreamObserver<TailChangesResponse> caller,
+      Function<ReadChangesRequest, CompletableFuture<ReadChangesResponse>> reads,
+      ScheduledExecutorService thread) {
+    this.request = request;
+    this.caller = caller;
+    this.reads = reads;
+    this.thread = thread;
+  }
+
+  boolean hasEnded() {
+    return failed || caller.isCancelled();
+  }
+
+  /** Begins when the namespace has been resolved. */
+  void start(CompletableFuture<ResolveResponse> namespace) {
+    var unused =
+        namespace.whenComplete(
+            (found, failure) ->
+                after(0, failure == null ? () -> begin(found) : () -> fail(failure)));
+  }
+
+  /** Continues because the caller can take more. */
+  void resume() {
+    after(0, this::readPaused);
+  }
+
+  void stop(ByssusException reason) {
+    after(0, () -> fail(reason));
+  }
+
+  private void begin(ResolveResponse namespace) {
+    shardsWithoutPosition = namespace.getShardCount();
+    var first =
+        ReadChangesRequest.newBuilder()
+            .setNamespace(request.getNamespace())
+            .setNamespaceId(namespace.getNamespaceId());
+    for (int shard = 0; shard < namespace.getShardCount(); shard++) {
+      read(first.setShard(shard).build(), 1);
+    }
+  }
+
+  private void read(ReadChangesRequest read, int attempt) {
+    var unused =
+        reads
+            .apply(read)
+            .whenComplete(
+                (page, failure) ->
+                    after(
+                        0,
+                        failure == null
+                            ? () -> received(read, page)
+                            : () -> retry(read, attempt, failure)));
+  }
+
+  private void received(ReadChangesRequest read, ReadChangesResponse page) {
+    ReadChangesRequest next =
+        read.toBuilder()
+            .setAfter(page.getPosition())
+            .setSkip(page.getSkip())
+            .setWaitMs(WAIT_MS)
+            .setMaxBytes(MAX_BYTES)
+            .build();
+    if (shardsWithoutPosition > 0) {
+      paused.add(next);
+      if (--shardsWithoutPosition == 0) {
+        caller.onNext(TailChangesResponse.getDefaultInstance());
+        readPaused();
+      }
+    } else if (caller.isReady()) {
+      send(page.getChangesList());
+      after(page.getCaughtUp() ? BATCH_DELAY_MS : 0, () -> read(next, 1));
+    } else {
+      paused.add(read);
+    }
+  }
+
+  private void send(List<RecordChange> changes) {
+    List<RecordChange> selected =
+        changes.stream()
+            .filter(
+                each -> each.getKey().getPartitionKey().startsWith(request.getPartitionKeyPrefix()))
+            .toList();
+    if (!selected.isEmpty()) {
+      caller.onNext(TailChangesResponse.newBuilder().addAllChanges(selected).build());
+    }
+  }
+
+  private void readPaused() {
+    if (shardsWithoutPosition == 0) {
+      paused.forEach(each -> read(each, 1));
+      paused.clear();
+    }
+  }
+
+  /** After the stream has begun, an unavailable shard only delays its own changes. */
+  private void retry(ReadChangesRequest read, int attempt, Throwable failure) {
+    boolean temporary =
+        UnaryAnswer.causeOf(failure) instanceof ByssusException e
+            && (e.code().retryAfter().isPresent() || e.code() == ErrorCode.DEADLINE_PASSED);
+    if (temporary && (shardsWithoutPosition == 0 || attempt < MAX_START_ATTEMPTS)) {
+      after(RETRY_DELAY_MS, () -> read(read, attempt + 1));
+    } else {
+      fail(failure);
+    }
+  }
+
+  private void fail(Throwable failure) {
+    failed = true;
+    caller.onError(UnaryAnswer.toGrpc(failure));
+  }
+
+  /** Runs a step on the thread, unless the tail has ended by then. */
+  private void after(long delayMs, Runnable step) {
+    Runnable guarded =
+        () -> {
+          try {
+            if (!hasEnded()) {
+              step.run();
+            }
+          } catch (RuntimeException e) {
+            fail(e);
+          }
+        };
+    try {
+      var unused = thread.schedule(guarded, delayMs, TimeUnit.MILLISECONDS);
+    } catch (RejectedExecutionException e) {
+      // The service has stopped, and has ended every tail.
+    }
+  }
+}

@@ -1,0 +1,68 @@
+package io.byssus.mergequeue.run;
+
+import io.byssus.proto.mergequeue.v1.Candidate;
+import io.byssus.proto.mergequeue.v1.CheckSettings;
+import io.byssus.proto.mergequeue.v1.CheckState;
+import io.byssus.proto.mergequeue.v1.CheckStatus;
+import io.byssus.proto.mergequeue.v1.QueueSettings;
+import io.byssus.proto.mergequeue.v1.Verdict;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * Derives the state of each check from the progress of a run. A worker runs the checks with a
+ * command in the order of the settings, then waits for the other checks, and stops at the first
+ * failure.
+ */
+final class CheckStates {
+  private final List<CheckSettings> checks;
+  private final List<String> runOrder;
+
+  CheckStates(QueueSettings settings) {
+    checks = settings.getChecksList();
+    runOrder =
+        checks.stream()
+            .sorted(Comparator.comparing(check -> check.getCommand().isEmpty()))
+            .map(CheckSettings::getName)
+            .toList();
+  }
+
+  List<CheckStatus> pending() {
+    return after(0, CheckState.CHECK_PENDING);
+  }
+
+  List<CheckStatus> running(int passed) {
+    return after(passed, CheckState.CHECK_RUNNING);
+  }
+
+  List<CheckStatus> passed() {
+    return after(checks.size(), CheckState.CHECK_PASSED);
+  }
+
+  /** The states after the last run of a candidate. */
+  List<CheckStatus> of(Candidate candidate) {
+    if (candidate.getVerdict() == Verdict.PASSED) {
+      return passed();
+    }
+    for (int i = 0; i < runOrder.size(); i++) {
+      if (candidate.getReason().startsWith("check '" + runOrder.get(i) + "': ")) {
+        return after(i, CheckState.CHECK_FAILED);
+      }
+    }
+    return pending();
+  }
+
+  private List<CheckStatus> after(int passed, CheckState next) {
+    List<CheckStatus> states = new ArrayList<>();
+    for (CheckSettings check : checks) {
+      int place = runOrder.indexOf(check.getName());
+      CheckState state =
+          place < passed
+              ? CheckState.CHECK_PASSED
+              : place == passed ? next : CheckState.CHECK_PENDING;
+      states.add(CheckStatus.newBuilder().setName(check.getName()).setState(state).build());
+    }
+    return states;
+  }
+}
