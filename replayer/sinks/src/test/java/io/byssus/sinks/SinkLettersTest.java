@@ -7,6 +7,7 @@ import io.byssus.kafka.EmbeddedKafka;
 import io.byssus.proto.changes.v1.DeadLetter;
 import io.byssus.proto.changes.v1.ListDeadLettersResponse;
 import io.byssus.runtime.kafka.KafkaClients;
+import io.byssus.runtime.kafka.Topics;
 import io.byssus.tables.ChangeTopics;
 import io.byssus.tables.DocumentNotifications;
 import io.byssus.tables.SnapshotRequest;
@@ -22,7 +23,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
@@ -139,7 +139,7 @@ class SinkLettersTest {
 
   private static void create(String topic) throws Exception {
     try (Admin admin = Admin.create(config.with(Map.of()))) {
-      admin.createTopics(List.of(new NewTopic(topic, 1, (short) 1))).all().get();
+      new Topics(admin, "test").create(topic, 1, Map.of());
     }
   }
 

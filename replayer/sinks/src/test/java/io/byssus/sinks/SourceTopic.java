@@ -13,21 +13,18 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
-import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.awaitility.Awaitility;
 
@@ -44,14 +41,7 @@ final class SourceTopic implements AutoCloseable {
     this.topic = topics.topic(table);
     this.kafka = new KafkaClients(bootstrapServers);
     this.admin = Admin.create(Map.of("bootstrap.servers", bootstrapServers));
-    admin
-        .createTopics(List.of(new NewTopic(topic, Optional.of(PARTITIONS), Optional.empty())))
-        .all()
-        .get();
-    // Brokers learn of a new topic one after the other.
-    Awaitility.await()
-        .ignoreExceptionsMatching(e -> e.getCause() instanceof UnknownTopicOrPartitionException)
-        .until(() -> ends().length == PARTITIONS);
+    new Topics(admin, "test").create(topic, PARTITIONS, Map.of());
     var bytes = new ByteArraySerializer();
     this.producer =
         new KafkaProducer<>(

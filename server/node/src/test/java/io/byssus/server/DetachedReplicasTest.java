@@ -11,16 +11,16 @@ import io.byssus.proto.log.v1.IncarnationStart;
 import io.byssus.proto.log.v1.LogRecord;
 import io.byssus.proto.log.v1.Tick;
 import io.byssus.runtime.kafka.KafkaClients;
+import io.byssus.runtime.kafka.Replication;
+import io.byssus.runtime.kafka.Topics;
 import io.byssus.storage.StorageConfig;
 import io.byssus.wal.KafkaWal;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.NewTopic;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -74,10 +74,9 @@ class DetachedReplicasTest {
   private static LogIdentity createLog(EmbeddedKafka kafka) throws Exception {
     try (Admin admin = Admin.create(Map.of("bootstrap.servers", kafka.bootstrapServers()))) {
       String id =
-          admin
-              .createTopics(List.of(new NewTopic("wal", 2, (short) 1)))
-              .topicId("wal")
-              .get(LIMIT_SECONDS, TimeUnit.SECONDS)
+          new Topics(admin, "test")
+              .create("wal", 2, Map.of(), Replication.of(1))
+              .topicId()
               .toString();
       return LogIdentity.newBuilder()
           .setTopic("wal")

@@ -36,6 +36,8 @@ import io.byssus.runtime.ProcessMetrics;
 import io.byssus.runtime.Readiness;
 import io.byssus.runtime.config.HostPort;
 import io.byssus.runtime.kafka.KafkaClients;
+import io.byssus.runtime.kafka.Replication;
+import io.byssus.runtime.kafka.Topics;
 import io.byssus.storage.NodeStorage;
 import io.byssus.storage.StorageConfig;
 import io.byssus.testkit.Seed;
@@ -49,13 +51,9 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.awaitility.Awaitility;
 
@@ -194,22 +192,10 @@ final class ServedShard implements AutoCloseable {
 
   private LogIdentity createLog() throws Exception {
     try (KafkaAdmin connected = KafkaAdmin.connect(kafka.bootstrapServers())) {
-      Admin admin = connected.client();
-      admin
-          .createTopics(
-              List.of(
-                  new NewTopic("wal", 2, (short) 1)
-                      .configs(Map.of("message.timestamp.type", "LogAppendTime"))))
-          .all()
-          .get();
-      // A broker may not know a topic yet that was created a moment ago.
       TopicDescription topic =
-          Awaitility.await()
-              .atMost(Duration.ofSeconds(30))
-              .ignoreException(ExecutionException.class)
-              .until(
-                  () -> admin.describeTopics(List.of("wal")).allTopicNames().get().get("wal"),
-                  Objects::nonNull);
+          new Topics(connected.client(), "test")
+              .create(
+                  "wal", 2, Map.of("message.timestamp.type", "LogAppendTime"), Replication.of(1));
       return LogIdentity.newBuilder()
           .setTopic("wal")
           .setKafkaClusterId(kafka.clusterId())

@@ -28,15 +28,16 @@ import io.byssus.proto.admin.v1.ShardDescription;
 import io.byssus.proto.internal.v1.ControlPlaneServiceGrpc;
 import io.byssus.proto.internal.v1.HeartbeatRequest;
 import io.byssus.proto.internal.v1.ReplicaReport;
+import io.byssus.runtime.kafka.Topics;
 import io.byssus.runtime.membership.NodeLease;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.NewTopic;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -232,7 +233,7 @@ final class ControlPlaneGroupTest {
     String topic = clusterName + ".wal";
     try (KafkaAdmin connected = KafkaAdmin.connect(kafka.bootstrapServers())) {
       Admin broker = connected.client();
-      broker.createTopics(List.of(new NewTopic(topic, SHARDS + 1, (short) 1))).all().get();
+      new Topics(broker, clusterName).create(topic, SHARDS + 1, Map.of());
       ByssusException error = assertThrows(ByssusException.class, () -> init(2));
       assertEquals(ErrorCode.LOG_REFUSED, error.code());
       assertTrue(error.getMessage().contains("7 partitions"), error.getMessage());

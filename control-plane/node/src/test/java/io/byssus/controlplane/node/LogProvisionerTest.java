@@ -16,6 +16,7 @@ import io.byssus.proto.log.v1.Barrier;
 import io.byssus.proto.log.v1.IncarnationStart;
 import io.byssus.proto.log.v1.LogRecord;
 import io.byssus.proto.log.v1.Tick;
+import io.byssus.runtime.kafka.Topics;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -24,13 +25,11 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
-import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -84,11 +83,8 @@ final class LogProvisionerTest {
         .build();
   }
 
-  private static void create(String topic, int partitions) throws Exception {
-    admin
-        .createTopics(List.of(new NewTopic(topic, Optional.of(partitions), Optional.of((short) 1))))
-        .all()
-        .get();
+  private static void create(String topic, int partitions) {
+    new Topics(admin, "test").create(topic, partitions, Map.of());
   }
 
   private static void append(String topic, int partition, byte[] value) throws Exception {

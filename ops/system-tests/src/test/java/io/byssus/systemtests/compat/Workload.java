@@ -14,6 +14,7 @@ import io.byssus.cluster.NodeRole;
 import io.byssus.demo.MergeQueueProject;
 import io.byssus.mariadb.EmbeddedMariaDb;
 import io.byssus.systemtests.TestCluster;
+import io.byssus.systemtests.Topics;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,8 +25,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
@@ -108,13 +107,9 @@ final class Workload implements AutoCloseable {
     this.client = client;
     Path folder = cluster.directory();
     Files.writeString(folder.resolve("secrets/shop"), EmbeddedMariaDb.CAPTURE_PASSWORD);
-    try (Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.kafka()))) {
-      admin
-          .createTopics(
-              List.of(
-                  new NewTopic(LINES.topic(), 1, (short) 1), new NewTopic("events", 2, (short) 1)))
-          .all()
-          .get();
+    try (Topics topics = new Topics(cluster.kafka())) {
+      topics.create(LINES.topic(), 1);
+      topics.create("events", 2);
     }
     file = Files.createFile(folder.resolve("lines.txt"));
     project =

@@ -4,6 +4,7 @@ import io.byssus.client.ByssusClient;
 import io.byssus.client.ScanAll;
 import io.byssus.client.ScanAllCursor;
 import io.byssus.client.StoredRecord;
+import io.byssus.runtime.kafka.Topics;
 import io.byssus.systemtests.TestCluster;
 import io.byssus.systemtests.faults.RandomKills;
 import io.byssus.systemtests.faults.Victim;
@@ -13,7 +14,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -21,7 +21,6 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
@@ -119,13 +118,7 @@ final class SignalsRun {
 
   private void createTopic() throws Exception {
     try (Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.kafka()))) {
-      admin
-          .createTopics(
-              List.of(
-                  new NewTopic(TOPIC, Optional.of(3), Optional.empty())
-                      .configs(Map.of("retention.ms", "-1"))))
-          .all()
-          .get();
+      new Topics(admin, "test").create(TOPIC, 3, Map.of("retention.ms", "-1"));
     }
   }
 

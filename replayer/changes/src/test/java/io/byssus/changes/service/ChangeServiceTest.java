@@ -16,6 +16,7 @@ import io.byssus.runtime.GrpcListener;
 import io.byssus.runtime.Readiness;
 import io.byssus.runtime.config.HostPort;
 import io.byssus.runtime.kafka.KafkaClients;
+import io.byssus.runtime.kafka.Topics;
 import io.byssus.tables.ChangeTopics;
 import io.byssus.tables.RowKey;
 import io.byssus.tables.TableName;
@@ -34,7 +35,6 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -245,7 +245,7 @@ class ChangeServiceTest {
 
     String requests = ChangeTopics.of("test", "shop", serving).requests();
     try (Admin admin = Admin.create(Map.of("bootstrap.servers", kafka.bootstrapServers()))) {
-      admin.createTopics(List.of(new NewTopic(requests, 1, (short) 1))).all().get();
+      new Topics(admin, "test").create(requests, 1, Map.of());
       stub().takeSnapshot(request);
       assertEquals(
           1,
@@ -307,7 +307,7 @@ class ChangeServiceTest {
   private static void create(TableName table, int generation) throws Exception {
     try (Admin admin = Admin.create(Map.of("bootstrap.servers", kafka.bootstrapServers()))) {
       String topic = ChangeTopics.of("test", "shop", generation).topic(table);
-      admin.createTopics(List.of(new NewTopic(topic, PARTITIONS, (short) 1))).all().get();
+      new Topics(admin, "test").create(topic, PARTITIONS, Map.of());
     }
   }
 
