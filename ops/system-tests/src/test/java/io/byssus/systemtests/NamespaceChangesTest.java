@@ -21,6 +21,8 @@ import io.byssus.client.admin.NamespaceSettings;
 import io.byssus.model.ErrorCode;
 import io.byssus.model.Position;
 import io.byssus.model.ShardHash;
+import io.byssus.proto.admin.v1.NamespaceSpec;
+import io.byssus.proto.admin.v1.UpdateNamespaceRequest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -130,6 +132,18 @@ final class NamespaceChangesTest {
       after = chunk.next();
     } while (after.isPresent());
     assertEquals(List.of("a", "s0", "s1", "s2", "s3"), scanned);
+  }
+
+  @Test
+  void anUpdateByAClientThatDoesNotKnowChangeRetentionKeepsIt() {
+    create(retaining("changes-kept"));
+    var spec = NamespaceSpec.newBuilder().setName("changes-kept").setMaxVersions(3);
+    try (var raw = new RawClient(EXTENSION.cluster().processes().address("dispatcher-1"))) {
+      raw.admin().updateNamespace(UpdateNamespaceRequest.newBuilder().setSpec(spec).build());
+    }
+    NamespaceSettings updated = client.admin().describeNamespace("changes-kept").settings();
+    assertEquals(3, updated.maxVersions());
+    assertEquals(Optional.of(Duration.ofHours(1)), updated.changeRetention());
   }
 
   @Test

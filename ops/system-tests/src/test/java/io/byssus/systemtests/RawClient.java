@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.model.GrpcErrors;
+import io.byssus.proto.admin.v1.AdminServiceGrpc;
 import io.byssus.proto.kv.v1.Consistency;
 import io.byssus.proto.kv.v1.GetRequest;
 import io.byssus.proto.kv.v1.GetResponse;
@@ -45,6 +46,11 @@ final class RawClient implements AutoCloseable {
 
   KvServiceGrpc.KvServiceBlockingStub kv() {
     return kv(PATIENT);
+  }
+
+  AdminServiceGrpc.AdminServiceBlockingStub admin() {
+    return AdminServiceGrpc.newBlockingStub(channel)
+        .withDeadlineAfter(PATIENT.toNanos(), TimeUnit.NANOSECONDS);
   }
 
   static Key key(String partition, String sort) {

@@ -66,7 +66,8 @@ final class NamespaceAdmin {
 
   UpdateNamespaceResponse update(UpdateNamespaceRequest request) {
     requireKnown(request);
-    NamespaceSpec spec = whole(request.getSpec());
+    NamespaceSpec spec =
+        whole(request.getSpec()).toBuilder().setChangeRetentionMs(changeRetention(request)).build();
     ClusterImage after =
         submit(
             leadership
@@ -78,6 +79,23 @@ final class NamespaceAdmin {
     return UpdateNamespaceResponse.newBuilder()
         .setNamespace(described(after.namespace(spec.getName()).orElseThrow()))
         .build();
+  }
+
+  private long changeRetention(UpdateNamespaceRequest request) {
+    long requested = request.getSpec().getChangeRetentionMs();
+    if (requested != 0 && request.getRemoveChangeRetention()) {
+      throw ByssusException.invalid(
+          "remove_change_retention", "cannot be set together with spec.change_retention_ms");
+    }
+    if (requested != 0 || request.getRemoveChangeRetention()) {
+      return requested;
+    }
+    return leadership
+        .require()
+        .image()
+        .namespace(request.getSpec().getName())
+        .map(entry -> entry.getRules().getChangeRetentionMs())
+        .orElse(0L);
   }
 
   /**

@@ -50,12 +50,17 @@ public final class NamespaceAdmin {
 
   public NamespaceDescription update(NamespaceSettings settings, long expectedRulesVersion) {
     NamespaceChecks.settings(settings);
+    // Set only if needed, because a control plane of an older release refuses the field.
+    boolean removesChangeRetention =
+        settings.changeRetention().isEmpty()
+            && describe(settings.name()).settings().changeRetention().isPresent();
     return change()
         .make(
             AdminServiceGrpc.getUpdateNamespaceMethod(),
             UpdateNamespaceRequest.newBuilder()
                 .setSpec(NamespaceCodec.toProto(settings))
                 .setExpectedRulesVersion(expectedRulesVersion)
+                .setRemoveChangeRetention(removesChangeRetention)
                 .build(),
             answer -> NamespaceCodec.description(answer.getNamespace()),
             ErrorCode.NAMESPACE_CHANGED,
