@@ -18,9 +18,11 @@ import io.byssus.bench.stage.Stage;
 import io.byssus.cluster.JavaCommand;
 import io.byssus.cluster.JvmShape;
 import io.byssus.mariadb.EmbeddedMariaDb;
+import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -155,6 +157,7 @@ final class Captures {
     CapturedDatabase database = CapturedDatabase.start(stage.newFolder("mariadb"));
     return startBare(
         database,
+        JvmShape.longLived(REPLAYER_HEAP),
         kafka ->
             BareConnectMain.arguments(
                 kafka,
@@ -165,17 +168,14 @@ final class Captures {
 
   /** The function returns the arguments of Kafka Connect, given Kafka's address. */
   private <D extends GrowingTable> Bare<D> startBare(
-      D database, Function<String, List<String>> arguments) throws Exception {
+      D database, JvmShape jvm, Function<String, List<String>> arguments) throws Exception {
     try {
       ReadyProcess kafka =
           start("kafka", stage.kafkaCommand(Files.createDirectories(stage.newFolder("kafka"))));
       try {
         JavaCommand connect =
             new JavaCommand(
-                JvmShape.longLived(REPLAYER_HEAP),
-                Map.of(),
-                BareConnectMain.class.getName(),
-                arguments.apply(kafka.output()));
+                jvm, Map.of(), BareConnectMain.class.getName(), arguments.apply(kafka.output()));
         return new Bare<>(database, kafka, start("connect", connect));
       } catch (Exception e) {
         try (kafka) {
@@ -207,13 +207,18 @@ final class Captures {
               + " to the jar of io.debezium:debezium-connector-postgres:3.5.0.Final to measure this"
               + " baseline");
     }
+    // The connector needs the class loader of Debezium's shared classes, so it is not a plug-in.
+    List<String> flags = new ArrayList<>(JvmShape.longLived(REPLAYER_HEAP).flags());
+    flags.add("-cp");
+    flags.add(
+        System.getProperty("java.class.path") + File.pathSeparator + connector.toAbsolutePath());
     CapturedPostgres database = CapturedPostgres.start(stage.newFolder("postgresql"));
     return rate(
         startBare(
             database,
+            new JvmShape(REPLAYER_HEAP, flags),
             kafka ->
-                BareConnectMain.postgresArguments(
-                    kafka, database.port(), CapturedPostgres.NAME, connector.toAbsolutePath())),
+                BareConnectMain.postgresArguments(kafka, database.port(), CapturedPostgres.NAME)),
         "public");
   }
 

@@ -1,7 +1,6 @@
 package io.byssus.bench.ceilings;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -48,12 +47,10 @@ public final class BareConnectMain {
 
   /**
    * The arguments for a PostgreSQL server whose user, password and database have one name.
-   *
-   * @param connector the jar of Debezium's PostgreSQL connector
+   * Debezium's PostgreSQL connector must be on the class path.
    */
-  public static List<String> postgresArguments(
-      String bootstrap, int port, String name, Path connector) {
-    return List.of(bootstrap, Integer.toString(port), name, name, connector.toString());
+  public static List<String> postgresArguments(String bootstrap, int port, String name) {
+    return List.of(bootstrap, Integer.toString(port), name, name, "postgresql");
   }
 
   private static boolean isPostgres(String[] args) {
@@ -64,11 +61,7 @@ public final class BareConnectMain {
     Thread watch = new Thread(BareConnectMain::exitWithStdin, "exit-with-stdin");
     watch.setDaemon(true);
     watch.start();
-    Map<String, String> worker = worker(args[0]);
-    if (isPostgres(args)) {
-      worker.put("plugin.path", args[4]);
-    }
-    DistributedHerder herder = start(worker);
+    DistributedHerder herder = start(worker(args[0]));
     while (!herder.isReady()) {
       TimeUnit.MILLISECONDS.sleep(10);
     }
