@@ -82,7 +82,7 @@ public final class ClusterOperator implements AutoCloseable {
     return Awaitility.await(condition).atMost(TIMEOUT);
   }
 
-  ByssusClient client() {
+  public ByssusClient client() {
     return client;
   }
 
@@ -100,7 +100,7 @@ public final class ClusterOperator implements AutoCloseable {
     return data(server).resolve("shards").resolve("work");
   }
 
-  void kill(String node) {
+  public void kill(String node) {
     processes.process(node).kill();
   }
 
@@ -189,7 +189,7 @@ public final class ClusterOperator implements AutoCloseable {
     return ended;
   }
 
-  OperationDescription awaitSuccess(OperationDescription operation) {
+  public OperationDescription awaitSuccess(OperationDescription operation) {
     return awaitEnd(operation, OperationState.SUCCEEDED);
   }
 

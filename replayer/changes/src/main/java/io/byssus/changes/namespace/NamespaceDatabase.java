@@ -6,6 +6,7 @@ import io.byssus.changes.database.DatabaseCheck;
 import io.byssus.changes.database.TableReader;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.ByssusClientException;
+import io.byssus.client.ChangePage;
 import io.byssus.client.NamespaceChanges;
 import io.byssus.client.NamespaceNotFoundException;
 import io.byssus.client.admin.NamespaceDescription;
@@ -19,6 +20,8 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 
 /** A namespace as the database of a change source, with one table. */
 public final class NamespaceDatabase implements Database {
@@ -100,8 +103,18 @@ public final class NamespaceDatabase implements Database {
       if (namespace.namespaceId() != offset.namespaceId()) {
         return Optional.of("namespace '" + name + "' was replaced by another with the same name");
       }
+      List<CompletableFuture<ChangePage>> reads = new ArrayList<>();
       for (int shard = 0; shard < namespace.shardCount(); shard++) {
-        namespace.read(shard, offset.positions().get(shard), Duration.ZERO);
+        reads.add(namespace.readAsync(shard, offset.positions().get(shard), Duration.ZERO, 1));
+      }
+      for (CompletableFuture<ChangePage> read : reads) {
+        try {
+          read.join();
+        } catch (CompletionException e) {
+          // An unavailable shard must not stop the others. Its follower detects a gap later.
+          ClusterErrors.requireTransient(
+              e.getCause() instanceof RuntimeException cause ? cause : e);
+        }
       }
       return Optional.empty();
     } catch (ByssusClientException e) {
