@@ -179,10 +179,16 @@ final class StreamProgress {
 
   /** Whether a shard is known to be missing from the last listing. */
   boolean awaitsShards() {
+    return incompleteListings > 0 || !childless().isEmpty();
+  }
+
+  /** The finished shards whose children have not been listed yet. */
+  private List<Cursor> childless() {
     Set<String> parents = new HashSet<>();
     cursors.values().forEach(cursor -> parents.add(cursor.parent));
-    return incompleteListings > 0
-        || cursors.values().stream().anyMatch(c -> c.isFinished() && !parents.contains(c.id));
+    return cursors.values().stream()
+        .filter(c -> c.isFinished() && !parents.contains(c.id))
+        .toList();
   }
 
   void read(Cursor cursor, String sequenceNumber, long created) {
@@ -211,6 +217,10 @@ final class StreamProgress {
     long time = listed - delay;
     for (Cursor cursor : cursors.values()) {
       time = isFrontier(cursor) ? Math.min(time, cursor.reached) : time;
+    }
+    for (Cursor cursor : childless()) {
+      // The limit keeps snapshots going if the children never appear.
+      time = Math.min(time, Math.max(cursor.reached, listed - MAX_DELAY_SECONDS));
     }
     reached = Math.max(reached, time);
   }

@@ -37,6 +37,20 @@ class StreamProgressTest {
   }
 
   @Test
+  void theEstimateWaitsALimitedTimeForTheChildrenOfAFinishedShard() {
+    progress.list(List.of(ROOT), 200);
+    progress.read(progress.readable().get(0), "17", 190);
+    progress.finish(progress.readable().get(0));
+    progress.list(List.of(ROOT), 230);
+    progress.estimate();
+    assertEquals(190, progress.reached());
+
+    progress.list(List.of(ROOT), 1_128);
+    progress.estimate();
+    assertEquals(1_000, progress.reached());
+  }
+
+  @Test
   void aParentThatStaysMissingIsAGap() {
     assertFalse(
         IntStream.range(0, 100).allMatch(n -> progress.list(List.of(GRANDCHILD, ROOT), 200 + n)));
