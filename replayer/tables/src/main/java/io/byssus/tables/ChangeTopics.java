@@ -49,7 +49,7 @@ public record ChangeTopics(String prefix) {
               + topic.length()
               + " characters, but Kafka allows "
               + MOST_LETTERS
-              + "; give the change source a shorter name");
+              + "; give the table or the change source a shorter name");
     }
     return topic;
   }

@@ -2,6 +2,7 @@ package io.byssus.changes.binlog;
 
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.byssus.changes.database.ChangeStream;
 import io.debezium.relational.TableId;
 import java.io.IOException;
 import java.util.HashMap;
@@ -29,8 +30,7 @@ final class PreparedTransactions implements AutoCloseable {
 
   PreparedTransactions(ChangeOutput out, OffsetStorageReader offsets) throws IOException {
     this.out = out;
-    key = new HashMap<>(out.partition());
-    key.put("xa", "prepared");
+    key = ChangeStream.partition(out.partition(), "xa", "prepared");
     Map<String, Object> stored = offsets.offset(key);
     if (stored != null && stored.get(FIELD) instanceof String text) {
       tables.putAll(JSON.readValue(text, new TypeReference<Map<String, List<String>>>() {}));

@@ -3,9 +3,10 @@ package io.byssus.changes.binlog;
 import io.byssus.changes.binlog.TableDefinition.ForeignKey;
 import io.byssus.changes.columns.Options;
 import io.byssus.changes.columns.StoredType;
+import io.byssus.changes.database.ChangeStream;
 import io.byssus.changes.database.DatabaseCheck;
 import io.byssus.model.Limits;
-import io.byssus.tables.ControlRecords;
+import io.byssus.tables.ChangeTopics;
 import io.byssus.tables.TableName;
 import io.debezium.relational.Column;
 import io.debezium.relational.Table;
@@ -48,6 +49,7 @@ final class TableCheck {
   private final List<Pattern> excluded;
   private final List<Pattern> masked;
   private final BinlogFilter filter;
+  private final ChangeTopics topics;
   private final Map<String, Integer> bytesPerCharacter = new HashMap<>();
 
   private TableCheck(Statement statement, Map<String, String> config, BinlogFilter filter)
@@ -56,6 +58,7 @@ final class TableCheck {
     excluded = patterns(config, "column.exclude.list");
     masked = patterns(config, BinlogDatabase.MASKED);
     this.filter = filter;
+    topics = ChangeStream.topics(config);
     Catalog.prepare(statement);
     try (ResultSet rows =
         statement.executeQuery(
@@ -206,11 +209,11 @@ final class TableCheck {
     if (table.primaryKeyColumns().isEmpty()) {
       return Optional.of(DatabaseCheck.NO_KEY);
     }
-    if (table.primaryKeyColumnNames().contains(ControlRecords.FIELD)) {
-      return Optional.of(
-          "its primary key has a column with the reserved name '"
-              + ControlRecords.FIELD
-              + "'; the table is not captured");
+    var name = new TableName(table.id().catalog(), table.id().table());
+    Optional<String> unsupported =
+        DatabaseCheck.unsupportedName(topics, name, table.primaryKeyColumnNames());
+    if (unsupported.isPresent()) {
+      return unsupported;
     }
     Optional<Options> ambiguous = keyOptions(table).filter(Options::isAmbiguous).findFirst();
     if (ambiguous.isPresent()) {

@@ -1,9 +1,12 @@
 package io.byssus.changes.database;
 
+import io.byssus.tables.ChangeTopics;
 import io.byssus.tables.TableName;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.apache.kafka.connect.source.SourceTaskContext;
 
@@ -26,6 +29,21 @@ public interface ChangeStream {
   /** The source partition of a stream's records and of its stored offset. */
   static Map<String, String> partition(Map<String, String> config) {
     return Map.of("server", config.get("topic.prefix"));
+  }
+
+  /**
+   * The key of other state that is stored with the offsets of a stream. It is sorted, because Kafka
+   * Connect compares keys as JSON text, and the order of {@code Map.of} differs between JVMs.
+   */
+  static NavigableMap<String, Object> partition(Map<String, ?> stream, String name, String value) {
+    var key = new TreeMap<String, Object>(stream);
+    key.put(name, value);
+    return key;
+  }
+
+  /** The topics that a connector writes. */
+  static ChangeTopics topics(Map<String, String> config) {
+    return new ChangeTopics(config.get("topic.prefix") + ".");
   }
 
   /** Supplies the stored offset. Without one, the stream starts with a snapshot. */

@@ -1,5 +1,7 @@
 package io.byssus.changes.database;
 
+import io.byssus.tables.ChangeTopics;
+import io.byssus.tables.ControlRecords;
 import io.byssus.tables.TableName;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +30,22 @@ public record DatabaseCheck(
   /** That problem with the next step for an SQL database. */
   public static final String NO_TABLES =
       NO_MATCH + "; check the names, or GRANT SELECT on the tables to the database user";
+
+  /** Returns why the topic format cannot represent a table, whatever the kind of database. */
+  public static Optional<String> unsupportedName(
+      ChangeTopics topics, TableName table, List<String> keyColumns) {
+    if (keyColumns.contains(ControlRecords.FIELD)) {
+      return Optional.of(
+          "its primary key contains the reserved name '%s'; rename that column to capture the table"
+              .formatted(ControlRecords.FIELD));
+    }
+    try {
+      topics.topic(table);
+      return Optional.empty();
+    } catch (IllegalArgumentException tooLong) {
+      return Optional.of(tooLong.getMessage());
+    }
+  }
 
   /** The problems without those of single tables, which do not stop a running capture. */
   public List<String> serverProblems() {

@@ -1,13 +1,10 @@
 package io.byssus.changes.database;
 
-import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.SerializableString;
 import com.fasterxml.jackson.core.io.SerializedString;
 import io.byssus.tables.RowKey;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.List;
 import org.apache.kafka.connect.data.Field;
 import org.apache.kafka.connect.data.Schema;
@@ -20,8 +17,6 @@ public final class RowFormat {
       return new Column(field, new SerializedString(field.name()), format);
     }
   }
-
-  private static final JsonFactory JSON = new JsonFactory();
 
   private final Schema envelope;
   private final List<Column> key;
@@ -56,18 +51,17 @@ public final class RowFormat {
   public Row row(Struct key, Struct columns) {
     return new Row(
         RowKey.of(this.key.stream().map(c -> c.format.text().apply(key.get(c.field))).toList()),
-        json(json -> write(json, this.key, key)),
+        RowJson.object(json -> write(json, this.key, key)),
         columns(columns));
   }
 
   /** Writes the columns of a row; returns null for null. */
   public byte[] columns(Struct columns) {
-    return columns == null ? null : json(json -> write(json, this.row, columns));
+    return columns == null ? null : RowJson.object(json -> write(json, this.row, columns));
   }
 
   private static void write(JsonGenerator json, List<Column> columns, Struct values)
       throws IOException {
-    json.writeStartObject();
     for (Column column : columns) {
       json.writeFieldName(column.name);
       Object value = values.getWithoutDefault(column.field.name());
@@ -79,20 +73,5 @@ public final class RowFormat {
         json.writeString(column.format.text().apply(value));
       }
     }
-    json.writeEndObject();
-  }
-
-  private interface Body {
-    void write(JsonGenerator json) throws IOException;
-  }
-
-  private static byte[] json(Body body) {
-    var bytes = new ByteArrayOutputStream(256);
-    try (JsonGenerator json = JSON.createGenerator(bytes)) {
-      body.write(json);
-    } catch (IOException e) {
-      throw new UncheckedIOException("failed to write to an in-memory buffer", e);
-    }
-    return bytes.toByteArray();
   }
 }

@@ -6,7 +6,7 @@ import org.apache.kafka.connect.source.SourceRecord;
 
 /**
  * A record of a {@link ChangeStream} that concerns a whole table. It is ordered with the changes.
- * Its offset lies before the cause, so a stream that resumes there repeats the notice.
+ * Its offset may lie before the cause; a stream that resumes there repeats the notice.
  */
 public final class TableNotice extends SourceRecord {
   /** What happened to the table. */

@@ -8,8 +8,8 @@ import java.util.function.Consumer;
 
 /**
  * Reads the current rows of one table at a time, for verification. A key is the texts of its
- * columns, and a row is the JSON that its mirror must have. Both come from the server's own text,
- * never from the code that decodes values for a {@link ChangeStream}.
+ * columns, and a row is the JSON that its mirror must have. The readers of SQL databases use the
+ * server's own text, and so also detect errors in the decoding of changes.
  */
 public interface TableReader extends AutoCloseable {
   /**

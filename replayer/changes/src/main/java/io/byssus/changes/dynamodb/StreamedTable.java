@@ -1,6 +1,6 @@
 package io.byssus.changes.dynamodb;
 
-import io.byssus.tables.ControlRecords;
+import io.byssus.changes.database.DatabaseCheck;
 import io.byssus.tables.DynamoDbClients;
 import java.util.Optional;
 import software.amazon.awssdk.services.dynamodb.model.StreamSpecification;
@@ -25,21 +25,16 @@ record StreamedTable(ItemFormat format, String streamArn, Optional<String> obsta
     return new StreamedTable(
         format,
         table.latestStreamArn(),
-        format.hiddenKey().or(() -> obstacle(table, format, settings)));
+        format
+            .hiddenKey()
+            .or(
+                () ->
+                    DatabaseCheck.unsupportedName(
+                        settings.topics(), format.table(), format.keyNames()))
+            .or(() -> obstacle(table)));
   }
 
-  private static Optional<String> obstacle(
-      TableDescription table, ItemFormat format, DynamoDbSettings settings) {
-    if (format.keyNames().contains(ControlRecords.FIELD)) {
-      return Optional.of(
-          "its primary key has an attribute with the reserved name '%s'; the table is not captured"
-              .formatted(ControlRecords.FIELD));
-    }
-    try {
-      settings.topics().topic(format.table());
-    } catch (IllegalArgumentException tooLong) {
-      return Optional.of(tooLong.getMessage());
-    }
+  private static Optional<String> obstacle(TableDescription table) {
     StreamSpecification stream = table.streamSpecification();
     if (stream == null
         || !Boolean.TRUE.equals(stream.streamEnabled())

@@ -6,6 +6,7 @@ import io.byssus.changes.database.DatabaseCheck;
 import io.byssus.changes.postgres.TableDefinition.Column;
 import io.byssus.changes.postgres.TableDefinition.KeyColumn;
 import io.byssus.model.XxHash64;
+import io.byssus.tables.ChangeTopics;
 import io.byssus.tables.TableName;
 import java.sql.Array;
 import java.sql.ResultSet;
@@ -15,10 +16,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
+import java.util.function.Predicate;
 
-/** Reads table definitions. No query here locks a table, so that DDL never blocks one. */
+/** Reads table definitions. It locks no table for that, so that DDL never blocks it. */
 final class Catalog {
   static final String HIDDEN_KEY = "remove it from 'leaveOutColumns' and 'maskColumns'";
 
@@ -37,10 +39,10 @@ final class Catalog {
   private static final String DEFINITIONS =
       """
       SELECT c.oid, n.nspname, c.relname, c.relkind = 'p' AS partitioned, c.relreplident,
-        c.relpersistence, pg_has_role(c.relowner, 'USAGE') AS owned, c.relowner::regrole AS owner,
+        c.relfilenode, c.relpersistence, pg_has_role(c.relowner, 'USAGE') AS owned, c.relowner::regrole AS owner,
         row_security_active(c.oid) AS filtered, published.oid AS published,
         columns.*, parts.*, key.indimmediate,
-        concat_ws('|', c.oid, published.oid, column_versions, part_versions, type_versions,
+        concat_ws('|', c.oid, published.oid, column_versions, type_versions,
           coalesce((SELECT min(oid) FROM pg_constraint WHERE conrelid = c.oid
             AND conindid = key.indexrelid AND contype IN ('p', 'u')), key.indexrelid)) AS versions
       FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
@@ -66,9 +68,7 @@ final class Catalog {
         WITH RECURSIVE tree (oid, version) AS (
           SELECT inhrelid, xmin::text FROM pg_inherits WHERE inhparent = c.oid AND c.relkind = 'p'
           UNION ALL SELECT inhrelid, i.xmin::text FROM tree, pg_inherits i WHERE inhparent = tree.oid)
-        SELECT array_agg(p.oid::text) AS partitions,
-          string_agg(p.oid || ':' || version || ':' || p.relfilenode, ',' ORDER BY p.oid)
-            AS part_versions,
+        SELECT array_agg(ARRAY[p.oid::text, version || ':' || p.relfilenode]) AS partitions,
           coalesce(bool_or(p.relpersistence <> 'p'), false) AS unlogged_part,
           coalesce(string_agg(DISTINCT p.relreplident::text, ''), '') AS part_identities
         FROM tree JOIN pg_class p USING (oid)) AS parts,
@@ -90,10 +90,12 @@ final class Catalog {
 
   private final Selection selection;
   private final String publication;
+  private final ChangeTopics topics;
 
   Catalog(PostgresSettings settings) {
     selection = settings.selection();
     publication = settings.slotName();
+    topics = settings.topics();
   }
 
   Selection selection() {
@@ -128,9 +130,26 @@ final class Catalog {
     return definitions(session, new long[] {oid}).stream().findFirst();
   }
 
-  /** Whether a table still has this definition. */
-  boolean isCurrent(Session session, TableDefinition table) throws SQLException {
-    return table(session, table.oid()).filter(t -> t.version().equals(table.version())).isPresent();
+  /** Whether the current definition of a table meets a condition. */
+  boolean isNow(Session session, TableDefinition table, Predicate<TableDefinition> condition)
+      throws SQLException {
+    return table(session, table.oid()).filter(condition).isPresent();
+  }
+
+  /** Returns those of some tables whose file is empty; none if one of them is locked. */
+  static Set<Long> emptyTables(Session session, List<Long> oids) throws SQLException {
+    try {
+      return Set.copyOf(
+          session.query(
+              "SELECT oid FROM unnest(?::oid[]) AS oid WHERE pg_relation_size(oid) = 0",
+              row -> row.getLong(1),
+              (Object) oids.stream().mapToLong(Long::longValue).toArray()));
+    } catch (SQLException e) {
+      if (Session.isLockTimeout(e)) {
+        return Set.of();
+      }
+      throw e;
+    }
   }
 
   private List<TableDefinition> definitions(Session session, long[] oids) throws SQLException {
@@ -159,19 +178,28 @@ final class Catalog {
     String identities = row.getString("relreplident") + row.getString("part_identities");
     String obstacle = key.isEmpty() ? DatabaseCheck.NO_KEY : obstacle(row, identities, virtual);
     obstacle = obstacle == null ? keyObstacle : obstacle;
+    if (obstacle == null) {
+      List<String> keyNames = key.values().stream().map(KeyColumn::name).toList();
+      obstacle = DatabaseCheck.unsupportedName(topics, name, keyNames).orElse(null);
+    }
+    var partitions = new TreeMap<Long, String>();
+    for (Object element : elements(row.getArray("partitions"))) {
+      var fields = (String[]) element;
+      partitions.put(Long.valueOf(fields[0]), fields[1]);
+    }
+    String rootVersion = name + row.getString("versions");
     return new TableDefinition(
         row.getLong("oid"),
         name,
         row.getBoolean("partitioned"),
         List.copyOf(columns),
         List.copyOf(key.values()),
-        elements(row.getArray("partitions")).stream()
-            .map(oid -> Long.valueOf((String) oid))
-            .collect(Collectors.toUnmodifiableSet()),
-        identities.matches("f+"),
+        Map.copyOf(partitions),
+        row.getLong("relfilenode"),
         row.getString("published") != null,
         obstacle,
-        version(obstacle == null ? name + row.getString("versions") : obstacle));
+        version(obstacle == null ? rootVersion : obstacle),
+        version(obstacle == null ? rootVersion + partitions : obstacle));
   }
 
   /** The version of a table that has this obstacle, or these catalog rows. */

@@ -84,12 +84,7 @@ final class Changes {
     if ((old != null && oldKey == null) || (values != null && key == null)) {
       return false;
     }
-    boolean hasBefore =
-        old != null
-            && format.relation.fullIdentity()
-            && format.table.fullIdentity()
-            && !format.lacksColumns
-            && layout.isComplete(old);
+    boolean hasBefore = event.oldIsFull() && !format.lacksColumns && layout.isComplete(old);
     byte[] before = hasBefore ? layout.columns(old) : null;
     boolean removes = oldKey != null && !oldKey.equals(key);
     if (removes) {

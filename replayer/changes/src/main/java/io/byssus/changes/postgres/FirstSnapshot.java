@@ -4,6 +4,7 @@ import io.byssus.changes.database.ChangeStream;
 import io.byssus.changes.database.Row;
 import io.byssus.changes.database.RowChange;
 import io.byssus.changes.database.StreamMark;
+import io.byssus.changes.database.TableNotice;
 import io.byssus.clustermap.Threads;
 import io.byssus.tables.TableName;
 import java.sql.Connection;
@@ -28,7 +29,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Replaces the publication and the slot, and reads all tables as they were at the slot's first
- * position. A table that is redefined meanwhile is left to {@link TableTracker}.
+ * position. A table that is locked, rewritten or redefined meanwhile gets a later snapshot.
  */
 final class FirstSnapshot implements AutoCloseable {
   static final Map<String, ?> OFFSET = Map.of(ChangeStream.SNAPSHOT, true);
@@ -37,7 +38,6 @@ final class FirstSnapshot implements AutoCloseable {
   private static final int MAX_ROWS = 8192;
   private static final int MAX_BYTES = 4 << 20;
   private static final long SLOT_WAIT_MILLIS = 100;
-  private static final String LOCK_TIMEOUT = "55P03";
 
   /** The errors for a table or a schema that does not exist. */
   private static final Set<String> UNDEFINED = Set.of("42P01", "3F000");
@@ -102,7 +102,21 @@ final class FirstSnapshot implements AutoCloseable {
     } else if (!remaining.isEmpty()) {
       open(records);
     }
+    if (remaining.isEmpty()) {
+      expected.stream()
+          .filter(table -> versions.get(TableTracker.key(table)).equals(TableTracker.UNKNOWN))
+          .forEach(table -> postpone(table, records));
+    }
     return remaining.isEmpty();
+  }
+
+  /** Creates the topic of a skipped table, so that its sinks are not ready before its snapshot. */
+  private void postpone(TableName table, List<SourceRecord> records) {
+    String reason = "it was locked or altered during the first snapshot";
+    WalPosition position = start.position(start.lsn() - 1, 0);
+    records.add(StreamMark.snapshotBegins(partition, OFFSET, table));
+    records.add(
+        new TableNotice(partition, OFFSET, TableNotice.Kind.REDEFINED, table, reason, position));
   }
 
   private void createSlot() throws SQLException {
@@ -159,18 +173,15 @@ final class FirstSnapshot implements AutoCloseable {
     try {
       session.execute(PostgresCopy.lock(table));
     } catch (SQLException e) {
-      if (Session.state(e).equals(LOCK_TIMEOUT)) {
-        log.info("The snapshot of {} is waiting for a lock", table.name());
-        session.execute("ROLLBACK TO unlocked");
-      } else if (UNDEFINED.contains(Session.state(e))) {
-        next();
-      } else {
+      if (!Session.isLockTimeout(e) && !UNDEFINED.contains(Session.state(e))) {
         throw e;
       }
+      next();
       return;
     }
-    // The snapshot's own session sees the catalog as it was.
-    if (!catalog.isCurrent(control, table)) {
+    // The snapshot's own session sees the catalog as it was, and a rewritten table as empty.
+    if (!catalog.isNow(
+        control, table, now -> now.hasVersionOf(table) && now.file() == table.file())) {
       next();
       return;
     }

@@ -6,12 +6,14 @@ import io.byssus.changes.postgres.TableDefinition.Column;
 import io.byssus.tables.TableName;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.apache.kafka.connect.errors.ConnectException;
 
 /** Decodes version 1 of the logical replication protocol, which sends committed transactions. */
@@ -53,6 +55,7 @@ final class Pgoutput {
    * @param row how many of those concern the same table
    * @param partition the partition's OID if this is its first change on this connection, else 0
    * @param old the previous values of the replica identity; null if they are not in the WAL
+   * @param oldIsFull whether {@code old} is known to contain all columns
    * @param values the new values; null unless the change is an insert or an update
    */
   @SuppressWarnings("ArrayRecordComponent")
@@ -64,11 +67,16 @@ final class Pgoutput {
       Relation relation,
       long partition,
       String[] old,
+      boolean oldIsFull,
       String[] values) {}
 
   private final Map<Long, Relation> relations = new HashMap<>();
   private final Map<Long, ValueType> types = new HashMap<>();
   private final Map<Long, Integer> rows = new HashMap<>();
+
+  /** By root and partition, the replica identities of described partitions that are not FULL. */
+  private final Map<Long, Map<Long, Set<String>>> partialIdentities = new HashMap<>();
+
   private Transaction transaction;
   private long index;
   private long described;
@@ -160,8 +168,31 @@ final class Pgoutput {
     // A partition is described after its root, although its changes refer to the root.
     long partition = described == oid ? 0 : described;
     described = 0;
+    if (partition != 0) {
+      Relation part = relations.get(partition);
+      partialIdentities
+          .computeIfAbsent(oid, root -> new HashMap<>())
+          .compute(partition, (same, earlier) -> part.fullIdentity ? null : part.identity);
+    }
     int row = rows.merge(oid, 1, Integer::sum) - 1;
-    return new Event(transaction, index++, row, kind, relations.get(oid), partition, old, values);
+    Relation relation = relations.get(oid);
+    boolean full = old != null && isFull(relation, old);
+    return new Event(transaction, index++, row, kind, relation, partition, old, full, values);
+  }
+
+  /**
+   * A change does not name its partition, and has NULL outside that partition's replica identity.
+   * So if some partitions are not FULL, only a value outside their identities shows a full row.
+   */
+  private boolean isFull(Relation relation, String[] old) {
+    Collection<Set<String>> partial =
+        partialIdentities.getOrDefault(relation.oid, Map.of()).values();
+    return relation.fullIdentity
+        && (partial.isEmpty()
+            || IntStream.range(0, old.length)
+                .filter(i -> old[i] != null)
+                .mapToObj(i -> relation.columns.get(i).name())
+                .anyMatch(column -> partial.stream().noneMatch(key -> key.contains(column))));
   }
 
   private static String[] tuple(ByteBuffer message) {

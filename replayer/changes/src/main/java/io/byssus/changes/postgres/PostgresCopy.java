@@ -39,7 +39,8 @@ final class PostgresCopy implements TableCopy {
             firstKeys == null
                 ? TableQuery.ALL
                 : query.hasKey(query.valid(session, firstKeys.stream().map(List::of).toList())));
-    if (!begin(session, catalog, table)) {
+    begin(session, table);
+    if (!catalog.isNow(session, table, table::hasVersionOf)) {
       throw notReady();
     }
     position = stream.mark();
@@ -48,13 +49,9 @@ final class PostgresCopy implements TableCopy {
   /**
    * Begins a read-only transaction. It locks the table before it takes its snapshot, because a
    * table that is truncated or rewritten later would appear empty.
-   *
-   * @return whether the table has this definition
    */
-  static boolean begin(Session session, Catalog catalog, TableDefinition table)
-      throws SQLException {
+  static void begin(Session session, TableDefinition table) throws SQLException {
     session.execute(Session.BEGIN_SNAPSHOT + "; " + lock(table));
-    return catalog.isCurrent(session, table);
   }
 
   static String lock(TableDefinition table) {

@@ -2,6 +2,7 @@ package io.byssus.changes.postgres;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.byssus.changes.database.DatabaseException;
+import io.byssus.changes.database.RowJson;
 import io.byssus.changes.database.TableReader;
 import io.byssus.changes.postgres.TableDefinition.Column;
 import io.byssus.changes.postgres.TableDefinition.KeyColumn;
@@ -66,7 +67,7 @@ final class PostgresReader implements TableReader {
       columns.add(masked ? new Column(column.name(), ValueType.TEXT, false) : column);
       allExpressions.add(
           masked
-              ? "CASE num_nulls(%s) WHEN 0 THEN '%s' END".formatted(value, RowLayout.MASK)
+              ? "CASE num_nulls(%s) WHEN 0 THEN '%s' END".formatted(value, RowJson.MASK)
               : text(value, column.type()));
     }
     return true;
@@ -138,7 +139,7 @@ final class PostgresReader implements TableReader {
   }
 
   private byte[] json(String[] values) {
-    return RowLayout.object(
+    return RowJson.object(
         json -> {
           for (int i = 0; i < columns.size(); i++) {
             write(json, columns.get(i), values[keyColumns() + i]);

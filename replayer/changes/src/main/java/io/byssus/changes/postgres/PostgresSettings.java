@@ -104,7 +104,11 @@ public final class PostgresSettings {
   }
 
   String slotName() {
-    return slotName(new ChangeTopics(config.get("topic.prefix") + "."));
+    return slotName(topics());
+  }
+
+  ChangeTopics topics() {
+    return ChangeStream.topics(config);
   }
 
   PostgresOrigin origin() {

@@ -44,7 +44,10 @@ final class Publication {
     this.catalog = catalog;
   }
 
-  /** Creates the publication with its tables. The slot must be created afterwards. */
+  /**
+   * Creates the publication with its tables. The slot must be created afterwards. A table that
+   * cannot be added now is left to {@link #poll}.
+   */
   void create(Session session) throws SQLException {
     // Since version 18, a full replica identity must not contain an unpublished column.
     boolean generated = Integer.parseInt(session.text("SHOW server_version_num")) >= 180_000;
@@ -54,7 +57,7 @@ final class Publication {
     for (TableDefinition table : catalog.tables(session).values()) {
       if (table.obstacle() == null) {
         // The creation of the slot waits for all running transactions.
-        add(session, table, false);
+        tryAdd(session, table, false);
       }
     }
   }
@@ -99,16 +102,22 @@ final class Publication {
       Failure last = failures.get(table.name());
       boolean due = last == null || System.nanoTime() - last.nanos > RETRY_NANOS;
       if (table.obstacle() == null && !table.published() && due) {
-        try {
-          add(session, table, true);
-          changed = true;
-        } catch (SQLException e) {
-          failed("add " + table.name() + " to", e);
-          failures.put(table.name(), new Failure(e.getMessage(), System.nanoTime()));
-        }
+        changed |= tryAdd(session, table, true);
       }
     }
     return changed;
+  }
+
+  private boolean tryAdd(Session session, TableDefinition table, boolean excludeWriters)
+      throws SQLException {
+    try {
+      add(session, table, excludeWriters);
+      return true;
+    } catch (SQLException e) {
+      failed("add " + table.name() + " to", e);
+      failures.put(table.name(), new Failure(e.getMessage(), System.nanoTime()));
+      return false;
+    }
   }
 
   private void failed(String action, SQLException e) throws SQLException {
@@ -137,8 +146,7 @@ final class Publication {
     try {
       session.execute("BEGIN; ALTER PUBLICATION " + name + " ADD TABLE " + table.sql());
       // The lock of that statement keeps the key and the replica identity as they are.
-      boolean valid =
-          catalog.table(session, table.oid()).filter(TableDefinition::isCaptured).isPresent();
+      boolean valid = catalog.isNow(session, table, TableDefinition::isCaptured);
       if (valid && excludeWriters) {
         session.execute("SET LOCAL statement_timeout = '" + WRITER_TIMEOUT + "'");
         session.execute("LOCK TABLE " + table.sql() + " IN SHARE MODE");

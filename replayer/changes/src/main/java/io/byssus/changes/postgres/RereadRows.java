@@ -165,7 +165,8 @@ final class RereadRows {
         if (tracker.captured(table.oid()) == null) {
           continue;
         }
-        if (PostgresCopy.begin(session, catalog, table)) {
+        PostgresCopy.begin(session, table);
+        if (catalog.isNow(session, table, table::isContainedIn)) {
           current.putAll(read(session, table, ofTable.stream().map(Change::key).toList()));
         } else {
           tracker.invalidate(table, "its definition has changed");
@@ -193,7 +194,8 @@ final class RereadRows {
     RowLayout layout = query.layout();
     Map<Key, Current> current = new HashMap<>();
     wanted.forEach(k -> current.put(new Key(table.oid(), k), new Current(layout.row(k, null), 0)));
-    RowCursor rows = session.cursor(query.rows(query.hasKey(wanted)));
+    RowCursor rows =
+        session.cursor(query.rows(query.hasKey(wanted) + " AND " + query.isInKnownPartition()));
     for (String[] values = rows.next(); values != null; values = rows.next()) {
       // A key with another text is another key, even if its type treats the two as equal.
       current.replace(

@@ -1,14 +1,10 @@
 package io.byssus.changes.postgres;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.io.SerializedString;
 import io.byssus.changes.database.Row;
+import io.byssus.changes.database.RowJson;
 import io.byssus.changes.postgres.TableDefinition.Column;
 import io.byssus.tables.RowKey;
-import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -16,10 +12,6 @@ import java.util.List;
 final class RowLayout {
   /** Stands for a TOASTed value that an update did not change. No text can contain NUL. */
   static final String UNCHANGED = "\0";
-
-  static final String MASK = "***";
-
-  private static final JsonFactory JSON = new JsonFactory();
 
   private record Field(int index, SerializedString name, ValueType type, boolean masked) {}
 
@@ -76,7 +68,7 @@ final class RowLayout {
    */
   Row row(List<String> keyTexts, String[] values) {
     byte[] keyJson =
-        object(
+        RowJson.object(
             json -> {
               for (int i = 0; i < key.size(); i++) {
                 json.writeFieldName(key.get(i).name);
@@ -91,7 +83,7 @@ final class RowLayout {
   }
 
   byte[] columns(String[] values) {
-    return object(
+    return RowJson.object(
         json -> {
           for (Field field : row) {
             json.writeFieldName(field.name);
@@ -99,28 +91,11 @@ final class RowLayout {
             if (value == null) {
               json.writeNull();
             } else if (field.masked) {
-              json.writeString(MASK);
+              json.writeString(RowJson.MASK);
             } else {
               field.type.write(json, field.type.rowText(value));
             }
           }
         });
-  }
-
-  /** Writes the fields of a JSON object. */
-  interface Fields {
-    void write(JsonGenerator json) throws IOException;
-  }
-
-  static byte[] object(Fields fields) {
-    var bytes = new ByteArrayOutputStream(256);
-    try (JsonGenerator json = JSON.createGenerator(bytes)) {
-      json.writeStartObject();
-      fields.write(json);
-      json.writeEndObject();
-    } catch (IOException e) {
-      throw new UncheckedIOException("failed to write to an in-memory buffer", e);
-    }
-    return bytes.toByteArray();
   }
 }

@@ -122,6 +122,10 @@ final class Session implements AutoCloseable {
     return state(e).startsWith("08") || state(e).startsWith("57P");
   }
 
+  static boolean isLockTimeout(SQLException e) {
+    return state(e).equals("55P03");
+  }
+
   static boolean isLoginRefused(SQLException e) {
     return state(e).startsWith("28");
   }

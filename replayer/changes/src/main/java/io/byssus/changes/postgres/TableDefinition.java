@@ -2,17 +2,18 @@ package io.byssus.changes.postgres;
 
 import io.byssus.tables.TableName;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 
 /**
  * A table as the catalog describes it at one moment.
  *
  * @param columns all columns, including those that are not captured
  * @param key the columns of the replica identity in index order; empty if there is none
- * @param partitions the OIDs of all partitions at any depth
- * @param fullIdentity whether the table and all partitions have {@code REPLICA IDENTITY FULL}
+ * @param partitions the versions of all partitions at any depth, by their OIDs
+ * @param file changes when an unpartitioned table is truncated or rewritten
  * @param published whether the table is in the source's publication
  * @param obstacle why the table cannot be captured; null if it can
+ * @param rootVersion as {@code version}, but ignoring the partitions
  * @param version differs after any DDL that may have changed the rows or their text, even if later
  *     DDL has restored the earlier definition
  */
@@ -22,10 +23,11 @@ record TableDefinition(
     boolean partitioned,
     List<Column> columns,
     List<KeyColumn> key,
-    Set<Long> partitions,
-    boolean fullIdentity,
+    Map<Long, String> partitions,
+    long file,
     boolean published,
     String obstacle,
+    String rootVersion,
     String version) {
 
   record Column(String name, ValueType type, boolean generated) {}
@@ -40,6 +42,16 @@ record TableDefinition(
 
   boolean isCaptured() {
     return obstacle == null && published;
+  }
+
+  boolean hasVersionOf(TableDefinition other) {
+    return version.equals(other.version);
+  }
+
+  /** Whether a later definition equals this one, apart from new partitions. */
+  boolean isContainedIn(TableDefinition later) {
+    return rootVersion.equals(later.rootVersion)
+        && later.partitions.entrySet().containsAll(partitions.entrySet());
   }
 
   List<String> keyNames() {

@@ -62,6 +62,15 @@ final class TableQuery {
         .formatted(values(keys), join(length, " AND ", i -> compare(i, "=", "k.column" + (i + 1))));
   }
 
+  /** The condition that a row is not in a partition that is newer than the definition. */
+  String isInKnownPartition() {
+    return table.partitioned()
+        ? table.partitions().keySet().stream()
+            .map(String::valueOf)
+            .collect(Collectors.joining(",", "t.tableoid = ANY ('{", "}')"))
+        : ALL;
+  }
+
   /** The condition that a row follows a key. */
   String follows(List<String> key) {
     int last = key.size() - 1;

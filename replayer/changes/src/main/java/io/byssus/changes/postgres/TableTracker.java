@@ -4,6 +4,7 @@ import io.byssus.changes.database.TableNotice;
 import io.byssus.tables.TableName;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -14,6 +15,9 @@ import java.util.Set;
  * was made. A table whose version differs is then read again. So no change from before the DDL can
  * follow the start of that snapshot, and every change that was skipped is part of it. The versions
  * are stored beside the stream's offset, which reveals DDL that ran while capture was stopped.
+ *
+ * <p>New partitions need no snapshot if they were empty at the observation and had no changes
+ * before it, because the stream then contains all their rows.
  */
 final class TableTracker {
   /** The version of a table whose changes are skipped until the next observation. */
@@ -24,7 +28,7 @@ final class TableTracker {
     void add(TableNotice.Kind kind, TableName table, String reason);
   }
 
-  private record Observation(Map<TableName, TableDefinition> tables, long lsn) {}
+  private record Observation(Map<TableName, TableDefinition> tables, Set<Long> empty, long lsn) {}
 
   private final Map<TableName, String> versions = new HashMap<>();
   private final Map<TableName, TableDefinition> byName = new HashMap<>();
@@ -103,12 +107,12 @@ final class TableTracker {
    */
   void written(long root, long partition) {
     TableDefinition table = captured(root);
-    if (table != null && !table.partitions().contains(partition)) {
+    if (table != null && !table.partitions().containsKey(partition)) {
       invalidate(table, "its partitions have changed");
     }
     if (pending != null
         && pending.tables.values().stream()
-            .anyMatch(t -> t.oid() == root && !t.partitions().contains(partition))) {
+            .anyMatch(t -> t.oid() == root && !t.partitions().containsKey(partition))) {
       pending = null;
     }
   }
@@ -120,13 +124,24 @@ final class TableTracker {
             || tables.values().stream().anyMatch(t -> !t.version().equals(versions.get(t.name()))));
   }
 
+  /** The new partitions of a captured table; none if anything else has changed. */
+  List<Long> addedPartitions(TableDefinition now) {
+    TableDefinition known = captured(now.oid());
+    return known == null || !known.isContainedIn(now)
+        ? List.of()
+        : now.partitions().keySet().stream()
+            .filter(partition -> !known.partitions().containsKey(partition))
+            .toList();
+  }
+
   /**
    * Adds an observation.
    *
-   * @param lsn the end of the WAL after the tables were read
+   * @param empty the new partitions that were empty after the tables were read
+   * @param lsn the end of the WAL after that
    */
-  void observe(Map<TableName, TableDefinition> tables, long lsn) {
-    pending = new Observation(tables, lsn);
+  void observe(Map<TableName, TableDefinition> tables, Set<Long> empty, long lsn) {
+    pending = new Observation(tables, empty, lsn);
   }
 
   /** Applies the observation if the stream has returned all transactions before it. */
@@ -137,6 +152,12 @@ final class TableTracker {
     Set<TableName> gone = new HashSet<>(versions.keySet());
     gone.removeAll(pending.tables.keySet());
     gone.forEach(table -> notices.add(TableNotice.Kind.GONE, table, "it was dropped or renamed"));
+    for (TableDefinition table : pending.tables.values()) {
+      List<Long> added = addedPartitions(table);
+      if (!added.isEmpty() && pending.empty.containsAll(added)) {
+        put(table);
+      }
+    }
     Map<TableName, String> earlier = Map.copyOf(versions);
     versions.clear();
     byName.clear();

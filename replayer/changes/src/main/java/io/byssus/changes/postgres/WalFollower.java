@@ -1,5 +1,6 @@
 package io.byssus.changes.postgres;
 
+import io.byssus.changes.database.ChangeStream;
 import io.byssus.changes.database.DatabaseException;
 import io.byssus.changes.database.RowChange;
 import io.byssus.changes.database.StreamMark;
@@ -17,6 +18,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.source.SourceRecord;
@@ -64,8 +66,8 @@ final class WalFollower implements AutoCloseable {
   }
 
   /** The source partition in which the versions of the tables are stored. */
-  static Map<String, String> tablesPartition(Map<String, String> partition) {
-    return Map.of("server", partition.get("server"), "tables", "versions");
+  static Map<String, ?> tablesPartition(Map<String, String> partition) {
+    return ChangeStream.partition(partition, "tables", "versions");
   }
 
   /** Connects. For the parameters, see {@link TableTracker}. */
@@ -207,7 +209,10 @@ final class WalFollower implements AutoCloseable {
             });
     Map<TableName, TableDefinition> tables = publication.poll(session);
     if (tracker.needs(tables)) {
-      tracker.observe(tables, ReplicationSlot.mark(session));
+      List<Long> added =
+          tables.values().stream().flatMap(t -> tracker.addedPartitions(t).stream()).toList();
+      Set<Long> empty = Catalog.emptyTables(session, added);
+      tracker.observe(tables, empty, ReplicationSlot.mark(session));
     }
   }
 
@@ -235,10 +240,10 @@ final class WalFollower implements AutoCloseable {
     return tracker.exists(table);
   }
 
-  /** Whether the table's changes are captured with this definition. */
+  /** Whether the table's changes are captured with this definition, or with more partitions. */
   boolean isCurrent(TableDefinition table) {
     TableDefinition known = tracker.captured(table.oid());
-    return known != null && known.version().equals(table.version());
+    return known != null && table.isContainedIn(known);
   }
 
   /** Opens a copy of all rows if {@code firstKeys} is null. */

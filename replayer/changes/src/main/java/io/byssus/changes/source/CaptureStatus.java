@@ -12,12 +12,15 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * How the source tasks of this process go, for {@link SourceRun} to report: Kafka Connect creates
  * the tasks and hands them to nobody. Thread-safe.
  */
 final class CaptureStatus {
+  private static final Logger log = LoggerFactory.getLogger(CaptureStatus.class);
   private static final Map<String, CaptureStatus> HERE = new ConcurrentHashMap<>();
   static final String FOLLOWING = "following changes";
 
@@ -29,6 +32,7 @@ final class CaptureStatus {
   private final Map<TableName, String> leftOut = new ConcurrentHashMap<>();
   private final Map<TableName, String> incomplete = new ConcurrentHashMap<>();
   private final Map<TableName, String> failing = new ConcurrentHashMap<>();
+  private final Map<TableName, String> restarting = new ConcurrentHashMap<>();
   private final Map<TableName, String> suspects = new ConcurrentHashMap<>();
   private volatile List<String> warnings = List.of();
   private volatile String progress = "starting";
@@ -56,7 +60,7 @@ final class CaptureStatus {
 
   /** Starts over with the result of checking the database. */
   void found(DatabaseCheck database) {
-    List.of(leftOut, incomplete, failing, suspects).forEach(Map::clear);
+    List.of(leftOut, incomplete, failing, restarting, suspects).forEach(Map::clear);
     leftOut.putAll(database.leftOut());
     warnings = List.copyOf(database.warnings());
   }
@@ -99,14 +103,27 @@ final class CaptureStatus {
     incomplete.put(table, why);
   }
 
-  /** Sets or clears the error of a table's snapshot. */
-  void failing(TableName table, Optional<String> error) {
-    failing.compute(table, (same, earlier) -> error.orElse(null));
+  /** Sets the error of a table's snapshot. */
+  void failing(TableName table, String error) {
+    failing.put(table, error);
+  }
+
+  /** Sets the error of a snapshot that keeps restarting. It outlasts {@link #forget}. */
+  void restarting(TableName table, String error) {
+    restarting.put(table, error);
+  }
+
+  /** Clears the errors of a table's snapshot. */
+  void succeeded(TableName table) {
+    failing.remove(table);
+    restarting.remove(table);
   }
 
   /** The topic of a table may differ from the table until a snapshot of it has ended. */
   void suspect(TableName table, String why) {
-    suspects.put(table, why);
+    if (suspects.put(table, why) == null) {
+      log.info("Table {} is suspect until a new snapshot completes: {}", table, why);
+    }
   }
 
   boolean hasSuspects() {
@@ -136,7 +153,7 @@ final class CaptureStatus {
       capture.setError("the database is not responding; capture resumes when it does");
     }
     parts.add(capture.build());
-    Stream.of(leftOut, incomplete, failing, suspects)
+    Stream.of(leftOut, incomplete, failing, restarting, suspects)
         .flatMap(
             findings ->
                 findings.keySet().stream().sorted(Comparator.comparing(TableName::toString)))
@@ -148,7 +165,7 @@ final class CaptureStatus {
 
   private PartStatus part(TableName table) {
     String error =
-        Stream.of(leftOut, failing, incomplete)
+        Stream.of(leftOut, failing, restarting, incomplete)
             .map(errors -> errors.get(table))
             .filter(Objects::nonNull)
             .findFirst()

@@ -1,15 +1,12 @@
 package io.byssus.changes.source;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.byssus.changes.database.LogPosition;
 import io.byssus.changes.database.Row;
 import io.byssus.changes.database.RowChange;
+import io.byssus.changes.database.RowJson;
 import io.byssus.model.Limits;
 import io.byssus.tables.TableName;
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 
 /**
@@ -21,7 +18,6 @@ import java.nio.charset.StandardCharsets;
  */
 @SuppressWarnings("ArrayRecordComponent")
 record Change(String op, byte[] before, Row row, Source source, long millis) {
-  private static final JsonFactory JSON = new JsonFactory();
   private static final byte[] NULL = utf8("null");
 
   /**
@@ -31,19 +27,14 @@ record Change(String op, byte[] before, Row row, Source source, long millis) {
    */
   record Source(TableName table, LogPosition position, long millis, boolean snapshot) {
     private byte[] json() {
-      var bytes = new ByteArrayOutputStream(256);
-      try (JsonGenerator json = JSON.createGenerator(bytes)) {
-        json.writeStartObject();
-        json.writeStringField("db", table.database());
-        json.writeStringField("table", table.table());
-        position.write(json);
-        json.writeNumberField("ts_ms", millis);
-        json.writeBooleanField("snapshot", snapshot);
-        json.writeEndObject();
-      } catch (IOException e) {
-        throw new UncheckedIOException("failed to write to an in-memory buffer", e);
-      }
-      return bytes.toByteArray();
+      return RowJson.object(
+          json -> {
+            json.writeStringField("db", table.database());
+            json.writeStringField("table", table.table());
+            position.write(json);
+            json.writeNumberField("ts_ms", millis);
+            json.writeBooleanField("snapshot", snapshot);
+          });
     }
   }
 

@@ -23,8 +23,10 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.connect.data.Struct;
 import org.apache.kafka.connect.errors.ConnectException;
@@ -96,18 +98,23 @@ public final class ChangeSourceTask extends SourceTask {
     }
     out = new TopicRecords(topics, status);
     stream = ChangeStream.partition(config);
-    Map<String, Object> handled = context.offsetStorageReader().offset(requestsOfStream());
     String requestsTopic = topics.requests();
     requests =
-        new RequestReader(
-            clients.consumer(requestsTopic, kafka),
-            requestsTopic,
-            handled == null ? 0 : (Long) handled.get(NEXT_REQUEST));
+        new RequestReader(clients.consumer(requestsTopic, kafka), requestsTopic, nextRequest());
     capture(requests.all());
   }
 
-  private Map<String, ?> requestsOfStream() {
-    return Map.of("server", config.get("topic.prefix"), "requests", "snapshots");
+  private NavigableMap<String, Object> requestsOfStream() {
+    return ChangeStream.partition(stream, "requests", "snapshots");
+  }
+
+  /** Release 262c6f7 stored this offset with the fields of its key in either order. */
+  private long nextRequest() {
+    return Stream.of(requestsOfStream(), requestsOfStream().descendingMap())
+        .map(context.offsetStorageReader()::offset)
+        .mapToLong(handled -> handled == null ? 0 : (Long) handled.get(NEXT_REQUEST))
+        .max()
+        .orElseThrow();
   }
 
   /** Begins to capture: from the last position, or anew where somebody asks for that. */
@@ -157,7 +164,7 @@ public final class ChangeSourceTask extends SourceTask {
     position = null;
   }
 
-  /** The snapshot finds no row of tables that were dropped in a part of the binlog that is left. */
+  /** The snapshot finds no row of tables that were dropped among the skipped changes. */
   private void beginDropped() {
     Set<TableName> unseen = new HashSet<>(topics.tables());
     unseen.removeAll(database.tables().values());

@@ -10,10 +10,11 @@ import io.byssus.changes.source.TopicRecords.Position;
 import io.byssus.tables.RowKey;
 import io.byssus.tables.SnapshotRequest;
 import io.byssus.tables.TableName;
-import java.util.HashSet;
+import java.io.IOException;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 import org.apache.kafka.connect.errors.ConnectException;
@@ -22,10 +23,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Snapshots of single tables while the binlog is followed, one at a time.
+ * Snapshots of single tables while the stream continues, one at a time.
  *
- * <p>A copy is of one position of the binlog. Its rows are emitted after every change before that
- * position, and a row that has changed since the copy was opened is left to the binlog. So no
+ * <p>A copy reflects one position of the stream. Its rows are emitted after every change before
+ * that position, and a row that has changed since the copy was opened is left to the stream. So no
  * reader sees a row go back. A table that becomes suspect after its copy was opened is copied once
  * more. Requests are stored in a topic, so a new task starts unfinished copies again. Not
  * thread-safe.
@@ -35,10 +36,7 @@ final class TableCopies implements AutoCloseable {
   private static final int ROWS = 4_000;
   private static final int MAX_BYTES = 4 << 20;
 
-  /** Above it the copy starts again: about 100 bytes each. */
-  private static final int MAX_CHANGED = 1_000_000;
-
-  /** After this many failures in a row the table reports an error. */
+  /** After this many failures or restarts in a row the table reports an error. */
   private static final int QUIET_FAILURES = 4;
 
   private final ChangeStream database;
@@ -48,10 +46,11 @@ final class TableCopies implements AutoCloseable {
   private final LongSupplier clock;
   private final LongFunction<Position> mark;
   private final DueCopies due = new DueCopies(System::nanoTime);
-  private final Set<RowKey> changed = new HashSet<>();
+  private final Map<TableName, Integer> restarts = new HashMap<>();
   private Due current;
   private List<Due> satisfied;
   private TableCopy copy;
+  private ChangedKeys changed;
   private List<Long> begin;
   private LogPosition newest;
   private long rows;
@@ -101,22 +100,26 @@ final class TableCopies implements AutoCloseable {
     }
   }
 
-  /** Takes note of the position of the latest record from the binlog. */
+  /** Takes note of the position of the latest record from the stream. */
   void passed(LogPosition position) {
     newest = position;
   }
 
-  /** Takes note of a change that the binlog brought. */
+  /** Takes note of a change from the stream. */
   void changed(TableName table, RowKey key) {
     if (isCopying(table) && !copy.isStreamed()) {
-      changed.add(key);
+      try {
+        changed.add(key);
+      } catch (IOException e) {
+        failed(e);
+      }
     }
   }
 
   /** Takes note that all rows of a table are gone or redefined, those of its copy too. */
   void outdated(TableName table) {
     if (isCopying(table)) {
-      again("the table was emptied or redefined");
+      restart("the table was emptied or redefined");
     }
   }
 
@@ -128,7 +131,7 @@ final class TableCopies implements AutoCloseable {
    * Opens the next copy, if none is open. All earlier records must have been written to Kafka, so
    * that the end of the snapshot removes the rows among them that no longer exist.
    *
-   * @param position where the binlog is to be followed from
+   * @param position where the stream resumes
    */
   void open(Position position, List<SourceRecord> records) {
     Optional<Due> next = copy == null ? due.next() : Optional.empty();
@@ -138,6 +141,7 @@ final class TableCopies implements AutoCloseable {
     current = next.get();
     satisfied = due.start(current);
     rows = 0;
+    changed = new ChangedKeys();
     TableName table = current.table();
     if (status.isLeftOut(table)) {
       out.position(done(), records);
@@ -162,7 +166,7 @@ final class TableCopies implements AutoCloseable {
           "Skipping the snapshot of {}: the table does not exist or has no primary key", table);
       out.position(done(), records);
     } else if (newest != null && newest.compareTo(copy.position()) > 0) {
-      // The binlog is sent before the database shows what it holds.
+      // The database sends a change before queries can see it.
       again("capture has already read changes that are newer than the snapshot");
     } else {
       begin = topics.ends(table);
@@ -173,27 +177,30 @@ final class TableCopies implements AutoCloseable {
   /**
    * Adds rows of the open copy, and the end if there are no more.
    *
-   * @param taken how many records were taken from the binlog's queue since the last call
-   * @param position where the binlog is to be followed from
+   * @param taken how many records were taken from the stream since the last call
+   * @param position where the stream resumes
    */
   void poll(int taken, Position position, List<SourceRecord> records) {
     if (copy == null || !copy.isReached(taken)) {
       return;
     }
-    if (copy.isOutdated() || changed.size() > MAX_CHANGED) {
-      again("the table was redefined, or too many of its rows changed, during the snapshot");
+    if (copy.isOutdated()) {
+      restart("the table was redefined");
       return;
     }
     try {
       rows(position, records);
     } catch (DatabaseException e) {
       failed(e);
+    } catch (IOException e) {
+      failed(e);
     } catch (IllegalArgumentException | IllegalStateException e) {
       failed(new DatabaseException(DatabaseException.Kind.OTHER, e));
     }
   }
 
-  private void rows(Position position, List<SourceRecord> records) throws DatabaseException {
+  private void rows(Position position, List<SourceRecord> records)
+      throws DatabaseException, IOException {
     long millis = clock.getAsLong();
     TableName table = current.table();
     var source = new Change.Source(table, copy.position(), millis, true);
@@ -224,11 +231,18 @@ final class TableCopies implements AutoCloseable {
   /** Ends the current request, and returns the position that records this. */
   private Position done() {
     close();
-    status.failing(current.table(), Optional.empty());
+    restarts.remove(current.table());
+    status.succeeded(current.table());
     if (current.isWholeTable() && !due.isNeeded(current.table())) {
       status.trusted(current.table());
     }
     return mark.apply(due.done(satisfied, rows));
+  }
+
+  private void failed(IOException e) {
+    String problem =
+        "failed to store the keys of changed rows in " + System.getProperty("java.io.tmpdir");
+    failed(new DatabaseException(DatabaseException.Kind.OTHER, new IOException(problem, e)));
   }
 
   private void failed(DatabaseException e) {
@@ -241,17 +255,27 @@ final class TableCopies implements AutoCloseable {
     if (e.kind() == DatabaseException.Kind.NOT_ALLOWED) {
       status.failing(
           current.table(),
-          Optional.of(
-              ("the database user may not read this table; execute GRANT SELECT ON %s for that"
-                      + " user, and the table's snapshot then starts automatically")
-                  .formatted(current.table())));
+          ("the database user may not read this table; execute GRANT SELECT ON %s for that user,"
+                  + " and the table's snapshot then starts automatically")
+              .formatted(current.table()));
     } else if (e.kind() == DatabaseException.Kind.OTHER && failures > QUIET_FAILURES) {
       status.failing(
           current.table(),
-          Optional.of(
-              ("its snapshot failed and will be retried: %s; fix the cause, or remove %s"
-                      + " from 'tables'")
-                  .formatted(CaptureFault.text(e), current.table())));
+          "its snapshot failed and will be retried: %s; fix the cause, or remove %s from 'tables'"
+              .formatted(CaptureFault.text(e), current.table()));
+    }
+  }
+
+  /** Discards a copy that the stream has made obsolete. */
+  private void restart(String why) {
+    again(why);
+    int count = restarts.merge(current.table(), 1, Integer::sum);
+    if (count > QUIET_FAILURES) {
+      status.restarting(
+          current.table(),
+          ("its snapshot was restarted %d times in a row, most recently because %s; avoid DDL and"
+                  + " truncations on the table until the snapshot completes")
+              .formatted(count, why));
     }
   }
 
@@ -264,12 +288,11 @@ final class TableCopies implements AutoCloseable {
   /** Closes the open copy, if there is one. */
   @Override
   public void close() {
-    changed.clear();
     if (copy != null) {
-      try {
+      try (ChangedKeys unused = changed) {
         copy.close();
-      } catch (DatabaseException e) {
-        log.info("Failed to close the connection of a snapshot: {}", e.getMessage());
+      } catch (DatabaseException | IOException e) {
+        log.info("Failed to close a snapshot: {}", e.getMessage());
       }
       copy = null;
       status.progress(CaptureStatus.FOLLOWING);

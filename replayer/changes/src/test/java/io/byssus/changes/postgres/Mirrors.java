@@ -10,6 +10,7 @@ import io.byssus.changes.source.Capture;
 import io.byssus.changes.source.Capture.Written;
 import io.byssus.changes.source.Servers;
 import io.byssus.changes.source.TableRows;
+import io.byssus.proto.definitions.v1.PartStatus;
 import io.byssus.runtime.config.HostPort;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.tables.ChangeSourceSpec;
@@ -155,6 +156,20 @@ final class Mirrors implements AutoCloseable {
         .filter(r -> r.value().matches("(?s)\\{\"op\":\"[cud].*"))
         .map(r -> r.value().charAt(7) + r.key())
         .toList();
+  }
+
+  /** The tables that report an error, sorted. */
+  List<String> failing() {
+    return capture.parts().stream()
+        .filter(part -> !part.getError().isEmpty())
+        .map(PartStatus::getPart)
+        .sorted()
+        .toList();
+  }
+
+  /** What the task is doing. */
+  String progress() {
+    return capture.parts().get(0).getProgress();
   }
 
   /** The number of completed snapshots of a table. */

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.byssus.proto.definitions.v1.PartStatus;
 import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.RowKey;
 import io.byssus.tables.SnapshotRequest;
@@ -117,6 +116,62 @@ class PostgresCaptureTest {
 
   @Test
   @Tag("faults")
+  void thePreviousRowFollowsTheReplicaIdentityOfEachChange() throws Exception {
+    server.execute(
+        """
+        CREATE SCHEMA identities; SET search_path = identities;
+        CREATE TABLE plain (id int PRIMARY KEY, n int);
+        CREATE TABLE root (id int PRIMARY KEY, n int) PARTITION BY HASH (id);
+        CREATE TABLE part PARTITION OF root FOR VALUES WITH (MODULUS 1, REMAINDER 0);
+        ALTER TABLE root REPLICA IDENTITY FULL; ALTER TABLE part REPLICA IDENTITY FULL;
+        INSERT INTO plain VALUES (1, 1);
+        INSERT INTO root VALUES (2, NULL), (3, 3), (4, NULL)
+        """);
+    try (var mirrors = started("identities.*")) {
+      mirrors.records.clear();
+      server.execute(
+          "SET search_path = identities",
+          "ALTER TABLE plain REPLICA IDENTITY FULL; DELETE FROM plain",
+          "DELETE FROM root WHERE id = 2",
+          "ALTER TABLE part REPLICA IDENTITY DEFAULT; DELETE FROM root WHERE id = 3",
+          "ALTER TABLE part REPLICA IDENTITY FULL; DELETE FROM root WHERE id = 4");
+      mirrors.untilEquals(3, () -> mirrors.changes("identities.root").size());
+      assertEquals(
+          List.of("{\"id\":1,\"n\":1}", "{\"id\":2,\"n\":null}", "null", "{\"id\":4,\"n\":null}"),
+          mirrors.records.stream()
+              .filter(r -> r.value() != null)
+              .map(r -> r.value().replaceFirst(".*\"before\":(.*),\"after\".*", "$1"))
+              .toList());
+    }
+  }
+
+  @Test
+  @Tag("faults")
+  void aTableWithAReservedKeyOrATooLongNameDoesNotStopOthers() throws Exception {
+    String name = "$".repeat(50);
+    server.execute(
+        """
+        CREATE SCHEMA names; SET search_path = names;
+        CREATE TABLE good (id int PRIMARY KEY); INSERT INTO good VALUES (1);
+        CREATE TABLE reserved (byssus text PRIMARY KEY); INSERT INTO reserved VALUES ('truncated');
+        CREATE TABLE "%1$s" (id int PRIMARY KEY); INSERT INTO "%1$s" VALUES (1)
+        """
+            .formatted(name));
+    try (var mirrors = started("names.*")) {
+      assertEquals(List.of("names." + name, "names.reserved"), mirrors.failing());
+      server.execute(
+          "ALTER TABLE names.good RENAME id TO byssus; INSERT INTO names.good VALUES (2)",
+          "ALTER TABLE names.reserved RENAME byssus TO id",
+          "ALTER TABLE names.\"%s\" RENAME TO short".formatted(name));
+      mirrors.awaitEqual(server, "names.reserved");
+      mirrors.awaitEqual(server, "names.short");
+      mirrors.untilEquals(List.of("names.good"), mirrors::failing);
+      assertEquals(List.of(), mirrors.failures);
+    }
+  }
+
+  @Test
+  @Tag("faults")
   void aRowThatWasReadAheadDoesNotGoBackAfterARestart() throws Exception {
     server.execute(
         "CREATE TABLE hot (id int PRIMARY KEY, n int, large text)",
@@ -203,13 +258,13 @@ class PostgresCaptureTest {
               "odd.nothing",
               "odd.secured",
               "odd.unlogged"),
-          failing(mirrors));
+          mirrors.failing());
 
       server.execute("ALTER TABLE odd.keyless ADD PRIMARY KEY (id)", "DROP INDEX odd.one");
       mirrors.awaitEqual(server, "odd.keyless");
       mirrors.untilEquals(List.of(), () -> mirrors.rows("odd.indexed"));
       server.execute("UPDATE odd.indexed SET id = 3");
-      assertTrue(failing(mirrors).contains("odd.indexed"));
+      assertTrue(mirrors.failing().contains("odd.indexed"));
 
       mirrors.capture.stopTask();
       server.execute("ALTER TABLE odd.indexed ADD PRIMARY KEY (id), REPLICA IDENTITY DEFAULT");
@@ -230,16 +285,8 @@ class PostgresCaptureTest {
           "INSERT INTO virtual_a VALUES (1)",
           "INSERT INTO virtual_b VALUES (1); UPDATE virtual_b SET id = 2");
       mirrors.untilEquals(List.of("{\"id\":1,\"n\":2}"), () -> mirrors.rows("public.virtual_a"));
-      assertEquals(List.of("public.virtual_b"), failing(mirrors));
+      assertEquals(List.of("public.virtual_b"), mirrors.failing());
     }
-  }
-
-  private static List<String> failing(Mirrors mirrors) {
-    return mirrors.capture.parts().stream()
-        .filter(part -> !part.getError().isEmpty())
-        .map(PartStatus::getPart)
-        .sorted()
-        .toList();
   }
 
   @Test
@@ -251,7 +298,7 @@ class PostgresCaptureTest {
         Statement statement = writer.createStatement()) {
       server.execute("CREATE TABLE late.second (id int PRIMARY KEY)");
       statement.execute("BEGIN; INSERT INTO late.second VALUES (1)");
-      mirrors.untilEquals(List.of("late.second"), () -> failing(mirrors));
+      mirrors.untilEquals(List.of("late.second"), mirrors::failing);
       statement.execute("INSERT INTO late.second VALUES (2); COMMIT");
       assertEquals(2, mirrors.awaitEqual(server, "late.second"));
     }

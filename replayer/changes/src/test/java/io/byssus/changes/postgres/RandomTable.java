@@ -29,6 +29,7 @@ final class RandomTable {
   private final boolean partitioned;
   private final Map<String, ColumnType> columns = new LinkedHashMap<>();
   private int created;
+  private int ids = IDS;
 
   RandomTable(RandomGenerator random, String name) {
     this.random = random;
@@ -81,14 +82,14 @@ final class RandomTable {
 
   /** An insert, an update or a delete. */
   String write() {
-    int id = random.nextInt(IDS);
+    int id = random.nextInt(ids);
     String rows = random.nextInt(4) == 0 ? "id % 4 = " + id % 4 : "id = " + id;
     String update = "UPDATE " + name + " SET " + REVISION + ", %s WHERE %s";
     return switch (random.nextInt(12)) {
       case 0, 1, 2, 3 -> insert(id);
       case 4, 5, 6 -> update.formatted("n = n + 1", rows);
       case 7, 8 -> update.formatted(assignment(), rows);
-      case 9 -> update.formatted("id = (id + %d) %% %d".formatted(random.nextInt(IDS), IDS), rows);
+      case 9 -> update.formatted("id = (id + %d) %% %d".formatted(random.nextInt(ids), ids), rows);
       case 10 -> update.formatted("k = " + keyType.random(random), rows);
       default -> "DELETE FROM " + name + " WHERE " + rows;
     };
@@ -109,7 +110,7 @@ final class RandomTable {
       rows.add(
           "(%d, %s, %s)"
               .formatted(
-                  (id + i) % IDS,
+                  (id + i) % ids,
                   keyType.random(random),
                   columns.values().stream().map(this::value).collect(Collectors.joining(", "))));
     }
@@ -125,7 +126,7 @@ final class RandomTable {
     ColumnType type = oneOf(random, RandomTypes.ALL);
     String value = type.random(random);
     Runnable add = () -> columns.put(fresh, type);
-    return switch (random.nextInt(partitioned ? 16 : 11)) {
+    return switch (random.nextInt(partitioned ? 20 : 11)) {
       case 0 -> new Ddl(alter + "ADD " + fresh + " " + type.sql(), add);
       case 1 -> new Ddl(alter + "ADD %s %s DEFAULT %s".formatted(fresh, type.sql(), value), add);
       case 2 ->
@@ -153,6 +154,7 @@ final class RandomTable {
                   alter + "RENAME " + old + " TO " + fresh,
                   () -> columns.put(fresh, columns.remove(old)));
       case 9, 10 -> ddl("TRUNCATE " + name);
+      case 11, 12, 13, 14 -> new Ddl(partition(3 * ids / IDS), () -> ids += IDS / 3);
       default -> ddl(alterPartition(alter, random.nextInt(3)));
     };
   }

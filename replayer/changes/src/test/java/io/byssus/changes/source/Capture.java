@@ -1,5 +1,8 @@
 package io.byssus.changes.source;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.byssus.changes.database.ChangeStream;
 import io.byssus.mariadb.DatabaseServer;
 import io.byssus.mariadb.EmbeddedMariaDb;
 import io.byssus.proto.definitions.v1.PartStatus;
@@ -17,9 +20,11 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.function.Predicate;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
@@ -47,7 +52,10 @@ public final class Capture implements AutoCloseable {
 
   private final Map<String, String> config;
   private final ChangeTopics topics;
-  private final Map<Map<String, ?>, Map<String, Object>> positions = new HashMap<>();
+
+  /** Like Kafka Connect, this distinguishes keys whose fields are in a different order. */
+  private final Map<String, Map<String, Object>> positions = new HashMap<>();
+
   private final KafkaProducer<byte[], byte[]> producer;
   private final List<Written> written = new ArrayList<>();
   private ChangeSourceTask task;
@@ -132,6 +140,19 @@ public final class Capture implements AutoCloseable {
     }
   }
 
+  /** Frees the records that {@link #until} would return. */
+  public void forgetRecords() {
+    written.clear();
+  }
+
+  /** Whether a table's topic exists. */
+  public boolean hasTopic(TableName table) throws Exception {
+    try (Admin admin =
+        Admin.create(Map.of("bootstrap.servers", Servers.kafka().bootstrapServers()))) {
+      return admin.listTopics().names().get().contains(topics.topic(table));
+    }
+  }
+
   /** Asks for a snapshot. */
   public void request(SnapshotRequest request) throws Exception {
     producer.send(new ProducerRecord<>(topics.requests(), request.toJson())).get();
@@ -139,12 +160,12 @@ public final class Capture implements AutoCloseable {
 
   /** The file of the binlog from which a successor would go on. */
   String file() {
-    return (String) positions.get(Map.of("server", config.get("topic.prefix"))).get("file");
+    return (String) positions.get(ChangeStream.partition(config).toString()).get("file");
   }
 
   /** Whether a successor would start after the last transaction that was read. */
   boolean isBetweenTransactions() {
-    return !positions.get(Map.of("server", config.get("topic.prefix"))).containsKey("event");
+    return !positions.get(ChangeStream.partition(config).toString()).containsKey("event");
   }
 
   /** The status of the running task, as {@code byssus describe} shows it. */
@@ -155,6 +176,12 @@ public final class Capture implements AutoCloseable {
   /** Whether the running task reports its generation as ready. */
   public boolean isReady() {
     return CaptureStatus.of(config.get(ChangeSourceConfig.TOPICS)).orElseThrow().isComplete();
+  }
+
+  /** Stores the offset of the requests under the other key that release 262c6f7 could use. */
+  public void reverseKeyOfRequests() {
+    var key = ChangeStream.partition(ChangeStream.partition(config), "requests", "snapshots");
+    positions.put(key.descendingMap().toString(), positions.remove(key.toString()));
   }
 
   /** A context with the committed offsets. */
@@ -186,7 +213,11 @@ public final class Capture implements AutoCloseable {
         now.add(written(records.get(i), sent.get(i)));
       }
     }
-    records.forEach(r -> positions.put(r.sourcePartition(), new HashMap<>(r.sourceOffset())));
+    for (SourceRecord record : records) {
+      Map<String, ?> key = record.sourcePartition();
+      assertTrue(key.size() == 1 || key instanceof SortedMap, () -> key + " has no fixed order");
+      positions.put(key.toString(), new HashMap<>(record.sourceOffset()));
+    }
     producer.flush();
     task.commit();
     written.addAll(now);
@@ -214,7 +245,7 @@ public final class Capture implements AutoCloseable {
   /** Stores the offset that release 262c6f7 would store between two transactions. */
   void skipAsEarlierRelease(String file, long position, String gtids) {
     positions.put(
-        Map.of("server", config.get("topic.prefix")),
+        ChangeStream.partition(config).toString(),
         Map.of("file", file, "pos", position, "gtids", gtids, "ts_sec", 0L));
   }
 
@@ -248,14 +279,14 @@ public final class Capture implements AutoCloseable {
       return new OffsetStorageReader() {
         @Override
         public <T> Map<String, Object> offset(Map<String, T> partition) {
-          return positions.get(partition);
+          return positions.get(partition.toString());
         }
 
         @Override
         public <T> Map<Map<String, T>, Map<String, Object>> offsets(
             Collection<Map<String, T>> partitions) {
           Map<Map<String, T>, Map<String, Object>> known = new HashMap<>();
-          partitions.forEach(p -> known.put(p, positions.get(p)));
+          partitions.forEach(p -> known.put(p, positions.get(p.toString())));
           return known;
         }
       };

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -68,6 +69,19 @@ class UnusualTablesTest {
     assertEquals(Map.of("5", "{\"z\":\"z\",\"id\":5}"), mirrors.get("r"));
     assertEquals(Map.of(), mirrors.getOrDefault("_t_gho", Map.of()));
     assertEquals(Map.of(), mirrors.getOrDefault("_t_del", Map.of()));
+  }
+
+  @Test
+  @Tag("faults")
+  void aTableWhoseTopicNameIsTooLongDoesNotStopOthers() throws Exception {
+    String create = "CREATE TABLE `%s`(id INT PRIMARY KEY) SELECT 1 AS id";
+    Map<String, Map<String, String>> mirrors =
+        follow(
+            "long_names",
+            List.of(create.formatted("t"), create.formatted("$".repeat(50))),
+            List.of(create.formatted("$".repeat(49)), "INSERT INTO t VALUES (2)"));
+    assertEquals(Set.of("t", "marker"), mirrors.keySet());
+    assertEquals(2, mirrors.get("t").size());
   }
 
   @Test

@@ -1,0 +1,36 @@
+package io.byssus.changes.database;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+
+/** Writes the JSON objects of keys, rows and changes. */
+public final class RowJson {
+  /** Replaces the value of a masked column. */
+  public static final String MASK = "***";
+
+  private static final JsonFactory JSON = new JsonFactory();
+
+  /** The fields of an object. */
+  public interface Fields {
+    /** Writes names and values. */
+    void write(JsonGenerator json) throws IOException;
+  }
+
+  private RowJson() {}
+
+  /** Returns an object in UTF-8. */
+  public static byte[] object(Fields fields) {
+    var bytes = new ByteArrayOutputStream(256);
+    try (JsonGenerator json = JSON.createGenerator(bytes)) {
+      json.writeStartObject();
+      fields.write(json);
+      json.writeEndObject();
+    } catch (IOException e) {
+      throw new UncheckedIOException("failed to write to an in-memory buffer", e);
+    }
+    return bytes.toByteArray();
+  }
+}

@@ -1,0 +1,212 @@
+package io.byssus.changes.postgres;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.byssus.changes.source.Capture.Written;
+import io.byssus.tables.SnapshotRequest;
+import io.byssus.tables.TableName;
+import io.byssus.testkit.PostgresProcess;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** When snapshots are taken, and that they finish. Each test has its own tables on one server. */
+@Tag("faults")
+class PostgresSnapshotTest {
+  private static PostgresProcess server;
+
+  @BeforeAll
+  static void startServer(@TempDir Path folder) throws Exception {
+    server = PostgresProcess.start(folder.resolve("data"));
+    server.execute(PostgresDifferentialTest.SETUP);
+  }
+
+  @AfterAll
+  static void stopServer() {
+    if (server != null) {
+      server.close();
+    }
+  }
+
+  @Test
+  @Timeout(600)
+  void aSnapshotFinishesAlthoughAMillionRowsChangeWhileItIsOpen() throws Exception {
+    server.execute("CREATE TABLE busy (id int PRIMARY KEY)", "INSERT INTO busy VALUES (0)");
+    try (var mirrors = new Mirrors(server, "public.busy").awaitReady()) {
+      mirrors.capture.stopTask();
+      server.execute("INSERT INTO busy SELECT generate_series(1, 1010000)");
+      mirrors.capture.request(request("busy"));
+      List<String> read = new ArrayList<>();
+      for (boolean ended = false; !ended && read.size() < 2; mirrors.capture.forgetRecords()) {
+        List<Written> records = mirrors.capture.poll();
+        records.stream()
+            .filter(PostgresSnapshotTest::isRead)
+            .limit(2)
+            .forEach(r -> read.add(r.key()));
+        ended = records.stream().anyMatch(Written::isEnd);
+      }
+      // A second attempt would read the inserted rows too.
+      assertEquals(List.of("{\"id\":0}"), read);
+    }
+  }
+
+  @Test
+  void aSnapshotThatKeepsRestartingReportsAnErrorUntilItFinishes() throws Exception {
+    server.execute(
+        "CREATE TABLE restless (id int PRIMARY KEY) PARTITION BY RANGE (id)",
+        "CREATE TABLE restless_0 PARTITION OF restless FOR VALUES FROM (100) TO (MAXVALUE)",
+        "INSERT INTO restless SELECT generate_series(100, 60000)");
+    try (var mirrors = new Mirrors(server, "public.restless").awaitReady()) {
+      mirrors.capture.request(request("restless"));
+      for (int i = 1; i <= 5; i++) {
+        assertEquals(List.of(), mirrors.failing());
+        mirrors.untilEquals("snapshot of public.restless", mirrors::progress);
+        server.execute(
+            """
+            CREATE TABLE restless_%1$d (id int PRIMARY KEY);
+            ALTER TABLE restless ATTACH PARTITION restless_%1$d FOR VALUES FROM (%1$d) TO (%1$d + 1);
+            INSERT INTO restless VALUES (%1$d)
+            """
+                .formatted(i));
+        mirrors.untilEquals("following changes", mirrors::progress);
+      }
+      mirrors.untilEquals("snapshot of public.restless", mirrors::progress);
+      assertTrue(
+          mirrors.capture.parts().toString().contains("was restarted 5 times"),
+          mirrors.capture.parts().toString());
+      mirrors.untilEquals(List.of(), mirrors::failing);
+      mirrors.awaitEqual(server, "public.restless");
+    }
+  }
+
+  @Test
+  void aLockedTableDoesNotDelayTheFirstSnapshotOfOthers() throws Exception {
+    createTables("vacuumed");
+    try (Connection locker = server.connect();
+        Statement statement = locker.createStatement();
+        var mirrors = new Mirrors(server, "vacuumed.*")) {
+      statement.execute("BEGIN; LOCK TABLE vacuumed.b IN SHARE UPDATE EXCLUSIVE MODE");
+      assertOnlyTheLockedTableWaits(mirrors, "vacuumed", statement);
+    }
+  }
+
+  @Test
+  void aTableThatIsLockedDuringTheFirstSnapshotDoesNotDelayChangesOfOthers() throws Exception {
+    createTables("locked");
+    try (Connection locker = server.connect();
+        Statement statement = locker.createStatement();
+        var mirrors = new Mirrors(server, "locked.*")) {
+      mirrors.untilEquals("snapshot of locked.a", mirrors::progress);
+      statement.execute("BEGIN; LOCK TABLE locked.b");
+      assertOnlyTheLockedTableWaits(mirrors, "locked", statement);
+    }
+  }
+
+  private static void assertOnlyTheLockedTableWaits(
+      Mirrors mirrors, String schema, Statement locker) throws Exception {
+    mirrors.awaitReady();
+    server.execute("INSERT INTO " + schema + ".a VALUES (2)");
+    mirrors.awaitEqual(server, schema + ".a");
+    // Sinks are not ready while a topic lacks the end of a snapshot.
+    assertTrue(mirrors.capture.hasTopic(new TableName(schema, "b")));
+    assertEquals(0, mirrors.snapshots(schema + ".b"));
+    mirrors.untilEquals(List.of(schema + ".b"), mirrors::failing);
+    locker.execute("INSERT INTO " + schema + ".b VALUES (2); COMMIT");
+    assertEquals(2, mirrors.awaitEqual(server, schema + ".b"));
+    mirrors.untilEquals(List.of(), mirrors::failing);
+    assertEquals(List.of(), mirrors.failures);
+  }
+
+  @Test
+  void aTableThatIsRewrittenDuringTheFirstSnapshotKeepsItsRows() throws Exception {
+    createTables("rewritten");
+    server.administer("CREATE ACCESS METHOD other TYPE TABLE HANDLER heap_tableam_handler");
+    try (var mirrors = new Mirrors(server, "rewritten.*")) {
+      mirrors.untilEquals("snapshot of rewritten.a", mirrors::progress);
+      server.execute("ALTER TABLE rewritten.b SET ACCESS METHOD other");
+      mirrors.until(() -> assertTrue(mirrors.snapshots("rewritten.b") > 0));
+      assertEquals(List.of("{\"id\":1}"), mirrors.rows("rewritten.b"));
+    }
+  }
+
+  private static void createTables(String schema) throws Exception {
+    server.execute(
+        """
+        CREATE SCHEMA %1$s; SET search_path = %1$s;
+        CREATE TABLE a (id int PRIMARY KEY); INSERT INTO a VALUES (1);
+        CREATE TABLE b (id int PRIMARY KEY); INSERT INTO b VALUES (1)
+        """
+            .formatted(schema));
+  }
+
+  @Test
+  void aNewPartitionCausesASnapshotOnlyIfItHasRows() throws Exception {
+    server.execute(
+        "CREATE TABLE days (id int PRIMARY KEY, n int, large text) PARTITION BY LIST (id)",
+        "CREATE TABLE days_1 PARTITION OF days FOR VALUES IN (1)",
+        "INSERT INTO days VALUES (1, 0, noise(1, 300))");
+    try (var mirrors = new Mirrors(server, "public.days*").awaitReady()) {
+      long snapshots = mirrors.snapshots("public.days");
+      server.execute(
+          "CREATE TABLE days_2 PARTITION OF days FOR VALUES IN (2)",
+          "UPDATE days SET n = 1",
+          // Its snapshot shows that capture has read the catalog.
+          "CREATE TABLE days_later (id int PRIMARY KEY); INSERT INTO days_later VALUES (1)");
+      mirrors.awaitEqual(server, "public.days_later");
+      server.execute("INSERT INTO days VALUES (2)");
+      mirrors.awaitEqual(server, "public.days");
+      mirrors.capture.stopTask();
+      server.execute("UPDATE days SET n = 2 WHERE id = 2");
+      mirrors.awaitEqual(server, "public.days");
+      assertEquals(
+          List.of("u{\"id\":1}", "c{\"id\":2}", "u{\"id\":2}"), mirrors.changes("public.days"));
+      assertEquals(snapshots, mirrors.snapshots("public.days"));
+
+      server.execute(
+          """
+          CREATE TABLE days_3 (LIKE days); INSERT INTO days_3 VALUES (3);
+          ALTER TABLE days ATTACH PARTITION days_3 FOR VALUES IN (3)
+          """);
+      assertEquals(3, mirrors.awaitEqual(server, "public.days"));
+      server.execute("DROP TABLE days_2");
+      assertEquals(2, mirrors.awaitEqual(server, "public.days"));
+    }
+  }
+
+  @Test
+  void aSnapshotReplacesAChangeWhoseRowCannotBeReadBecauseOfALock() throws Exception {
+    server.execute(
+        "CREATE TABLE toasted (id int PRIMARY KEY, n int, large text)",
+        "INSERT INTO toasted VALUES (1, 0, noise(1, 300))");
+    try (var mirrors = new Mirrors(server, "public.toasted").awaitReady();
+        Connection locker = server.connect();
+        Statement statement = locker.createStatement()) {
+      server.execute("UPDATE toasted SET n = 1");
+      statement.execute("BEGIN; LOCK TABLE toasted");
+      mirrors.until(
+          () -> assertTrue(mirrors.capture.parts().toString().contains("could not be read")));
+      statement.execute("COMMIT");
+      mirrors.awaitEqual(server, "public.toasted");
+      assertFalse(mirrors.changes("public.toasted").contains("u{\"id\":1}"));
+    }
+  }
+
+  private static SnapshotRequest request(String table) {
+    return new SnapshotRequest(Optional.of(new TableName("public", table)), List.of());
+  }
+
+  private static boolean isRead(Written record) {
+    return record.value() != null && record.value().startsWith("{\"op\":\"r\"");
+  }
+}
