@@ -13,6 +13,7 @@ import io.byssus.proto.access.v1.AccessProto;
 import io.byssus.proto.access.v1.RuleProto;
 import io.byssus.proto.admin.v1.AdminProto;
 import io.byssus.proto.admin.v1.BackupProto;
+import io.byssus.proto.admin.v1.StatusProto;
 import io.byssus.proto.changes.v1.ChangesProto;
 import io.byssus.proto.definitions.v1.DefinitionsProto;
 import io.byssus.proto.error.v1.ErrorProto;
@@ -30,6 +31,7 @@ import io.byssus.proto.internal.v1.ShardProto;
 import io.byssus.proto.internal.v1.SnapshotsProto;
 import io.byssus.proto.internal.v1.SubscriptionCursorProto;
 import io.byssus.proto.kv.v1.KvProto;
+import io.byssus.proto.kv.v1.TailProto;
 import io.byssus.proto.log.v1.LogProto;
 import io.byssus.proto.mergequeue.v1.HistoryProto;
 import io.byssus.proto.mergequeue.v1.MergeQueueProto;
@@ -66,6 +68,8 @@ class ProtocolTest {
           PolicyProto.getDescriptor(),
           AdminProto.getDescriptor(),
           BackupProto.getDescriptor(),
+          StatusProto.getDescriptor(),
+          TailProto.getDescriptor(),
           BackupFileProto.getDescriptor(),
           SnapshotsProto.getDescriptor(),
           ChangesProto.getDescriptor(),

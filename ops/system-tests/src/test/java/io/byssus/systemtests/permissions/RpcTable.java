@@ -7,6 +7,7 @@ import com.google.protobuf.Message;
 import io.byssus.proto.access.v1.AccessServiceGrpc;
 import io.byssus.proto.admin.v1.AdminServiceGrpc;
 import io.byssus.proto.admin.v1.BackupServiceGrpc;
+import io.byssus.proto.admin.v1.StatusServiceGrpc;
 import io.byssus.proto.changes.v1.ChangeServiceGrpc;
 import io.byssus.proto.definitions.v1.DefinitionServiceGrpc;
 import io.byssus.proto.internal.v1.ControlPlaneServiceGrpc;
@@ -16,6 +17,7 @@ import io.byssus.proto.internal.v1.PolicyServiceGrpc;
 import io.byssus.proto.internal.v1.ReplayerServiceGrpc;
 import io.byssus.proto.internal.v1.ShardServiceGrpc;
 import io.byssus.proto.kv.v1.KvServiceGrpc;
+import io.byssus.proto.kv.v1.TailServiceGrpc;
 import io.byssus.proto.mergequeue.v1.MergeQueueServiceGrpc;
 import io.byssus.proto.operations.v1.OperationServiceGrpc;
 import io.byssus.proto.signals.v1.SignalServiceGrpc;
@@ -40,6 +42,8 @@ final class RpcTable {
           KvServiceGrpc.getServiceDescriptor(),
           AdminServiceGrpc.getServiceDescriptor(),
           BackupServiceGrpc.getServiceDescriptor(),
+          StatusServiceGrpc.getServiceDescriptor(),
+          TailServiceGrpc.getServiceDescriptor(),
           AccessServiceGrpc.getServiceDescriptor(),
           DefinitionServiceGrpc.getServiceDescriptor(),
           OperationServiceGrpc.getServiceDescriptor(),
