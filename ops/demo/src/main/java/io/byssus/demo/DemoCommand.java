@@ -48,7 +48,11 @@ import picocli.CommandLine.Parameters;
       "",
       "With 'backup': overwrites the cities until the log has been trimmed, and restores a"
           + " namespace as it was before a mistake. It then destroys Kafka and every data"
-          + " directory, restores the cluster from a backup, and compares every record."
+          + " directory, restores the cluster from a backup, and compares every record.",
+      "",
+      "With 'console': starts a cluster with continuous load on the store, change capture, views,"
+          + " signals and a merge queue, and prints the address of its web console. It runs until"
+          + " Ctrl-C."
     })
 final class DemoCommand implements Callable<Integer> {
   private final Streams streams;
@@ -68,6 +72,7 @@ final class DemoCommand implements Callable<Integer> {
     ingestion,
     views,
     backup,
+    console,
     MERGE_QUEUE;
 
     @Override
@@ -92,6 +97,7 @@ final class DemoCommand implements Callable<Integer> {
         case signals -> new SignalsDemo(screen(SignalsDemo.STEPS), main, temporary).run();
         case MERGE_QUEUE -> new MergeQueueDemo(screen(MergeQueueDemo.STEPS), main, temporary).run();
         case backup -> new BackupDemo(screen(BackupDemo.STEPS), main, temporary).run();
+        case console -> new ConsoleDemo(screen(ConsoleDemo.STEPS), main).run(temporary);
         case views -> ViewsDemo.run(screen(ViewsDemo.STEPS), main, temporary);
       }
     } catch (CheckFailed e) {

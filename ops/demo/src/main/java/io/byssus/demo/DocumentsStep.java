@@ -47,9 +47,14 @@ final class DocumentsStep {
     this.database = database;
   }
 
+  /** The change source and the views, as YAML. */
+  static String definitions(EmbeddedMariaDb database) {
+    return text("views.yaml").formatted(database.port(), EmbeddedMariaDb.CAPTURE_USER);
+  }
+
   /** Applies the definitions; returns when the documents are served. */
   void apply() throws InterruptedException {
-    String yaml = text("views.yaml").formatted(database.port(), EmbeddedMariaDb.CAPTURE_USER);
+    String yaml = definitions(database);
     yaml.lines().filter(line -> !line.isBlank()).forEach(screen::line);
     long begin = System.nanoTime();
     client.definitions().apply(yaml);

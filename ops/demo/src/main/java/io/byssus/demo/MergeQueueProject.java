@@ -90,12 +90,10 @@ public final class MergeQueueProject {
       Kind kind = kinds.get(i);
       commit(stream, "change-" + i, title(kind, i), AUTHORS.get(i % AUTHORS.size()), i + 1);
       stream.append("from refs/heads/main\n");
-      file(stream, "src/function-" + i + ".txt", "define function" + i + "\nuse base\n");
+      addFunction(stream, kind, i);
       Integer other = unpaired.remove(kind);
       switch (kind) {
-        case PLAIN -> {}
-        case FLAKY -> file(stream, "flaky/" + i, "its check needs the network\n");
-        case BROKEN -> file(stream, "src/broken-" + i + ".txt", "use nothing" + i + "\n");
+        case PLAIN, FLAKY, BROKEN -> {}
         case CONFLICT ->
             file(
                 stream,
@@ -179,6 +177,31 @@ public final class MergeQueueProject {
         - {name: build, command: sh check.sh, timeout: 1m}
     """
         .formatted(name, repository);
+  }
+
+  /**
+   * Adds a change on top of the branch.
+   *
+   * @param kind PLAIN, FLAKY or BROKEN
+   * @param number a number that no other change has
+   */
+  Proposal propose(Kind kind, int number, String author) throws IOException, InterruptedException {
+    StringBuilder stream = new StringBuilder();
+    commit(stream, "change-" + number, title(kind, number), author, number);
+    stream.append("from refs/heads/main^0\n");
+    addFunction(stream, kind, number);
+    git(repository, stream.toString(), "fast-import", "--quiet");
+    String commit = git(repository, "", "rev-parse", "refs/heads/change-" + number);
+    return new Proposal(commit, title(kind, number), author, kind, kind != Kind.BROKEN);
+  }
+
+  private static void addFunction(StringBuilder stream, Kind kind, int i) {
+    file(stream, "src/function-" + i + ".txt", "define function" + i + "\nuse base\n");
+    if (kind == Kind.FLAKY) {
+      file(stream, "flaky/" + i, "its check needs the network\n");
+    } else if (kind == Kind.BROKEN) {
+      file(stream, "src/broken-" + i + ".txt", "use nothing" + i + "\n");
+    }
   }
 
   /** Adds a commit to the branch past the queue, as somebody in a hurry does; its id. */

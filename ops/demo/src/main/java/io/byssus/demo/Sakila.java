@@ -20,6 +20,7 @@ final class Sakila {
 
   private Sakila() {}
 
+  /** Loads the database, and stores the password with which the cluster in the folder reads it. */
   static void load(EmbeddedMariaDb database, Path folder) throws IOException {
     for (String part : new String[] {"sakila-schema.sql.gz", "sakila-data.sql.gz"}) {
       Path file = folder.resolve(part);
@@ -28,6 +29,9 @@ final class Sakila {
       }
       database.load(file);
     }
+    Files.writeString(
+        Files.createDirectories(folder.resolve("secrets")).resolve("sakila"),
+        EmbeddedMariaDb.CAPTURE_PASSWORD);
   }
 
   /** The steps of a demo that follow the start. */
@@ -55,9 +59,6 @@ final class Sakila {
                 try (EmbeddedMariaDb database = EmbeddedMariaDb.start(folder.resolve("mariadb"))) {
                   load(database, folder);
                   new StartStep(screen, summary).start(cluster, SERVERS);
-                  Files.writeString(
-                      Files.createDirectories(folder.resolve("secrets")).resolve("sakila"),
-                      EmbeddedMariaDb.CAPTURE_PASSWORD);
                   try (ByssusClient client =
                       Patience.client(cluster.addresses(NodeRole.DISPATCHER))) {
                     steps.run(cluster, database, client, summary);
