@@ -13,6 +13,8 @@ listen: 0.0.0.0:7400
 advertise: dispatcher-1.byssus.internal:7400
 # The listen address for /metrics and /healthz. Default: 127.0.0.1:9400
 metrics-listen: 0.0.0.0:9400
+# The listen address for the HTTP API and the web console. See docs/http.md. Default: off
+#http-listen: 0.0.0.0:7405
 
 # TLS and permissions. See docs/operations/tls.md.
 security:

@@ -11,15 +11,20 @@ import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.SocketChannel;
+import io.netty.channel.socket.nio.NioChannelOption;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import jdk.net.ExtendedSocketOptions;
 
 /** A listening socket for HTTP, and the one thread that serves all of its connections. */
 public final class HttpListener implements AutoCloseable {
+  private static final int PROBE_SECONDS = 15;
+  private static final int PROBES = 3;
+
   private final HostPort address;
   private final ChannelGroup channels;
   private final EventLoopGroup thread;
@@ -49,7 +54,11 @@ public final class HttpListener implements AutoCloseable {
             .group(thread)
             .channel(NioServerSocketChannel.class)
             .option(ChannelOption.SO_REUSEADDR, true)
+            // Ends a silent stream whose client has vanished, after about a minute.
             .childOption(ChannelOption.SO_KEEPALIVE, true)
+            .childOption(NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPIDLE), PROBE_SECONDS)
+            .childOption(NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPINTERVAL), PROBE_SECONDS)
+            .childOption(NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPCOUNT), PROBES)
             .childHandler(
                 new ChannelInitializer<SocketChannel>() {
                   @Override

@@ -28,6 +28,7 @@ import io.grpc.stub.StreamObserver;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
+import java.net.Socket;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -68,14 +69,19 @@ final class HttpFixture implements AutoCloseable {
   }
 
   HttpFixture(PortLimits limits, int maxCalls) throws IOException {
+    this(limits, maxCalls, NodeSecurity.OFF);
+  }
+
+  HttpFixture(PortLimits limits, int maxCalls, NodeSecurity security) throws IOException {
     listener =
         GrpcListener.on(ANY, new Readiness(), metrics)
+            .security(security)
             .mostCalls(maxCalls)
             .serviceOnEventLoop(() -> ServerInterceptors.intercept(new Kv(), new Recorder()))
             .service(new ControlPlaneServiceImplBase() {})
             .start();
     HttpConfig config = new HttpConfig(ANY, List.of("db.example.org"), List.of(ALLOWED_ORIGIN), 0);
-    http = HttpEndpoint.start(config, listener, NodeSecurity.OFF, limits);
+    http = HttpEndpoint.start(config, listener, security, limits);
   }
 
   static byte[] request(String namespace) {
@@ -92,7 +98,11 @@ final class HttpFixture implements AutoCloseable {
 
   /** Opens a connection that is closed with this fixture. */
   HttpSocket connect() throws IOException {
-    HttpSocket socket = new HttpSocket(http.address());
+    return connect(new Socket());
+  }
+
+  HttpSocket connect(Socket unconnected) throws IOException {
+    HttpSocket socket = new HttpSocket(unconnected, http.address());
     sockets.add(socket);
     return socket;
   }

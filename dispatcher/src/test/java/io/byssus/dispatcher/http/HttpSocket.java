@@ -28,7 +28,7 @@ import java.util.zip.GZIPOutputStream;
 final class HttpSocket implements AutoCloseable {
   private static final int TIMEOUT_MILLIS = 30_000;
 
-  private final Socket socket = new Socket();
+  private final Socket socket;
   private final InputStream in;
 
   record Envelope(int flags, byte[] message) {
@@ -72,7 +72,8 @@ final class HttpSocket implements AutoCloseable {
     }
   }
 
-  HttpSocket(HostPort address) throws IOException {
+  HttpSocket(Socket socket, HostPort address) throws IOException {
+    this.socket = socket;
     socket.setReceiveBufferSize(64 << 10);
     socket.setTcpNoDelay(true);
     socket.setSoTimeout(TIMEOUT_MILLIS);

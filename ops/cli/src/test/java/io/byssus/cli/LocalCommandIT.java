@@ -12,6 +12,10 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -40,12 +44,17 @@ class LocalCommandIT {
   }
 
   @Test
-  void everythingIsThereAfterSigkillAndASecondProcessIsRefused() throws IOException {
+  void everythingIsThereAfterSigkillAndASecondProcessIsRefused() throws Exception {
     ChildProcess first = local("first", "--servers", "2", "--shards", "4");
     String endpoint = awaitReady(first);
     assertEquals(0, run(endpoint, "admin", "namespaces", "create", "places"));
     assertEquals(0, run(endpoint, "kv", "put", "places", "JP/東京\\0" + "01", "首都", "--applied"));
     assertEquals(0, run(endpoint, "kv", "put", "places", "JP/京都\\0" + "02", "古都"));
+    String url = first.logTail(2).replaceFirst("(?s).*HTTP API are at (\\S+).*", "$1");
+    HttpRequest page = HttpRequest.newBuilder(URI.create(url)).build();
+    assertEquals(
+        200,
+        HttpClient.newHttpClient().send(page, HttpResponse.BodyHandlers.discarding()).statusCode());
 
     ChildProcess second = local("second");
     await().atMost(LIMIT).until(() -> !second.isAlive());
@@ -56,9 +65,10 @@ class LocalCommandIT {
 
     first.kill();
     String kafkaPort = first.logTail(1).strip().replaceFirst(".* Kafka at 127.0.0.1:", "");
-    ChildProcess third = local("third", "--kafka-port", kafkaPort);
+    ChildProcess third = local("third", "--kafka-port", kafkaPort, "--no-http");
     endpoint = awaitReady(third);
     assertTrue(third.logTail(1).strip().endsWith("Kafka at 127.0.0.1:" + kafkaPort));
+    assertFalse(third.logTail(20).contains("HTTP"), third.logTail(20));
     assertEquals(0, run(endpoint, "kv", "get", "places", "JP/東京\\0" + "01"));
     assertEquals("首都", out.toString(StandardCharsets.UTF_8));
     assertEquals(0, run(endpoint, "kv", "scan", "places", "JP", "--json"));
@@ -92,7 +102,7 @@ class LocalCommandIT {
     return process
         .logTail(20)
         .lines()
-        .filter(line -> !line.matches("byssus: waiting for .* \\.\\.\\."))
+        .filter(line -> !line.matches("byssus: (waiting for .* \\.\\.\\.|the console .*)"))
         .count();
   }
 

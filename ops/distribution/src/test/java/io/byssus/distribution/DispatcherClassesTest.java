@@ -1,6 +1,7 @@
 package io.byssus.distribution;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.definitions.yaml.DefinitionKinds;
@@ -93,6 +94,8 @@ class DispatcherClassesTest {
         List.of("ChangeService", "SignalService", "ViewService", "MergeQueueRouter")) {
       assertTrue(loader.loaded.stream().anyMatch(name -> name.endsWith("." + service)), service);
     }
+    assertFalse(
+        loader.loaded.contains("io.byssus.dispatcher.http.HttpEndpoint"), "the HTTP port is off");
     assertEquals(
         List.of(),
         loader.loaded.stream()

@@ -4,16 +4,27 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.DescriptorProtos.DescriptorProto;
+import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
+import com.google.protobuf.DescriptorProtos.FileDescriptorSet;
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FileDescriptor;
+import com.google.rpc.ErrorInfo;
 import io.byssus.cluster.LocalCluster;
 import io.byssus.cluster.LocalClusterConfig;
+import io.byssus.proto.admin.v1.CreateNamespaceRequest;
+import io.byssus.proto.kv.v1.GetRequest;
 import io.byssus.testkit.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -27,6 +38,8 @@ import org.junit.jupiter.api.io.TempDir;
 final class LocalModeTest {
   private static final Path SOURCES = Path.of("src", "test", "node").toAbsolutePath();
 
+  private static boolean installed;
+
   @TempDir static Path directory;
   private static LocalCluster cluster;
 
@@ -35,7 +48,8 @@ final class LocalModeTest {
     cluster =
         LocalCluster.start(
             new LocalClusterConfig(
-                directory.resolve("data"), OptionalInt.of(2), OptionalInt.of(4), 0));
+                    directory.resolve("data"), OptionalInt.of(2), OptionalInt.of(4), 0)
+                .withHttpPort(0));
   }
 
   @AfterAll
@@ -62,27 +76,77 @@ final class LocalModeTest {
     runNodeClient(directory, cluster.endpoint());
   }
 
-  /** Installs the dependencies of {@code kv.test.js}, and runs it with these arguments. */
+  @Test
+  void connectEsCallsTheHttpApi() throws Exception {
+    runConnectClient(directory, cluster.httpUrl());
+  }
+
+  /** Runs {@code kv.test.js} with these arguments. */
   static void runNodeClient(Path scratch, String... arguments)
+      throws IOException, InterruptedException {
+    runScript(scratch, "kv.test.js", List.of(arguments));
+  }
+
+  /** Runs {@code connect.test.js}; the credentials are an authority's file and a token's file. */
+  static void runConnectClient(Path scratch, String url, String... credentials)
+      throws IOException, InterruptedException {
+    Set<FileDescriptorProto> files = new LinkedHashSet<>();
+    Stream.of(
+            GetRequest.getDescriptor(),
+            CreateNamespaceRequest.getDescriptor(),
+            ErrorInfo.getDescriptor())
+        .forEach(message -> addWithImports(message.getFile(), files));
+    byte[] set = FileDescriptorSet.newBuilder().addAllFile(files).build().toByteArray();
+    Path descriptors = Files.write(scratch.resolve("descriptors.binpb"), set);
+    List<String> arguments = new ArrayList<>(List.of(url, descriptors.toString()));
+    arguments.addAll(List.of(credentials));
+    runScript(scratch, "connect.test.js", arguments);
+  }
+
+  private static void addWithImports(FileDescriptor file, Set<FileDescriptorProto> files) {
+    file.getDependencies().forEach(imported -> addWithImports(imported, files));
+    files.add(withJsonNames(file));
+  }
+
+  /** Generated Java code omits the JSON names, which protoc gives to other languages. */
+  private static FileDescriptorProto withJsonNames(FileDescriptor file) {
+    FileDescriptorProto.Builder proto = file.toProto().toBuilder();
+    file.getMessageTypes()
+        .forEach(type -> addJsonNames(type, proto.getMessageTypeBuilder(type.getIndex())));
+    return proto.build();
+  }
+
+  private static void addJsonNames(Descriptor type, DescriptorProto.Builder proto) {
+    type.getFields()
+        .forEach(field -> proto.getFieldBuilder(field.getIndex()).setJsonName(field.getJsonName()));
+    type.getNestedTypes()
+        .forEach(nested -> addJsonNames(nested, proto.getNestedTypeBuilder(nested.getIndex())));
+  }
+
+  /** Installs the scripts' dependencies once, and runs a script. */
+  private static void runScript(Path scratch, String script, List<String> arguments)
       throws IOException, InterruptedException {
     String node = Program.NODE.require();
     String npm = Program.NODE.require("npm");
 
     Path modules = Files.createDirectories(Path.of("target", "node").toAbsolutePath());
-    Files.copy(
-        SOURCES.resolve("package.json"),
-        modules.resolve("package.json"),
-        StandardCopyOption.REPLACE_EXISTING);
-    run(
-        scratch,
-        modules,
-        Map.of(),
-        List.of(npm, "install", "--no-package-lock", "--no-audit", "--no-fund", "--silent"));
+    if (!installed) {
+      Files.copy(
+          SOURCES.resolve("package.json"),
+          modules.resolve("package.json"),
+          StandardCopyOption.REPLACE_EXISTING);
+      run(
+          scratch,
+          modules,
+          Map.of(),
+          List.of(npm, "install", "--no-package-lock", "--no-audit", "--no-fund", "--silent"));
+      installed = true;
+    }
     run(
         scratch,
         SOURCES,
         Map.of("NODE_PATH", modules.resolve("node_modules").toString()),
-        Stream.concat(Stream.of(node, "kv.test.js"), Stream.of(arguments)).toList());
+        Stream.concat(Stream.of(node, script), arguments.stream()).toList());
   }
 
   private static void run(

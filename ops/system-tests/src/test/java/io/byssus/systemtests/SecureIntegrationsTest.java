@@ -133,6 +133,17 @@ final class SecureIntegrationsTest {
         token.toString());
   }
 
+  @Test
+  void connectEsPassesItsTestsOverHttpsWithAToken() throws Exception {
+    Path token = secure.token("connect-es", AccessLevel.MANAGE, "namespace/node-*");
+
+    LocalModeTest.runConnectClient(
+        directory,
+        secure.cluster().httpUrl(),
+        secure.trust().resolve("ca.crt").toString(),
+        token.toString());
+  }
+
   private static void await(Callable<Boolean> condition) {
     Awaitility.await().atMost(Duration.ofMinutes(5)).ignoreExceptions().until(condition);
   }

@@ -37,6 +37,7 @@ final class ExamplesTest {
           "ops/docs/getting-started.md",
           "ops/docs/records.md",
           "ops/docs/java.md",
+          "ops/docs/http.md",
           "ops/docs/sinks.md",
           "ops/docs/capture.md",
           "ops/docs/sources/namespace.md",
@@ -86,6 +87,9 @@ final class ExamplesTest {
     Map<String, String> replacements = new LinkedHashMap<>();
     replacements.put("/tmp/", tmp + "/");
     replacements.put("127.0.0.1:7400", endpoint);
+    replacements.put(
+        "http://127.0.0.1:7405",
+        local.output().replaceFirst("(?s).*HTTP API are at (\\S+).*", "$1"));
     replacements.put("127.0.0.1:3306", "127.0.0.1:" + database.port());
     replacements.put("127.0.0.1:6379", "127.0.0.1:" + redis.port());
     return new ExampleRunner(directory, shell, database, replacements);

@@ -6,20 +6,29 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
 import com.google.protobuf.TextFormat;
+import io.byssus.model.ApiTokens;
+import io.byssus.model.ByssusException;
 import io.byssus.model.CallHeaders;
 import io.byssus.model.ErrorCode;
+import io.byssus.model.GrpcErrors;
 import io.byssus.proto.kv.v1.ScanResponse;
+import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.Status;
 import io.grpc.reflection.v1.ServerReflectionResponse;
 import io.grpc.reflection.v1.ServiceResponse;
+import io.grpc.stub.ClientCalls;
+import io.grpc.stub.StreamObserver;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
@@ -266,6 +275,62 @@ final class EveryRpcTest {
         .pollInterval(Duration.ofMillis(5))
         .until(
             () -> get.call(paid, request, Duration.ofMillis(500)).join().has(ErrorCode.OVERLOADED));
+  }
+
+  @Test
+  void httpCallsAreChargedToTheNamespacesQuota() {
+    cluster.admin.admin().createNamespace("target-http");
+    call(admin(), "AdminService/SetQuota", "namespace: 'target-http' quota {units_per_second: 1}");
+    Channel http = SecuredCluster.withHeader(as("app", SecuredCluster.HTTP), CallHeaders.PAID, "1");
+    Rpc get = RpcTable.of("KvService/Get");
+    List<ByteString> request =
+        List.of(get.request("namespace: 'target-http' key {partition_key: 'p'}").toByteString());
+
+    Awaitility.await()
+        .atMost(SecuredCluster.TIMEOUT)
+        .pollInterval(Duration.ofMillis(5))
+        .until(
+            () ->
+                get.call(http, request, Duration.ofMillis(500))
+                    .join()
+                    .error()
+                    .filter(error -> error.metadata().containsKey(GrpcErrors.QUOTA))
+                    .isPresent());
+  }
+
+  @Test
+  @Tag("faults")
+  void revokingATokenEndsItsSilentHttpStream() {
+    call(admin(), "AdminService/CreateNamespace", "spec {name: 'tail' change_retention_ms: 60000}");
+    String token = cluster.createTokens(Map.of("tail", List.of("read namespace/tail"))).get("tail");
+    Channel http = cluster.channel(SecuredCluster.HTTP, SecuredCluster.NO_CERTIFICATE);
+    Rpc tail = RpcTable.of("TailService/TailChanges");
+    CompletableFuture<Throwable> ended = new CompletableFuture<>();
+
+    ClientCalls.asyncServerStreamingCall(
+        SecuredCluster.withToken(http, token)
+            .newCall(tail.method(), CallOptions.DEFAULT.withDeadlineAfter(1, TimeUnit.MINUTES)),
+        tail.request("namespace: 'tail'"),
+        new StreamObserver<>() {
+          @Override
+          public void onNext(Message first) {
+            cluster.admin.access().revokeToken("tail", ApiTokens.id(token).orElseThrow());
+          }
+
+          @Override
+          public void onError(Throwable error) {
+            ended.complete(error);
+          }
+
+          @Override
+          public void onCompleted() {
+            ended.completeExceptionally(new AssertionError("the stream ended without an error"));
+          }
+        });
+
+    ByssusException error = GrpcErrors.fromGrpc(ended.join(), ErrorCode.NO_REPLICA);
+    assertEquals(ErrorCode.UNAUTHENTICATED, error.code());
+    assertTrue(error.metadata().containsKey(GrpcErrors.INTERRUPTED), error.getMessage());
   }
 
   /** Runs last, because its admitted calls change the cluster. */

@@ -32,6 +32,7 @@ final class PermissionMatrix {
 
   private enum Outcome {
     NO_CONNECTION,
+    NOT_SERVED,
     UNAUTHENTICATED,
     DENIED,
     EMPTY_LIST,
@@ -119,7 +120,11 @@ final class PermissionMatrix {
   List<String> run() {
     int served = 0;
     for (Rpc rpc : RpcTable.ALL) {
-      for (String port : rpc.ports()) {
+      List<String> ports = new ArrayList<>(rpc.ports());
+      if (ports.contains("dispatcher")) {
+        ports.add(SecuredCluster.HTTP);
+      }
+      for (String port : ports) {
         check(rpc, port);
         served++;
       }
@@ -151,7 +156,7 @@ final class PermissionMatrix {
         (caller, reply) -> {
           calls++;
           Outcome expected = expected(rpc, port, caller);
-          if (outcome(rpc, reply.join()) != expected) {
+          if (outcome(rpc, port, reply.join()) != expected) {
             mismatches.add(
                 "%s on %s as %s: expected %s, got %.300s"
                     .formatted(rpc.name(), port, caller.label(), expected, reply.join().text()));
@@ -159,7 +164,10 @@ final class PermissionMatrix {
         });
   }
 
-  private static Outcome outcome(Rpc rpc, Reply reply) {
+  private static Outcome outcome(Rpc rpc, String port, Reply reply) {
+    if (port.equals(SecuredCluster.HTTP) && reply.has(ErrorCode.NOT_SUPPORTED)) {
+      return Outcome.NOT_SERVED;
+    }
     if (reply.has(ErrorCode.UNAUTHENTICATED)) {
       return Outcome.UNAUTHENTICATED;
     }
@@ -176,7 +184,23 @@ final class PermissionMatrix {
     return hidden ? Outcome.EMPTY_LIST : Outcome.ADMITTED;
   }
 
+  /** HTTP serves the public methods with one request, and accepts only tokens. */
+  private static Outcome expectedOverHttp(Rpc rpc, Principal caller) {
+    if (caller.certificate().equals(SecuredCluster.PLAINTEXT)) {
+      return Outcome.UNAUTHENTICATED;
+    }
+    if (rpc.name().startsWith("grpc.")
+        || rpc.name().startsWith("byssus.internal.")
+        || !rpc.method().getType().clientSendsOneMessage()) {
+      return Outcome.NOT_SERVED;
+    }
+    return caller.token().isEmpty() ? Outcome.UNAUTHENTICATED : expected(rpc, "dispatcher", caller);
+  }
+
   private static Outcome expected(Rpc rpc, String port, Principal caller) {
+    if (port.equals(SecuredCluster.HTTP)) {
+      return expectedOverHttp(rpc, caller);
+    }
     List<String> admitted = rpc.admitted();
     boolean internalPort = port.equals("control-plane") || port.equals("replayer");
     if (caller.certificate().equals(SecuredCluster.PLAINTEXT)) {

@@ -11,6 +11,7 @@ import io.byssus.cluster.LocalClusterConfig;
 import io.byssus.cluster.NodeRole;
 import io.byssus.clustermap.PeerChannel;
 import io.byssus.clustermap.PeerCredentials;
+import io.byssus.clustermap.Threads;
 import io.byssus.clustermap.tls.CertificateRole;
 import io.byssus.clustermap.tls.TlsFiles;
 import io.byssus.model.ApiTokens;
@@ -28,7 +29,9 @@ import io.grpc.Metadata;
 import io.grpc.stub.MetadataUtils;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.http.HttpClient;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -40,12 +43,20 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
 import java.util.stream.Stream;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
 import org.awaitility.Awaitility;
 
 /** A local cluster that enforces security, with the resources that {@link RpcTable} names. */
 final class SecuredCluster implements AutoCloseable {
   static final List<String> PORTS = List.of("dispatcher", "server", "control-plane", "replayer");
+
+  /** The dispatcher's HTTP port, which {@link #channel} accepts like one of {@link #PORTS}. */
+  static final String HTTP = "http";
+
   static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   /** The names of the credentials that have no certificate. */
@@ -65,13 +76,16 @@ final class SecuredCluster implements AutoCloseable {
   private final LocalCluster cluster;
   private final Map<String, TlsFiles> certificates = new HashMap<>();
   private final Map<String, ManagedChannel> channels = new HashMap<>();
+  private final Map<String, Channel> httpChannels = new HashMap<>();
+  private final ExecutorService httpReaders = Threads.perTask("http-reader");
 
   SecuredCluster(Path directory) throws IOException, InterruptedException {
     this.directory = directory;
     LocalClusterConfig config =
         new LocalClusterConfig(directory.resolve("data"), OptionalInt.of(1), OptionalInt.of(1), 0);
     cluster =
-        LocalCluster.start(config.withSecurity(SecurityMode.ENFORCE), step -> {}, faults::add);
+        LocalCluster.start(
+            config.withSecurity(SecurityMode.ENFORCE).withHttpPort(0), step -> {}, faults::add);
     admin =
         ByssusClient.builder().endpoints(cluster.endpoint()).tls(cluster.adminDirectory()).build();
   }
@@ -169,6 +183,9 @@ final class SecuredCluster implements AutoCloseable {
    * @param certificate ROLE/NAME, {@link #NO_CERTIFICATE} or {@link #PLAINTEXT}
    */
   Channel channel(String port, String certificate) {
+    if (port.equals(HTTP)) {
+      return httpChannels.computeIfAbsent(certificate, this::httpChannel);
+    }
     NodeRole role = NodeRole.valueOf(port.toUpperCase(Locale.ROOT).replace('-', '_'));
     return channels.computeIfAbsent(
         port + " " + certificate,
@@ -179,6 +196,23 @@ final class SecuredCluster implements AutoCloseable {
                     ? PeerCredentials.PLAINTEXT
                     : certificates.computeIfAbsent(certificate, this::issue).credentials(),
                 settings -> settings.maxInboundMessageSize(Limits.MAX_GRPC_MESSAGE_BYTES)));
+  }
+
+  private Channel httpChannel(String certificate) {
+    HttpClient.Builder client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1);
+    if (certificate.equals(PLAINTEXT)) {
+      String url = cluster.httpUrl().replace("https:", "http:");
+      return new ConnectChannel(client.build(), url, httpReaders);
+    }
+    TlsFiles files = certificates.computeIfAbsent(certificate, this::issue);
+    try {
+      SSLContext tls = SSLContext.getInstance("TLS");
+      tls.init(
+          new KeyManager[] {files.keyManager()}, new TrustManager[] {files.trustManager()}, null);
+      return new ConnectChannel(client.sslContext(tls).build(), cluster.httpUrl(), httpReaders);
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException(e);
+    }
   }
 
   private TlsFiles issue(String certificate) {
@@ -221,6 +255,7 @@ final class SecuredCluster implements AutoCloseable {
   public void close() {
     channels.values().forEach(ManagedChannel::shutdownNow);
     certificates.values().forEach(TlsFiles::close);
+    httpReaders.shutdownNow();
     admin.close();
     cluster.close();
   }
