@@ -25,7 +25,7 @@ final class ConsoleDemo {
   static final int STEPS = 4;
 
   private static final int SERVERS = 3;
-  private static final int PLACES = 20_000;
+  private static final int PLACES = 5_000;
   private static final String QUEUE = "project";
   private static final Duration MOVE_INTERVAL = Duration.ofSeconds(45);
 
@@ -75,13 +75,15 @@ final class ConsoleDemo {
     new LoadStep(screen, summary)
         .load(Places.load().inFileOrder().subList(0, PLACES), client.namespace("places"));
     repeat("demo-store", Duration.ofMillis(250), new StoreLoad(client)::step);
-    repeat("demo-events", Duration.ofSeconds(1), new EventLoad(client, Duration.ofHours(3))::step);
+    repeat("demo-events", Duration.ofSeconds(1), new EventLoad(client, Duration.ofHours(2))::step);
 
     screen.step("Start a merge queue with a worker");
     QueueLoad queue = new QueueLoad(client, QUEUE, folder.resolve("project.git"));
-    parts
-        .closeAtStop("workers", new QueueWorkers(main, dispatchers.get(0), QUEUE, folder, 1, 3))
-        .startAll();
+    QueueWorkers workers =
+        parts.closeAtStop(
+            "workers", new QueueWorkers(main, dispatchers.get(0), QUEUE, folder, 1, 3));
+    // A worker exits if its first call times out.
+    repeat("demo-workers", Duration.ofSeconds(5), workers::startAll);
     repeat("demo-queue", Duration.ofSeconds(4), queue::step);
 
     screen.step(
@@ -91,7 +93,11 @@ final class ConsoleDemo {
     Sakila.load(database, folder);
     DatabaseLoad rows = new DatabaseLoad(client, database);
     repeat("demo-rows", Duration.ofMillis(500), rows::step);
-    awaitServing(client);
+    // No timeout: a slow machine is not an error, and the console shows the progress.
+    Await.until(
+        Await.FOREVER,
+        Duration.ofSeconds(1),
+        () -> client.definitions().get("View", "films").serving().isPresent());
     rows.changeView();
     Patience.awaitSuccess(client, client.backups().create());
     repeat("demo-moves", MOVE_INTERVAL, () -> moveShard(client));
@@ -116,17 +122,6 @@ final class ConsoleDemo {
 
   private void repeat(String name, Duration interval, ServiceLoop.Step step) {
     parts.closeAtStop(name, ServiceLoop.named(name).interval(interval).build(step).start());
-  }
-
-  private static void awaitServing(ByssusClient client) throws InterruptedException {
-    Duration timeout = Patience.STILL.multipliedBy(5);
-    if (!Await.until(
-        timeout,
-        Duration.ofSeconds(1),
-        () -> client.definitions().get("View", "films").serving().isPresent())) {
-      throw new CheckFailed(
-          "the view films was not built within " + timeout.toMinutes() + " minutes");
-    }
   }
 
   /** Moves a replica from the server with the most to the one with the fewest. */

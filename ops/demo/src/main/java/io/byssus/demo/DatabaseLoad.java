@@ -9,6 +9,7 @@ import java.util.SplittableRandom;
  * changing.
  */
 final class DatabaseLoad {
+  private static final int PAYMENTS = 2_000;
   private static final String SINK =
       """
       apiVersion: byssus/v1
@@ -36,6 +37,10 @@ final class DatabaseLoad {
   DatabaseLoad(ByssusClient client, EmbeddedMariaDb database) {
     this.client = client;
     this.database = database;
+    // Fewer rows shorten the first load.
+    database.execute(
+        "DELETE FROM sakila.payment WHERE payment_id > " + PAYMENTS,
+        "DELETE FROM sakila.rental WHERE rental_id % 10 > 0");
     // This row exceeds the limit of a value, and becomes a dead letter of the sink.
     database.execute(
         "ALTER TABLE sakila.staff MODIFY picture MEDIUMBLOB",
@@ -57,7 +62,7 @@ final class DatabaseLoad {
         "UPDATE sakila.film SET rental_rate = %d.99 WHERE film_id = %d"
             .formatted(random.nextInt(5), 1 + random.nextInt(1_000)),
         "UPDATE sakila.payment SET amount = %d.99 WHERE payment_id = %d"
-            .formatted(random.nextInt(10), 1 + random.nextInt(16_000)),
+            .formatted(random.nextInt(10), 1 + random.nextInt(PAYMENTS)),
         "UPDATE sakila.customer SET active = NOT active WHERE customer_id = "
             + (1 + random.nextInt(599)));
   }

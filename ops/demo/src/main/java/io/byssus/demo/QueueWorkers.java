@@ -52,10 +52,12 @@ public final class QueueWorkers implements AutoCloseable {
     workers.get(worker).start(commands.get(worker).words(), commands.get(worker).environment());
   }
 
-  /** Starts all. */
+  /** Starts all that are not running. */
   public void startAll() throws IOException {
     for (int i = 0; i < workers.size(); i++) {
-      start(i);
+      if (!workers.get(i).isAlive()) {
+        start(i);
+      }
     }
   }
 
