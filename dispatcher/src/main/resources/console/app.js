@@ -52,11 +52,16 @@ function Shell({ caller, onSignIn, onSignOut }) {
   const { path, query } = route.use();
   const [id = may('DESCRIBE', 'cluster') ? 'cluster' : 'data', ...rest] = path;
   const main = useRef(/** @type {HTMLElement | null} */ (null));
+  const firstPath = useRef(href(path));
   useEffect(() => {
+    if (firstPath.current === href(path)) return;
+    firstPath.current = '';
     scrollTo(0, 0);
     // A link that was removed with the previous page no longer holds the keyboard's position.
-    if (document.activeElement === document.body && history.length > 1) main.current?.focus({ preventScroll: true });
+    if (document.activeElement === document.body) main.current?.focus({ preventScroll: true });
   }, [href(path)]);
+  // A page starts with fresh state when its path changes. The paths of the Cluster area are tabs of one page.
+  const pageKey = id === 'cluster' ? id : href([id, ...rest]);
 
   return html`<div class="shell">
     <button type="button" class="skip" onClick=${() => main.current?.focus()}>Skip to content</button>
@@ -80,7 +85,7 @@ function Shell({ caller, onSignIn, onSignOut }) {
         <${Segmented} label="Theme" options=${THEMES} value=${theme.use().name} onChange=${setTheme} />
       </footer>
     </aside>
-    <main ref=${main} tabindex="-1"><${Area} key=${href([id, ...rest])} id=${id} path=${rest} query=${query} /></main>
+    <main ref=${main} tabindex="-1"><${Area} key=${pageKey} id=${id} path=${rest} query=${query} /></main>
   </div>`;
 }
 

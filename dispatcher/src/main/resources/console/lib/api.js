@@ -3,6 +3,7 @@ import { Cell } from './cell.js';
 
 const TOKEN_KEY = 'byssus.token';
 const TIMEOUT_MS = 15_000;
+const RESPONSE_MARGIN_MS = 2000;
 const END_OF_STREAM = 2;
 const ENVELOPE_BYTES = 5;
 
@@ -50,8 +51,10 @@ export function setToken(token) {
  */
 export async function call(method, request, signal) {
   const headers = { 'Content-Type': 'application/json', 'Connect-Timeout-Ms': `${TIMEOUT_MS}` };
-  const response = await post(method, headers, JSON.stringify(request), signal);
-  return response.json();
+  // A dispatcher that hangs does not enforce the deadline, and the page would keep showing its last response.
+  const bounded = AbortSignal.any([AbortSignal.timeout(TIMEOUT_MS + RESPONSE_MARGIN_MS), ...(signal ? [signal] : [])]);
+  const response = await post(method, headers, JSON.stringify(request), bounded);
+  return response.json().catch((error) => Promise.reject(disconnected(error, bounded)));
 }
 
 /**
@@ -155,6 +158,6 @@ function failure({ code = 'unknown', message = code, details = [] }) {
  * @param {AbortSignal} [signal]
  */
 function disconnected(cause, signal) {
-  if (signal?.aborted) return cause;
+  if (signal?.aborted && signal.reason.name !== 'TimeoutError') return cause;
   return new ApiError('unavailable', `Cannot reach the dispatcher at ${location.host}. Check that it is running.`);
 }

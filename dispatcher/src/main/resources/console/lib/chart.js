@@ -81,7 +81,7 @@ function options(element, height, series, format, onPoint) {
       },
       {
         ...axis,
-        size: 58,
+        size: 54,
         space: 28,
         grid: { stroke: colour('line'), width: 1 },
         values: (_, ticks) => ticks.map(format),

@@ -50,7 +50,7 @@ function Figures({ placement, sample, backups }) {
     <${Stat} label="Replicas caught up" value=${share(late, replicas.length)} tone=${late ? 'warn' : undefined}
       note=${placement && plural(placement.shards.length, 'shard')} />
     ${throughput('Reads', sample?.reads)} ${throughput('Writes', sample?.writes)}
-    <${Stat} label="Data on disk" value=${placement ? size(diskBytes(replicas)) : UNKNOWN} note=${down ? 'servers that are up' : 'all replicas'} />
+    <${Stat} label="Data on disk" value=${placement ? size(diskBytes(replicas)) : UNKNOWN} note=${down ? 'flushed, on running servers' : 'flushed, in all replicas'} />
     <${Stat} label="Last backup" value=${last ? ago(last.startedMs) : backups ? 'None' : UNKNOWN}
       note=${last ? size(last.bytes) : backups && !backups.storeUrl && 'no object store'} />
   </div>`;
@@ -70,7 +70,7 @@ function Charts({ traffic: { samples, intervalMs } }) {
   const throughput = [
     { label: 'Reads', colour: 1, values: values((sample) => sample.reads?.perSecond) },
     { label: 'Writes', colour: 2, values: values((sample) => sample.writes?.perSecond) },
-    { label: 'Failed', colour: 'bad', values: failed },
+    ...(failed.some(Boolean) ? [{ label: 'Failed', colour: 'bad', values: failed }] : []),
   ];
   const latency = [
     { label: 'Read p50', colour: 1, values: values((sample) => sample.reads?.p50Ms) },
@@ -81,10 +81,10 @@ function Charts({ traffic: { samples, intervalMs } }) {
 
   return html`<div class="columns">
     <${Card} title="Throughput" note="requests per second">
-      <${Chart} label="Throughput" timesMs=${timesMs} series=${throughput} format=${compact} height=${132} />
+      <${Chart} label="Throughput" timesMs=${timesMs} series=${throughput} format=${compact} height=${168} />
     <//>
     <${Card} title="Latency" note="reads timed on servers, writes on dispatchers">
-      <${Chart} label="Latency" timesMs=${timesMs} series=${latency} format=${duration} height=${132} />
+      <${Chart} label="Latency" timesMs=${timesMs} series=${latency} format=${duration} height=${168} />
     <//>
   </div>`;
 }

@@ -1,5 +1,6 @@
 // The Data area: `#/data` and `#/data/NAMESPACE`.
 import { call } from '../../lib/api.js';
+import { listDefinitions } from '../../lib/definitions.js';
 import { html } from '../../lib/preact.js';
 import { useQuery } from '../../lib/query.js';
 import { href } from '../../lib/router.js';
@@ -67,18 +68,7 @@ function NamespacePage({ name, query }) {
  * @param {AbortSignal} signal
  */
 async function findOwner(name, signal) {
-  let pageToken = '';
-  do {
-    const page = await call(
-      'byssus.definitions.v1.DefinitionService/ListDefinitions',
-      { withoutYaml: true, pageToken },
-      signal,
-    );
-    const owner = page.definitions.find(({ generations }) =>
-      generations.some(({ state, namespaces }) => state === 'SERVING' && Object.hasOwn(namespaces, name)),
-    );
-    if (owner) return owner;
-    pageToken = page.nextPageToken;
-  } while (pageToken);
-  return undefined;
+  return (await listDefinitions({}, signal)).find(({ generations }) =>
+    generations.some(({ state, namespaces }) => state === 'SERVING' && Object.hasOwn(namespaces, name)),
+  );
 }

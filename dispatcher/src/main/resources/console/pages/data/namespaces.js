@@ -39,8 +39,8 @@ export function Namespaces({ query }) {
     5000,
   );
 
-  const actions = html`<label class="muted">
-      <input type="checkbox" checked=${system} onChange=${() => replaceParameters({ system: system ? '' : 'yes', page: '' })} /> System namespaces
+  const actions = html`<label class="system-switch">
+      <input type="checkbox" name="system" checked=${system} onChange=${() => replaceParameters({ system: system ? '' : 'yes', page: '' })} /> System namespaces
     </label>
     <${Filter} label="Filter by name" />`;
   const empty = nameContains
