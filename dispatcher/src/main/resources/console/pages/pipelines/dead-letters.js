@@ -7,7 +7,7 @@ import { useQuery } from '../../lib/query.js';
 import { replaceParameters } from '../../lib/router.js';
 import { may } from '../../lib/session.js';
 import { Empty, Forbidden, Loaded } from '../../lib/states.js';
-import { Pager, Table } from '../../lib/table.js';
+import { Table, TokenPager } from '../../lib/table.js';
 import { Card, Time } from '../../lib/ui.js';
 
 const PAGE_SIZE = 50;
@@ -16,7 +16,7 @@ const REFRESH_MS = 5000;
 /** @param {import('./definition.js').TabProps} props */
 export function DeadLetters({ health: { definition }, query }) {
   if (!may('READ', `Sink/${definition.name}`)) return html`<${Forbidden} permission="read Sink/${definition.name}" />`;
-  return html`<${Letters} sink=${definition.name} pageToken=${query.get('after') ?? ''} />`;
+  return html`<${Letters} sink=${definition.name} pageToken=${query.get('page') ?? ''} />`;
 }
 
 /** @param {{sink: string, pageToken: string}} props */
@@ -27,7 +27,7 @@ function Letters({ sink, pageToken }) {
     [sink, pageToken],
     REFRESH_MS,
   );
-  const first = () => replaceParameters({ after: '' });
+  const first = () => replaceParameters({ page: '' });
   const replay = html`<${ConfirmButton} label="Replay" title="Replay all dead letters of ${sink}?"
     run=${() => call('byssus.changes.v1.ChangeService/ReplayDeadLetters', { sink })} onDone=${pageToken ? first : page.reload}>
     Byssus reads the rows from the database again and clears the list. A row that fails again is listed again.
@@ -41,8 +41,7 @@ function Letters({ sink, pageToken }) {
           empty=${html`<${Empty} title="No dead letters" command="byssus changes dead-letters ${sink}" />`} />
         ${
           (pageToken || nextPageToken) &&
-          html`<${Pager} previousText="First" previous=${pageToken && first}
-            next=${nextPageToken && (() => replaceParameters({ after: nextPageToken }))}>${plural(letters.length, 'row')}<//>`
+          html`<${TokenPager} next=${nextPageToken}>${plural(letters.length, 'row')} on this page<//>`
         }
       </div>`}
     <//>

@@ -2,7 +2,7 @@
 import { count, plural, rate } from '../../lib/format.js';
 import { html, useMemo, useState } from '../../lib/preact.js';
 import { Badge } from '../../lib/ui.js';
-import { isEndpoint, layOut } from './layout.js';
+import { isCompact, isEndpoint, layOut } from './layout.js';
 import { lineage, mergeTables } from './nodes.js';
 
 /** @typedef {import('./nodes.js').Node} Node */
@@ -11,9 +11,9 @@ import { lineage, mergeTables } from './nodes.js';
 const NODE_WIDTH = 0.8;
 const MIN_COLUMNS = 4;
 
-/** @param {{nodes: Node[], current?: string}} props */
-export function Graph({ nodes, current }) {
-  const pipelines = useMemo(() => layOut(mergeTables(nodes)), [nodes]);
+/** @param {{nodes: Node[], current?: string, allTables?: boolean}} props */
+export function Graph({ nodes, current, allTables }) {
+  const pipelines = useMemo(() => layOut(allTables ? nodes : mergeTables(nodes)), [nodes, allTables]);
   const columns = Math.max(MIN_COLUMNS, ...pipelines.map((pipeline) => pipeline.columns));
   return html`<div class="graph" style=${{ '--columns': `${columns}` }}>
     ${pipelines.map((pipeline) => html`<${Pipeline} key=${pipeline.id} pipeline=${pipeline} current=${current} />`)}
@@ -64,6 +64,11 @@ function NodeContent({ node }) {
     node.lag !== undefined && `lag ${count(node.lag)}`,
   ].filter(Boolean);
   const badge = node.state && html`<${Badge} tone=${node.tone}>${node.state}<//>`;
+  if (isCompact(node)) {
+    // The line has no room for a lag of zero.
+    return html`<span class="node-line"><span class="node-name">${node.name}</span>
+      ${figures.slice(0, node.lag ? 2 : 1).join(' · ')}</span>`;
+  }
   if (isEndpoint(node)) {
     return html`<span class="node-name">${node.name}</span>
       <span class="node-line"><span>${[node.kind, ...figures].join(' · ')}</span>${badge}</span>`;

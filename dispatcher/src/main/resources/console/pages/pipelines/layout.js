@@ -11,12 +11,19 @@
 
 const DEFINITION_HEIGHT = 68;
 const ENDPOINT_HEIGHT = 44;
-const GAP = 10;
+const COMPACT_HEIGHT = 26;
+const GAP = 8;
 /** How far a column may extend above the first source. This keeps the source of a tall pipeline on the first screen. */
-const MAX_RISE = 240;
+const MAX_RISE = 340;
 
 /** @param {Node} node */
 export const isEndpoint = ({ kind }) => kind === 'Table' || kind === 'Topic';
+
+/**
+ * Whether a node takes one line.
+ * @param {Node} node
+ */
+export const isCompact = ({ kind, state }) => kind === 'Table' && !state;
 
 /**
  * Lays out each group of connected nodes as one pipeline. The widest pipelines are first.
@@ -58,8 +65,9 @@ function pipeline(id, nodes, inputsOf) {
     if (existing) return existing;
     const inputs = inputsOf.get(node) ?? [];
     const column = Math.max(0, ...inputs.map((input) => place(input).column + 1));
+    const height = isCompact(node) ? COMPACT_HEIGHT : isEndpoint(node) ? ENDPOINT_HEIGHT : DEFINITION_HEIGHT;
     /** @type {Slot} */
-    const slot = { node, column, y: 0, height: isEndpoint(node) ? ENDPOINT_HEIGHT : DEFINITION_HEIGHT, inputs: [] };
+    const slot = { node, column, y: 0, height, inputs: [] };
     for (const input of inputs) {
       let last = place(input);
       const slots = [last];
@@ -81,12 +89,20 @@ function pipeline(id, nodes, inputsOf) {
   const columns = Array.from({ length: 1 + Math.max(...all.map((slot) => slot.column)) }, (_, column) =>
     all.filter((slot) => slot.column === column),
   );
-  for (const column of columns) stack(column);
+  columns.forEach(stack);
+  // Slots with the same inputs, such as the tables of a source, follow the order of their readers. Fewer edges cross.
+  const readers = new Map(all.map((slot) => [slot, /** @type {Slot[]} */ ([])]));
+  for (const slot of all) for (const input of slot.inputs) readers.get(input)?.push(slot);
+  const ranks = new Map(all.map((slot) => [slot, meanY(readers.get(slot) ?? [])]));
+  for (const column of columns) stack(column.sort((a, b) => (ranks.get(a) ?? 0) - (ranks.get(b) ?? 0)));
   const top = Math.min(...all.map((slot) => slot.y - slot.height / 2));
   for (const slot of all) slot.y -= top;
   const height = Math.max(...all.map((slot) => slot.y + slot.height / 2));
   return { id, columns: columns.length, height, slots: columns.flat(), edges };
 }
+
+/** @param {Slot[]} slots */
+const meanY = (slots) => slots.reduce((sum, slot) => sum + slot.y / slots.length, 0);
 
 /**
  * Sorts a column, and puts each slot as close to its inputs as possible. Slots that would overlap form a block, which
@@ -94,7 +110,7 @@ function pipeline(id, nodes, inputsOf) {
  * @param {Slot[]} column
  */
 function stack(column) {
-  for (const slot of column) slot.y = slot.inputs.reduce((sum, input) => sum + input.y / slot.inputs.length, 0);
+  for (const slot of column) slot.y = meanY(slot.inputs);
   column.sort((a, b) => Math.round(a.y) - Math.round(b.y));
   /** @type {{slots: Slot[], top: number, height: number}[]} */
   const blocks = [];

@@ -11,7 +11,7 @@ import { isTablePart, keyOf, partsOf, readsTable, total } from './health.js';
  */
 
 /** A source with more tables has one node for all tables without a problem. */
-const MAX_TABLES = 10;
+const MAX_TABLES = 20;
 const TABLE_FIGURES = 'Rate and lag are the highest among the definitions that read from it.';
 
 /**
@@ -72,7 +72,7 @@ export function nodesOf(all) {
       if (topics.length + generation.inputs.length === 1) raise(node, { rate, lag });
       inputs.push(node.id);
     }
-    const server = [...reads, ...writes].find(({ type }) => type !== 'table' && type !== 'topic');
+    const server = [...reads, ...writes].find(({ type }) => !['table', 'topic', 'repository'].includes(type));
     const node = { id: keyOf(definition), kind, name, href: href(['pipelines', kind, name]), inputs, rate, lag };
     return { ...node, detail: server?.type, tone, state, warnings: warnings.length };
   });
@@ -121,10 +121,14 @@ export function mergeTables(nodes) {
     const sum = (figure) =>
       tables.some((node) => figure in node) ? tables.reduce((all, node) => all + (node[figure] ?? 0), 0) : undefined;
     const name = plural(tables.length, 'table');
-    const to = href(['pipelines', ...source.split('/')]);
+    const to = href(['pipelines'], { node: source, tables: 'all' });
     /** @type {Node} */
     const node = { id: `tables/${source}`, kind: 'Table', name, href: to, inputs: [source], tone: 'neutral' };
-    Object.assign(node, { rate: sum('rate'), lag: sum('lag'), title: 'Rate and lag are the sums of all tables.' });
+    Object.assign(node, {
+      rate: sum('rate'),
+      lag: sum('lag'),
+      title: 'Rate and lag are the sums of all tables. Click to expand.',
+    });
     for (const { id } of tables) merged.set(id, node);
   }
   return [...new Set(nodes.map((node) => merged.get(node.id) ?? node))].map((node) => ({

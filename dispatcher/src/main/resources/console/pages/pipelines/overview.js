@@ -77,7 +77,7 @@ function Definitions({ all, query }) {
   const rows = all.filter(({ definition }) => ids.has(keyOf(definition)));
 
   const note = html`${rows.length < all.length && `${count(rows.length)} of `}${plural(all.length, 'definition')}
-    ${id && html` · connected to ${nodes.find((node) => node.id === id)?.name ?? id} · <a href=${hrefWith({ node: '' })}>Show all</a>`}`;
+    ${id && html` · connected to ${nodes.find((node) => node.id === id)?.name ?? id} · <a href=${hrefWith({ node: '', tables: '' })}>Show all</a>`}`;
   const actions = html`<${Filter} label="Filter by name or kind" />
     <${Segmented} label="Show" options=${['All', 'Problems']} value=${problemsOnly ? 'Problems' : 'All'}
       onChange=${(/** @type {string} */ to) => replaceParameters({ show: to === 'All' ? '' : 'problems', page: '' })} />
@@ -86,7 +86,7 @@ function Definitions({ all, query }) {
   const content = table
     ? html`<${Table} label="Definitions" columns=${COLUMNS} rows=${rows} parameter="page"
         rowKey=${(/** @type {Health} */ { definition }) => keyOf(definition)} />`
-    : html`<${Graph} nodes=${shown} current=${id} />`;
+    : html`<${Graph} nodes=${shown} current=${id} allTables=${query.has('tables')} />`;
   const nothing = problemsOnly && !filter ? 'No definition has a problem' : 'No definition matches the filter';
   return html`<${Card} title="Data flow" note=${note} actions=${actions} flush>
     ${rows.length > 0 ? content : html`<${Empty} title=${nothing} />`}

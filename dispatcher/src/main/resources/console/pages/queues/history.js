@@ -129,7 +129,7 @@ function describe(queue, event) {
 /** @type {import('../../lib/table.js').Column<RecordedEvent & Description>[]} */
 const COLUMNS = [
   { title: 'Offset', class: 'number muted', cell: ({ offset }) => offset },
-  { title: 'Time', class: 'nowrap', cell: ({ timeMs }) => dateTime(timeMs) },
+  { title: 'Time', class: 'nowrap mono', cell: ({ timeMs }) => dateTime(timeMs) },
   { title: 'Event', cell: ({ title, tone }) => html`<${Badge} tone=${tone}>${title}<//>` },
   {
     title: 'Detail',

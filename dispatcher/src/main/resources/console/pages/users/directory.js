@@ -5,7 +5,7 @@ import { html } from '../../lib/preact.js';
 import { useQuery } from '../../lib/query.js';
 import { href, replaceParameters } from '../../lib/router.js';
 import { Empty, Loaded } from '../../lib/states.js';
-import { Pager, Table } from '../../lib/table.js';
+import { Table, TokenPager } from '../../lib/table.js';
 import { Card, Time } from '../../lib/ui.js';
 
 /** @typedef {import('./index.js').Source} Source */
@@ -20,13 +20,13 @@ export function Directory({ sources, query }) {
   return html`<div class="columns">
     ${
       segment
-        ? html`<${Members} segments=${segments} segment=${segment} pageToken=${query.get('after') ?? ''} />`
+        ? html`<${Members} segments=${segments} segment=${segment} pageToken=${query.get('page') ?? ''} />`
         : html`<${Card}><${Empty} title="Enter a user to see the timeline" command="byssus apply -f FILE">
             If you apply a definition of the kind Segment, its members are listed here.
           <//><//>`
     }
     <${Card} title="Definitions" note="A timeline shows the results of these" flush>
-      <${Table} label="Definitions" columns=${SOURCE_COLUMNS} rows=${sources} pageSize=${PAGE_SIZE} parameter="page" />
+      <${Table} label="Definitions" columns=${SOURCE_COLUMNS} rows=${sources} pageSize=${PAGE_SIZE} parameter="definitions" />
     <//>
   </div>`;
 }
@@ -40,7 +40,7 @@ function Members({ segments, segment, pageToken }) {
     REFRESH_MS,
   );
   /** @param {{currentTarget: HTMLSelectElement}} event */
-  const onChange = (event) => replaceParameters({ segment: event.currentTarget.value, after: '' });
+  const onChange = (event) => replaceParameters({ segment: event.currentTarget.value, page: '' });
   const choice = html`<select aria-label="Segment" value=${segment} onChange=${onChange}>
     ${segments.map((name) => html`<option value=${name}>${name}</option>`)}
   </select>`;
@@ -55,10 +55,7 @@ function Members({ segments, segment, pageToken }) {
           rowKey=${(/** @type {byssus.signals.v1.Member} */ { user }) => user} />
         ${
           (pageToken || nextPageToken) &&
-          html`<${Pager} previousText="First" previous=${pageToken && (() => replaceParameters({ after: '' }))}
-            next=${nextPageToken && (() => replaceParameters({ segment, after: nextPageToken }))}>
-            ${plural(members.length, 'member')} on this page
-          <//>`
+          html`<${TokenPager} next=${nextPageToken}>${plural(members.length, 'member')} on this page<//>`
         }
       </div>`}
     <//>
