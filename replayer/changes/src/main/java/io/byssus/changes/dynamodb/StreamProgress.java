@@ -52,6 +52,11 @@ final class StreamProgress {
       this.sequenceNumber = sequenceNumber;
     }
 
+    /** Whether the last listing showed that the shard receives no further records. */
+    boolean isClosed() {
+      return closed;
+    }
+
     private boolean isFinished() {
       return sequenceNumber.equals(FINISHED);
     }

@@ -14,6 +14,10 @@ import software.amazon.awssdk.services.dynamodb.model.TableDescription;
  * @param obstacle why the table cannot be captured, with the next step
  */
 record StreamedTable(ItemFormat format, String streamArn, Optional<String> obstacle) {
+  static final String NO_STREAM =
+      "it has no stream and is not captured; enable DynamoDB Streams on the table, with the"
+          + " view type NEW_AND_OLD_IMAGES or NEW_IMAGE";
+
   /** Returns empty if the table does not exist. */
   static Optional<StreamedTable> read(
       DynamoDbClients clients, DynamoDbSettings settings, String name) {
@@ -39,9 +43,7 @@ record StreamedTable(ItemFormat format, String streamArn, Optional<String> obsta
     if (stream == null
         || !Boolean.TRUE.equals(stream.streamEnabled())
         || table.latestStreamArn() == null) {
-      return Optional.of(
-          "it has no stream and is not captured; enable DynamoDB Streams on the table, with the"
-              + " view type NEW_AND_OLD_IMAGES or NEW_IMAGE");
+      return Optional.of(NO_STREAM);
     }
     StreamViewType view = stream.streamViewType();
     return view == StreamViewType.NEW_AND_OLD_IMAGES || view == StreamViewType.NEW_IMAGE

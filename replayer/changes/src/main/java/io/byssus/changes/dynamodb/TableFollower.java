@@ -47,6 +47,10 @@ import software.amazon.awssdk.services.dynamodb.model.TrimmedDataAccessException
 final class TableFollower {
   private static final long BACKLOG_SECONDS = 2;
   private static final long HEARTBEAT_SECONDS = 60;
+
+  /** Replacing a stream leaves the table without one for a while. Five minutes by default. */
+  private static final int MAX_DESCRIPTIONS_WITHOUT_STREAM = 30;
+
   private static final String TRIMMED = "its stream may have trimmed records that were not read";
 
   private final DynamoDbClients clients;
@@ -65,6 +69,7 @@ final class TableFollower {
   private boolean described;
   private boolean scanDue;
   private String obstacle;
+  private int descriptionsWithoutStream;
 
   /** Why the progress is useless. It is still stored, so a new task finds the same gap. */
   private String gap;
@@ -168,10 +173,17 @@ final class TableFollower {
       problem = info == null ? null : info.obstacle().orElse(null);
     } catch (SdkException e) {
       // A new table that matches a wildcard must not stop the capture of the others.
-      if (progress != null || !DynamoDbClients.isDenied(e)) {
+      boolean isNew = progress == null && !settings.namedTables().contains(table.table());
+      if (!isNew || !DynamoDbClients.isDenied(e)) {
         throw e;
       }
       problem = DynamoDbClients.text(e);
+    }
+    boolean lostStream = progress != null && StreamedTable.NO_STREAM.equals(problem);
+    descriptionsWithoutStream = lostStream ? descriptionsWithoutStream + 1 : 0;
+    if (lostStream && descriptionsWithoutStream <= MAX_DESCRIPTIONS_WITHOUT_STREAM) {
+      gap = "its stream was replaced";
+      return false;
     }
     boolean absent = info == null && problem == null;
     if (absent && exists) {
@@ -237,7 +249,8 @@ final class TableFollower {
     } else if (response.records().isEmpty()) {
       progress.readEmptyPage(cursor, now);
     }
-    return now - created > BACKLOG_SECONDS ? 0 : 1;
+    // The children of a closed shard wait for its end, which may follow many empty pages.
+    return cursor.isClosed() || now - created > BACKLOG_SECONDS ? 0 : 1;
   }
 
   private String iterator(Cursor cursor) {
@@ -323,6 +336,7 @@ final class TableFollower {
 
   boolean isFailing() {
     return describing.isFailing()
+        || descriptionsWithoutStream > 0
         || (isFollowing() && progress.readable().stream().anyMatch(c -> pace(c).isFailing()));
   }
 }

@@ -183,6 +183,20 @@ class DynamoDbCaptureTest {
   }
 
   @Test
+  void aMirrorKeepsItsRowsWhileTheStreamIsReplaced() throws Exception {
+    load();
+    server.disableStream("items");
+    long described = server.requests("DescribeTable");
+    source.until(() -> server.requests("DescribeTable") >= described + 2);
+    assertEquals(1, source.mirror("items").size());
+    put(2, "b");
+    server.enableStream("items", "NEW_IMAGE");
+    awaitValues("a", "b");
+    source.catchUp("items");
+    assertEquals(2, source.snapshots("items"), "emptying the table would count as a third");
+  }
+
+  @Test
   void aTableThatIsDeletedWhileNoTaskRunsIsEmptiedAndCapturedAgainLater() throws Exception {
     load();
     source.capture.stopTask();
@@ -207,6 +221,8 @@ class DynamoDbCaptureTest {
 
   @Test
   void aMissingPermissionFailsTheTaskAndKeepsTheMirror() throws Exception {
+    source.close();
+    source = new DynamoDbCapture(DynamoDbCapture.spec(server, "dynamodb.items"));
     load();
     source.capture.stopTask();
     server.fail("DescribeTable", "AccessDeniedException");
@@ -215,6 +231,26 @@ class DynamoDbCaptureTest {
     put(2, "b");
     awaitValues("a", "b");
     assertEquals(1, source.snapshots("items"));
+
+    // A snapshot of everything discards the positions, but the table is not new.
+    source.capture.stopTask();
+    source.capture.request(new SnapshotRequest(Optional.empty(), List.of()));
+    server.fail("DescribeTable", "AccessDeniedException");
+    assertFailure("DescribeTable failed; allow that action in the IAM policy");
+    assertEquals(2, source.mirror("items").size());
+  }
+
+  @Test
+  void aRequestThatRelease262c6f7CarriedOutIsNotRepeated() throws Exception {
+    load();
+    source.capture.request(
+        new SnapshotRequest(Optional.of(DynamoDbSettings.table("items")), List.of()));
+    source.until(() -> source.snapshots("items") == 2);
+    source.capture.stopTask();
+    source.capture.reverseKeyOfRequests();
+    // Requests are carried out in order, so a repeated snapshot would precede the watermark.
+    source.catchUp("items");
+    assertEquals(2, source.snapshots("items"));
   }
 
   @Test
