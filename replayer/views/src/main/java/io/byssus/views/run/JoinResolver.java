@@ -243,7 +243,8 @@ final class JoinResolver {
               + other
               + " is "
               + key.type()
-              + "; joined columns must have the same type");
+              + "; joined columns must have the same type, so change one of them or join by"
+              + " others");
     }
     if (!key.joinable() || !column.joinable()) {
       String what = key.joinable() ? name + " is " + column.type() : other + " is " + key.type();

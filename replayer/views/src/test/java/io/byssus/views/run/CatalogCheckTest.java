@@ -92,7 +92,7 @@ class CatalogCheckTest {
         "9: spec.joins[1].by: shop.lines has the primary key [order_id, line]; list the same number"
             + " of columns in 'by', or name other columns to match in 'references'",
         "10: spec.joins[2].by: shop.orders.exact is text, and shop.customers.id is whole number;"
-            + " joined columns must have the same type",
+            + " joined columns must have the same type, so change one of them or join by others",
         "11: spec.joins[3].by: shop.orders.code has the collation utf8mb4_general_ci, and"
             + " shop.codes.code has utf8mb4_unicode_ci; give both the same collation",
         "12: spec.joins[4].one: ChangeSource shop does not capture table shop.gone;"

@@ -115,7 +115,7 @@ final class JoinsTest {
           by: account, references: region | references: [region] of shop.customers is not unique
           by: account, references: numbr | references: shop.customers has no column numbr; did you mean number?
           by: account, references: 'tenant, seat' | references: must name as many columns as 'by'
-          by: account, references: email | by: shop.invoices.account is whole number, and shop.customers.email is text; joined columns must have the same type
+          by: account, references: email | by: shop.invoices.account is whole number, and shop.customers.email is text; joined columns must have the same type, so change one of them or join by others
           """)
   void aJoinWithoutOneClearRowIsRefused(String settings, String problem) {
     String join = "{one: shop.customers, " + settings + "}";
