@@ -67,10 +67,11 @@ public final class NamespaceDatabase implements Database {
     try {
       found = client.admin().describeNamespace(name);
     } catch (NamespaceNotFoundException e) {
+      // The error says whether the namespace can be undeleted. A new one would empty the mirrors.
       return Optional.of(
-          ("namespace '%s' does not exist; create it with: byssus admin namespaces create %s"
-                  + " --change-retention 24h")
-              .formatted(name, name));
+          ("%s; run 'byssus admin namespaces undelete %s' if it was deleted by mistake, or create"
+                  + " it with: byssus admin namespaces create %2$s --change-retention 24h")
+              .formatted(e.getMessage(), name));
     } catch (ByssusClientException e) {
       return Optional.of("failed to describe namespace '" + name + "': " + e.getMessage());
     }
