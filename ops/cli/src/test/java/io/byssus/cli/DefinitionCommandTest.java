@@ -140,6 +140,17 @@ class DefinitionCommandTest {
   }
 
   @Test
+  void waitingPrintsTheErrorsOfAGenerationThatServes() {
+    dispatcher.definitions.servingReport =
+        PartStatus.newBuilder().setPart("shop.log").setError("it has no primary key").build();
+    run(0, "apply --wait -f " + shop);
+    assertEquals(
+        "warning: ChangeSource shop has errors, which 'byssus describe ChangeSource shop' lists:"
+            + " shop.log on replayer-1: it has no primary key",
+        command.errors().lines().findFirst().orElseThrow());
+  }
+
+  @Test
   void aFrozenDefinitionIsMarkedAndNotWaitedFor() throws IOException {
     run(0, "apply --wait -f " + shop);
     dispatcher.definitions.freeze();

@@ -43,6 +43,9 @@ final class FakeDefinitions extends DefinitionServiceImplBase {
   /** What is reported of the newest generation before it serves. */
   final Queue<PartStatus> reports = new ArrayDeque<>();
 
+  /** The part that the next generation to serve reports; null for none. */
+  volatile PartStatus servingReport;
+
   private final TreeMap<String, Definition> definitions = new TreeMap<>();
   private int lastGeneration;
   private boolean frozen;
@@ -112,6 +115,12 @@ final class FakeDefinitions extends DefinitionServiceImplBase {
             .map(input -> definitions.get(input.getKind() + " " + input.getName()))
             .noneMatch(FakeDefinitions::isBuilding)) {
       if (reports.isEmpty()) {
+        if (servingReport != null) {
+          told.getGenerationsBuilder(0)
+              .addStatus(
+                  GenerationStatus.newBuilder().setNodeId("replayer-1").addParts(servingReport));
+          servingReport = null;
+        }
         serve(told, found.getGenerations(0).getNumber());
       } else {
         told.getGenerationsBuilder(0)

@@ -133,6 +133,11 @@ public final class GenerationWait {
         .filter(warned::add)
         .forEach(err::println);
     if (generation.state() == GenerationState.SERVING) {
+      if (generation.parts().stream().anyMatch(part -> !part.error().isEmpty())) {
+        err.println(
+            "warning: %1$s has errors, which 'byssus describe %1$s' lists: %2$s"
+                .formatted(awaited, doing(generation.parts())));
+      }
       err.println(awaited + " serves, generation " + generation.number());
       return true;
     }

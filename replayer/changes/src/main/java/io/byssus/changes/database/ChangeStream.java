@@ -67,6 +67,11 @@ public interface ChangeStream {
   /** Whether the connection was lost and the database is still unreachable. */
   boolean isAway();
 
+  /** Describes what has blocked the stream for some time, with the next step. */
+  default Optional<String> waitingFor() {
+    return Optional.empty();
+  }
+
   /** Whether the table and its definition are known at the position that the stream has read. */
   boolean isKnown(TableName table);
 

@@ -12,6 +12,7 @@ import java.sql.Array;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,13 +41,14 @@ final class Catalog {
       """
       SELECT c.oid, n.nspname, c.relname, c.relkind = 'p' AS partitioned, c.relreplident,
         c.relfilenode, c.relpersistence, pg_has_role(c.relowner, 'USAGE') AS owned, c.relowner::regrole AS owner,
+        (SELECT rolsuper FROM pg_roles WHERE oid = c.relowner) AS superuser_owns,
         row_security_active(c.oid) AS filtered, published.oid AS published,
         columns.*, parts.*, key.indimmediate,
         concat_ws('|', c.oid, published.oid, column_versions, type_versions,
           coalesce((SELECT min(oid) FROM pg_constraint WHERE conrelid = c.oid
             AND conindid = key.indexrelid AND contype IN ('p', 'u')), key.indexrelid)) AS versions
       FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
-      LEFT JOIN pg_publication_rel published ON prrelid = c.oid
+      LEFT JOIN pg_publication_rel published ON prrelid = c.oid AND prqual IS NULL
         AND prpubid = (SELECT oid FROM pg_publication WHERE pubname = ?)
       LEFT JOIN pg_index key ON indrelid = c.oid AND indisvalid
         AND CASE WHEN c.relreplident = 'i' THEN indisreplident ELSE indisprimary END,
@@ -86,6 +88,12 @@ final class Catalog {
           UNION ALL SELECT attrelid || '.' || attnum || ':' || a.xmin FROM pg_attribute a
             WHERE attrelid = t.typrelid) AS members (version)) AS types
       WHERE c.oid = ANY (?::oid[]) AND NOT c.relispartition ORDER BY n.nspname, c.relname
+      """;
+
+  private static final String INHERITING =
+      """
+      SELECT inhparent, min(inhrelid::regclass::text), count(*) FROM pg_inherits
+      JOIN pg_class c ON c.oid = inhrelid WHERE NOT relispartition GROUP BY inhparent
       """;
 
   private final Selection selection;
@@ -128,6 +136,24 @@ final class Catalog {
 
   Optional<TableDefinition> table(Session session, long oid) throws SQLException {
     return definitions(session, new long[] {oid}).stream().findFirst();
+  }
+
+  /** Returns a warning for each of these tables that other tables inherit from. */
+  static List<String> inheritanceWarnings(Session session, Collection<TableDefinition> tables)
+      throws SQLException {
+    record Parent(long oid, String child, int children) {}
+    List<String> warnings = new ArrayList<>();
+    for (Parent parent :
+        session.query(INHERITING, r -> new Parent(r.getLong(1), r.getString(2), r.getInt(3)))) {
+      for (TableDefinition table : tables) {
+        if (table.oid() == parent.oid) {
+          warnings.add(
+              "%s is captured without the rows of the tables that inherit from it (%d, such as %s); each of those is captured separately if 'tables' selects it"
+                  .formatted(table.name(), parent.children, parent.child));
+        }
+      }
+    }
+    return warnings;
   }
 
   /** Whether the current definition of a table meets a condition. */
@@ -239,8 +265,12 @@ final class Catalog {
       return "row-level security hides rows from the capture user; give that user BYPASSRLS";
     }
     if (!row.getBoolean("owned") && row.getString("published") == null) {
-      return "only its owner can add it to a publication; GRANT %s TO the capture user"
-          .formatted(row.getString("owner"));
+      // A member of a superuser role can become a superuser.
+      return "only its owner can add it to a publication; "
+          + (row.getBoolean("superuser_owns")
+              ? "the owner is a superuser, so execute ALTER TABLE ... OWNER TO a role that the"
+                  + " capture user is a member of"
+              : "GRANT %s TO the capture user".formatted(row.getString("owner")));
     }
     return null;
   }

@@ -16,6 +16,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
@@ -23,6 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.source.SourceRecord;
+import org.postgresql.PGConnection;
 import org.postgresql.replication.LogSequenceNumber;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,6 +40,7 @@ final class FirstSnapshot implements AutoCloseable {
   private static final int MAX_ROWS = 8192;
   private static final int MAX_BYTES = 4 << 20;
   private static final long SLOT_WAIT_MILLIS = 100;
+  private static final long QUIET_WAIT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   /** The errors for a table or a schema that does not exist. */
   private static final Set<String> UNDEFINED = Set.of("42P01", "3F000");
@@ -56,6 +59,9 @@ final class FirstSnapshot implements AutoCloseable {
   private Session session;
   private Connection replication;
   private FutureTask<Exported> creation;
+  private int creator;
+  private long creatingSince;
+  private Optional<String> waitingFor = Optional.empty();
   private WalOffset start;
   private long millis;
   private RowCursor rows;
@@ -86,6 +92,11 @@ final class FirstSnapshot implements AutoCloseable {
     return versions;
   }
 
+  /** Describes the transaction that delays the creation of the slot. */
+  Optional<String> waitingFor() {
+    return start == null ? waitingFor : Optional.empty();
+  }
+
   /** Adds the next records, and returns whether the snapshot is complete. */
   boolean poll(List<SourceRecord> records) throws SQLException, InterruptedException {
     if (creation == null) {
@@ -93,6 +104,9 @@ final class FirstSnapshot implements AutoCloseable {
     } else if (publication.isDue()) {
       // A table that loses its key must leave the publication, however long the snapshot takes.
       publication.poll(control);
+      if (start == null && System.nanoTime() - creatingSince > QUIET_WAIT_NANOS) {
+        waitingFor = ReplicationSlot.awaitedTransaction(control, creator);
+      }
     }
     if (start == null && !importSnapshot()) {
       return false;
@@ -127,6 +141,8 @@ final class FirstSnapshot implements AutoCloseable {
     replication = settings.connectForReplication();
     replication.setNetworkTimeout(Runnable::run, 0);
     log.info("Creating replication slot {}, which waits for open transactions to end", slot.name());
+    creator = replication.unwrap(PGConnection.class).getBackendPID();
+    creatingSince = System.nanoTime();
     creation = new FutureTask<>(this::export);
     Threads.start("create-" + slot.name(), creation);
   }

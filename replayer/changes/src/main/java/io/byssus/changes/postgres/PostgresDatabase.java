@@ -52,7 +52,9 @@ public final class PostgresDatabase implements Database {
     try (Session session = settings.connect()) {
       result.problems().addAll(ServerCheck.problems(session, settings));
       if (result.problems().isEmpty()) {
-        addTables(catalog.tables(session).values(), result);
+        Collection<TableDefinition> tables = catalog.tables(session).values();
+        addTables(tables, result);
+        result.warnings().addAll(Catalog.inheritanceWarnings(session, tables));
       }
     } catch (SQLException e) {
       result.problems().add(settings.explain(e));

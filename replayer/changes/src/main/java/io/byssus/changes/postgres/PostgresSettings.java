@@ -37,6 +37,8 @@ public final class PostgresSettings {
   private static final String LEFT_OUT = "postgresql.leave.out.columns";
   private static final String MASKED = "postgresql.mask.columns";
 
+  private static final String UNTRANSLATABLE_CHARACTER = "22P05";
+
   /** With the prefix, the generation and the hash, a name stays within PostgreSQL's 63 bytes. */
   private static final int MAX_SOURCE_LENGTH = 30;
 
@@ -156,6 +158,10 @@ public final class PostgresSettings {
       return ("TLS to %s failed: %s; the server needs a certificate for the host in 'address',"
               + " issued by a certificate authority in 'tls.certificateFile'")
           .formatted(server, message);
+    }
+    if (Session.state(e).equals(UNTRANSLATABLE_CHARACTER)) {
+      return "%s cannot convert a value to UTF-8: %s; correct that row, and then run: byssus changes snapshot %s"
+          .formatted(server, message, topics().source());
     }
     return "a request to " + server + " failed: " + message;
   }

@@ -175,6 +175,11 @@ final class PostgresStream implements ChangeStream {
   }
 
   @Override
+  public Optional<String> waitingFor() {
+    return snapshot == null ? Optional.empty() : snapshot.waitingFor();
+  }
+
+  @Override
   public boolean isKnown(TableName table) {
     return follower.exists(table);
   }

@@ -14,6 +14,16 @@ record ReplicationSlot(String name) {
       FROM pg_replication_slots WHERE slot_name = ? AND database = current_database()
       """;
 
+  private static final String AWAITED =
+      """
+      SELECT concat(transactionid, coalesce(
+        (SELECT format(' (process %s, database %s)', pid, datname) FROM pg_stat_activity
+          WHERE backend_xid = transactionid LIMIT 1),
+        (SELECT format(' (prepared as %L, database %s)', gid, database) FROM pg_prepared_xacts
+          WHERE transaction = transactionid)))
+      FROM pg_locks WHERE pid = ? AND locktype = 'transactionid' AND NOT granted
+      """;
+
   /**
    * The state of a slot.
    *
@@ -79,6 +89,15 @@ record ReplicationSlot(String name) {
   static long mark(Session session) throws SQLException {
     return Long.parseLong(
         session.text("SELECT pg_logical_emit_message(true, 'byssus', '') - '0/0'"));
+  }
+
+  /** Describes the transaction for which a process that creates a slot is waiting. */
+  static Optional<String> awaitedTransaction(Session session, int process) throws SQLException {
+    return Optional.ofNullable(session.text(AWAITED, process))
+        .map(
+            transaction ->
+                "the snapshot of all tables cannot start until transaction %s ends; commit it or roll it back"
+                    .formatted(transaction));
   }
 
   /** Ends the connection of an earlier task, which may not have noticed that it was replaced. */

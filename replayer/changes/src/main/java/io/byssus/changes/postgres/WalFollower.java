@@ -83,9 +83,13 @@ final class WalFollower implements AutoCloseable {
 
   /** Adds the next records. After a failure, they must be discarded and the follower closed. */
   void poll(List<SourceRecord> records) throws SQLException, DivergedException {
-    reader.confirm(confirmable);
-    if (publication.isDue()) {
-      pollCatalog();
+    try {
+      reader.confirm(confirmable);
+      if (publication.isDue()) {
+        pollCatalog();
+      }
+    } catch (SQLException e) {
+      throw reader.cause(e);
     }
     if (queue.isEmpty()) {
       fillQueue();

@@ -22,6 +22,7 @@ import org.postgresql.replication.PGReplicationStream;
 final class WalReader {
   private static final int MAX_EVENTS = 8192;
   private static final int MAX_BYTES = 4 << 20;
+  private static final int MAX_BUFFERED_BYTES = 32 << 20;
   private static final int TIMEOUT_SECONDS = 60;
   private static final long STATUS_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -119,6 +120,23 @@ final class WalReader {
       throw new SQLException("the replication connection timed out", "08006");
     }
     return message;
+  }
+
+  /**
+   * Returns the error with which the server has ended the stream, if that explains a disconnect.
+   * Otherwise, returns the argument. The reader is unusable afterwards.
+   */
+  SQLException cause(SQLException failure) {
+    try {
+      // The error follows whatever the sockets have buffered.
+      for (long bytes = 0; Session.isDisconnect(failure) && bytes < MAX_BUFFERED_BYTES; ) {
+        ByteBuffer message = receive();
+        bytes += message == null ? MAX_BUFFERED_BYTES : message.remaining();
+      }
+      return failure;
+    } catch (SQLException e) {
+      return Session.isDisconnect(e) || Session.state(e).isEmpty() ? failure : e;
+    }
   }
 
   private void add(Event event, List<Event> events) {

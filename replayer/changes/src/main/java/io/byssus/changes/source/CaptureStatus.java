@@ -37,7 +37,7 @@ final class CaptureStatus {
   private volatile List<String> warnings = List.of();
   private volatile String progress = "starting";
   private volatile boolean complete;
-  private volatile boolean away;
+  private volatile String stall = "";
 
   private CaptureStatus() {}
 
@@ -70,9 +70,9 @@ final class CaptureStatus {
     records.add(more);
   }
 
-  /** Whether the database does not answer. */
-  void away(boolean now) {
-    away = now;
+  /** Sets or clears the reason why capture makes no progress. */
+  void stalled(Optional<String> reason) {
+    stall = reason.orElse("");
   }
 
   void progress(String now) {
@@ -142,16 +142,15 @@ final class CaptureStatus {
 
   List<PartStatus> parts() {
     List<PartStatus> parts = new ArrayList<>();
+    String error = stall;
     PartStatus.Builder capture =
         PartStatus.newBuilder()
             .setPart("capture")
-            .setRunning(!away)
+            .setRunning(error.isEmpty())
+            .setError(error)
             .setRecords(records.sum())
             .setProgress(progress)
             .addAllWarnings(warnings);
-    if (away) {
-      capture.setError("the database is not responding; capture resumes when it does");
-    }
     parts.add(capture.build());
     Stream.of(leftOut, incomplete, failing, restarting, suspects)
         .flatMap(

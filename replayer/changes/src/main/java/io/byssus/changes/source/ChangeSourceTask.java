@@ -198,7 +198,10 @@ public final class ChangeSourceTask extends SourceTask {
     if (isFollowing()) {
       copies.poll(taken, at(position), records);
     }
-    status.away(changes.isAway());
+    status.stalled(
+        changes.isAway()
+            ? Optional.of("the database is not responding; capture resumes when it does")
+            : changes.waitingFor());
     status.captured(records.stream().filter(ChangeSourceTask::isChange).count());
     return records.isEmpty() ? null : records;
   }

@@ -172,6 +172,17 @@ class PostgresCaptureTest {
 
   @Test
   @Tag("faults")
+  void aTableWithInheritingTablesCausesAWarning() throws Exception {
+    server.execute(
+        "CREATE TABLE payments (id int PRIMARY KEY); CREATE TABLE cards () INHERITS (payments)");
+    try (var mirrors = started("public.payments")) {
+      String warnings = mirrors.capture.parts().get(0).getWarningsList().toString();
+      assertTrue(warnings.matches(".*public.payments is captured without .*cards.*"), warnings);
+    }
+  }
+
+  @Test
+  @Tag("faults")
   void aRowThatWasReadAheadDoesNotGoBackAfterARestart() throws Exception {
     server.execute(
         "CREATE TABLE hot (id int PRIMARY KEY, n int, large text)",
@@ -259,6 +270,8 @@ class PostgresCaptureTest {
               "odd.secured",
               "odd.unlogged"),
           mirrors.failing());
+      String status = mirrors.capture.parts().toString();
+      assertTrue(status.contains("OWNER TO") && !status.contains("GRANT postgres"), status);
 
       server.execute("ALTER TABLE odd.keyless ADD PRIMARY KEY (id)", "DROP INDEX odd.one");
       mirrors.awaitEqual(server, "odd.keyless");

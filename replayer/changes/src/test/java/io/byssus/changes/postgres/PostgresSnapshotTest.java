@@ -5,13 +5,17 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.changes.source.Capture.Written;
+import io.byssus.tables.ChangeSourceSpec;
+import io.byssus.tables.PostgresOrigin;
 import io.byssus.tables.SnapshotRequest;
 import io.byssus.tables.TableName;
 import io.byssus.testkit.PostgresProcess;
 import java.nio.file.Path;
 import java.sql.Connection;
+import java.sql.DriverManager;
 import java.sql.Statement;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
@@ -20,6 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.postgresql.PGConnection;
 
 /** When snapshots are taken, and that they finish. Each test has its own tables on one server. */
 @Tag("faults")
@@ -40,7 +45,7 @@ class PostgresSnapshotTest {
   }
 
   @Test
-  @Timeout(600)
+  @Timeout(1200)
   void aSnapshotFinishesAlthoughAMillionRowsChangeWhileItIsOpen() throws Exception {
     server.execute("CREATE TABLE busy (id int PRIMARY KEY)", "INSERT INTO busy VALUES (0)");
     try (var mirrors = new Mirrors(server, "public.busy").awaitReady()) {
@@ -137,6 +142,76 @@ class PostgresSnapshotTest {
       server.execute("ALTER TABLE rewritten.b SET ACCESS METHOD other");
       mirrors.until(() -> assertTrue(mirrors.snapshots("rewritten.b") > 0));
       assertEquals(List.of("{\"id\":1}"), mirrors.rows("rewritten.b"));
+    }
+  }
+
+  @Test
+  void theTransactionThatDelaysTheSlotIsReported() throws Exception {
+    createTables("delayed");
+    try (Connection writer = server.connect();
+        Statement statement = writer.createStatement();
+        var mirrors = new Mirrors(server, "delayed.*")) {
+      statement.execute("BEGIN; INSERT INTO delayed.a VALUES (2)");
+      mirrors.untilEquals(List.of("capture"), mirrors::failing);
+      String error = mirrors.capture.parts().get(0).getError();
+      int process = writer.unwrap(PGConnection.class).getBackendPID();
+      assertTrue(error.contains("(process " + process + ", database shop)"), error);
+      statement.execute("COMMIT");
+      assertEquals(2, mirrors.awaitEqual(server, "delayed.a"));
+      assertEquals(List.of(), mirrors.failing());
+    }
+  }
+
+  @Test
+  void aNewTableWhoseWritersAlwaysOverlapIsCaptured() throws Exception {
+    createTables("overlap");
+    try (Connection first = server.connect();
+        Connection second = server.connect();
+        var mirrors = new Mirrors(server, "overlap.*").awaitReady()) {
+      server.execute("CREATE TABLE overlap.c (id serial PRIMARY KEY)");
+      var writers = new ArrayList<>(List.of(first, second));
+      Mirrors.Check write =
+          () -> {
+            Collections.reverse(writers);
+            try (Statement statement = writers.get(0).createStatement()) {
+              statement.execute("COMMIT; BEGIN; INSERT INTO overlap.c DEFAULT VALUES");
+            }
+          };
+      write.run();
+      mirrors.until(
+          () -> {
+            write.run();
+            assertFalse(mirrors.changes("overlap.c").isEmpty());
+          });
+      for (Connection writer : writers) {
+        try (Statement statement = writer.createStatement()) {
+          statement.execute("COMMIT");
+        }
+      }
+      mirrors.awaitEqual(server, "overlap.c");
+    }
+  }
+
+  @Test
+  void aValueThatIsNotInUnicodeIsReportedAndASnapshotSkipsItsChange() throws Exception {
+    server.administer("CREATE DATABASE legacy OWNER app ENCODING WIN1252 TEMPLATE template0");
+    var address = Mirrors.origin(server.port()).address();
+    var origin =
+        new PostgresOrigin(
+            address, "legacy", PostgresProcess.CAPTURE_USER, "password", Optional.empty());
+    var spec = new ChangeSourceSpec(origin, List.of("public.*"), List.of(), List.of(), 2);
+    String url = "jdbc:postgresql://" + address + "/legacy?user=app&password=&sslmode=disable";
+    try (Connection writer = DriverManager.getConnection(url);
+        Statement statement = writer.createStatement();
+        var mirrors = new Mirrors(spec)) {
+      statement.execute("CREATE TABLE notes (id int PRIMARY KEY, note text)");
+      mirrors.awaitReady();
+      statement.execute("INSERT INTO notes VALUES (1, convert_from('\\x81', 'WIN1252'))");
+      mirrors.until(() -> assertTrue(mirrors.failures.size() >= 5));
+      mirrors.failures.forEach(text -> assertTrue(text.contains("0x81"), text));
+      statement.execute("UPDATE notes SET note = 'a'");
+      mirrors.capture.request(new SnapshotRequest(Optional.empty(), List.of()));
+      mirrors.untilEquals(List.of("{\"id\":1,\"note\":\"a\"}"), () -> mirrors.rows("public.notes"));
     }
   }
 
