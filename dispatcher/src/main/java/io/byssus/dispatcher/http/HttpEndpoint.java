@@ -9,6 +9,7 @@ import io.byssus.runtime.HttpListener;
 import io.byssus.runtime.SecurityMode;
 import io.byssus.runtime.access.NodeSecurity;
 import io.byssus.runtime.config.HostPort;
+import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpServerCodec;
@@ -16,6 +17,7 @@ import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.OptionalSslHandler;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslProvider;
 import java.io.IOException;
 import java.time.Duration;
@@ -97,8 +99,7 @@ public final class HttpEndpoint implements AutoCloseable {
 
   private static void serve(
       SocketChannel channel, Optional<SslContext> tls, PortLimits limits, HttpRoutes routes) {
-    // If TLS is required, a plaintext request receives an error that says so.
-    tls.ifPresent(context -> channel.pipeline().addLast(new OptionalSslHandler(context)));
+    tls.ifPresent(context -> channel.pipeline().addLast(new TlsDetector(context)));
     HttpDecoderConfig decoder =
         new HttpDecoderConfig()
             .setMaxInitialLineLength(HttpConnection.MAX_LINE_BYTES)
@@ -106,6 +107,21 @@ public final class HttpEndpoint implements AutoCloseable {
     channel
         .pipeline()
         .addLast(new HttpServerCodec(decoder), new HttpConnection(channel, limits, routes::route));
+  }
+
+  /** Admits plaintext too, so that a port that requires TLS can say so in an error. */
+  private static final class TlsDetector extends OptionalSslHandler {
+    TlsDetector(SslContext tls) {
+      super(tls);
+    }
+
+    @Override
+    protected SslHandler newSslHandler(ChannelHandlerContext context, SslContext tls) {
+      SslHandler handler = tls.newHandler(context.alloc());
+      // The connection's own timer covers the handshake.
+      handler.setHandshakeTimeoutMillis(0);
+      return handler;
+    }
   }
 
   /** The listen address, with the real port. */

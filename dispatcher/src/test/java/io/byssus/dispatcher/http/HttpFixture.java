@@ -1,6 +1,7 @@
 package io.byssus.dispatcher.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.ByteString;
 import io.byssus.dispatcher.http.HttpSocket.Response;
@@ -94,6 +95,21 @@ final class HttpFixture implements AutoCloseable {
         .pollDelay(Duration.ZERO)
         .pollInterval(Duration.ofMillis(2))
         .until(condition);
+  }
+
+  /** Repeats a request that a short client timeout may cut off, until its response has begun. */
+  static HttpSocket accepted(Callable<HttpSocket> request) {
+    return Awaitility.await()
+        .atMost(Duration.ofMinutes(1))
+        .pollDelay(Duration.ZERO)
+        .ignoreExceptionsInstanceOf(IOException.class)
+        .until(
+            () -> {
+              HttpSocket socket = request.call();
+              assertEquals(200, socket.readHead().status());
+              return socket;
+            },
+            socket -> true);
   }
 
   /** Opens a connection that is closed with this fixture. */

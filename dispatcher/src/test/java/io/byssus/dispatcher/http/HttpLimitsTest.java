@@ -3,6 +3,7 @@ package io.byssus.dispatcher.http;
 import static io.byssus.dispatcher.http.ConnectProtocolTest.assertStarts;
 import static io.byssus.dispatcher.http.HttpConnection.MAX_BODY_BYTES;
 import static io.byssus.dispatcher.http.HttpFixture.GET;
+import static io.byssus.dispatcher.http.HttpFixture.accepted;
 import static io.byssus.dispatcher.http.HttpFixture.await;
 import static io.byssus.dispatcher.http.HttpFixture.request;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -99,9 +100,8 @@ final class HttpLimitsTest {
   @Test
   void stalledClientsAreDisconnectedButASilentStreamIsNot() throws IOException {
     start(64, 64 << 20, SHORT);
-    HttpSocket silent = server.scan("silent");
-    await(() -> server.started.get() == 1);
-    server.scan("flood");
+    HttpSocket silent = accepted(() -> server.scan("silent"));
+    accepted(() -> server.scan("flood"));
     List<HttpSocket> stalled =
         List.of(
             server.connect(),

@@ -2,6 +2,7 @@ package io.byssus.dispatcher.http;
 
 import static io.byssus.dispatcher.http.ConnectProtocolTest.assertStarts;
 import static io.byssus.dispatcher.http.HttpFixture.GET;
+import static io.byssus.dispatcher.http.HttpFixture.accepted;
 import static io.byssus.dispatcher.http.HttpFixture.await;
 import static io.byssus.dispatcher.http.HttpFixture.request;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -98,10 +99,11 @@ final class HttpsTest {
 
   @Test
   void permissiveAcceptsBothProtocolsAndDisconnectsAStalledTlsClient() throws Exception {
-    start(SecurityMode.PERMISSIVE, Duration.ofSeconds(1));
-    assertEquals(200, server.get("a").status());
+    start(SecurityMode.PERMISSIVE, Duration.ofMillis(500));
+    accepted(() -> server.connect().send("POST", GET, request("a")));
 
-    server.connect(tls()).send("POST", HttpFixture.SCAN, HttpSocket.envelope(0, request("flood")));
+    byte[] flood = HttpSocket.envelope(0, request("flood"));
+    accepted(() -> server.connect(tls()).send("POST", HttpFixture.SCAN, flood));
 
     await(() -> server.cancelled.get() == 1);
     assertNotEquals(0, server.flooded.get());
