@@ -9,10 +9,10 @@
  * @typedef {import('./nodes.js').Node} Node
  */
 
-const DEFINITION_HEIGHT = 68;
+const DEFINITION_HEIGHT = 66;
 const ENDPOINT_HEIGHT = 44;
-const COMPACT_HEIGHT = 26;
-const GAP = 8;
+const COMPACT_HEIGHT = 23;
+const GAP = 6;
 /** How far a column may extend above the first source. This keeps the source of a tall pipeline on the first screen. */
 const MAX_RISE = 340;
 

@@ -49,7 +49,7 @@ export function ChangeBadge({ change: { end, cancelled } }) {
  */
 export function Checks({ checks }) {
   return html`<span class="checks">
-    ${checks.map(({ name, state }) => html`<${Badge} tone=${CHECK_TONES[state]}><b>${name}</b> ${label(state).replace('Check ', '')}<//>`)}
+    ${checks.map(({ name, state }) => html`<${Badge} tone=${CHECK_TONES[state]}><span><b>${name}</b> ${label(state).replace('Check ', '')}</span><//>`)}
   </span>`;
 }
 
