@@ -30,7 +30,7 @@ public interface TableCopy extends AutoCloseable {
     return false;
   }
 
-  /** Whether the table's columns have changed, so that a new copy is needed. */
+  /** Whether a new copy is needed, because the table was altered or is about to be. */
   boolean isOutdated();
 
   /**

@@ -39,6 +39,10 @@ final class FirstSnapshot implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(FirstSnapshot.class);
   private static final int MAX_ROWS = 8192;
   private static final int MAX_BYTES = 4 << 20;
+
+  /** Ending the session loses the snapshot of all tables, so cancelling gets about 5 seconds. */
+  private static final int MAX_CANCELLATIONS = 10;
+
   private static final long SLOT_WAIT_MILLIS = 100;
   private static final long QUIET_WAIT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
@@ -57,6 +61,7 @@ final class FirstSnapshot implements AutoCloseable {
   private final Map<String, String> versions = new HashMap<>();
   private Session control;
   private Session session;
+  private LockWatcher locks;
   private Connection replication;
   private FutureTask<Exported> creation;
   private int creator;
@@ -111,10 +116,18 @@ final class FirstSnapshot implements AutoCloseable {
     if (start == null && !importSnapshot()) {
       return false;
     }
-    if (rows != null) {
-      read(records);
-    } else if (!remaining.isEmpty()) {
-      open(records);
+    try {
+      if (rows != null) {
+        read(records);
+      } else if (!remaining.isEmpty()) {
+        open(records);
+      }
+    } catch (SQLException e) {
+      if (!Session.isCancelled(e) || !locks.hasInterrupted()) {
+        throw e;
+      }
+      versions.put(TableTracker.key(remaining.element().name()), TableTracker.UNKNOWN);
+      next();
     }
     if (remaining.isEmpty()) {
       expected.stream()
@@ -181,6 +194,7 @@ final class FirstSnapshot implements AutoCloseable {
         .forEach(remaining::add);
     // Each rollback to it releases the lock on a table.
     session.execute("SAVEPOINT unlocked");
+    locks = new LockWatcher(settings, session, MAX_CANCELLATIONS);
     return true;
   }
 
@@ -228,8 +242,8 @@ final class FirstSnapshot implements AutoCloseable {
 
   private void next() throws SQLException {
     rows = null;
-    remaining.remove();
     session.execute("ROLLBACK TO unlocked");
+    remaining.remove();
   }
 
   @Override
@@ -237,6 +251,9 @@ final class FirstSnapshot implements AutoCloseable {
     Session.disconnect(replication);
     if (session != null) {
       session.close();
+    }
+    if (locks != null) {
+      locks.close();
     }
     if (control != null) {
       control.close();

@@ -15,6 +15,7 @@ final class PostgresCopy implements TableCopy {
   private final WalPosition position;
   private final RowLayout layout;
   private final String select;
+  private final LockWatcher locks;
   private RowCursor rows;
 
   /**
@@ -24,6 +25,7 @@ final class PostgresCopy implements TableCopy {
    */
   PostgresCopy(
       WalFollower stream,
+      PostgresSettings settings,
       Session session,
       Catalog catalog,
       TableDefinition table,
@@ -44,6 +46,7 @@ final class PostgresCopy implements TableCopy {
       throw notReady();
     }
     position = stream.mark();
+    locks = new LockWatcher(settings, session, 0);
   }
 
   /**
@@ -81,7 +84,7 @@ final class PostgresCopy implements TableCopy {
 
   @Override
   public boolean isOutdated() {
-    return !stream.isCurrent(table);
+    return locks.hasInterrupted() || !stream.isCurrent(table);
   }
 
   @Override
@@ -100,5 +103,6 @@ final class PostgresCopy implements TableCopy {
   @Override
   public void close() {
     session.close();
+    locks.close();
   }
 }

@@ -33,8 +33,6 @@ final class Publication {
   /** The longest delay for the application's writes. It is below {@code deadlock_timeout}. */
   private static final String WRITER_TIMEOUT = "250ms";
 
-  private static final String STATEMENT_TIMEOUT = "57014";
-
   private static final String MEMBERS =
       """
       SELECT oid, prrelid, prrelid::regclass, prqual IS NOT NULL FROM pg_publication_rel
@@ -158,7 +156,7 @@ final class Publication {
       failures.put(table.name(), new Failure(e.getMessage(), System.nanoTime()));
       return mode == Mode.EXCLUDING_WRITERS
           && !isMember
-          && Session.state(e).equals(STATEMENT_TIMEOUT)
+          && Session.isCancelled(e)
           && tryAdd(session, table, Mode.PROVISIONAL, false);
     }
   }

@@ -80,6 +80,11 @@ final class Session implements AutoCloseable {
     return rows.isEmpty() ? null : rows.get(0);
   }
 
+  /** The ID of the session's server process. */
+  int process() throws SQLException {
+    return connection.unwrap(PGConnection.class).getBackendPID();
+  }
+
   /** Starts a query whose rows are received one at a time. */
   RowCursor cursor(String select) throws SQLException {
     return new RowCursor(
@@ -124,6 +129,11 @@ final class Session implements AutoCloseable {
 
   static boolean isLockTimeout(SQLException e) {
     return state(e).equals("55P03");
+  }
+
+  /** Whether the statement was cancelled, or has timed out. */
+  static boolean isCancelled(SQLException e) {
+    return state(e).equals("57014");
   }
 
   static boolean isLoginRefused(SQLException e) {

@@ -266,7 +266,7 @@ final class WalFollower implements AutoCloseable {
     try {
       own = settings.connect();
       verify(own);
-      var copy = new PostgresCopy(this, own, catalog, table, firstKeys);
+      var copy = new PostgresCopy(this, settings, own, catalog, table, firstKeys);
       own = null;
       return Optional.of(copy);
     } catch (SQLException e) {

@@ -185,7 +185,7 @@ final class TableCopies implements AutoCloseable {
       return;
     }
     if (copy.isOutdated()) {
-      restart("the table was redefined");
+      restart("the table was redefined, or another session needed its lock");
       return;
     }
     try {

@@ -1,23 +1,29 @@
 package io.byssus.changes.postgres;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.sun.management.ThreadMXBean;
 import io.byssus.changes.source.Capture.Written;
+import io.byssus.clustermap.Threads;
 import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.PostgresOrigin;
 import io.byssus.tables.SnapshotRequest;
 import io.byssus.tables.TableName;
 import io.byssus.testkit.PostgresProcess;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -212,6 +218,64 @@ class PostgresSnapshotTest {
       statement.execute("UPDATE notes SET note = 'a'");
       mirrors.capture.request(new SnapshotRequest(Optional.empty(), List.of()));
       mirrors.untilEquals(List.of("{\"id\":1,\"note\":\"a\"}"), () -> mirrors.rows("public.notes"));
+    }
+  }
+
+  @Test
+  void aSnapshotGivesWayToDdlEvenIfItsTaskIsStalled() throws Exception {
+    createTables("migrated");
+    server.administer("GRANT pg_read_all_stats TO app");
+    server.execute(
+        "ALTER TABLE migrated.a ADD pad text DEFAULT noise(1, 10)",
+        "INSERT INTO migrated.a SELECT generate_series(2, 70000)");
+    try (var mirrors = new Mirrors(server, "migrated.*")) {
+      // The first snapshot loses only this table if its task keeps reading.
+      mirrors.untilEquals("snapshot of migrated.a", mirrors::progress);
+      var altered = new FutureTask<>(() -> addColumn("first"));
+      Threads.start("ddl", altered);
+      String cancelled = "SELECT 1 FROM pg_stat_activity WHERE query LIKE 'SELECT pg_cancel%'";
+      await().atMost(Duration.ofMinutes(1)).until(() -> Mirrors.value(server, cancelled) != null);
+      mirrors.awaitReady();
+      altered.get();
+      assertEquals(0, mirrors.snapshots("migrated.a"));
+      assertEquals(1, mirrors.rows("migrated.b").size());
+
+      mirrors.untilEquals("snapshot of migrated.a", mirrors::progress);
+      addColumn("second");
+      mirrors.awaitEqual(server, "migrated.a");
+      assertEquals(List.of(), mirrors.failures);
+
+      mirrors.capture.request(new SnapshotRequest(Optional.empty(), List.of()));
+      mirrors.untilEquals("snapshot of migrated.a", mirrors::progress);
+      addColumn("third");
+    }
+  }
+
+  private static Void addColumn(String name) throws Exception {
+    server.execute("SET lock_timeout = '30s'", "ALTER TABLE migrated.a ADD " + name + " int");
+    return null;
+  }
+
+  @Test
+  void aHugeValueIsNotCopiedInMemory() throws Exception {
+    String insert = "INSERT INTO files VALUES (%d, repeat('x', 150000000), %s)";
+    server.execute("CREATE TABLE files (id int PRIMARY KEY, data text, kept bytea)");
+    var spec =
+        new ChangeSourceSpec(
+            Mirrors.origin(server.port()), List.of("*.files"), List.of("*.*.data"), List.of(), 2);
+    try (var mirrors = new Mirrors(spec).awaitReady()) {
+      var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+      server.execute(insert.formatted(1, "NULL"));
+      long before = threads.getCurrentThreadAllocatedBytes();
+      mirrors.untilEquals(List.of("{\"id\":1,\"kept\":null}"), () -> mirrors.rows("public.files"));
+      long allocated = threads.getCurrentThreadAllocatedBytes() - before;
+      assertTrue(allocated < 290_000_000, allocated + " bytes");
+
+      server.execute("INSERT INTO files VALUES (2, '', repeat('x', 3000001)::bytea)");
+      mirrors.until(() -> assertTrue(mirrors.records.toString().contains("too_large")));
+      mirrors.records.clear();
+      mirrors.capture.request(request("files"));
+      mirrors.until(() -> assertTrue(mirrors.records.toString().contains("too_large")));
     }
   }
 
