@@ -178,7 +178,7 @@ final class NamespaceDifferentialTest {
         }
         case RECREATED -> {
           client.admin().deleteNamespace(origin.name());
-          stepUntil("the refusal", () -> failed("does not exist"));
+          stepUntil("the refusal", () -> failed("namespaces undelete"));
           topic.forgetPositions();
           client.admin().createNamespace(retained);
         }
