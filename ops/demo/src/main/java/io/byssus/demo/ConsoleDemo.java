@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.concurrent.CountDownLatch;
 
 /** A cluster that stays up with load on every feature, to be explored in the web console. */
 final class ConsoleDemo {
@@ -53,7 +54,7 @@ final class ConsoleDemo {
         ExitCleanUp untilDone = new ExitCleanUp(parts::stop, folder)) {
       try {
         start(folder.path());
-        Await.pause(Await.FOREVER);
+        new CountDownLatch(1).await();
       } finally {
         parts.stop();
       }
