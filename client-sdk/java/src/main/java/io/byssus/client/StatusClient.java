@@ -1,9 +1,9 @@
 package io.byssus.client;
 
-import io.byssus.client.admin.HealthReport;
 import io.byssus.client.admin.NamespaceDescription;
-import io.byssus.client.admin.TrafficSample;
 import io.byssus.client.internal.admin.StatusCodec;
+import io.byssus.client.status.HealthReport;
+import io.byssus.client.status.TrafficSample;
 import io.byssus.clustermap.health.AdminCalls;
 import io.byssus.clustermap.health.ClusterHealth;
 import io.byssus.model.ByssusException;

@@ -21,7 +21,7 @@ final class DefinitionEndpointsTest {
           """
           ChangeSource | mysql: {address: 'db:1', user: u, passwordFile: pw}, tables: [a.b, a.c*] | mysql db:1 -> table x:a.b, table x:a.c*
           ChangeSource | postgresql: {address: 'db:1', database: d, user: u, passwordFile: pw}, tables: [a.b] | postgresql db:1/d -> table x:a.b
-          ChangeSource | dynamodb: {region: eu-west-1}, tables: [dynamodb.t] | dynamodb eu-west-1 -> table x:dynamodb.t
+          ChangeSource | dynamodb: {region: eu-west-1, defaultCredentials: true}, tables: [dynamodb.t] | dynamodb eu-west-1 -> table x:dynamodb.t
           ChangeSource | namespace: carts | namespace carts -> table x:namespace.carts
           Sink | from: s, namespaces: {} | table s:*.* ->
           Sink | from: s, tables: [a.b], redis: {address: 'r:1', key: key.id} | table s:a.b -> redis r:1

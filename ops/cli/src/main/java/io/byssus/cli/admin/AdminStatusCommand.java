@@ -7,7 +7,7 @@ import io.byssus.cli.core.ExitCodes;
 import io.byssus.cli.core.Output;
 import io.byssus.cli.core.Streams;
 import io.byssus.client.ByssusClient;
-import io.byssus.client.admin.HealthReport;
+import io.byssus.client.status.HealthReport;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;

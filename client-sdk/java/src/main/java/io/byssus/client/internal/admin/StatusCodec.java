@@ -1,10 +1,10 @@
 package io.byssus.client.internal.admin;
 
-import io.byssus.client.admin.HealthReport;
-import io.byssus.client.admin.HealthReport.Finding;
-import io.byssus.client.admin.HealthReport.Severity;
 import io.byssus.client.admin.NamespaceDescription;
-import io.byssus.client.admin.TrafficSample;
+import io.byssus.client.status.HealthReport;
+import io.byssus.client.status.HealthReport.Finding;
+import io.byssus.client.status.HealthReport.Severity;
+import io.byssus.client.status.TrafficSample;
 import io.byssus.proto.admin.v1.CheckHealthResponse;
 import io.byssus.proto.admin.v1.DescribeNamespaceResponse;
 import io.byssus.proto.admin.v1.GetTrafficResponse;

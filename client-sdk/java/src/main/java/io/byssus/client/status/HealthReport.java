@@ -1,4 +1,4 @@
-package io.byssus.client.admin;
+package io.byssus.client.status;
 
 import io.byssus.client.backups.BackupStatus;
 import java.util.List;

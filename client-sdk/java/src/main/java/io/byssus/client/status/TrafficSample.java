@@ -1,4 +1,4 @@
-package io.byssus.client.admin;
+package io.byssus.client.status;
 
 import java.time.Instant;
 import java.util.OptionalDouble;

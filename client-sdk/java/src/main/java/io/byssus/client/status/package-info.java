@@ -1,0 +1,2 @@
+/** The results of {@link io.byssus.client.StatusClient}. */
+package io.byssus.client.status;
