@@ -1,5 +1,5 @@
 // The Status tab of a definition: its problems and their causes, its figures, its inputs and readers, and its parts.
-import { count, rate } from '../../lib/format.js';
+import { count, plural, rate } from '../../lib/format.js';
 import { html, useMemo } from '../../lib/preact.js';
 import { href } from '../../lib/router.js';
 import { may } from '../../lib/session.js';
@@ -25,7 +25,6 @@ export function Status({ health, all }) {
   const notices = [
     ...causes.map((problem) => html`<${ProblemNotice} problem=${problem} lead=${lead} />`),
     ...problems.map((problem) => html`<${ProblemNotice} problem=${problem} />`),
-    ...warnings.map((warning) => html`<${Notice} tone="warn">${warning}<//>`),
   ];
   const parts = definition.generations
     .filter(({ state }) => state === 'SERVING' || state === 'BUILDING')
@@ -34,7 +33,13 @@ export function Status({ health, all }) {
   const unit = { View: 'documents', ChangeSource: 'changes' }[definition.kind] ?? 'records';
 
   return html`${notices.slice(0, MAX_NOTICES)}
-    ${notices.length > MAX_NOTICES && html`<p class="muted">${count(notices.length - MAX_NOTICES)} more messages are not shown.</p>`}
+    ${notices.length > MAX_NOTICES && html`<p class="muted">${count(notices.length - MAX_NOTICES)} more problems are not shown.</p>`}
+    ${
+      warnings.length > 0 &&
+      html`<${Notice} tone="warn" title=${plural(warnings.length, 'warning')}>
+        <ul class="problem-text">${warnings.map((warning) => html`<li>${warning}</li>`)}</ul>
+      <//>`
+    }
     <div class="stats">
       ${health.rate !== undefined && html`<${Stat} label="Rate" value=${rate(health.rate)} note="${unit}, over 10 seconds" />`}
       ${lag !== undefined && html`<${Stat} label="Lag" value=${count(lag)} note="records to process" />`}
