@@ -81,10 +81,10 @@ function Charts({ traffic: { samples, intervalMs } }) {
 
   return html`<div class="columns">
     <${Card} title="Throughput" note="requests per second">
-      <${Chart} label="Throughput" timesMs=${timesMs} series=${throughput} format=${compact} height=${168} />
+      <${Chart} label="Throughput" timesMs=${timesMs} series=${throughput} format=${compact} height=${156} />
     <//>
     <${Card} title="Latency" note="reads timed on servers, writes on dispatchers">
-      <${Chart} label="Latency" timesMs=${timesMs} series=${latency} format=${duration} height=${168} />
+      <${Chart} label="Latency" timesMs=${timesMs} series=${latency} format=${duration} height=${156} />
     <//>
   </div>`;
 }

@@ -89,7 +89,7 @@ function Replicas({ shard: { shard, replicas }, nodes, onMoved }) {
     html`<${ConfirmButton} small label="Move" title="Move shard ${shard} off ${fromNode}?" onDone=${onMoved}
       run=${(/** @type {FormData} */ fields) => call('byssus.admin.v1.AdminService/MoveShard', { shard, fromNode, toNode: `${fields.get('to')}` })}>
       The destination builds a new replica. This replica is removed when all others have caught up, so reads and writes continue.
-      <label class="field">Destination<select name="to">${targets.map(({ nodeId }) => html`<option>${nodeId}</option>`)}</select></label>
+      <label class="field">Destination<select name="to">${targets.map(({ nodeId }) => html`<option value=${nodeId}>${nodeId}</option>`)}</select></label>
     <//>`;
   const movable = targets.length > 0 && may('MANAGE', 'cluster');
   /** @type {import('../../lib/table.js').Column<Replica>[]} */

@@ -11,6 +11,7 @@ import io.byssus.client.admin.ReplicaDescription;
 import io.byssus.cluster.ChildProcess;
 import io.byssus.cluster.NodeRole;
 import io.byssus.systemtests.TestCluster;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The Cluster and Data areas follow kills, moves, backups, load and views without a reload. */
 @Tag("faults")
@@ -56,6 +58,7 @@ final class ClusterEventsTest {
 
   @RegisterExtension static final Browser BROWSER = new Browser();
 
+  @TempDir private static Path store;
   @AutoClose private static TestCluster cluster;
   @AutoClose private static ByssusClient client;
   private static String console;
@@ -72,7 +75,7 @@ final class ClusterEventsTest {
                     .withReplayers(1)
                     .withHttp()
                     .withSetting(NodeRole.SERVER, "labels", Map.of("place", HTML))
-                    .withStore(Map.of("url", "file:" + config.directory().resolve("store"))));
+                    .withStore(Map.of("url", "file:" + store)));
     client = cluster.client().build();
     console = cluster.processes().httpUrl("dispatcher-1") + "/#";
   }
@@ -158,6 +161,7 @@ final class ClusterEventsTest {
     assertEquals(List.of(holders.get(1), target), holders(3));
     BROWSER.click("Operations");
     BROWSER.awaitText("tr", "move-shard", "Succeeded", target);
+    BROWSER.screenshot("cluster-operations");
   }
 
   private static List<String> holders(int shard) {
@@ -220,6 +224,7 @@ final class ClusterEventsTest {
     BROWSER.open(BROWSER.address());
     BROWSER.awaitText(".source-row", "namespace.customers c-7", "9007199254740993", HTML);
     BROWSER.awaitCount("#injected", 0);
+    BROWSER.screenshot("data-source-rows");
 
     BROWSER.click("Live changes");
     BROWSER.awaitText(".badge", "Live");
