@@ -51,7 +51,7 @@ export function Operations({ query }) {
     { title: '', class: 'number', cell: (operation) => cancel(operation, list.reload) },
   ];
   const empty = html`<${Empty} title="No operations in the last week" command="byssus admin rebalance">
-    Moves, drains, backups and verifications are listed here while they run, and for a week afterwards.
+    Moves, drains, backups and verifications that you start are listed here.
   <//>`;
   return html`<${Card} flush>
     <${Loaded} query=${list}>

@@ -197,7 +197,9 @@ final class ClusterEventsTest {
           assertTrue(legend.size() >= 6, legend::toString);
           assertTrue(Double.parseDouble(legend.get(0)) > 0, legend::toString);
           assertTrue(Double.parseDouble(legend.get(1)) > 0, legend::toString);
-          assertTrue(legend.stream().skip(legend.size() - 4L).allMatch(ms -> ms.endsWith("s")), legend::toString);
+          assertTrue(
+              legend.stream().skip(legend.size() - 4L).allMatch(ms -> ms.endsWith("s")),
+              legend::toString);
         });
   }
 
