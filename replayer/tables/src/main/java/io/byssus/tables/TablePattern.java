@@ -13,7 +13,11 @@ public final class TablePattern {
   private TablePattern() {}
 
   public static Setting<List<String>> tables(Section spec, String key) {
-    return spec.allMatching(key, TABLE, "DATABASE.TABLE, such as shop.orders or shop.*");
+    return spec.allMatching(
+        key,
+        TABLE,
+        "DATABASE.TABLE, such as shop.orders or shop.* (for PostgreSQL, SCHEMA.TABLE; for DynamoDB,"
+            + " dynamodb.TABLE)");
   }
 
   static Setting<List<String>> columns(Section spec, String key) {
