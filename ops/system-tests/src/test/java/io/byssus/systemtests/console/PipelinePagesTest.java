@@ -9,6 +9,7 @@ import io.byssus.client.Key;
 import io.byssus.mariadb.EmbeddedMariaDb;
 import io.byssus.systemtests.TestCluster;
 import java.nio.file.Files;
+import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -204,12 +205,14 @@ final class PipelinePagesTest {
   @Order(6)
   void twoHundredDefinitionsWithoutAReplayerDoNotBlockThePage() {
     cluster.processes().process("replayer-1").kill();
-    client
-        .definitions()
-        .apply(
-            IntStream.range(0, 197)
-                .mapToObj(i -> VIEW.formatted("view-" + i, "table" + i % 40, "row.note"))
-                .collect(joining()));
+    // One call applies at most 100 documents.
+    for (IntStream numbers : List.of(IntStream.range(0, 100), IntStream.range(100, 197))) {
+      String yaml =
+          numbers
+              .mapToObj(i -> VIEW.formatted("view-" + i, "table" + i % 40, "row.note"))
+              .collect(joining());
+      client.definitions().apply(yaml);
+    }
     BROWSER.open(pipelines);
     BROWSER.awaitCount(".node:not(.endpoint)", 200);
     BROWSER.awaitText(".node", "41 tables");
