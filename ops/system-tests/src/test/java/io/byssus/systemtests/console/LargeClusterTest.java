@@ -62,10 +62,10 @@ final class LargeClusterTest {
   }
 
   private static void fill(ByssusClient client) {
-    StringBuilder yaml = new StringBuilder();
     String document = "---\n{apiVersion: byssus/v1, kind: %s, metadata: {name: %s}, spec: {%s}}\n";
     for (int source = 0; source < SOURCES; source++) {
       String name = "input-" + source;
+      StringBuilder yaml = new StringBuilder();
       client
           .admin()
           .createNamespace(NamespaceSettings.of(name).withChangeRetention(Duration.ofHours(1)));
@@ -74,8 +74,8 @@ final class LargeClusterTest {
         String spec = "from: %1$s, table: namespace.%1$s".formatted(name);
         yaml.append(document.formatted("View", "view-" + source + "-" + reader, spec));
       }
+      client.definitions().apply(yaml.toString());
     }
-    client.definitions().apply(yaml.toString());
     IntStream.range(client.admin().listNamespaces().size(), NAMESPACES)
         .parallel()
         .forEach(i -> client.admin().createNamespace("table-%04d".formatted(i)));
