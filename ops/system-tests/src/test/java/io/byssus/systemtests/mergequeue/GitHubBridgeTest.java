@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The GitHub bridge, between a real queue and a stand-in for GitHub. */
-@Tag("integration")
+@Tag("faults")
 final class GitHubBridgeTest {
   @TempDir private static Path folder;
   private static LocalCluster cluster;
@@ -112,7 +112,6 @@ final class GitHubBridgeTest {
   }
 
   @Test
-  @Tag("faults")
   void labelsAddedWhileTheBridgeWasDownAreFound() throws Exception {
     MergeQueueProject project = project("missed", Kind.PLAIN, Kind.PLAIN, Kind.PLAIN);
     List<String> heads = project.proposals().stream().map(Proposal::commit).toList();
@@ -179,7 +178,6 @@ final class GitHubBridgeTest {
   }
 
   @Test
-  @Tag("faults")
   void aPullRequestIsWithdrawnWhenAConditionEndsEvenWithoutAWebhook() throws Exception {
     try (BridgedQueue bridged = idleQueue("ends")) {
       FakeRepository repository = bridged.repository;
@@ -202,7 +200,6 @@ final class GitHubBridgeTest {
   }
 
   @Test
-  @Tag("faults")
   void theBridgeSurvivesRateLimitsANewTokenAndARename() throws Exception {
     try (BridgedQueue bridged = idleQueue("limits")) {
       FakeRepository repository = bridged.repository;
@@ -229,7 +226,6 @@ final class GitHubBridgeTest {
   }
 
   @Test
-  @Tag("faults")
   void aWithdrawalDoesNotNeedTheStore() throws Exception {
     try (BridgedQueue bridged = idleQueue("no-store")) {
       FakeRepository repository = bridged.repository;
@@ -243,7 +239,6 @@ final class GitHubBridgeTest {
   }
 
   @Test
-  @Tag("faults")
   void checkRunsAreResultsFromOutside() throws Exception {
     MergeQueueProject project = project("runs", Kind.PLAIN, Kind.PLAIN);
     String definition =
