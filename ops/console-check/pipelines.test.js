@@ -2,12 +2,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { diffLines } from '../../dispatcher/src/main/resources/console/pages/pipelines/diff.js';
-import { assess } from '../../dispatcher/src/main/resources/console/pages/pipelines/health.js';
+import { assess, isTablePart } from '../../dispatcher/src/main/resources/console/pages/pipelines/health.js';
 import { layOut } from '../../dispatcher/src/main/resources/console/pages/pipelines/layout.js';
 
 const part = (name, fields) => ({
   part: name,
   error: '',
+  progress: '',
   warnings: [],
   recordsPerSecond: 0,
   lagRecords: '0',
@@ -36,7 +37,7 @@ function reader(kind, number, table, status = replayers([part('documents')])) {
 test('the lag of a view is counted once, and the lag of a sink is the sum of its tables', () => {
   const busy = (name) => part(name, { recordsPerSecond: 5, lagRecords: '20' });
   const view = replayers([busy('documents'), busy('shop.a')], [busy('documents')]);
-  const sink = replayers([busy('shop.a'), busy('dead letters')], [busy('shop.a'), busy('shop.b')]);
+  const sink = replayers([busy('shop.a'), busy('dead letters')], [busy('shop.a'), busy('2 more parts')]);
   const all = assess([source(), reader('View', 2, 'shop.a', view), reader('Sink', 3, '*.*', sink)]);
   assert.deepEqual(
     all.map(({ rate, lag }) => [rate, lag]),
@@ -74,6 +75,27 @@ test('a backlog is a problem only if it is large and lasts', () => {
     'Serving',
     'Lagging',
   ]);
+});
+
+test('a replayer that reports no rate is not taken for a stalled one', () => {
+  const status = replayers(
+    [part('documents')],
+    [part('documents', { lagRecords: '500', recordsPerSecond: undefined })],
+  );
+  const [{ state, rate, lag }] = assess([reader('View', 2, 'shop.a', status)]);
+  assert.deepEqual([state, rate, lag], ['Serving', undefined, 500]);
+});
+
+test('an unmatched entry and a problem with a name are not tables', () => {
+  const unmatched = 'ChangeSource shop has captured no table that matches shop.b';
+  const parts = [
+    part('shop.a', { error: 'no primary key' }),
+    part('shop.first name'),
+    part('shop.a name', { error: 'the namespace name is too long' }),
+    part('shop.b', { progress: `${unmatched} yet` }),
+    part('shop.b', { warnings: [`${unmatched}; check 'tables'`] }),
+  ];
+  assert.deepEqual(parts.filter(isTablePart), parts.slice(0, 2));
 });
 
 test('frozen, stopped, waiting and failing generations are distinguished', () => {

@@ -28,6 +28,8 @@ const START_TIMEOUT_MS = 30_000;
 
 /** The control plane reports these normal steps of a build as an error. See GenerationPlanner.obstacles. */
 const BUILD_STEP = /^(waiting for generation |built and catching up)/;
+/** The sum of the parts that do not fit into a replayer's report. See ReportLimits. */
+const OMITTED_PARTS = /^\d+ more parts$/;
 
 /**
  * Returns the parts that all nodes report. The control plane's part has no `nodeId`.
@@ -43,10 +45,14 @@ export function partsOf(generation) {
 }
 
 /**
- * Whether a part is named after a table, as DATABASE.TABLE.
+ * Whether a part processes the table that it is named after, as DATABASE.TABLE. A sink also names parts after an entry
+ * of `tables` that matches nothing, and after a table that has no usable namespace name. See SinkRun.report.
  * @param {byssus.definitions.v1.PartStatus} part
  */
-export const isTablePart = ({ part }) => part.includes('.');
+export function isTablePart({ part, error, progress, warnings }) {
+  const unmatched = [progress, ...warnings].some((text) => text.includes(`no table that matches ${part}`));
+  return part.includes('.') && !unmatched && !(error && part.endsWith(' name'));
+}
 
 /** @param {Definition} definition */
 export const keyOf = ({ kind, name }) => `${kind}/${name}`;
@@ -78,12 +84,13 @@ function matches(pattern, name) {
 }
 
 /**
- * Adds the figures of parts that share a task.
+ * Adds the figures of parts that share a task. A replayer of an earlier release reports no rate.
  * @param {byssus.definitions.v1.PartStatus[]} parts
  */
 export function total(parts) {
+  const rates = parts.flatMap(({ recordsPerSecond }) => recordsPerSecond ?? []);
   return {
-    rate: parts.reduce((sum, part) => sum + part.recordsPerSecond, 0),
+    rate: rates.length < parts.length ? undefined : rates.reduce((sum, rate) => sum + rate, 0),
     lag: parts.reduce((sum, part) => sum + Number(part.lagRecords), 0),
   };
 }
@@ -95,7 +102,10 @@ export function total(parts) {
  */
 export function figures(kind, generation) {
   const parts = partsOf(generation);
-  if (kind === 'Sink') return parts.some(isTablePart) ? total(parts.filter(isTablePart)) : {};
+  if (kind === 'Sink') {
+    const tables = parts.filter((part) => isTablePart(part) || OMITTED_PARTS.test(part.part));
+    return tables.length > 0 ? total(tables) : {};
+  }
   const main = parts.filter(({ part }) => ['capture', 'documents', 'events'].includes(part));
   if (main.length === 0) return {};
   const { rate } = total(main);
@@ -135,7 +145,8 @@ function problemsOf(definition, generation) {
     const key = found ? `${table} ${found.text}` : '';
     if (found && !problems.has(key)) problems.set(key, { ...found, part: part.part, table });
   }
-  const { rate = 0, lag = 0 } = figures(definition.kind, generation);
+  // Without a rate, a backlog does not show that the generation is behind.
+  const { rate = Number.POSITIVE_INFINITY, lag = 0 } = figures(definition.kind, generation);
   if (problems.size === 0 && !building && lag > Math.max(MAX_LAG_RECORDS, rate * MAX_LAG_SECONDS)) {
     const text = `${plural(lag, 'record')} are waiting, which takes more than ${MAX_LAG_SECONDS} seconds at the current rate.`;
     return [problem('warn', 'Lagging', text)];

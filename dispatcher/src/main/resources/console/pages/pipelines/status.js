@@ -90,7 +90,11 @@ const COLUMNS = [
       html`<${Badge} tone=${error ? 'bad' : running ? 'ok' : 'warn'}>${error ? 'Error' : running ? 'Running' : 'Stopped'}<//>`,
   },
   { title: 'Records', class: 'number', cell: ({ records }) => count(records) },
-  { title: 'Rate', class: 'number', cell: ({ recordsPerSecond }) => rate(recordsPerSecond) },
+  {
+    title: 'Rate',
+    class: 'number',
+    cell: ({ recordsPerSecond }) => (recordsPerSecond === undefined ? '–' : rate(recordsPerSecond)),
+  },
   { title: 'Lag', class: 'number', cell: ({ part, lagRecords }) => (part === 'capture' ? '–' : count(lagRecords)) },
   {
     title: 'Activity',

@@ -3,6 +3,9 @@ package io.byssus.replayer;
 import io.byssus.proto.definitions.v1.PartStatus;
 import io.byssus.proto.internal.v1.GenerationReport;
 import io.byssus.runtime.secrets.Secrets;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 
 /**
@@ -14,14 +17,20 @@ final class ReportLimits {
   static final int MOST_WARNINGS = 50;
   static final int MAX_TEXT_LENGTH = 1_000;
 
+  /** The few parts that are not named after a table, then errors, warnings and the highest lag. */
+  private static final Comparator<PartStatus> BY_IMPORTANCE =
+      Comparator.comparing((PartStatus part) -> part.getPart().contains("."))
+          .thenComparing(part -> part.getError().isEmpty())
+          .thenComparing(part -> part.getWarningsCount() == 0)
+          .thenComparingLong(part -> -part.getLagRecords());
+
   private ReportLimits() {}
 
   static GenerationReport keep(GenerationReport.Builder report) {
     List<PartStatus> parts =
-        report.getPartsList().stream()
+        limit(report.getPartsList()).stream()
             // What fails is what people look for.
             .sorted((a, b) -> Boolean.compare(a.getError().isEmpty(), b.getError().isEmpty()))
-            .limit(MOST_PARTS)
             .map(ReportLimits::keep)
             .toList();
     return report.clearParts().addAllParts(parts).build();
@@ -36,6 +45,26 @@ final class ReportLimits {
         .addAllWarnings(
             part.getWarningsList().stream().limit(MOST_WARNINGS).map(ReportLimits::cut).toList())
         .build();
+  }
+
+  /** Replaces the least important parts with their sum, so that totals stay correct. */
+  private static List<PartStatus> limit(List<PartStatus> all) {
+    if (all.size() <= MOST_PARTS) {
+      return all;
+    }
+    List<PartStatus> rest = all.stream().sorted(BY_IMPORTANCE).skip(MOST_PARTS - 1).toList();
+    List<PartStatus> kept = new ArrayList<>(all);
+    kept.removeAll(new HashSet<>(rest));
+    kept.add(
+        PartStatus.newBuilder()
+            .setPart(rest.size() + " more parts")
+            .setRunning(rest.stream().allMatch(PartStatus::getRunning))
+            .setError(rest.get(0).getError())
+            .setRecords(rest.stream().mapToLong(PartStatus::getRecords).sum())
+            .setLagRecords(rest.stream().mapToLong(PartStatus::getLagRecords).sum())
+            .setRecordsPerSecond(rest.stream().mapToDouble(PartStatus::getRecordsPerSecond).sum())
+            .build());
+    return kept;
   }
 
   private static String cut(String whole) {

@@ -1,6 +1,7 @@
 package io.byssus.client.definitions;
 
 import java.util.List;
+import java.util.OptionalDouble;
 
 /**
  * One part of the work for a generation, as a replayer reports it.
@@ -14,7 +15,8 @@ import java.util.List;
  * @param progress what it is doing, for people
  * @param warnings what is allowed, and may surprise: a sentence each
  * @param refused whether {@code error} lasts until somebody changes the definition or what it reads
- * @param recordsPerSecond the increase of {@code records} per second, over about 10 seconds
+ * @param recordsPerSecond the increase of {@code records} per second, over about 10 seconds; empty
+ *     if the node does not report it
  */
 public record PartDescription(
     String nodeId,
@@ -26,7 +28,7 @@ public record PartDescription(
     String progress,
     List<String> warnings,
     boolean refused,
-    double recordsPerSecond) {
+    OptionalDouble recordsPerSecond) {
   /** A part without a rate. */
   public PartDescription(
       String nodeId,
@@ -38,7 +40,17 @@ public record PartDescription(
       String progress,
       List<String> warnings,
       boolean refused) {
-    this(nodeId, part, running, error, records, lagRecords, progress, warnings, refused, 0);
+    this(
+        nodeId,
+        part,
+        running,
+        error,
+        records,
+        lagRecords,
+        progress,
+        warnings,
+        refused,
+        OptionalDouble.empty());
   }
 
   /** Copies the list. */

@@ -79,7 +79,7 @@ final class DefinitionJson {
     object.put("running", part.running());
     object.put("error", part.error());
     object.put("records", part.records());
-    object.put("records_per_second", part.recordsPerSecond());
+    part.recordsPerSecond().ifPresent(rate -> object.put("records_per_second", rate));
     object.put("lag_records", part.lagRecords());
     object.put("progress", part.progress());
     ArrayNode warnings = object.putArray("warnings");

@@ -15,6 +15,7 @@ import io.byssus.proto.definitions.v1.PartStatus;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalDouble;
 import java.util.stream.Stream;
 
 /** From the messages of the definitions API to the values that users see. */
@@ -101,6 +102,8 @@ public final class DefinitionCodec {
         part.getProgress(),
         part.getWarningsList(),
         part.getRefused(),
-        part.getRecordsPerSecond());
+        part.hasRecordsPerSecond()
+            ? OptionalDouble.of(part.getRecordsPerSecond())
+            : OptionalDouble.empty());
   }
 }
