@@ -8,7 +8,9 @@ import io.byssus.proto.mergequeue.v1.QueueSettings;
 import io.byssus.proto.mergequeue.v1.Verdict;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Derives the state of each check from the progress of a run. A worker runs the checks with a
@@ -32,8 +34,19 @@ final class CheckStates {
     return after(0, CheckState.CHECK_PENDING);
   }
 
-  List<CheckStatus> running(int passed) {
-    return after(passed, CheckState.CHECK_RUNNING);
+  /** Commands run one at a time. External checks all run from the start. */
+  List<CheckStatus> running(List<CheckStatus> finished) {
+    Map<String, CheckStatus> results = new HashMap<>();
+    finished.forEach(result -> results.put(result.getName(), result));
+    List<CheckStatus> states = new ArrayList<>();
+    boolean busy = false;
+    for (CheckSettings check : checks) {
+      boolean command = !check.getCommand().isEmpty();
+      CheckState state = command && busy ? CheckState.CHECK_PENDING : CheckState.CHECK_RUNNING;
+      states.add(results.getOrDefault(check.getName(), status(check, state)));
+      busy |= command && !results.containsKey(check.getName());
+    }
+    return states;
   }
 
   List<CheckStatus> passed() {
@@ -61,8 +74,12 @@ final class CheckStates {
           place < passed
               ? CheckState.CHECK_PASSED
               : place == passed ? next : CheckState.CHECK_PENDING;
-      states.add(CheckStatus.newBuilder().setName(check.getName()).setState(state).build());
+      states.add(status(check, state));
     }
     return states;
+  }
+
+  private static CheckStatus status(CheckSettings check, CheckState state) {
+    return CheckStatus.newBuilder().setName(check.getName()).setState(state).build();
   }
 }

@@ -2,6 +2,7 @@ package io.byssus.mergequeue.run;
 
 import io.byssus.mergequeue.state.Lines;
 import io.byssus.proto.mergequeue.v1.Action;
+import io.byssus.proto.mergequeue.v1.CheckStatus;
 import io.byssus.proto.mergequeue.v1.Step;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -33,7 +34,7 @@ final class LeaseTable {
     private String worker = "";
     private boolean renewed;
     private long until;
-    private int checksPassed;
+    private List<CheckStatus> finished = List.of();
 
     /** It is given to nobody before. */
     private long restsUntil;
@@ -46,7 +47,7 @@ final class LeaseTable {
     private void end(long rest) {
       worker = "";
       renewed = false;
-      checksPassed = 0;
+      finished = List.of();
       restsUntil = rest;
     }
   }
@@ -155,19 +156,19 @@ final class LeaseTable {
   }
 
   /** Records the progress of a leased action, and returns whether it has changed. */
-  synchronized boolean progress(Action action, int checksPassed) {
+  synchronized boolean progress(Action action, List<CheckStatus> finished) {
     Lease lease = leases.get(key(action));
-    if (lease == null || lease.checksPassed == checksPassed) {
+    if (lease == null || lease.finished.equals(finished)) {
       return false;
     }
-    lease.checksPassed = checksPassed;
+    lease.finished = finished;
     return true;
   }
 
-  /** How many checks of an action have passed, as its worker last reported. */
-  synchronized int checksPassed(Action action) {
+  /** The checks of an action that have a result, as its worker last reported. */
+  synchronized List<CheckStatus> finishedChecks(Action action) {
     Lease lease = leases.get(key(action));
-    return lease == null ? 0 : lease.checksPassed;
+    return lease == null ? List.of() : lease.finished;
   }
 
   /** Who works on an action; empty: nobody. */

@@ -5,6 +5,7 @@ import io.byssus.mergequeue.state.MergeQueueState;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.proto.mergequeue.v1.Action;
+import io.byssus.proto.mergequeue.v1.CheckStatus;
 import io.byssus.proto.mergequeue.v1.Checked;
 import io.byssus.proto.mergequeue.v1.QueueEvent;
 import io.byssus.proto.mergequeue.v1.QueueSettings;
@@ -174,9 +175,9 @@ public final class LiveQueue implements AutoCloseable {
     return action;
   }
 
-  boolean renew(String worker, Action action, int checksPassed) {
+  boolean renew(String worker, Action action, List<CheckStatus> finished) {
     boolean wanted = leases.renew(worker, action, System.nanoTime());
-    if (wanted && leases.progress(action, checksPassed)) {
+    if (wanted && leases.progress(action, finished)) {
       changed();
     }
     return wanted;
@@ -200,7 +201,7 @@ public final class LiveQueue implements AutoCloseable {
     QueueView now = view;
     Map<Action, String> who = new LinkedHashMap<>();
     now.actions().forEach(action -> who.put(action, leases.worker(action)));
-    return new QueueBoard(now, who, workers.list(who, System.nanoTime()), leases::checksPassed);
+    return new QueueBoard(now, who, workers.list(who, System.nanoTime()), leases::finishedChecks);
   }
 
   List<RecordedEvent> history(long from) {

@@ -226,7 +226,8 @@ public final class MergeQueueService extends MergeQueueServiceImplBase {
     if (request.getGiveBack()) {
       queue.giveBack(request.getWorker(), request.getAction());
     } else {
-      wanted = queue.renew(request.getWorker(), request.getAction(), request.getChecksPassed());
+      wanted =
+          queue.renew(request.getWorker(), request.getAction(), request.getFinishedChecksList());
     }
     answer(
         CompletableFuture.completedFuture(

@@ -16,7 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.ToIntFunction;
+import java.util.function.Function;
 
 /** What a queue is doing, in words for people. */
 final class QueueBoard {
@@ -28,7 +28,7 @@ final class QueueBoard {
   private final List<WorkerStatus> workers;
   private final Set<Long> pushing;
   private final boolean broken;
-  private final ToIntFunction<Action> checksPassed;
+  private final Function<Action, List<CheckStatus>> finishedChecks;
   private final CheckStates checkStates;
 
   /** The check that is due or under way of each change, with who runs it. */
@@ -41,11 +41,11 @@ final class QueueBoard {
       QueueView view,
       Map<Action, String> actions,
       List<WorkerStatus> workers,
-      ToIntFunction<Action> checksPassed) {
+      Function<Action, List<CheckStatus>> finishedChecks) {
     this.view = view;
     this.state = view.state();
     this.workers = workers;
-    this.checksPassed = checksPassed;
+    this.finishedChecks = finishedChecks;
     this.checkStates = new CheckStates(state.queue().getSettings());
     this.pushing = Lines.changes(state.queue().getPushingList());
     Candidate tip = state.candidates().get(state.queue().getTip().getName());
@@ -160,7 +160,7 @@ final class QueueBoard {
     } else if (run != null) {
       return run.getValue().isEmpty()
           ? checkStates.pending()
-          : checkStates.running(checksPassed.applyAsInt(run.getKey()));
+          : checkStates.running(finishedChecks.apply(run.getKey()));
     }
     return checkStates.of(known.getOrDefault(change, Candidate.getDefaultInstance()));
   }

@@ -8,6 +8,8 @@ import io.byssus.mergequeue.worker.CheckMemory.Outside;
 import io.byssus.proto.mergequeue.v1.Action;
 import io.byssus.proto.mergequeue.v1.CheckResult;
 import io.byssus.proto.mergequeue.v1.CheckSettings;
+import io.byssus.proto.mergequeue.v1.CheckState;
+import io.byssus.proto.mergequeue.v1.CheckStatus;
 import io.byssus.proto.mergequeue.v1.Checked;
 import io.byssus.proto.mergequeue.v1.Step;
 import io.byssus.proto.mergequeue.v1.Verdict;
@@ -17,12 +19,13 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,7 +42,7 @@ final class CandidateCheck {
   private final Context context;
   private final Action action;
   private final Checked.Builder report;
-  private final AtomicInteger passed = new AtomicInteger();
+  private final Map<String, CheckStatus> finished = new ConcurrentHashMap<>();
   private volatile boolean stopped;
   private volatile Optional<CheckProcess> process = Optional.empty();
   private String commit = "";
@@ -79,9 +82,15 @@ final class CandidateCheck {
     return report.build();
   }
 
-  /** How many checks have passed so far; for any thread. */
-  int passed() {
-    return passed.get();
+  /** The checks that have a result so far; for any thread. */
+  List<CheckStatus> finished() {
+    return List.copyOf(finished.values());
+  }
+
+  private void finish(CheckSettings check, boolean passed) {
+    CheckState state = passed ? CheckState.CHECK_PASSED : CheckState.CHECK_FAILED;
+    finished.put(
+        check.getName(), CheckStatus.newBuilder().setName(check.getName()).setState(state).build());
   }
 
   boolean isStopped() {
@@ -158,7 +167,7 @@ final class CandidateCheck {
                     .setName(check.getName())
                     .setPassed(true)
                     .setKeptFrom(from)));
-    kept.ifPresent(from -> passed.incrementAndGet());
+    kept.ifPresent(from -> finish(check, true));
     return kept.isPresent();
   }
 
@@ -248,7 +257,7 @@ final class CandidateCheck {
             .setTookMs(TimeUnit.NANOSECONDS.toMillis(nanos))
             .setReportedBy(reporter));
     if (problem.isEmpty()) {
-      passed.incrementAndGet();
+      finish(check, true);
     } else {
       report.setVerdict(Verdict.FAILED).setReason("check '" + check.getName() + "': " + problem);
     }
@@ -257,13 +266,19 @@ final class CandidateCheck {
   /** Waits for the checks whose results are reported from outside. */
   void awaitOutside() throws InterruptedException {
     long begin = System.nanoTime();
-    for (Map.Entry<CheckSettings, Long> asked : outside.entrySet()) {
-      CheckSettings check = asked.getKey();
+    List<CheckSettings> later = new ArrayList<>(outside.keySet());
+    for (CheckSettings check : outside.keySet()) {
+      later.remove(check);
       Optional<Outside> result =
           Await.value(
               Duration.ofMillis(check.getTimeoutMs()).minusNanos(System.nanoTime() - begin),
               Duration.ofSeconds(ASK_SECONDS),
-              () -> reported(asked),
+              () -> {
+                // Later results are shown at once, but decide in the order of the settings.
+                later.forEach(
+                    each -> reported(each).ifPresent(found -> finish(each, found.passed())));
+                return reported(check);
+              },
               found -> found.isPresent() || isStopped());
       if (isStopped()) {
         return;
@@ -279,7 +294,7 @@ final class CandidateCheck {
     }
   }
 
-  private Optional<Outside> reported(Map.Entry<CheckSettings, Long> asked) {
-    return memory.reported(commit, asked.getKey().getName(), asked.getValue(), !isTip());
+  private Optional<Outside> reported(CheckSettings check) {
+    return memory.reported(commit, check.getName(), outside.get(check), !isTip());
   }
 }

@@ -10,6 +10,7 @@ import io.byssus.client.UnavailableException;
 import io.byssus.clustermap.Threads;
 import io.byssus.proto.mergequeue.v1.Action;
 import io.byssus.proto.mergequeue.v1.BranchSeen;
+import io.byssus.proto.mergequeue.v1.CheckStatus;
 import io.byssus.proto.mergequeue.v1.Checked;
 import io.byssus.proto.mergequeue.v1.GetQueueRequest;
 import io.byssus.proto.mergequeue.v1.GetQueueResponse;
@@ -200,7 +201,7 @@ public final class QueueWorker implements AutoCloseable {
             .build());
   }
 
-  private boolean renew(Action action, boolean giveBack, int checksPassed) {
+  private boolean renew(Action action, boolean giveBack, List<CheckStatus> finished) {
     return queue
         .call(
             MergeQueueServiceGrpc.getRenewLeaseMethod(),
@@ -209,7 +210,7 @@ public final class QueueWorker implements AutoCloseable {
                 .setWorker(name)
                 .setAction(action)
                 .setGiveBack(giveBack)
-                .setChecksPassed(checksPassed)
+                .addAllFinishedChecks(finished)
                 .setProblem(problem())
                 .build())
         .getWanted();
@@ -217,7 +218,7 @@ public final class QueueWorker implements AutoCloseable {
 
   private void renew(CandidateCheck check) {
     try {
-      if (!renew(check.action(), false, check.passed())) {
+      if (!renew(check.action(), false, check.finished())) {
         check.stop();
       }
       problems.remove(REPORTING);
@@ -254,7 +255,7 @@ public final class QueueWorker implements AutoCloseable {
         running.remove(check);
       }
       hindered(CHECKING, e);
-      renew(lease.getAction(), true, 0);
+      renew(lease.getAction(), true, List.of());
       throw e;
     }
   }
@@ -327,7 +328,7 @@ public final class QueueWorker implements AutoCloseable {
         return;
       }
       Action action = lease.getAction();
-      if (!renew(action, false, 0)) {
+      if (!renew(action, false, List.of())) {
         return;
       }
       log.accept("pushes " + WorkerLines.changes(action.getLineList()));
@@ -337,7 +338,7 @@ public final class QueueWorker implements AutoCloseable {
       } catch (GitException e) {
         failedAt = known.getTip();
         hindered(PUSHING, e);
-        renew(action, true, 0);
+        renew(action, true, List.of());
         return;
       }
       problems.remove(PUSHING);
@@ -388,7 +389,7 @@ public final class QueueWorker implements AutoCloseable {
     loops.forEach(ServiceLoop::close);
     for (CandidateCheck check : left) {
       try {
-        renew(check.action(), true, 0);
+        renew(check.action(), true, List.of());
       } catch (RuntimeException e) {
         // The lease ends by itself.
         return;

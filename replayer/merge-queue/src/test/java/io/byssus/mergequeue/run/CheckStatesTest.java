@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.byssus.proto.mergequeue.v1.Candidate;
 import io.byssus.proto.mergequeue.v1.CheckSettings;
+import io.byssus.proto.mergequeue.v1.CheckState;
 import io.byssus.proto.mergequeue.v1.CheckStatus;
 import io.byssus.proto.mergequeue.v1.QueueSettings;
 import io.byssus.proto.mergequeue.v1.Verdict;
@@ -30,10 +31,27 @@ class CheckStatesTest {
     return text(states.of(Candidate.newBuilder().setVerdict(verdict).setReason(reason).build()));
   }
 
+  private static CheckStatus result(String name, CheckState state) {
+    return CheckStatus.newBuilder().setName(name).setState(state).build();
+  }
+
   @Test
-  void commandsRunBeforeTheChecksThatAreReportedFromOutside() {
-    assertEquals("ci PENDING, lint RUNNING, test PENDING", text(states.running(0)));
-    assertEquals("ci RUNNING, lint PASSED, test PASSED", text(states.running(2)));
+  void commandsRunOneAtATimeBesideTheExternalChecks() {
+    assertEquals("ci RUNNING, lint RUNNING, test PENDING", text(states.running(List.of())));
+    assertEquals(
+        "ci RUNNING, lint PASSED, test RUNNING",
+        text(states.running(List.of(result("lint", CheckState.CHECK_PASSED)))));
+  }
+
+  @Test
+  void anExternalCheckDoesNotWaitForTheOnesBeforeIt() {
+    var settings = QueueSettings.newBuilder();
+    List.of("a", "b", "c", "d").forEach(name -> settings.addChecksBuilder().setName(name));
+    var finished =
+        List.of(result("d", CheckState.CHECK_FAILED), result("c", CheckState.CHECK_PASSED));
+    assertEquals(
+        "a RUNNING, b RUNNING, c PASSED, d FAILED",
+        text(new CheckStates(settings.build()).running(finished)));
   }
 
   @Test
