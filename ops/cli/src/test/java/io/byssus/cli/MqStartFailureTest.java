@@ -3,15 +3,21 @@ package io.byssus.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.byssus.cluster.ChildProcess;
+import io.byssus.runtime.Await;
 import io.byssus.testkit.TestJvm;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -46,6 +52,23 @@ final class MqStartFailureTest {
       } finally {
         process.destroyForcibly();
       }
+    }
+  }
+
+  @Test
+  void aWorkerStartsAlthoughItsFirstCallTimesOut() throws Exception {
+    try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"));
+        ChildProcess worker = new ChildProcess("worker", folder.resolve("output"))) {
+      List<String> command = TestJvm.command(160);
+      command.addAll(List.of(ByssusMain.class.getName(), "mq", "worker", "shop", "--timeout=1s"));
+      command.add("--endpoint=127.0.0.1:" + silent.getLocalPort());
+      command.add("--data=" + folder.resolve("data"));
+      worker.start(command, Map.of("CLASSPATH", System.getProperty("java.class.path")));
+      Await.until(
+          Duration.ofMinutes(2),
+          Duration.ofMillis(50),
+          () -> !worker.isAlive() || worker.logTail(50).contains("works for shop"));
+      assertTrue(worker.logTail(50).contains("works for shop"), worker.logTail(50));
     }
   }
 }

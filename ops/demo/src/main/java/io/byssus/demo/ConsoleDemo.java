@@ -83,7 +83,7 @@ final class ConsoleDemo {
     QueueWorkers workers =
         parts.closeAtStop(
             "workers", new QueueWorkers(main, dispatchers.get(0), QUEUE, folder, 1, 3));
-    // A worker exits if its first call times out.
+    // A worker exits if no replayer runs its queue yet.
     repeat("demo-workers", Duration.ofSeconds(5), workers::startAll);
     repeat("demo-queue", Duration.ofSeconds(4), queue::step);
 

@@ -4,6 +4,7 @@ import io.byssus.cli.core.Connection;
 import io.byssus.cli.core.ExitCodes;
 import io.byssus.cli.core.Streams;
 import io.byssus.client.ByssusClient;
+import io.byssus.client.DeadlineExceededException;
 import io.byssus.cluster.ThrowAwayFolder;
 import io.byssus.mergequeue.worker.CheckIsolation;
 import io.byssus.mergequeue.worker.GitException;
@@ -174,7 +175,12 @@ final class MqWorkerCommand implements Callable<Integer> {
             Optional.ofNullable(repository),
             streams.err()::println);
     lifecycle.closeAtStop("worker", worker);
-    client.mergeQueue(queue).status();
+    try {
+      client.mergeQueue(queue).status();
+    } catch (DeadlineExceededException e) {
+      // On a busy machine the first call is the slowest. The worker's loops retry.
+      streams.err().println("the queue has not answered yet; retrying: " + e.getMessage());
+    }
     worker.start();
     streams.out().println(called + " works for " + queue);
   }
