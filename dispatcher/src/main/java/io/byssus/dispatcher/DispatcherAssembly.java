@@ -256,9 +256,9 @@ final class DispatcherAssembly implements NodeRuntime.Assembly {
     AdminService admin =
         new AdminService(leader, new NamespaceIds(map::current), sizer, eventTopics);
     TailService tails = new TailService(reads, System::nanoTime);
-    List<BindableService> rarelyCalled = new ArrayList<>();
-    families.forEach(family -> rarelyCalled.addAll(family.dispatcherServices(context)));
-    rarelyCalled.addAll(
+    List<BindableService> blocking = new ArrayList<>();
+    families.forEach(family -> blocking.addAll(family.dispatcherServices(context)));
+    blocking.addAll(
         List.of(
             admin,
             new StatusService(leader, admin),
@@ -267,7 +267,7 @@ final class DispatcherAssembly implements NodeRuntime.Assembly {
             new AccessService(leader),
             new DefinitionService(leader, context::clusterName),
             operations));
-    GrpcListener listener = listen(node, kv, new MapService(watches), rarelyCalled, loops);
+    GrpcListener listener = listen(node, kv, new MapService(watches), blocking, loops);
     try {
       if (config.http().isPresent()) {
         HttpConfig http = config.http().get();
@@ -310,7 +310,7 @@ final class DispatcherAssembly implements NodeRuntime.Assembly {
       NodeRuntime node,
       KvService kv,
       MapService maps,
-      List<BindableService> rarelyCalled,
+      List<BindableService> blocking,
       EventLoops loops)
       throws IOException {
     GrpcListener.Builder listener =
@@ -326,8 +326,9 @@ final class DispatcherAssembly implements NodeRuntime.Assembly {
             .restingBytes(DirectMemory.maxBytes() / 2)
             .serviceOnEventLoop(maps)
             .endless(ControlPlaneServiceGrpc.getWatchMethod());
-    for (BindableService service : rarelyCalled) {
-      listener.service(service);
+    for (BindableService service : blocking) {
+      // Without a control-plane leader, a service that calls it blocks all of its threads.
+      listener.serviceOnOwnPool(service);
       // The server streams of these services are watches and subscriptions.
       service.bindService().getServiceDescriptor().getMethods().stream()
           .filter(method -> !method.getType().serverSendsOneMessage())

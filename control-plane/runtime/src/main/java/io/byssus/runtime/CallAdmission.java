@@ -11,6 +11,8 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallExecutorSupplier;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -41,6 +43,7 @@ final class CallAdmission implements ServerCallExecutorSupplier, ServerIntercept
   private final Set<String> eventLoopMethods;
   private final Set<String> neverRefused;
   private final ThreadPoolExecutor pool;
+  private final Map<String, ThreadPoolExecutor> ownPools = new HashMap<>();
 
   /**
    * @param mostCalls how many calls that end by themselves may be open
@@ -55,6 +58,7 @@ final class CallAdmission implements ServerCallExecutorSupplier, ServerIntercept
       CallMetrics metrics,
       Set<String> eventLoopServices,
       Set<String> eventLoopMethods,
+      Set<String> ownPoolServices,
       Set<String> neverRefused) {
     this.mostCalls = mostCalls;
     this.mostEndlessCalls = mostEndlessCalls;
@@ -62,7 +66,12 @@ final class CallAdmission implements ServerCallExecutorSupplier, ServerIntercept
     this.eventLoopServices = Set.copyOf(eventLoopServices);
     this.eventLoopMethods = Set.copyOf(eventLoopMethods);
     this.neverRefused = Set.copyOf(neverRefused);
-    this.pool = Threads.pool(name, threads, 2 * (mostCalls + mostEndlessCalls));
+    int maxQueued = 2 * (mostCalls + mostEndlessCalls);
+    this.pool = Threads.pool(name, threads, maxQueued);
+    for (String service : ownPoolServices) {
+      String simpleName = service.substring(service.lastIndexOf('.') + 1);
+      ownPools.put(service, Threads.pool(name + "-" + simpleName, threads, maxQueued));
+    }
   }
 
   /** Null leaves the call on the event loop. */
@@ -71,7 +80,8 @@ final class CallAdmission implements ServerCallExecutorSupplier, ServerIntercept
     String service = call.getMethodDescriptor().getServiceName();
     headers.removeAll(REFUSED);
     boolean endless = isEndless(call);
-    if (isFull(endless, mostCalls(endless, CallCriticality.of(headers)))
+    ThreadPoolExecutor executor = ownPools.getOrDefault(service, pool);
+    if (isFull(executor, endless, mostCalls(endless, CallCriticality.of(headers)))
         && !neverRefused.contains(service)) {
       headers.put(REFUSED, "true");
       return null;
@@ -79,7 +89,7 @@ final class CallAdmission implements ServerCallExecutorSupplier, ServerIntercept
     return eventLoopServices.contains(service)
             || eventLoopMethods.contains(call.getMethodDescriptor().getFullMethodName())
         ? null
-        : pool;
+        : executor;
   }
 
   @Override
@@ -119,17 +129,19 @@ final class CallAdmission implements ServerCallExecutorSupplier, ServerIntercept
   }
 
   int queuedTasks() {
-    return pool.getQueue().size();
+    return pool.getQueue().size()
+        + ownPools.values().stream().mapToInt(own -> own.getQueue().size()).sum();
   }
 
   /** To be closed after the server: calls need the pool to end in good order. */
   @Override
   public void close() {
     pool.shutdown();
+    ownPools.values().forEach(ThreadPoolExecutor::shutdown);
   }
 
-  private boolean isFull(boolean endless, int most) {
+  private boolean isFull(ThreadPoolExecutor executor, boolean endless, int most) {
     int open = endless ? metrics.openEndless() : metrics.openFinite();
-    return open > most || queuedTasks() >= most;
+    return open > most || executor.getQueue().size() >= most;
   }
 }

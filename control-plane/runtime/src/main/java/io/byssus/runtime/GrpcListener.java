@@ -138,6 +138,7 @@ public final class GrpcListener implements AutoCloseable {
     private final List<ServerServiceDefinition> services = new ArrayList<>();
     private final Set<String> eventLoopServices = new HashSet<>();
     private final Set<String> eventLoopMethods = new HashSet<>();
+    private final Set<String> ownPoolServices = new HashSet<>();
     private final Set<String> endless = new HashSet<>();
     private Optional<Loops> loops = Optional.empty();
     private Optional<PortSecurity> security = Optional.empty();
@@ -213,6 +214,14 @@ public final class GrpcListener implements AutoCloseable {
       return this;
     }
 
+    /** Serves it on a pool of its own, so that its blocked handlers delay no other service. */
+    public Builder serviceOnOwnPool(BindableService service) {
+      var definition = service.bindService();
+      services.add(definition);
+      ownPoolServices.add(definition.getServiceDescriptor().getName());
+      return this;
+    }
+
     /** Serves it on gRPC's event loop: several times the rate, for handlers that never block. */
     public Builder serviceOnEventLoop(BindableService service) {
       var definition = service.bindService();
@@ -259,6 +268,7 @@ public final class GrpcListener implements AutoCloseable {
               metrics,
               eventLoopServices,
               eventLoopMethods,
+              ownPoolServices,
               Set.of(HealthGrpc.SERVICE_NAME));
       var resting = new RestingCallers(restingBytes, endless);
       Consumer<ServerBuilder<?>> serving =

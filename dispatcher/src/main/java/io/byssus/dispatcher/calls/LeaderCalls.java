@@ -16,8 +16,8 @@ import java.time.Duration;
 import java.util.function.LongSupplier;
 
 /**
- * Calls of the control plane's leader on behalf of callers. Each blocks a thread meanwhile: they
- * are rare.
+ * Calls of the control plane's leader on behalf of callers. Each blocks a thread of its service's
+ * pool, until the deadline if there is no leader.
  *
  * @param controlPlane finds the leader
  * @param nanoTime the machine's steady clock
