@@ -38,6 +38,7 @@ import io.byssus.proto.admin.v1.ListShardsResponse;
 import io.byssus.proto.admin.v1.MoveShardRequest;
 import io.byssus.proto.admin.v1.MoveShardResponse;
 import io.byssus.proto.admin.v1.Namespace;
+import io.byssus.proto.admin.v1.NamespaceSizes;
 import io.byssus.proto.admin.v1.NamespaceState;
 import io.byssus.proto.admin.v1.NamespaceUsage;
 import io.byssus.proto.admin.v1.PlanRebalanceRequest;
@@ -51,6 +52,7 @@ import io.byssus.proto.admin.v1.SetQuotaResponse;
 import io.byssus.proto.admin.v1.SetReplicasRequest;
 import io.byssus.proto.admin.v1.SetReplicasResponse;
 import io.byssus.proto.admin.v1.TopicReplication;
+import io.byssus.proto.admin.v1.TopicReport;
 import io.byssus.proto.admin.v1.UndeleteNamespaceByIdRequest;
 import io.byssus.proto.admin.v1.UndeleteNamespaceByIdResponse;
 import io.byssus.proto.admin.v1.UndeleteNamespaceRequest;
@@ -62,6 +64,7 @@ import io.byssus.runtime.access.NamespaceIds;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -69,7 +72,7 @@ import java.util.function.Supplier;
 
 /**
  * The administration API, passed on to the control plane's leader and its answer passed back; only
- * what a namespace holds is asked of the servers. Blocks a thread meanwhile: calls are rare.
+ * what a namespace holds is asked of the servers. Each call blocks a thread.
  */
 final class AdminService extends AdminServiceImplBase {
   private static final Duration LIMIT = LeaderCalls.LIMIT;
@@ -157,18 +160,24 @@ final class AdminService extends AdminServiceImplBase {
         reader.filter(all.getNamespacesList(), namespace -> toDescribe(reader, namespace));
     ListNamespacesResponse.Builder page = NamespacePage.of(visible, request);
     if (request.getWithUsage()) {
-      CallDeadline forSizes = deadline.atMost(SIZES_LIMIT);
-      page.getNamespacesList().stream()
-          .filter(namespace -> namespace.getState() == NamespaceState.ACTIVE)
-          .forEach(each -> page.putUsage(each.getNamespaceId(), usage(each, forSizes)));
+      List<Namespace> active =
+          page.getNamespacesList().stream()
+              .filter(namespace -> namespace.getState() == NamespaceState.ACTIVE)
+              .toList();
+      Map<Integer, NamespaceSizes> sizes =
+          sizer.sizes(
+              active.stream().map(Namespace::getNamespaceId).toList(),
+              deadline.atMost(SIZES_LIMIT));
+      active.forEach(
+          each ->
+              page.putUsage(each.getNamespaceId(), usage(each, sizes.get(each.getNamespaceId()))));
     }
     caller.onNext(page.build());
     caller.onCompleted();
   }
 
-  private NamespaceUsage usage(Namespace namespace, CallDeadline deadline) {
-    var usage =
-        NamespaceUsage.newBuilder().setSizes(sizer.sizes(namespace.getNamespaceId(), deadline));
+  private NamespaceUsage usage(Namespace namespace, NamespaceSizes sizes) {
+    var usage = NamespaceUsage.newBuilder().setSizes(sizes);
     if (namespace.hasQuota()) {
       var request =
           GetQuotaUsageRequest.newBuilder().setNamespace(namespace.getSpec().getName()).build();
@@ -260,27 +269,29 @@ final class AdminService extends AdminServiceImplBase {
 
   @Override
   public void checkTopics(CheckTopicsRequest request, StreamObserver<CheckTopicsResponse> caller) {
-    caller.onNext(topics(request, leader.limit(LIMIT)));
+    TopicReport report = allTopics(request, leader.limit(LIMIT));
+    List<TopicReplication> visible =
+        Caller.current().filter(report.getTopicsList(), topic -> toDescribeTopic(topic.getTopic()));
+    caller.onNext(
+        CheckTopicsResponse.newBuilder()
+            .setReport(report.toBuilder().clearTopics().addAllTopics(visible))
+            .build());
     caller.onCompleted();
   }
 
-  /** Checks the topics that the current caller may describe. */
-  CheckTopicsResponse topics(CheckTopicsRequest request, Duration timeout) {
+  /** Checks the topics, including those that the caller may not describe. */
+  TopicReport allTopics(CheckTopicsRequest request, Duration timeout) {
     CheckTopicsRequest.Builder extended = request.toBuilder();
     extended.getSelectionBuilder().addAllEventTopics(eventTopics.get());
-    CheckTopicsResponse.Builder response =
-        leader
-            .controlPlane()
-            .call(timeout, to -> AdminServiceGrpc.newBlockingStub(to).checkTopics(extended.build()))
-            .toBuilder();
-    // Topic names contain the names of definitions and tables.
-    List<TopicReplication> visible =
-        Caller.current()
-            .filter(
-                response.getReport().getTopicsList(),
-                topic -> new Permission(Level.DESCRIBE, "topic", topic.getTopic()));
-    response.getReportBuilder().clearTopics().addAllTopics(visible);
-    return response.build();
+    return leader
+        .controlPlane()
+        .call(timeout, to -> AdminServiceGrpc.newBlockingStub(to).checkTopics(extended.build()))
+        .getReport();
+  }
+
+  /** A topic's name needs a permission, because it contains names of definitions and tables. */
+  static Permission toDescribeTopic(String topic) {
+    return new Permission(Level.DESCRIBE, "topic", topic);
   }
 
   @Override

@@ -20,8 +20,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -74,23 +76,45 @@ final class NamespaceSizer {
         NamespaceSizesRequest.newBuilder().setNamespaceId(namespaceId).setReclaim(true).build(),
         byServer,
         CallDeadline.after(BYTES_LIMIT, System::nanoTime),
+        server -> {},
         size -> {});
   }
 
   /** The sizes, as far as they are told before the deadline; blocks. */
   NamespaceSizes sizes(int namespaceId, CallDeadline deadline) {
+    return sizes(List.of(namespaceId), deadline).get(namespaceId);
+  }
+
+  /**
+   * Measures namespaces one after another, to limit the load on servers. A server that fails is
+   * skipped for the remaining namespaces, so that its timeouts do not use up the deadline.
+   */
+  Map<Integer, NamespaceSizes> sizes(List<Integer> namespaceIds, CallDeadline deadline) {
+    Set<Replica> failed = ConcurrentHashMap.newKeySet();
+    Map<Integer, NamespaceSizes> sizes = new TreeMap<>();
+    namespaceIds.forEach(id -> sizes.put(id, measure(id, deadline, failed)));
+    return sizes;
+  }
+
+  private NamespaceSizes measure(int namespaceId, CallDeadline deadline, Set<Replica> failed) {
     int shardCount = map.get().cluster().map(Cluster::getShardCount).orElse(0);
     NamespaceSizes.Builder sizes = NamespaceSizes.newBuilder().setShardCount(shardCount);
     // The best to ask first; the order is made once, so that each is asked once.
     Map<Integer, Iterator<Replica>> missing = new TreeMap<>();
     for (int shard = 0; shard < shardCount; shard++) {
-      missing.put(shard, router.replicas(shard, Position.NONE).iterator());
+      missing.put(
+          shard,
+          router.replicas(shard, Position.NONE).stream()
+              .filter(each -> !failed.contains(each))
+              .toList()
+              .iterator());
     }
     for (int i = 0; i < REPLICAS_ASKED && !missing.isEmpty(); i++) {
       ask(
           NamespaceSizesRequest.newBuilder().setNamespaceId(namespaceId).build(),
           byServer(missing),
           deadline,
+          failed::add,
           size -> {
             if (missing.remove(size.getShard()) != null) {
               sizes.setRecordsEstimate(sizes.getRecordsEstimate() + size.getRecordsEstimate());
@@ -117,6 +141,7 @@ final class NamespaceSizer {
       NamespaceSizesRequest request,
       Map<Replica, List<Integer>> byServer,
       CallDeadline deadline,
+      Consumer<Replica> onFailure,
       Consumer<NamespaceSize> sizes) {
     List<Map.Entry<Replica, List<Integer>>> all = List.copyOf(byServer.entrySet());
     for (int from = 0; from < all.size() && !deadline.passed(); from += SERVERS_AT_ONCE) {
@@ -128,7 +153,11 @@ final class NamespaceSizer {
         answers.add(
             servers
                 .ask(each.getKey(), ShardServiceGrpc.getNamespaceSizesMethod(), question, timeout)
-                .exceptionally(failure -> untold(each.getKey(), failure)));
+                .exceptionally(
+                    failure -> {
+                      onFailure.accept(each.getKey());
+                      return untold(each.getKey(), failure);
+                    }));
       }
       for (CompletableFuture<NamespaceSizesResponse> answer : answers) {
         answer.join().getSizesList().forEach(sizes);

@@ -10,6 +10,7 @@ import io.byssus.proto.admin.v1.CheckTopicsRequest;
 import io.byssus.proto.admin.v1.GetBackupStatusRequest;
 import io.byssus.proto.admin.v1.GetBackupStatusResponse;
 import io.byssus.proto.admin.v1.StatusServiceGrpc;
+import io.byssus.runtime.access.Caller;
 import io.grpc.CallOptions;
 import io.grpc.MethodDescriptor;
 import io.grpc.stub.ClientCalls;
@@ -44,7 +45,8 @@ final class StatusService extends StatusServiceGrpc.StatusServiceImplBase {
     caller.onNext(
         ClusterHealth.check(
             calls,
-            () -> admin.topics(CheckTopicsRequest.getDefaultInstance(), timeout()).getReport(),
+            () -> admin.allTopics(CheckTopicsRequest.getDefaultInstance(), timeout()),
+            topic -> Caller.current().may(AdminService.toDescribeTopic(topic)),
             this::backups));
     caller.onCompleted();
   }

@@ -16,6 +16,9 @@ import io.byssus.proto.admin.v1.NamespaceSpec;
 import io.byssus.proto.admin.v1.NamespaceState;
 import io.byssus.proto.admin.v1.UndeleteNamespaceRequest;
 import io.byssus.proto.admin.v1.UpdateNamespaceRequest;
+import io.byssus.proto.kv.v1.TailChangesRequest;
+import io.byssus.proto.kv.v1.TailServiceGrpc;
+import io.grpc.StatusRuntimeException;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -103,6 +106,42 @@ class AdminTest {
     assertEquals(TestCluster.SHARDS, none.getShardCount());
     // The question ends with its time; the server hears of it a moment later.
     TestCluster.await().until(() -> cluster.server(1).cancelled() > 0);
+  }
+
+  @Test
+  void aServerThatHangsDoesNotUseUpTheTimeOfAListing() {
+    for (int i = 0; i < 9; i++) {
+      cluster.controlPlane.create("other-" + i);
+    }
+    cluster.server(1).hang(true);
+    var request = ListNamespacesRequest.newBuilder().setWithUsage(true).setPageSize(50).build();
+    TestCluster.await()
+        .ignoreException(StatusRuntimeException.class)
+        .until(
+            () ->
+                admin(2_000).listNamespaces(request).getUsageMap().values().stream()
+                        .filter(usage -> usage.getSizes().getShardsCounted() == TestCluster.SHARDS)
+                        .count()
+                    == 10);
+  }
+
+  @Test
+  void callsThatWaitForALeaderDelayNoOtherService() throws Exception {
+    cluster.controlPlane.stop();
+    for (int i = 0; i < 8 + 2 * Runtime.getRuntime().availableProcessors(); i++) {
+      var unused =
+          AdminServiceGrpc.newFutureStub(cluster.channel())
+              .withDeadlineAfter(1, TimeUnit.MINUTES)
+              .listNamespaces(ListNamespacesRequest.getDefaultInstance());
+    }
+    TestCluster.await()
+        .until(() -> TestCluster.metric(cluster.dispatcher, "byssus_grpc_tasks_queued") > 0);
+    var tail =
+        TailServiceGrpc.newBlockingStub(cluster.channel())
+            .withDeadlineAfter(10, TimeUnit.SECONDS)
+            .tailChanges(TailChangesRequest.getDefaultInstance());
+    assertEquals(ErrorCode.INVALID_REQUEST, failure(tail::next).code());
+    cluster.controlPlane.start();
   }
 
   private int listed(boolean deleted) {

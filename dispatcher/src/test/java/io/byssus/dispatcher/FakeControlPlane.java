@@ -321,7 +321,7 @@ final class FakeControlPlane implements AutoCloseable {
     return Namespace.newBuilder()
         .setNamespaceId(rules.getNamespaceId())
         .setRulesVersion(rules.getVersion())
-        .setState(entry.getState())
+        .setState(ClusterImage.isActive(entry) ? NamespaceState.ACTIVE : entry.getState())
         .setUndeleteUntilMs(entry.getUndeleteUntilMs())
         .setSpec(NamespaceSpec.newBuilder().setName(rules.getName()));
   }

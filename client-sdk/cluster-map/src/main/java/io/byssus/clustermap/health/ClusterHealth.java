@@ -28,7 +28,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** What is wrong with a cluster, the gravest first, and what to do about each. */
+/** Finds a cluster's problems, most severe first, and their remedies. */
 public final class ClusterHealth {
   private static final int MOST_NAMED = 5;
 
@@ -49,22 +49,26 @@ public final class ClusterHealth {
    * note.
    *
    * @param topics is called only if the log is ready
+   * @param mayDescribeTopic other topics are counted, but not named
    */
   public static CheckHealthResponse check(
-      AdminCalls admin, Supplier<TopicReport> topics, Supplier<GetBackupStatusResponse> backups) {
+      AdminCalls admin,
+      Supplier<TopicReport> topics,
+      Predicate<String> mayDescribeTopic,
+      Supplier<GetBackupStatusResponse> backups) {
     DescribeClusterResponse cluster =
         admin.call(
             AdminServiceGrpc.getDescribeClusterMethod(),
             DescribeClusterRequest.getDefaultInstance());
     ClusterHealth health = new ClusterHealth(cluster, admin.nodes(), admin.shards());
-    health.lookAtTheBeginning();
-    health.lookAtMembers();
-    health.lookAtNodes();
-    health.lookAtShards();
+    health.checkInitialisation();
+    health.checkMembers();
+    health.checkNodes();
+    health.checkShards();
     if (cluster.getLogReady()) {
-      health.checkTopics(topics);
+      health.checkTopics(topics, mayDescribeTopic);
     }
-    health.lookAtTheUpgrade();
+    health.checkUpgrade();
     health.checkPorts();
     CheckHealthResponse.Builder response = CheckHealthResponse.newBuilder();
     health.checkBackups(backups).ifPresent(response::setBackups);
@@ -80,7 +84,7 @@ public final class ClusterHealth {
         HealthFinding.newBuilder().setSeverity(severity).setProblem(what).setRemedy(next).build());
   }
 
-  private void lookAtTheBeginning() {
+  private void checkInitialisation() {
     if (!cluster.getLogReady()) {
       found(
           Severity.FAULT,
@@ -98,7 +102,7 @@ public final class ClusterHealth {
     }
   }
 
-  private void lookAtMembers() {
+  private void checkMembers() {
     long members = nodes.stream().filter(node -> node.getRole() == NodeRole.CONTROL_PLANE).count();
     long up = up(NodeRole.CONTROL_PLANE);
     if (up < members) {
@@ -115,7 +119,7 @@ public final class ClusterHealth {
     }
   }
 
-  private void lookAtNodes() {
+  private void checkNodes() {
     for (NodeRole role : List.of(NodeRole.SERVER, NodeRole.DISPATCHER, NodeRole.REPLAYER)) {
       List<NodeDescription> down = down(role);
       if (!down.isEmpty()) {
@@ -159,7 +163,7 @@ public final class ClusterHealth {
     }
   }
 
-  private void lookAtShards() {
+  private void checkShards() {
     Map<String, List<Integer>> halted = new TreeMap<>();
     Map<String, String> advice = new TreeMap<>();
     for (ShardDescription shard : shards) {
@@ -209,7 +213,7 @@ public final class ClusterHealth {
     }
   }
 
-  private void checkTopics(Supplier<TopicReport> topics) {
+  private void checkTopics(Supplier<TopicReport> topics, Predicate<String> mayDescribe) {
     TopicReport report;
     try {
       report = topics.get();
@@ -223,15 +227,23 @@ public final class ClusterHealth {
                   + " with a longer timeout");
       return;
     }
-    List<String> names = report.getTopicsList().stream().map(TopicReplication::getTopic).toList();
-    if (!names.isEmpty()) {
+    List<String> names =
+        report.getTopicsList().stream()
+            .map(TopicReplication::getTopic)
+            .filter(mayDescribe)
+            .toList();
+    int hidden = report.getTopicsCount() - names.size();
+    if (report.getTopicsCount() > 0) {
       found(
           Severity.RISK,
-          count(names.size(), "Kafka topic")
+          count(report.getTopicsCount(), "Kafka topic")
               + " with less replication than the log (which has "
               + replication(report.getLogReplicationFactor(), report.getLogMinInsyncReplicas())
               + "): "
-              + listed(names),
+              + listed(names)
+              + (hidden == 0
+                  ? ""
+                  : (names.isEmpty() ? "" : ", and ") + hidden + " that you may not describe"),
           "run 'byssus admin repair-topics' to raise their replication, or add --dry-run to list"
               + " them");
     }
@@ -274,7 +286,7 @@ public final class ClusterHealth {
     return Optional.of(status);
   }
 
-  private void lookAtTheUpgrade() {
+  private void checkUpgrade() {
     if (cluster.getFormat() < cluster.getHighestFormat()) {
       found(
           Severity.NOTE,

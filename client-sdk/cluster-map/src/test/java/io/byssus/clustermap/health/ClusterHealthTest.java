@@ -99,7 +99,7 @@ class ClusterHealthTest {
             return (R) responses.get(method);
           }
         };
-    return ClusterHealth.check(admin, topics, backups);
+    return ClusterHealth.check(admin, topics, topic -> !topic.equals("hidden"), backups);
   }
 
   private void assertFirst(Severity severity, String part) {
@@ -121,7 +121,7 @@ class ClusterHealthTest {
   }
 
   @Test
-  void theGravestComesFirst() {
+  void theMostSevereFindingComesFirst() {
     cluster = cluster(true, 1);
     nodes.set(4, node("s2", NodeRole.SERVER, false));
     shards.add(shard(1, ReplicaState.HALTED, ReplicaState.REPLICA_STATE_UNSPECIFIED));
@@ -171,6 +171,19 @@ class ClusterHealthTest {
         "1 Kafka topic with less replication than the log (which has replication factor 3 and"
             + " min.insync.replicas 2): shop.connect.offset");
     assertTrue(findings().get(0).getRemedy().contains("byssus admin repair-topics"));
+  }
+
+  @Test
+  void aTopicThatTheCallerMayNotDescribeIsCountedButNotNamed() {
+    var report =
+        TopicReport.newBuilder().addTopics(TopicReplication.newBuilder().setTopic("hidden"));
+    topics = report::build;
+    assertFirst(Severity.RISK, "): 1 that you may not describe");
+    assertFalse(check().getHealthy());
+    report.addTopics(TopicReplication.newBuilder().setTopic("clicks"));
+    assertFirst(Severity.RISK, "2 Kafka topics");
+    assertFirst(Severity.RISK, "): clicks, and 1 that you may not describe");
+    assertFalse(check().toString().contains("hidden"));
   }
 
   @Test
