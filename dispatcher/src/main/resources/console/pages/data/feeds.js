@@ -7,7 +7,7 @@ import { preview } from '../../lib/value.js';
  * A change. It holds only the beginning of its value, so that large values do not accumulate.
  * @typedef {{timeMs: string, kind: 'Put' | 'Deleted' | 'Expired' | 'Truncated', key: string, isRecordKey?: boolean,
  *     table?: string, value: string}} Entry
- * @typedef {(signal: AbortSignal) => AsyncIterable<Entry[]>} Feed
+ * @typedef {(signal: AbortSignal, onDelayed: (shards: number[]) => void) => AsyncIterable<Entry[]>} Feed
  */
 
 const PREVIEW_CHARACTERS = 240;
@@ -19,9 +19,10 @@ const PREVIEW_CHARACTERS = 240;
  * @returns {Feed}
  */
 export function recordFeed(namespace, prefix) {
-  return async function* (signal) {
+  return async function* (signal, onDelayed) {
     const request = { namespace, partitionKeyPrefix: unescapeBytes(prefix) };
-    for await (const { changes } of stream('byssus.kv.v1.TailService/TailChanges', request, signal)) {
+    for await (const { changes, delayed } of stream('byssus.kv.v1.TailService/TailChanges', request, signal)) {
+      if (delayed) onDelayed(delayed.shards);
       yield changes.map(({ kind, key, record, timeMs }) => ({
         timeMs,
         kind: kind === 'RECORD_DELETED' ? 'Deleted' : kind === 'RECORD_EXPIRED' ? 'Expired' : 'Put',

@@ -11,6 +11,7 @@ import { documentFeed, recordFeed, tableFeed } from './feeds.js';
 /** @typedef {import('./feeds.js').Entry & {number: number}} Row */
 
 const MAX_ROWS = 200;
+const MAX_NAMED_SHARDS = 10;
 const RENDER_EVERY_MS = 250;
 const TONES = { Put: 'ok', Deleted: 'bad', Expired: 'neutral', Truncated: 'warn' };
 
@@ -47,10 +48,19 @@ export function Tail({ name, namespace, owner, query }) {
   <//>`;
 }
 
+/** @param {{shards: number[]}} props */
+function DelayedShards({ shards }) {
+  const named = `${shards.slice(0, MAX_NAMED_SHARDS).join(', ')}${shards.length > MAX_NAMED_SHARDS ? ', …' : ''}`;
+  return html`<${Notice} tone="warn" title="The tail cannot read ${plural(shards.length, 'shard')}: ${named}">
+    It retries every second, and the changes arrive later. Check the cluster's health and the namespace's quota.
+  <//>`;
+}
+
 /** @param {{name: string, feed: import('./feeds.js').Feed, prefix: string, note: string, command?: string}} props */
 function LiveChanges({ name, feed, prefix, note, command }) {
   const [running, setRunning] = useState(true);
   const [{ rows, live, error }, setTail] = useState({ rows: /** @type {Row[]} */ ([]), live: false, error: '' });
+  const [delayed, setDelayed] = useState(/** @type {number[]} */ ([]));
 
   useEffect(() => {
     if (!running) return undefined;
@@ -62,7 +72,7 @@ function LiveChanges({ name, feed, prefix, note, command }) {
       setTail({ rows: newest, live: true, error: '' });
     };
     async function read() {
-      for await (const entries of feed(controller.signal)) {
+      for await (const entries of feed(controller.signal, setDelayed)) {
         const before = newest[0]?.number ?? 0;
         const added = entries.map((entry, i) => ({ ...entry, number: before + i + 1 })).reverse();
         newest = [...added, ...newest].slice(0, MAX_ROWS);
@@ -83,6 +93,7 @@ function LiveChanges({ name, feed, prefix, note, command }) {
       });
     return () => {
       controller.abort();
+      setDelayed([]);
       clearTimeout(timer);
     };
   }, [running]);
@@ -109,9 +120,11 @@ function LiveChanges({ name, feed, prefix, note, command }) {
   ];
   const state = !running
     ? html`<${Badge}>Stopped<//>`
-    : live
-      ? html`<${Badge} tone="ok">Live<//>`
-      : html`<${Badge} tone="info">Connecting<//>`;
+    : delayed.length
+      ? html`<${Badge} tone="warn">Delayed<//>`
+      : live
+        ? html`<${Badge} tone="ok">Live<//>`
+        : html`<${Badge} tone="info">Connecting<//>`;
   const received = rows[0]?.number ?? 0;
   const summary = [
     note,
@@ -123,6 +136,7 @@ function LiveChanges({ name, feed, prefix, note, command }) {
     <button type="button" onClick=${() => setRunning(!running)}>${running ? 'Stop' : 'Start'}</button>`;
 
   return html`${error && html`<${Notice} tone="bad" title="The tail has stopped">${error}<//>`}
+    ${delayed.length > 0 && html`<${DelayedShards} shards=${delayed} />`}
     <${Card} title=${state} note=${summary.filter(Boolean).join(' · ')} actions=${actions} flush>
       <${Table} label="Changes" columns=${columns} rows=${rows} pageSize=${MAX_ROWS} rowKey=${(/** @type {Row} */ row) => row.number}
         empty=${html`<${Empty} title="No changes yet" command=${command}>Changes that are made while the tail is live appear here, newest first.<//>`} />

@@ -15,6 +15,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Reads the changes of a namespace that has a change retention, shard by shard. From {@link
@@ -39,6 +41,8 @@ import java.util.function.Predicate;
  * </ul>
  */
 public final class NamespaceChanges {
+  private static final Logger log = LoggerFactory.getLogger(NamespaceChanges.class);
+
   private final Calls calls;
   private final ChangeReads reads;
 
@@ -122,16 +126,23 @@ public final class NamespaceChanges {
    * Passes the new changes of all shards to a listener, on the calling thread, until the listener
    * returns false. This is meant for inspection: if the stream breaks, it continues with new
    * changes and skips those in between. The listener receives an empty list whenever the stream
-   * begins.
+   * begins. Shards that cannot be read are retried, and logged as a warning.
    *
    * @param partitionKeyPrefix selects the records; empty: all
    */
   public void tail(byte[] partitionKeyPrefix, Predicate<List<RecordChange>> listener) {
     try (var stream = reads.tail(partitionKeyPrefix)) {
-      Optional<TailChangesResponse> next = stream.next();
-      while (next.isPresent()
-          && listener.test(next.get().getChangesList().stream().map(RecordChange::new).toList())) {
-        next = stream.next();
+      for (var next = stream.next(); next.isPresent(); next = stream.next()) {
+        TailChangesResponse response = next.get();
+        if (response.hasDelayed()) {
+          log.warn(
+              "Delayed shards of a tail changed: namespace={} shards={}",
+              reads.name(),
+              response.getDelayed().getShardsList());
+        } else if (!listener.test(
+            response.getChangesList().stream().map(RecordChange::new).toList())) {
+          return;
+        }
       }
     } catch (InterruptedException e) {
       throw Blocking.interrupted(e);

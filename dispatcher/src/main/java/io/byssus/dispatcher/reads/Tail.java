@@ -3,6 +3,7 @@ package io.byssus.dispatcher.reads;
 import io.byssus.dispatcher.calls.UnaryAnswer;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
+import io.byssus.proto.kv.v1.DelayedShards;
 import io.byssus.proto.kv.v1.ReadChangesRequest;
 import io.byssus.proto.kv.v1.ReadChangesResponse;
 import io.byssus.proto.kv.v1.RecordChange;
@@ -12,6 +13,8 @@ import io.byssus.proto.kv.v1.TailChangesResponse;
 import io.grpc.stub.ServerCallStreamObserver;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
@@ -42,6 +45,10 @@ final class Tail {
   /** The next read of each shard that waits for the stream to begin or for the caller to read. */
   private final List<ReadChangesRequest> paused = new ArrayList<>();
 
+  /** The shards whose last read failed. */
+  private final Set<Integer> delayed = new TreeSet<>();
+
+  private Set<Integer> reportedDelayed = Set.of();
   private int shardsWithoutPosition;
   private volatile boolean failed;
 
@@ -71,6 +78,7 @@ final class Tail {
   /** Continues because the caller can take more. */
   void resume() {
     after(0, this::readPaused);
+    after(0, this::reportDelayed);
   }
 
   void stop(ByssusException reason) {
@@ -102,6 +110,9 @@ final class Tail {
   }
 
   private void received(ReadChangesRequest read, ReadChangesResponse page) {
+    if (delayed.remove(read.getShard())) {
+      after(BATCH_DELAY_MS, this::reportDelayed);
+    }
     ReadChangesRequest next =
         read.toBuilder()
             .setAfter(page.getPosition())
@@ -134,6 +145,14 @@ final class Tail {
     }
   }
 
+  private void reportDelayed() {
+    if (caller.isReady() && !delayed.equals(reportedDelayed)) {
+      reportedDelayed = Set.copyOf(delayed);
+      var shards = DelayedShards.newBuilder().addAllShards(delayed);
+      caller.onNext(TailChangesResponse.newBuilder().setDelayed(shards).build());
+    }
+  }
+
   private void readPaused() {
     if (shardsWithoutPosition == 0) {
       paused.forEach(each -> read(each, 1));
@@ -147,7 +166,11 @@ final class Tail {
         UnaryAnswer.causeOf(failure) instanceof ByssusException e
             && (e.code().retryAfter().isPresent() || e.code() == ErrorCode.DEADLINE_PASSED);
     if (temporary && (shardsWithoutPosition == 0 || attempt < MAX_START_ATTEMPTS)) {
-      after(RETRY_DELAY_MS, () -> read(read, attempt + 1));
+      if (shardsWithoutPosition == 0 && delayed.add(read.getShard())) {
+        after(BATCH_DELAY_MS, this::reportDelayed);
+      }
+      // A retry does not wait for a change, so that a recovery is reported at once.
+      after(RETRY_DELAY_MS, () -> read(read.toBuilder().clearWaitMs().build(), attempt + 1));
     } else {
       fail(failure);
     }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.byssus.clustermap.Threads;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
+import io.byssus.proto.kv.v1.DelayedShards;
 import io.byssus.proto.kv.v1.ReadChangesRequest;
 import io.byssus.proto.kv.v1.ReadChangesResponse;
 import io.byssus.proto.kv.v1.RecordChange;
@@ -14,6 +15,7 @@ import io.byssus.proto.kv.v1.TailChangesRequest;
 import io.byssus.proto.kv.v1.TailChangesResponse;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -51,6 +53,12 @@ class TailTest {
         .build();
   }
 
+  private static TailChangesResponse delayed(Integer... shards) {
+    return TailChangesResponse.newBuilder()
+        .setDelayed(DelayedShards.newBuilder().addAllShards(List.of(shards)))
+        .build();
+  }
+
   @BeforeEach
   void begin() throws InterruptedException {
     tail.start(
@@ -84,11 +92,16 @@ class TailTest {
   }
 
   @Test
-  void anUnavailableShardIsReadAgainButLostChangesEndTheStream() throws Exception {
+  void anUnavailableShardIsReportedAndReadAgainButLostChangesEndTheStream() throws Exception {
     next(reads).response().completeExceptionally(new ByssusException(ErrorCode.NO_REPLICA, "down"));
+    assertEquals(delayed(0), next(caller.events));
     Read again = next(reads);
     assertEquals(10, again.request().getAfter());
-    again.response().completeExceptionally(new ByssusException(ErrorCode.CHANGES_LOST, "trimmed"));
+    again.response().complete(ReadChangesResponse.newBuilder().setPosition(10).build());
+    assertEquals(delayed(), next(caller.events));
+    next(reads)
+        .response()
+        .completeExceptionally(new ByssusException(ErrorCode.CHANGES_LOST, "trimmed"));
     assertEquals("trimmed", Status.fromThrowable((Throwable) next(caller.events)).getDescription());
     assertTrue(tail.hasEnded());
   }
