@@ -17,9 +17,14 @@ import io.byssus.model.ByssusException;
 import java.io.IOException;
 import java.io.StringReader;
 import java.io.UncheckedIOException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.BiPredicate;
 
 /** Converts between Protobuf messages and their standard JSON form, within limits. */
 final class JsonMessages {
@@ -60,12 +65,14 @@ final class JsonMessages {
     }
     String text = json.toStringUtf8();
     checkSyntax(text);
+    JsonObject tree = JsonParser.parseString(text).getAsJsonObject();
+    checkFields("", tree, empty.getDescriptorForType(), JsonMessages::isNotCoerced);
     try {
       Message.Builder request = empty.newBuilderForType();
       PARSER.merge(text, request);
       return request.build();
     } catch (InvalidProtocolBufferException e) {
-      checkFields("", JsonParser.parseString(text).getAsJsonObject(), empty.getDescriptorForType());
+      checkFields("", tree, empty.getDescriptorForType(), JsonMessages::parses);
       throw ByssusException.invalid("request", "is invalid: " + e.getMessage());
     }
   }
@@ -74,16 +81,21 @@ final class JsonMessages {
   private static void checkSyntax(String text) {
     JsonReader reader = new JsonReader(new StringReader(text));
     reader.setStrictness(Strictness.STRICT);
-    int depth = 0;
+    // The member names of each open object or array.
+    Deque<Set<String>> open = new ArrayDeque<>();
     int values = 0;
     try {
       if (reader.peek() != JsonToken.BEGIN_OBJECT) {
         throw ByssusException.invalid("request", "must be a JSON object");
       }
       for (JsonToken token; (token = reader.peek()) != JsonToken.END_DOCUMENT; ) {
-        int change = consume(reader, token);
-        depth += change;
-        if (depth > MAX_DEPTH) {
+        int change = consume(reader, token, open.peek());
+        if (change > 0) {
+          open.push(new HashSet<>());
+        } else if (change < 0) {
+          open.pop();
+        }
+        if (open.size() > MAX_DEPTH) {
           throw ByssusException.invalid(
               "request", "must have at most " + MAX_DEPTH + " levels of nesting");
         }
@@ -98,13 +110,20 @@ final class JsonMessages {
   }
 
   /** Returns the change of depth. */
-  private static int consume(JsonReader reader, JsonToken token) throws IOException {
+  private static int consume(JsonReader reader, JsonToken token, Set<String> names)
+      throws IOException {
     switch (token) {
       case BEGIN_OBJECT -> reader.beginObject();
       case BEGIN_ARRAY -> reader.beginArray();
       case END_OBJECT -> reader.endObject();
       case END_ARRAY -> reader.endArray();
-      case NAME -> checkUnicode(reader.nextName(), reader);
+      case NAME -> {
+        String name = reader.nextName();
+        checkUnicode(name, reader);
+        if (!names.add(name)) {
+          throw ByssusException.invalid("request", "repeats the name at " + reader.getPath());
+        }
+      }
       case STRING -> checkUnicode(reader.nextString(), reader);
       default -> reader.skipValue();
     }
@@ -125,7 +144,11 @@ final class JsonMessages {
   }
 
   /** Throws for the first invalid field, because Protobuf's messages often do not name it. */
-  private static void checkFields(String prefix, JsonObject object, Descriptor type) {
+  private static void checkFields(
+      String prefix,
+      JsonObject object,
+      Descriptor type,
+      BiPredicate<FieldDescriptor, JsonElement> valid) {
     for (Map.Entry<String, JsonElement> member : object.entrySet()) {
       String name = member.getKey();
       JsonElement value = member.getValue();
@@ -136,15 +159,16 @@ final class JsonMessages {
               .orElseThrow(() -> unknownField(prefix + name, type));
       boolean nested = field.getType() == FieldDescriptor.Type.MESSAGE && !field.isMapField();
       if (nested && !field.isRepeated() && value.isJsonObject()) {
-        checkFields(prefix + name + ".", value.getAsJsonObject(), field.getMessageType());
+        checkFields(prefix + name + ".", value.getAsJsonObject(), field.getMessageType(), valid);
       } else if (nested && field.isRepeated() && isArrayOfObjects(value)) {
         List<JsonElement> items = value.getAsJsonArray().asList();
         for (int i = 0; i < items.size(); i++) {
           String item = prefix + name + "[" + i + "].";
-          checkFields(item, items.get(i).getAsJsonObject(), field.getMessageType());
+          checkFields(item, items.get(i).getAsJsonObject(), field.getMessageType(), valid);
         }
-      } else {
-        checkValue(prefix + name, field, value);
+      } else if (!valid.test(field, value)) {
+        String list = field.isRepeated() && !field.isMapField() ? "an array, each item " : "";
+        throw ByssusException.invalid(prefix + name, "must be " + list + expected(field));
       }
     }
   }
@@ -160,14 +184,32 @@ final class JsonMessages {
         path, "is not a field of " + type.getName() + ", which has the fields " + names);
   }
 
-  private static void checkValue(String path, FieldDescriptor field, JsonElement value) {
+  /** Protobuf's parser decodes numbers and booleans as Base64, and unwraps arrays of one item. */
+  private static boolean isNotCoerced(FieldDescriptor field, JsonElement value) {
+    if (field.isMapField() && value.isJsonObject()) {
+      FieldDescriptor entryValue = field.getMessageType().findFieldByName("value");
+      return value.getAsJsonObject().asMap().values().stream()
+          .allMatch(item -> fits(entryValue, item));
+    }
+    return field.isRepeated() && value.isJsonArray()
+        ? value.getAsJsonArray().asList().stream().allMatch(item -> fits(field, item))
+        : fits(field, value);
+  }
+
+  private static boolean fits(FieldDescriptor field, JsonElement item) {
+    return item.isJsonPrimitive()
+        ? field.getType() != FieldDescriptor.Type.BYTES || item.getAsJsonPrimitive().isString()
+        : !item.isJsonArray();
+  }
+
+  private static boolean parses(FieldDescriptor field, JsonElement value) {
     JsonObject alone = new JsonObject();
     alone.add(field.getName(), value);
     try {
       PARSER.merge(alone.toString(), DynamicMessage.newBuilder(field.getContainingType()));
+      return true;
     } catch (InvalidProtocolBufferException e) {
-      String list = field.isRepeated() && !field.isMapField() ? "an array, each item " : "";
-      throw ByssusException.invalid(path, "must be " + list + expected(field));
+      return false;
     }
   }
 

@@ -74,6 +74,11 @@ final class JsonMessagesTest {
           {"partition_key": "not base64!"} | partition_key must be a string in Base64
           {"options": {"acknowledgement": "SOON"}} | options.acknowledgement must be one of [ACKNOWLEDGEMENT_UNSPECIFIED, LOGGED, APPLIED]
           {"options": {"namespaceId": -1}} | options.namespaceId must be a number of the type uint32
+          {"partitionKey": 1234} | partitionKey must be a string in Base64
+          {"operations": [{"put": true}]} | operations[0].put must be a string in Base64
+          {"operations": [{"put": ["QQ=="]}]} | operations[0].put must be a string in Base64
+          {"operations": [{"version": [5]}]} | operations[0].version must be a number
+          {"operations": [{"condition": {}, "condition": null}]} | request repeats the name at $.operations[0].condition
           {"options": 3} | options must be an object
           {"operations": [null]} | operations must be an array, each item an object
           {"operations": [{"put": "", "remove": {}}]} | request is invalid: Cannot set field byssus.kv.v1.WriteOperation.remove
