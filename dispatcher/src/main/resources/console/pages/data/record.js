@@ -14,14 +14,14 @@ const VERSIONS_PER_PAGE = 10;
 
 /**
  * One record, in the version that the parameter `version` names, or else in its newest.
- * @param {import('./index.js').NamespaceView & {keyText: string}} props
+ * @param {import('./index.js').NamespaceView & {keyText: string, gets: number}} props a change of `gets` reads it again
  */
-export function RecordPanel({ name, namespace, owner, query, keyText }) {
+export function RecordPanel({ name, namespace, owner, query, keyText, gets }) {
   const key = parseKey(keyText);
   const version = query.get('version') ?? '';
   const read = useQuery(
     (signal) => call('byssus.kv.v1.KvService/Get', { namespace: name, key, atVersion: version || '0' }, signal),
-    [version],
+    [version, gets],
   );
   const actions = html`${version && html`<a href=${hrefWith({ version: '' })}>Newest version</a>`}
     <button type="button" class="small" onClick=${read.reload}>Refresh</button>

@@ -21,13 +21,18 @@ export function Records(props) {
   const scan = query.get('scan') ?? '';
   const key = query.get('key') ?? '';
   const problem = problemOf(scan) || problemOf(key);
-  return html`<${KeyForm} name=${name} text=${scan || (problem && key)} />
+  // A button reads again even if the address stays the same.
+  const [scans, setScans] = useState(0);
+  const [gets, setGets] = useState(0);
+  const onScan = () => setScans(scans + 1);
+  const onGet = () => setGets(gets + 1);
+  return html`<${KeyForm} name=${name} text=${scan || (problem && key)} onScan=${onScan} onGet=${onGet} />
     ${
       problem
         ? html`<${Notice} tone="bad">${problem}<//>`
         : html`<div class=${key ? 'records with-record' : 'records'}>
-            <${RecordList} ...${props} scan=${scan} selected=${key} />
-            ${key && html`<${RecordPanel} ...${props} key=${key} keyText=${key} />`}
+            <${RecordList} ...${props} scan=${scan} selected=${key} scans=${scans} onRefresh=${onGet} />
+            ${key && html`<${RecordPanel} ...${props} key=${key} keyText=${key} gets=${gets} />`}
           </div>`
     }`;
 }
@@ -42,8 +47,8 @@ function problemOf(key) {
   }
 }
 
-/** @param {{name: string, text: string}} props */
-function KeyForm({ name, text }) {
+/** @param {{name: string, text: string, onScan: () => void, onGet: () => void}} props */
+function KeyForm({ name, text, onScan, onGet }) {
   const input = useRef(/** @type {HTMLInputElement | null} */ (null));
   useLayoutEffect(() => {
     if (input.current) input.current.value = text;
@@ -53,6 +58,8 @@ function KeyForm({ name, text }) {
     event.preventDefault();
     const typed = input.current?.value;
     const get = event.submitter?.dataset.action === 'get';
+    if (get) onGet();
+    else onScan();
     navigate(
       get ? hrefWith({ key: typed, version: '', older: '', explain: '' }) : href(['data', name], { scan: typed }),
     );
@@ -64,8 +71,11 @@ function KeyForm({ name, text }) {
   </form>`;
 }
 
-/** @param {import('./index.js').NamespaceView & {scan: string, selected: string}} props */
-function RecordList({ name, namespace, query, scan, selected }) {
+/**
+ * @param {import('./index.js').NamespaceView & {scan: string, selected: string, scans: number,
+ *     onRefresh: () => void}} props
+ */
+function RecordList({ name, namespace, query, scan, selected, scans, onRefresh }) {
   const cursor = query.get('page') ?? '';
   const [progress, setProgress] = useState('');
   /** @type {(shard: number, shards: number) => void} */
@@ -73,8 +83,12 @@ function RecordList({ name, namespace, query, scan, selected }) {
   const page = useQuery(
     (signal) =>
       scan ? scanPartition(name, parseKey(scan), cursor, signal) : scanNamespace(name, cursor, onProgress, signal),
-    [name, scan, cursor],
+    [name, scan, cursor, scans],
   );
+  function refresh() {
+    page.reload();
+    onRefresh();
+  }
   /** @type {import('../../lib/table.js').Column<Row>[]} */
   const columns = [
     {
@@ -101,7 +115,7 @@ function RecordList({ name, namespace, query, scan, selected }) {
 
   const note = scan ? html`<code>${scan}</code>` : !page.data && !page.error ? progress : 'by shard, then by key';
   const actions = html`${scan && html`<a href=${href(['data', name])}>All records</a>`}
-    <button type="button" class="small" onClick=${page.reload}>Refresh</button>`;
+    <button type="button" class="small" onClick=${refresh}>Refresh</button>`;
   return html`<${Card} title=${scan ? 'Scan' : 'All records'} note=${note} actions=${actions} flush>
     <${Loaded} query=${page}>
       ${(/** @type {import('./scan.js').RecordPage} */ { rows, next }) => html`<div>
