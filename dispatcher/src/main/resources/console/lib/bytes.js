@@ -1,6 +1,8 @@
 // Converts between the API's base64 and text. Keys use the escapes of the command line (`byssus help kv`).
 
 const DECODER = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
+/** Replaces invalid input, which is much faster than an exception. */
+const LENIENT_DECODER = new TextDecoder('utf-8', { ignoreBOM: true });
 const ENCODER = new TextEncoder();
 /** Characters that are invisible or that reorder their neighbours. Scripts and emoji need the two joiners. */
 const UNPRINTABLE = /(?!\u200c|\u200d)[\p{Cc}\p{Cf}\p{Cn}\p{Zl}\p{Zp}]/u;
@@ -55,7 +57,7 @@ export function escapeBytes(bytes) {
     const first = bytes[at] ?? 0;
     const length = first < 0xc2 ? 1 : first < 0xe0 ? 2 : first < 0xf0 ? 3 : 4;
     const character =
-      length > 1 ? utf8(bytes.subarray(at, at + length)) : first < 0x80 ? String.fromCharCode(first) : undefined;
+      length > 1 ? characterOf(bytes.subarray(at, at + length)) : first < 0x80 ? String.fromCharCode(first) : undefined;
     if (character === undefined || character === '\\' || UNPRINTABLE.test(character)) {
       text += `\\${Object.keys(ESCAPES).find((letter) => ESCAPES[letter] === first) ?? `x${hex(first)}`}`;
       at++;
@@ -65,6 +67,12 @@ export function escapeBytes(bytes) {
     }
   }
   return text;
+}
+
+/** @param {Uint8Array} bytes of one character, if they are valid UTF-8 */
+function characterOf(bytes) {
+  const text = LENIENT_DECODER.decode(bytes);
+  return text.includes('\ufffd') && bytes.join() !== '239,191,189' ? undefined : text;
 }
 
 /**

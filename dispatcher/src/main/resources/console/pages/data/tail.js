@@ -65,6 +65,12 @@ function LiveChanges({ name, feed, prefix, note, command }) {
   useEffect(() => {
     if (!running) return undefined;
     const controller = new AbortController();
+    // The browser's back/forward cache would keep the stream open.
+    const stop = () => {
+      controller.abort();
+      setRunning(false);
+    };
+    addEventListener('pagehide', stop, { signal: controller.signal });
     let newest = rows;
     let timer = 0;
     const show = () => {

@@ -132,13 +132,16 @@ public final class NamespaceChanges {
    */
   public void tail(byte[] partitionKeyPrefix, Predicate<List<RecordChange>> listener) {
     try (var stream = reads.tail(partitionKeyPrefix)) {
+      List<Integer> delayed = List.of();
       for (var next = stream.next(); next.isPresent(); next = stream.next()) {
         TailChangesResponse response = next.get();
         if (response.hasDelayed()) {
-          log.warn(
-              "Delayed shards of a tail changed: namespace={} shards={}",
-              reads.name(),
-              response.getDelayed().getShardsList());
+          List<Integer> shards = response.getDelayed().getShardsList();
+          if (!shards.equals(delayed)) {
+            log.warn(
+                "Delayed shards of a tail changed: namespace={} shards={}", reads.name(), shards);
+          }
+          delayed = shards;
         } else if (!listener.test(
             response.getChangesList().stream().map(RecordChange::new).toList())) {
           return;

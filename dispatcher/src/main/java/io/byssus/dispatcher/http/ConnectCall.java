@@ -176,7 +176,8 @@ final class ConnectCall extends ClientCall.Listener<Message> {
   private static ByssusException timedOut() {
     return new ByssusException(
         ErrorCode.DEADLINE_PASSED,
-        "the call did not finish within its Connect-Timeout-Ms; a change may have taken effect");
+        "the call did not finish within its Connect-Timeout-Ms; if it requested a change, the"
+            + " change may have taken effect");
   }
 
   private void fail(StatusRuntimeException error) {

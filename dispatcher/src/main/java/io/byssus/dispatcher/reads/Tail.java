@@ -41,6 +41,7 @@ final class Tail {
   private final ServerCallStreamObserver<TailChangesResponse> caller;
   private final Function<ReadChangesRequest, CompletableFuture<ReadChangesResponse>> reads;
   private final ScheduledExecutorService thread;
+  private final long keepAliveMs;
 
   /** The next read of each shard that waits for the stream to begin or for the caller to read. */
   private final List<ReadChangesRequest> paused = new ArrayList<>();
@@ -56,11 +57,13 @@ final class Tail {
       TailChangesRequest request,
       ServerCallStreamObserver<TailChangesResponse> caller,
       Function<ReadChangesRequest, CompletableFuture<ReadChangesResponse>> reads,
-      ScheduledExecutorService thread) {
+      ScheduledExecutorService thread,
+      long keepAliveMs) {
     this.request = request;
     this.caller = caller;
     this.reads = reads;
     this.thread = thread;
+    this.keepAliveMs = keepAliveMs;
   }
 
   boolean hasEnded() {
@@ -124,6 +127,7 @@ final class Tail {
       paused.add(next);
       if (--shardsWithoutPosition == 0) {
         caller.onNext(TailChangesResponse.getDefaultInstance());
+        after(keepAliveMs, this::keepAlive);
         readPaused();
       }
     } else if (caller.isReady()) {
@@ -146,7 +150,19 @@ final class Tail {
   }
 
   private void reportDelayed() {
-    if (caller.isReady() && !delayed.equals(reportedDelayed)) {
+    if (!delayed.equals(reportedDelayed)) {
+      sendDelayed();
+    }
+  }
+
+  /** Keeps a proxy from closing an idle stream. */
+  private void keepAlive() {
+    sendDelayed();
+    after(keepAliveMs, this::keepAlive);
+  }
+
+  private void sendDelayed() {
+    if (caller.isReady()) {
       reportedDelayed = Set.copyOf(delayed);
       var shards = DelayedShards.newBuilder().addAllShards(delayed);
       caller.onNext(TailChangesResponse.newBuilder().setDelayed(shards).build());

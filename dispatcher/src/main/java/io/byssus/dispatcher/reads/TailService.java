@@ -28,6 +28,8 @@ public final class TailService extends TailServiceGrpc.TailServiceImplBase
   /** Each tail keeps one waiting read open for every shard. */
   private static final int MAX_TAILS = 16;
 
+  private static final long KEEP_ALIVE_MS = 15_000;
+
   private final ReadPath reads;
   private final LongSupplier nanoTime;
   private final Set<Tail> tails = new HashSet<>();
@@ -46,7 +48,7 @@ public final class TailService extends TailServiceGrpc.TailServiceImplBase
     var stream = (ServerCallStreamObserver<TailChangesResponse>) caller;
     // Waiting reads are numerous and can be repeated, so they must not displace other calls.
     Context context = CallCriticality.in(Criticality.SHEDDABLE);
-    Tail tail = new Tail(request, stream, read -> read(context, read), thread);
+    Tail tail = new Tail(request, stream, read -> read(context, read), thread, KEEP_ALIVE_MS);
     synchronized (tails) {
       tails.removeIf(Tail::hasEnded);
       if (thread.isShutdown()) {

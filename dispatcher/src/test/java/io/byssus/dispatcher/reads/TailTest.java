@@ -31,7 +31,12 @@ class TailTest {
   private final BlockingQueue<Read> reads = new LinkedBlockingQueue<>();
   private final Stream caller = new Stream();
   private final Tail tail =
-      new Tail(TailChangesRequest.getDefaultInstance(), caller, this::read, thread);
+      new Tail(
+          TailChangesRequest.getDefaultInstance(),
+          caller,
+          this::read,
+          thread,
+          TimeUnit.HOURS.toMillis(1));
 
   private record Read(
       ReadChangesRequest request, CompletableFuture<ReadChangesResponse> response) {}
@@ -104,6 +109,20 @@ class TailTest {
         .completeExceptionally(new ByssusException(ErrorCode.CHANGES_LOST, "trimmed"));
     assertEquals("trimmed", Status.fromThrowable((Throwable) next(caller.events)).getDescription());
     assertTrue(tail.hasEnded());
+  }
+
+  @Test
+  void anIdleStreamKeepsSendingResponses() throws Exception {
+    Stream idle = new Stream();
+    next(reads);
+    new Tail(TailChangesRequest.getDefaultInstance(), idle, this::read, thread, 1)
+        .start(
+            CompletableFuture.completedFuture(
+                ResolveResponse.newBuilder().setShardCount(1).build()));
+    next(reads).response().complete(ReadChangesResponse.newBuilder().setPosition(10).build());
+    assertEquals(TailChangesResponse.getDefaultInstance(), next(idle.events));
+    assertEquals(delayed(), next(idle.events));
+    assertEquals(delayed(), next(idle.events));
   }
 
   private static final class Stream extends ServerCallStreamObserver<TailChangesResponse> {
