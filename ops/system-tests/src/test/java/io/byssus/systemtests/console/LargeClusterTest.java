@@ -57,6 +57,8 @@ final class LargeClusterTest {
             clusterArea();
             dataArea(client);
             pipelinesArea();
+            // The page must stop polling before the cluster stops.
+            BROWSER.open("about:blank");
           }
         });
   }
