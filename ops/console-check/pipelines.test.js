@@ -98,6 +98,12 @@ test('an unmatched entry and a problem with a name are not tables', () => {
   assert.deepEqual(parts.filter(isTablePart), parts.slice(0, 2));
 });
 
+test('a task that has not started is an error only if readers depend on it', () => {
+  const status = replayers([part('events', { error: 'it has not started yet' })]);
+  const signal = (number, state) => definition('Signal', state, [generation(number, status, { state })]);
+  assert.deepEqual(states(signal(1, 'BUILDING'), signal(2, 'SERVING')), ['Building', 'Error']);
+});
+
 test('frozen, stopped, waiting and failing generations are distinguished', () => {
   const running = replayers([part('events')]);
   const rebuilt = (number, error) => {

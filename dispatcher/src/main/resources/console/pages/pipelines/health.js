@@ -28,6 +28,8 @@ const START_TIMEOUT_MS = 30_000;
 
 /** The control plane reports these normal steps of a build as an error. See GenerationPlanner.obstacles. */
 const BUILD_STEP = /^(waiting for generation |built and catching up)/;
+/** A replayer reports this error until a task has started. See StreamsLoop and ViewRun. */
+const NOT_STARTED = /^(it|the view) has not started yet$/;
 /** The sum of the parts that do not fit into a replayer's report. See ReportLimits. */
 const OMITTED_PARTS = /^\d+ more parts$/;
 
@@ -38,7 +40,9 @@ const OMITTED_PARTS = /^\d+ more parts$/;
 export function partsOf(generation) {
   return generation.status.flatMap(({ nodeId, parts }) =>
     parts.map((part) => {
-      const waits = !nodeId && part.error.split('; ').every((clause) => BUILD_STEP.test(clause));
+      const waits = nodeId
+        ? generation.state === 'BUILDING' && NOT_STARTED.test(part.error)
+        : part.error.split('; ').every((clause) => BUILD_STEP.test(clause));
       return { ...part, nodeId, ...(waits && { running: true, error: '', progress: part.error }) };
     }),
   );

@@ -37,6 +37,7 @@ export default function Users({ path: [user], query }) {
           return html`<${user ? UserTimeline : Directory} user=${user} sources=${all} query=${query} />`;
         return html`<${Card}><${Empty} title="No signal, segment or session to read" command="byssus apply -f FILE">
           Definitions of the kinds Signal, Segment and Session compute per-user results from events.
+          A new definition appears here when it is serving; the Pipelines page shows its progress.
         <//><//>`;
       }}
     <//>
