@@ -73,6 +73,8 @@ public final class StatusClient {
                     AdminServiceGrpc.getCheckTopicsMethod(),
                     CheckTopicsRequest.getDefaultInstance())
                 .getReport(),
+        // The dispatcher has already removed the topics that the caller may not describe.
+        topic -> true,
         () ->
             optionalCheck(
                 BackupServiceGrpc.getGetBackupStatusMethod(),
