@@ -7,6 +7,8 @@ import { CopyButton, Segmented } from './ui.js';
 /** Larger documents are indented without colours, because each coloured token is an element. */
 const MAX_COLOURED_TOKENS = 10_000;
 const PREVIEW_BYTES = 240;
+/** Formatting a value of 1 MiB blocks the page for seconds, so the rest is shown only on request. */
+const FIRST_BYTES = 65_536;
 
 /**
  * A value as JSON, text or hex. Pass either `base64` or `text`.
@@ -22,17 +24,23 @@ export function Value({ base64, text }) {
   }, [base64, text]);
   const [chosen, setChosen] = useState('');
   const format = formats.includes(chosen) ? chosen : formats[0];
+  const [whole, setWhole] = useState(false);
+  const cut = !whole && bytes.length > FIRST_BYTES;
   const content = useMemo(() => {
-    if (format === 'Hex') return hexDump(bytes);
-    if (decoded === undefined) return escapeBytes(bytes);
+    const shown = cut ? bytes.subarray(0, FIRST_BYTES) : bytes;
+    if (format === 'Hex') return hexDump(shown);
+    if (decoded === undefined) return escapeBytes(shown);
+    // As a stream, the decoder omits a character that the cut has split.
+    if (cut) return new TextDecoder('utf-8', { ignoreBOM: true }).decode(shown, { stream: true });
     return format === 'JSON' ? colouredJson(decoded) : decoded;
-  }, [bytes, format]);
+  }, [bytes, format, cut]);
   const copied = () => (format === 'Hex' ? Array.from(bytes, hex).join('') : (decoded ?? escapeBytes(bytes)));
 
   return html`<div class="value">
     <div class="value-bar">
       <${Segmented} label="Format" options=${formats} value=${format} onChange=${setChosen} />
-      <span class="muted">${plural(bytes.length, 'byte')}</span>
+      <span class="muted">${cut && 'first 64 KiB of '}${plural(bytes.length, 'byte')}</span>
+      ${cut && html`<button type="button" onClick=${() => setWhole(true)}>Show all</button>`}
       <${CopyButton} text=${copied} />
     </div>
     <pre class=${format === 'Hex' ? 'code nowrap' : 'code'} tabindex="0">${content}</pre>

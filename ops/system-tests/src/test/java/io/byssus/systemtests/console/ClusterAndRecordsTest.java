@@ -91,6 +91,16 @@ final class ClusterAndRecordsTest {
   }
 
   @Test
+  void aLargeValueIsShownInPartUntilAllOfItIsRequested() {
+    create(NamespaceSettings.of("console-large")).put(Key.of("k"), "€ ".repeat(20_000) + "end");
+    BROWSER.open(console + "/data/console-large?key=k");
+    BROWSER.awaitText(".value-bar", "first 64 KiB of 80,003 bytes");
+    BROWSER.awaitNoText(".value pre", "end");
+    BROWSER.click("Show all");
+    BROWSER.awaitText(".value pre", "€ end");
+  }
+
+  @Test
   void recordsAreListedScannedAndReadInEachVersion() {
     Namespace meters =
         create(
