@@ -270,8 +270,15 @@ final class DefinitionsUpgradeTest {
   private void assertSameQueue(QueueStatus before) {
     QueueStatus now = client.mergeQueue(Workload.QUEUE).status();
     assertEquals(
-        List.of(before.tip(), before.pauseReason(), before.waiting(), before.ended()),
-        List.of(now.tip(), now.pauseReason(), now.waiting(), now.ended()));
+        List.of(before.tip(), before.pauseReason(), waiting(before), before.ended()),
+        List.of(now.tip(), now.pauseReason(), waiting(now), now.ended()));
+  }
+
+  /** Omits the reason for waiting and the states of checks, which each release derives itself. */
+  private static List<String> waiting(QueueStatus queue) {
+    return queue.waiting().stream()
+        .map(change -> change.toString().replaceFirst(", reason=.*", ""))
+        .toList();
   }
 
   private static Set<String> untouched(Set<String> records) {
