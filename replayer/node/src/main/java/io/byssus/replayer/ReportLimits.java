@@ -13,7 +13,7 @@ import java.util.List;
  * stack traces.
  */
 final class ReportLimits {
-  static final int MOST_PARTS = 200;
+  static final int MAX_PARTS = 200;
   static final int MOST_WARNINGS = 50;
   static final int MAX_TEXT_LENGTH = 1_000;
 
@@ -49,10 +49,10 @@ final class ReportLimits {
 
   /** Replaces the least important parts with their sum, so that totals stay correct. */
   private static List<PartStatus> limit(List<PartStatus> all) {
-    if (all.size() <= MOST_PARTS) {
+    if (all.size() <= MAX_PARTS) {
       return all;
     }
-    List<PartStatus> rest = all.stream().sorted(BY_IMPORTANCE).skip(MOST_PARTS - 1).toList();
+    List<PartStatus> rest = all.stream().sorted(BY_IMPORTANCE).skip(MAX_PARTS - 1).toList();
     List<PartStatus> kept = new ArrayList<>(all);
     kept.removeAll(new HashSet<>(rest));
     kept.add(

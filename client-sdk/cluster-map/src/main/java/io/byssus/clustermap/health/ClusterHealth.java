@@ -30,7 +30,7 @@ import java.util.stream.Collectors;
 
 /** Finds a cluster's problems, most severe first, and their remedies. */
 public final class ClusterHealth {
-  private static final int MOST_NAMED = 5;
+  private static final int MAX_NAMED = 5;
 
   private final DescribeClusterResponse cluster;
   private final List<NodeDescription> nodes;
@@ -337,7 +337,7 @@ public final class ClusterHealth {
   }
 
   private static String listed(List<String> all) {
-    return all.stream().limit(MOST_NAMED).collect(Collectors.joining(", "))
-        + (all.size() > MOST_NAMED ? " and " + (all.size() - MOST_NAMED) + " more" : "");
+    return all.stream().limit(MAX_NAMED).collect(Collectors.joining(", "))
+        + (all.size() > MAX_NAMED ? " and " + (all.size() - MAX_NAMED) + " more" : "");
   }
 }
