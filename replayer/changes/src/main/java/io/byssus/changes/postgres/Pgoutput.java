@@ -223,8 +223,8 @@ final class Pgoutput {
   }
 
   private static String text(ByteBuffer message, int length) {
-    var bytes = new byte[Math.min(length, RowLayout.MAX_TEXT_BYTES)];
-    message.get(bytes).position(message.position() + length - bytes.length);
+    var bytes = new byte[length];
+    message.get(bytes);
     return new String(bytes, UTF_8);
   }
 }

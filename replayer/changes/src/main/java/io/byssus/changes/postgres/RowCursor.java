@@ -33,8 +33,7 @@ final class RowCursor {
     while (next < line.length) {
       byte b = line[next++];
       if (b == '\t' || b == '\n') {
-        values.add(
-            isNull ? null : new String(line, 0, Math.min(length, RowLayout.MAX_TEXT_BYTES), UTF_8));
+        values.add(isNull ? null : new String(line, 0, length, UTF_8));
         length = 0;
         isNull = false;
       } else if (b == '\\') {

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.core.io.SerializedString;
 import io.byssus.changes.database.Row;
 import io.byssus.changes.database.RowJson;
 import io.byssus.changes.postgres.TableDefinition.Column;
-import io.byssus.model.Limits;
 import io.byssus.tables.RowKey;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,12 +12,6 @@ import java.util.List;
 final class RowLayout {
   /** Stands for a TOASTed value that an update did not change. No text can contain NUL. */
   static final String UNCHANGED = "\0";
-
-  /**
-   * Longer texts are cut off before they are copied, to bound memory. A row with such a value is
-   * still too large to be published, even if the text is hexadecimal.
-   */
-  static final int MAX_TEXT_BYTES = 4 * Limits.MAX_VALUE_BYTES;
 
   private record Field(int index, SerializedString name, ValueType type, boolean masked) {}
 

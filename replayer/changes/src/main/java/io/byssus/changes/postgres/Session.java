@@ -44,6 +44,7 @@ final class Session implements AutoCloseable {
   static Session of(Connection connection) throws SQLException {
     var session = new Session(connection);
     try {
+      TruncatingInput.install(connection, WireFormat.COPY_TEXT);
       session.execute(LOCK_TIMEOUT + "; " + GENERIC_PLANS);
     } catch (SQLException e) {
       session.close();

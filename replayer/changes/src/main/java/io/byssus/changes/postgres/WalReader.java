@@ -51,6 +51,7 @@ final class WalReader {
     this.start = start;
     position = start.lsn();
     slot.release(session);
+    TruncatingInput.install(connection, WireFormat.PGOUTPUT);
     stream =
         connection
             .unwrap(PGConnection.class)

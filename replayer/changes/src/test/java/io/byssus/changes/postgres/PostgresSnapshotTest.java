@@ -257,26 +257,46 @@ class PostgresSnapshotTest {
   }
 
   @Test
-  void aHugeValueIsNotCopiedInMemory() throws Exception {
-    String insert = "INSERT INTO files VALUES (%d, repeat('x', 150000000), %s)";
-    server.execute("CREATE TABLE files (id int PRIMARY KEY, data text, kept bytea)");
+  void aValueLargerThanTheHeapIsCaptured() throws Exception {
+    // The server sends 600 MB, because bytea is hexadecimal.
+    String huge = "repeat('x', 300000000)::bytea";
+    server.execute(
+        "CREATE TABLE files (data bytea, kept bytea, escapes text, id int PRIMARY KEY)",
+        "ALTER TABLE files REPLICA IDENTITY FULL");
     var spec =
         new ChangeSourceSpec(
             Mirrors.origin(server.port()), List.of("*.files"), List.of("*.*.data"), List.of(), 2);
     try (var mirrors = new Mirrors(spec).awaitReady()) {
       var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
-      server.execute(insert.formatted(1, "NULL"));
+      server.execute(
+          "INSERT INTO files VALUES (%s, NULL, 'a', 1)".formatted(huge),
+          "UPDATE files SET escapes = 'b'");
       long before = threads.getCurrentThreadAllocatedBytes();
-      mirrors.untilEquals(List.of("{\"id\":1,\"kept\":null}"), () -> mirrors.rows("public.files"));
-      long allocated = threads.getCurrentThreadAllocatedBytes() - before;
-      assertTrue(allocated < 290_000_000, allocated + " bytes");
+      mirrors.untilEquals(
+          List.of("{\"kept\":null,\"escapes\":\"b\",\"id\":1}"),
+          () -> mirrors.rows("public.files"));
 
-      server.execute("INSERT INTO files VALUES (2, '', repeat('x', 3000001)::bytea)");
-      mirrors.until(() -> assertTrue(mirrors.records.toString().contains("too_large")));
+      server.execute(
+          "INSERT INTO files VALUES ('', %s, 'x' || repeat(E'\\t\\\\', 3000000), 2)"
+              .formatted(huge),
+          "INSERT INTO files VALUES ('', '', E'\\t', 3)");
+      awaitOneTooLargeRow(mirrors);
       mirrors.records.clear();
       mirrors.capture.request(request("files"));
-      mirrors.until(() -> assertTrue(mirrors.records.toString().contains("too_large")));
+      awaitOneTooLargeRow(mirrors);
+      long allocated = threads.getCurrentThreadAllocatedBytes() - before;
+      assertTrue(allocated < 600_000_000, allocated + " bytes");
+      assertEquals(List.of(), mirrors.failures);
     }
+  }
+
+  private static void awaitOneTooLargeRow(Mirrors mirrors) throws Exception {
+    mirrors.until(
+        () -> {
+          String records = mirrors.records.toString();
+          assertTrue(records.contains("too_large") && records.contains("{\"id\":2}"), records);
+          assertTrue(records.contains("{\"kept\":\"\",\"escapes\":\"\\t\",\"id\":3}"), records);
+        });
   }
 
   private static void createTables(String schema) throws Exception {
