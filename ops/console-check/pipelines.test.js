@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { diffLines } from '../../dispatcher/src/main/resources/console/pages/pipelines/diff.js';
-import { assess, isTablePart } from '../../dispatcher/src/main/resources/console/pages/pipelines/health.js';
+import { assess, isTablePart, lagText } from '../../dispatcher/src/main/resources/console/pages/pipelines/health.js';
 import { layOut } from '../../dispatcher/src/main/resources/console/pages/pipelines/layout.js';
 
 const part = (name, fields) => ({
@@ -75,6 +75,14 @@ test('a backlog is a problem only if it is large and lasts', () => {
     'Serving',
     'Lagging',
   ]);
+});
+
+test('a change source that is more than 10 seconds behind makes its readers stale', () => {
+  const behind = (lagMs) =>
+    definition('ChangeSource', 'shop', [generation(1, replayers([part('capture', { lagMs })]))]);
+  assert.deepEqual(states(behind('10000'), reader('View', 2, 'shop.a')), ['Serving', 'Serving']);
+  assert.deepEqual(states(behind('10001'), reader('View', 2, 'shop.a')), ['Lagging', 'Stale']);
+  assert.deepEqual(assess([behind('0'), behind('61000'), source()]).map(lagText), ['0 ms', '1 min 1 s', undefined]);
 });
 
 test('a replayer that reports no rate is not taken for a stalled one', () => {

@@ -1,7 +1,8 @@
 // Draws the graph. Nodes are links in reading order, and each pipeline has one SVG image for its edges.
-import { count, plural, rate } from '../../lib/format.js';
+import { plural, rate } from '../../lib/format.js';
 import { html, useMemo, useState } from '../../lib/preact.js';
 import { Badge } from '../../lib/ui.js';
+import { lagText } from './health.js';
 import { isCompact, isEndpoint, layOut } from './layout.js';
 import { lineage, mergeTables } from './nodes.js';
 
@@ -59,10 +60,8 @@ const hasProblem = ({ tone }) => tone === 'bad' || tone === 'warn';
 
 /** @param {{node: Node}} props */
 function NodeContent({ node }) {
-  const figures = [
-    node.rate !== undefined && rate(node.rate),
-    node.lag !== undefined && `lag ${count(node.lag)}`,
-  ].filter(Boolean);
+  const lag = lagText(node);
+  const figures = [node.rate !== undefined && rate(node.rate), lag && `lag ${lag}`].filter(Boolean);
   const badge = node.state && html`<${Badge} tone=${node.tone}>${node.state}<//>`;
   if (isCompact(node)) {
     // The line has no room for a lag of zero.

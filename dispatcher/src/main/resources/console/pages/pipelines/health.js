@@ -1,5 +1,5 @@
 // Derives rate, lag and problems from the reports of replayers, and traces stale data to its cause.
-import { plural } from '../../lib/format.js';
+import { count, duration, plural } from '../../lib/format.js';
 
 /**
  * @typedef {byssus.definitions.v1.Definition} Definition
@@ -16,8 +16,8 @@ import { plural } from '../../lib/format.js';
 /**
  * The condition of a definition. `generation` is the one that readers see, or else the newest. `causes` are the
  * problems of its direct and indirect inputs. A figure is absent if the kind does not report it.
- * @typedef {{definition: Definition, generation: Generation, rate?: number, lag?: number, problems: Problem[],
- *     causes: Problem[], warnings: string[], tone: Tone, state: string}} Health
+ * @typedef {{definition: Definition, generation: Generation, rate?: number, lag?: number, lagMs?: number,
+ *     problems: Problem[], causes: Problem[], warnings: string[], tone: Tone, state: string}} Health
  */
 
 /** A generation lags if its backlog exceeds both limits. */
@@ -102,7 +102,7 @@ export function total(parts) {
 /**
  * @param {string} kind
  * @param {Generation} generation
- * @returns {{rate?: number, lag?: number}}
+ * @returns {{rate?: number, lag?: number, lagMs?: number}}
  */
 export function figures(kind, generation) {
   const parts = partsOf(generation);
@@ -113,8 +113,21 @@ export function figures(kind, generation) {
   const main = parts.filter(({ part }) => ['capture', 'documents', 'events'].includes(part));
   if (main.length === 0) return {};
   const { rate } = total(main);
-  // Every replayer reports the lag of the whole generation. A change source does not report a lag.
-  return kind === 'ChangeSource' ? { rate } : { rate, lag: Math.max(...main.map((part) => Number(part.lagRecords))) };
+  if (kind === 'ChangeSource') {
+    const lags = main.flatMap(({ lagMs }) => (lagMs === undefined ? [] : Number(lagMs)));
+    return { rate, lagMs: lags.length > 0 ? Math.max(...lags) : undefined };
+  }
+  // Every replayer reports the lag of the whole generation.
+  return { rate, lag: Math.max(...main.map((part) => Number(part.lagRecords))) };
+}
+
+/**
+ * The lag in records, or as a duration for a change source.
+ * @param {{lag?: number, lagMs?: number}} figures
+ */
+export function lagText({ lag, lagMs }) {
+  if (lagMs !== undefined) return duration(lagMs);
+  return lag === undefined ? undefined : count(lag);
 }
 
 /**
@@ -150,7 +163,10 @@ function problemsOf(definition, generation) {
     if (found && !problems.has(key)) problems.set(key, { ...found, part: part.part, table });
   }
   // Without a rate, a backlog does not show that the generation is behind.
-  const { rate = Number.POSITIVE_INFINITY, lag = 0 } = figures(definition.kind, generation);
+  const { rate = Number.POSITIVE_INFINITY, lag = 0, lagMs = 0 } = figures(definition.kind, generation);
+  if (problems.size === 0 && !building && lagMs > MAX_LAG_SECONDS * 1000) {
+    return [problem('warn', 'Lagging', `The latest change was captured ${duration(lagMs)} after it was made.`)];
+  }
   if (problems.size === 0 && !building && lag > Math.max(MAX_LAG_RECORDS, rate * MAX_LAG_SECONDS)) {
     const text = `${plural(lag, 'record')} are waiting, which takes more than ${MAX_LAG_SECONDS} seconds at the current rate.`;
     return [problem('warn', 'Lagging', text)];

@@ -6,7 +6,8 @@ import { isTablePart, keyOf, partsOf, readsTable, total } from './health.js';
 /**
  * A node. `inputs` holds the ids of the nodes that it reads, and `detail` is its server or target.
  * @typedef {{id: string, kind: string, name: string, href: string, inputs: string[], detail?: string, title?: string,
- *     tone: import('../../lib/ui.js').Tone, state?: string, rate?: number, lag?: number, warnings?: number}} Node
+ *     tone: import('../../lib/ui.js').Tone, state?: string, rate?: number, lag?: number, lagMs?: number,
+ *     warnings?: number}} Node
  * @typedef {import('./health.js').Health} Health
  */
 
@@ -43,7 +44,7 @@ export function nodesOf(all) {
   }
   const failingTables = [...endpoints.values()];
 
-  const definitions = all.map(({ definition, generation, rate, lag, tone, state, warnings }) => {
+  const definitions = all.map(({ definition, generation, rate, lag, lagMs, tone, state, warnings }) => {
     const { kind, name, reads, writes } = definition;
     const parts = partsOf(generation).filter(isTablePart);
     const inputs = (definition.generations[0]?.inputs ?? []).flatMap((input) => {
@@ -74,7 +75,7 @@ export function nodesOf(all) {
     }
     const server = [...reads, ...writes].find(({ type }) => !['table', 'topic', 'repository'].includes(type));
     const node = { id: keyOf(definition), kind, name, href: href(['pipelines', kind, name]), inputs, rate, lag };
-    return { ...node, detail: server?.type, tone, state, warnings: warnings.length };
+    return { ...node, lagMs, detail: server?.type, tone, state, warnings: warnings.length };
   });
   return [...definitions, ...endpoints.values()];
 }

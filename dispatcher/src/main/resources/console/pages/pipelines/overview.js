@@ -8,7 +8,7 @@ import { Empty, Loaded } from '../../lib/states.js';
 import { Filter, Table } from '../../lib/table.js';
 import { Badge, Card, Page, Segmented } from '../../lib/ui.js';
 import { Graph } from './graph.js';
-import { assess, keyOf } from './health.js';
+import { assess, keyOf, lagText } from './health.js';
 import { lineage, nodesOf } from './nodes.js';
 import { ProblemNotice } from './problems.js';
 
@@ -104,7 +104,7 @@ const COLUMNS = [
   { title: 'State', cell: ({ tone, state }) => html`<${Badge} tone=${tone}>${state}<//>` },
   { title: 'Generation', class: 'number', cell: ({ generation }) => generation.number },
   { title: 'Rate', class: 'number', cell: (health) => (health.rate === undefined ? '–' : rate(health.rate)) },
-  { title: 'Lag', class: 'number', cell: ({ lag }) => (lag === undefined ? '–' : count(lag)) },
+  { title: 'Lag', class: 'number', cell: (health) => lagText(health) ?? '–' },
   {
     title: 'Problem',
     class: 'clip',

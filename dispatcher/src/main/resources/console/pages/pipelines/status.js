@@ -1,5 +1,5 @@
 // The Status tab of a definition: its problems and their causes, its figures, its inputs and readers, and its parts.
-import { count, plural, rate } from '../../lib/format.js';
+import { count, duration, plural, rate } from '../../lib/format.js';
 import { html, useMemo } from '../../lib/preact.js';
 import { href } from '../../lib/router.js';
 import { may } from '../../lib/session.js';
@@ -7,7 +7,7 @@ import { Empty } from '../../lib/states.js';
 import { Table } from '../../lib/table.js';
 import { Badge, Card, Facts, Notice, Stat, Time } from '../../lib/ui.js';
 import { Graph } from './graph.js';
-import { keyOf, partsOf } from './health.js';
+import { keyOf, lagText, partsOf } from './health.js';
 import { lineage, nodesOf } from './nodes.js';
 import { ProblemNotice } from './problems.js';
 
@@ -17,7 +17,9 @@ const MAX_NOTICES = 10;
 
 /** @param {import('./definition.js').TabProps} props */
 export function Status({ health, all }) {
-  const { definition, generation, problems, causes, lag } = health;
+  const { definition, generation, problems, causes } = health;
+  const lag = lagText(health);
+  const lagUnit = health.lagMs === undefined ? 'records to process' : 'from a change to its capture';
   const id = keyOf(definition);
   const nodes = useMemo(() => lineage(nodesOf(all), (node) => node.id === id), [all]);
   const warnings = health.warnings.filter((warning) => !problems.some(({ text }) => text === warning));
@@ -42,7 +44,7 @@ export function Status({ health, all }) {
     }
     <div class="stats">
       ${health.rate !== undefined && html`<${Stat} label="Rate" value=${rate(health.rate)} note="${unit}, over 10 seconds" />`}
-      ${lag !== undefined && html`<${Stat} label="Lag" value=${count(lag)} note="records to process" />`}
+      ${lag !== undefined && html`<${Stat} label="Lag" value=${lag} note=${lagUnit} />`}
       <${Stat} label="Parts with an error" value=${count(parts.filter(({ error }) => error).length)}
         note="of ${count(parts.length)}" tone=${parts[0]?.error ? 'bad' : undefined} />
       <${Stat} label="Generation" value=${generation.number} note=${html`applied <${Time} ms=${generation.appliedMs} />`} />
@@ -95,7 +97,12 @@ const COLUMNS = [
     class: 'number',
     cell: ({ recordsPerSecond }) => (recordsPerSecond === undefined ? '–' : rate(recordsPerSecond)),
   },
-  { title: 'Lag', class: 'number', cell: ({ part, lagRecords }) => (part === 'capture' ? '–' : count(lagRecords)) },
+  {
+    title: 'Lag',
+    class: 'number',
+    cell: ({ part, lagRecords, lagMs }) =>
+      part === 'capture' ? (lagMs === undefined ? '–' : duration(lagMs)) : count(lagRecords),
+  },
   {
     title: 'Activity',
     class: 'clip',

@@ -3,6 +3,7 @@ package io.byssus.changes.source;
 import io.byssus.changes.database.DatabaseCheck;
 import io.byssus.proto.definitions.v1.PartStatus;
 import io.byssus.tables.TableName;
+import java.time.Clock;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -27,6 +28,7 @@ final class CaptureStatus {
   static final String SUSPECT = "suspect: may be out of date until a new snapshot completes";
 
   private static final int MAX_TABLES = 100;
+  private static final long LAG_VALID_MILLIS = 10_000;
 
   private final LongAdder records = new LongAdder();
   private final Map<TableName, String> leftOut = new ConcurrentHashMap<>();
@@ -38,6 +40,8 @@ final class CaptureStatus {
   private volatile String progress = "starting";
   private volatile boolean complete;
   private volatile String stall = "";
+  private volatile long lagMillis;
+  private volatile long capturedAtMillis;
 
   private CaptureStatus() {}
 
@@ -68,6 +72,12 @@ final class CaptureStatus {
   /** More changes of rows were captured. */
   void captured(long more) {
     records.add(more);
+  }
+
+  /** Records when the latest change was made and when it was captured. */
+  void timed(long madeAt, long capturedAt) {
+    lagMillis = Math.max(0, capturedAt - madeAt);
+    capturedAtMillis = capturedAt;
   }
 
   /** Sets or clears the reason why capture makes no progress. */
@@ -141,6 +151,7 @@ final class CaptureStatus {
   }
 
   List<PartStatus> parts() {
+    boolean recent = Clock.systemUTC().millis() - capturedAtMillis < LAG_VALID_MILLIS;
     List<PartStatus> parts = new ArrayList<>();
     String error = stall;
     PartStatus.Builder capture =
@@ -149,6 +160,7 @@ final class CaptureStatus {
             .setRunning(error.isEmpty())
             .setError(error)
             .setRecords(records.sum())
+            .setLagMs(recent ? lagMillis : 0)
             .setProgress(progress)
             .addAllWarnings(warnings);
     parts.add(capture.build());

@@ -109,6 +109,9 @@ final class TableEvents {
 
   private void add(Change change, Position position, List<SourceRecord> records) {
     out.row(change, position, records);
+    if (!change.source().snapshot()) {
+      status.timed(change.source().millis(), change.millis());
+    }
     copies.changed(change.source().table(), change.row().key());
   }
 

@@ -172,6 +172,21 @@ class PostgresCaptureTest {
 
   @Test
   @Tag("faults")
+  void theLagIsTheAgeOfTheLatestChange() throws Exception {
+    server.execute("CREATE TABLE late (id int PRIMARY KEY)");
+    try (var mirrors = new Mirrors(server, "public.late").awaitReady()) {
+      assertEquals(0, mirrors.capture.parts().get(0).getLagMs());
+      long start = System.nanoTime();
+      // Nothing is captured until the test polls again.
+      server.execute("INSERT INTO late VALUES (1)", "SELECT pg_sleep(0.3)");
+      mirrors.awaitEqual(server, "public.late");
+      long lag = mirrors.capture.parts().get(0).getLagMs();
+      assertTrue(lag >= 300 && lag <= (System.nanoTime() - start) / 1_000_000 + 1, lag + " ms");
+    }
+  }
+
+  @Test
+  @Tag("faults")
   void aTableWithInheritingTablesCausesAWarning() throws Exception {
     server.execute(
         "CREATE TABLE payments (id int PRIMARY KEY); CREATE TABLE cards () INHERITS (payments)");
