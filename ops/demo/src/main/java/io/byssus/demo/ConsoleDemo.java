@@ -20,6 +20,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /** A cluster that stays up with load on every feature, to be explored in the web console. */
 final class ConsoleDemo {
@@ -34,6 +35,7 @@ final class ConsoleDemo {
   private final String main;
   private final Summary summary = new Summary();
   private final SplittableRandom random = new SplittableRandom(4);
+  private final AtomicBoolean interrupted = new AtomicBoolean();
 
   /** Closes everything that was started, in reverse order. */
   private final ProcessLifecycle parts = new ProcessLifecycle(new Readiness());
@@ -51,14 +53,24 @@ final class ConsoleDemo {
   /** Runs until the JVM is asked to end, and then removes its processes and files. */
   void run(Path temporary) throws IOException, InterruptedException {
     try (ThrowAwayFolder folder = ThrowAwayFolder.create(temporary, "byssus-demo-");
-        ExitCleanUp untilDone = new ExitCleanUp(parts::stop, folder)) {
+        ExitCleanUp untilDone = new ExitCleanUp(this::interrupt, folder)) {
       try {
         start(folder.path());
         new CountDownLatch(1).await();
+      } catch (RuntimeException | IOException e) {
+        // Ctrl-C has closed the parts that the start was using.
+        if (!interrupted.get()) {
+          throw e;
+        }
       } finally {
         parts.stop();
       }
     }
+  }
+
+  private void interrupt() {
+    interrupted.set(true);
+    parts.stop();
   }
 
   private void start(Path folder) throws IOException, InterruptedException {
