@@ -196,7 +196,9 @@ final class AdminService extends AdminServiceImplBase {
 
   /** A served namespace is visible under either of its names. */
   private static Permission toDescribe(Caller reader, Namespace namespace) {
-    Permission own = Permission.namespace(Level.DESCRIBE, namespace.getSpec().getName());
+    String name =
+        namespace.getKeptFor().isEmpty() ? namespace.getSpec().getName() : namespace.getKeptFor();
+    Permission own = Permission.namespace(Level.DESCRIBE, name);
     return namespace.getServedAs().isEmpty() || reader.may(own)
         ? own
         : Permission.namespace(Level.DESCRIBE, namespace.getServedAs());

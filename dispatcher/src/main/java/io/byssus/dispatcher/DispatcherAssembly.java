@@ -29,7 +29,10 @@ import io.byssus.dispatcher.writes.WriteParts;
 import io.byssus.dispatcher.writes.WriteStreamHost;
 import io.byssus.model.StampTimes;
 import io.byssus.proto.admin.v1.BackupServiceGrpc;
+import io.byssus.proto.admin.v1.MemberServiceGrpc;
 import io.byssus.proto.admin.v1.NodeRole;
+import io.byssus.proto.admin.v1.PoolServiceGrpc;
+import io.byssus.proto.admin.v1.ReplaceServiceGrpc;
 import io.byssus.proto.internal.v1.Cluster;
 import io.byssus.proto.internal.v1.ControlPlaneServiceGrpc;
 import io.byssus.proto.kv.v1.KvServiceGrpc;
@@ -150,7 +153,7 @@ final class DispatcherAssembly implements NodeRuntime.Assembly {
             new ReplicaWatcherHost(
                 board, server -> new ReplicaWatcher(server, channels, board, timer, random)));
     LogHost logHost = new LogHost(log);
-    ShardRouter router = new ShardRouter(map::current, board, random);
+    ShardRouter router = new ShardRouter(map::current, board, random, config.pool());
     board.onReport(
         step -> {
           if (logHost.open()) {
@@ -264,6 +267,9 @@ final class DispatcherAssembly implements NodeRuntime.Assembly {
             new StatusService(leader, admin),
             tails,
             leader.forwarding(BackupServiceGrpc.getServiceDescriptor()),
+            leader.forwarding(MemberServiceGrpc.getServiceDescriptor()),
+            leader.forwarding(PoolServiceGrpc.getServiceDescriptor()),
+            leader.forwarding(ReplaceServiceGrpc.getServiceDescriptor()),
             new AccessService(leader),
             new DefinitionService(leader, context::clusterName),
             operations));

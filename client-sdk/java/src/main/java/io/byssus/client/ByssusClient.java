@@ -209,9 +209,24 @@ public final class ByssusClient implements AutoCloseable {
     return new StatusClient(this, adminDeadline);
   }
 
+  /** Bulk loads that replace all records of a namespace, and their rollback. */
+  public LoadsClient loads() {
+    return new LoadsClient(this, adminDeadline);
+  }
+
+  /** Pools of servers, and the comparison of replicas. */
+  public PoolsClient pools() {
+    return new PoolsClient(this, adminDeadline);
+  }
+
   /** Backups, and recovery from them. */
   public BackupsClient backups() {
     return new BackupsClient(this, adminDeadline);
+  }
+
+  /** The members of the control plane. */
+  public MembersClient members() {
+    return new MembersClient(this, adminDeadline);
   }
 
   /** Roles, API tokens and the OIDC provider. */

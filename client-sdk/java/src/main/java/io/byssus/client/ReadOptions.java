@@ -18,13 +18,15 @@ import java.util.OptionalLong;
  * @param atVersion for the read of one record: the newest version that is not above this, an
  *     unsigned number of 1 and up; empty: the newest. Only versions that the namespace keeps are
  *     found. Other reads refuse it
+ * @param namespaceId the id of the only namespace that may be read; 0: whichever has the name
  */
 public record ReadOptions(
     Optional<Duration> deadline,
     Optional<Consistency> consistency,
     Optional<Session> session,
     Optional<Criticality> criticality,
-    OptionalLong atVersion) {
+    OptionalLong atVersion,
+    int namespaceId) {
   private static final ReadOptions DEFAULTS =
       new ReadOptions(
           Optional.empty(),
@@ -42,6 +44,16 @@ public record ReadOptions(
     deadline.ifPresent(Durations::requirePositive);
   }
 
+  /** Options for whichever namespace has the name. */
+  public ReadOptions(
+      Optional<Duration> deadline,
+      Optional<Consistency> consistency,
+      Optional<Session> session,
+      Optional<Criticality> criticality,
+      OptionalLong atVersion) {
+    this(deadline, consistency, session, criticality, atVersion, 0);
+  }
+
   /** Everything as the client was built. */
   public static ReadOptions defaults() {
     return DEFAULTS;
@@ -49,26 +61,41 @@ public record ReadOptions(
 
   /** The same with another deadline, which must be positive. */
   public ReadOptions withDeadline(Duration newDeadline) {
-    return new ReadOptions(Optional.of(newDeadline), consistency, session, criticality, atVersion);
+    return new ReadOptions(
+        Optional.of(newDeadline), consistency, session, criticality, atVersion, namespaceId);
   }
 
   /** The same at another level. */
   public ReadOptions withConsistency(Consistency newConsistency) {
-    return new ReadOptions(deadline, Optional.of(newConsistency), session, criticality, atVersion);
+    return new ReadOptions(
+        deadline, Optional.of(newConsistency), session, criticality, atVersion, namespaceId);
   }
 
   /** The same in another session. */
   public ReadOptions withSession(Session newSession) {
-    return new ReadOptions(deadline, consistency, Optional.of(newSession), criticality, atVersion);
+    return new ReadOptions(
+        deadline, consistency, Optional.of(newSession), criticality, atVersion, namespaceId);
   }
 
   /** The same, more or less critical. */
   public ReadOptions withCriticality(Criticality newCriticality) {
-    return new ReadOptions(deadline, consistency, session, Optional.of(newCriticality), atVersion);
+    return new ReadOptions(
+        deadline, consistency, session, Optional.of(newCriticality), atVersion, namespaceId);
   }
 
   /** The same, reading the newest version that is not above this. */
   public ReadOptions withAtVersion(long version) {
-    return new ReadOptions(deadline, consistency, session, criticality, OptionalLong.of(version));
+    return new ReadOptions(
+        deadline, consistency, session, criticality, OptionalLong.of(version), namespaceId);
+  }
+
+  /**
+   * Restricts the read to the namespace with this id, so that several reads cannot mix the records
+   * from before and after a bulk replace. If the name refers to another namespace, {@code scanAll}
+   * reads this one while it is kept, and other reads fail with the code {@code NAMESPACE_CHANGED}.
+   * A page token always selects its own namespace.
+   */
+  public ReadOptions withNamespaceId(int id) {
+    return new ReadOptions(deadline, consistency, session, criticality, atVersion, id);
   }
 }

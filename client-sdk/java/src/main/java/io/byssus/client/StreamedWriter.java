@@ -9,6 +9,7 @@ import io.byssus.client.internal.writes.WriteRequest;
 import io.byssus.model.ErrorCode;
 import io.byssus.proto.kv.v1.WriteOperation;
 import java.nio.charset.StandardCharsets;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -46,6 +47,10 @@ public final class StreamedWriter implements AutoCloseable {
 
   StreamedWriter(StreamedWrites writes) {
     this.writes = writes;
+  }
+
+  Optional<ByssusClientException> failure() {
+    return writes.failure();
   }
 
   /** Sets a record's value, as UTF-8. */

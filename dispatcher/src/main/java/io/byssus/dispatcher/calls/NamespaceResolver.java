@@ -1,6 +1,7 @@
 package io.byssus.dispatcher.calls;
 
 import io.byssus.clustermap.ClusterImage;
+import io.byssus.clustermap.Replacements;
 import io.byssus.clustermap.reads.CallDeadline;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
@@ -151,6 +152,12 @@ public final class NamespaceResolver {
               + name
               + "' is maintained by a definition and is read-only: change the data at its"
               + " source, or write to another namespace");
+    }
+    if (Replacements.isReadOnly(namespace)) {
+      throw new ByssusException(
+          ErrorCode.NAMESPACE_READ_ONLY,
+          "namespace '%s' is read-only, because its load has ended or it has been replaced; write to '%s'"
+              .formatted(name, Replacements.name(namespace)));
     }
     ClusterImage.checkId(namespace, expectedId);
   }

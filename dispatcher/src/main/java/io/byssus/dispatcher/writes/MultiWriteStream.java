@@ -1,12 +1,12 @@
 package io.byssus.dispatcher.writes;
 
 import io.byssus.model.ByssusException;
-import io.byssus.model.Permission;
 import io.byssus.proto.access.v1.Level;
 import io.byssus.proto.kv.v1.MultiWriteRequest;
 import io.byssus.proto.kv.v1.WriteEntry;
 import io.byssus.proto.kv.v1.WriteStreamResponse;
 import io.byssus.runtime.access.Caller;
+import io.byssus.runtime.access.NamespaceIds;
 import io.byssus.runtime.quotas.QuotaGate;
 import io.grpc.stub.ServerCallStreamObserver;
 import java.util.concurrent.CompletableFuture;
@@ -24,6 +24,7 @@ final class MultiWriteStream extends WriteStream<MultiWriteRequest> {
   private static final int CHUNKS_PER_SECOND = 20;
 
   private final Caller writer = Caller.current().checkingEachRequest();
+  private final NamespaceIds names = new NamespaceIds(parts.router::image);
   private boolean open;
 
   MultiWriteStream(
@@ -43,7 +44,7 @@ final class MultiWriteStream extends WriteStream<MultiWriteRequest> {
     for (WriteEntry entry : message.getEntriesList()) {
       try {
         // The name selects the namespace. The id is only compared with that namespace's.
-        writer.check(Permission.namespace(Level.WRITE, entry.getNamespace()));
+        writer.check(names.named(Level.WRITE, entry.getNamespace()));
         WriteChecks.check(entry);
       } catch (ByssusException e) {
         refuse(entry, e);

@@ -1,6 +1,7 @@
 package io.byssus.server;
 
 import io.byssus.clustermap.ClusterImage;
+import io.byssus.clustermap.Replacements;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.proto.admin.v1.NamespaceState;
@@ -11,6 +12,7 @@ import io.grpc.Context;
 import io.grpc.Deadline;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,6 +37,10 @@ final class NamespaceGate {
   private final QuotaGate quotas;
   private final ReadWaits waits;
   private final Map<CompletableFuture<Void>, Integer> waiting = new HashMap<>();
+  private volatile Loaded loaded = new Loaded(-1, new BitSet());
+
+  /** The namespaces that bulk loads have created, as of one revision of the map. */
+  private record Loaded(long revision, BitSet ids) {}
 
   NamespaceGate(Supplier<ClusterImage> map, QuotaGate quotas, ReadWaits waits) {
     this.map = map;
@@ -62,6 +68,41 @@ final class NamespaceGate {
   boolean isOpen(int namespaceId) {
     ClusterImage image = map.get();
     return image.isInUse(namespaceId) && !pays(image, namespaceId);
+  }
+
+  /**
+   * Whether a replica holds a namespace completely, unlike one that is still applying its bulk
+   * load. Call it after {@link #pass} or {@link #isOpen}, so that the map contains the namespace.
+   */
+  boolean isComplete(Replica replica, int namespaceId) {
+    ClusterImage image = map.get();
+    Loaded known = loaded;
+    if (known.revision != image.revision()) {
+      known = new Loaded(image.revision(), new BitSet());
+      image.namespaces().stream()
+          .filter(Replacements::isLoaded)
+          .mapToInt(entry -> entry.getRules().getNamespaceId())
+          .forEach(known.ids::set);
+      loaded = known;
+    }
+    return !known.ids.get(namespaceId) || replica.loads.contains(namespaceId);
+  }
+
+  /** Returns the replica if it {@link #isComplete}, and otherwise fails with REPLICA_BEHIND. */
+  Replica complete(Replica replica, int namespaceId) {
+    if (!isComplete(replica, namespaceId)) {
+      replica.checkWhole();
+      throw new ByssusException(
+          ErrorCode.REPLICA_BEHIND,
+          "the replica of shard %d has not applied the end of the bulk load of namespace %d"
+              .formatted(replica.shard(), namespaceId));
+    }
+    return replica;
+  }
+
+  /** As {@link #pass(int)}, for a read of one replica, which must be {@link #complete}. */
+  CompletableFuture<Void> pass(Replica replica, int namespaceId) {
+    return pass(namespaceId).thenRun(() -> complete(replica, namespaceId));
   }
 
   /** Whether the call at hand has to pay: a client's own, of a namespace with a quota. */

@@ -1,6 +1,7 @@
 package io.byssus.server;
 
 import io.byssus.clustermap.ClusterImage;
+import io.byssus.clustermap.Replacements;
 import io.byssus.model.ByssusException;
 import io.byssus.proto.internal.v1.NamespaceEntry;
 import io.byssus.proto.log.v1.NamespaceRules;
@@ -12,11 +13,12 @@ import java.util.stream.Stream;
 /**
  * Finds the namespaces whose change retention in a shard differs from that in the cluster map.
  * Rules normally reach a shard with the next write, but a change retention must also take effect on
- * a shard that receives none.
+ * a shard that receives none. So must the rules that mark the end of a bulk load.
  */
 final class PendingRetentions {
   private final ClusterImage map;
   private final List<NamespaceRules> retaining;
+  private final List<NamespaceRules> loaded;
 
   PendingRetentions(ClusterImage map) {
     this.map = map;
@@ -26,12 +28,22 @@ final class PendingRetentions {
             .filter(ClusterImage::isActive)
             .map(NamespaceEntry::getRules)
             .toList();
+    this.loaded =
+        map.namespaces().stream()
+            .filter(entry -> Replacements.isLoaded(entry) && ClusterImage.isActive(entry))
+            .map(NamespaceEntry::getRules)
+            .filter(rules -> rules.getVersion() >= Replacements.SEALED_VERSION)
+            .toList();
   }
 
   /** The rules to append to the log of a replica's shard. */
   List<NamespaceRules> of(Replica replica) {
     try {
-      return of(replica.open().changes());
+      return Stream.concat(
+              of(replica.open().changes()).stream(),
+              loaded.stream().filter(rules -> !replica.loads.contains(rules.getNamespaceId())))
+          .distinct()
+          .toList();
     } catch (ByssusException closed) {
       return List.of();
     }

@@ -39,6 +39,7 @@ final class PointReads {
   Optional<GetResponse> atOnce(ShardGetRequest request) {
     Replica replica = check(request);
     return namespaces.isOpen(request.getNamespaceId())
+            && namespaces.isComplete(replica, request.getNamespaceId())
         ? views
             .atOnce(replica, request.getView())
             .flatMap(readable -> RecordReads.getFromMemory(readable, request))
@@ -73,7 +74,7 @@ final class PointReads {
       Executor loop,
       Function<ReadableReplica, Optional<GetResponse>> fromMemory) {
     return namespaces
-        .pass(request.getNamespaceId())
+        .pass(replica, request.getNamespaceId())
         .thenCompose(
             known ->
                 views.readFromMemory(

@@ -116,7 +116,7 @@ final class ReadService extends ShardServiceGrpc.ShardServiceImplBase {
     answer(
         namespaces
             .pass(request.getNamespaceId())
-            .thenCompose(known -> read(request.getMaxBytes(), shards))
+            .thenCompose(known -> read(request.getNamespaceId(), request.getMaxBytes(), shards))
             .thenApply(results -> ShardMultiGetResponse.newBuilder().addAllShards(results).build())
             .whenComplete((answer, failure) -> pay(toll, answer)),
         caller);
@@ -134,15 +134,17 @@ final class ReadService extends ShardServiceGrpc.ShardServiceImplBase {
     answer(
         namespaces
             .pass(request.getNamespaceId())
-            .thenCompose(known -> read(request.getMaxBytes(), shards))
+            .thenCompose(known -> read(request.getNamespaceId(), request.getMaxBytes(), shards))
             .thenApply(results -> ShardMultiScanResponse.newBuilder().addAllShards(results).build())
             .whenComplete((answer, failure) -> pay(toll, answer)),
         caller);
   }
 
   private <R, S> CompletableFuture<List<S>> read(
-      long maxBytes, List<? extends MultiRead.OfShard<R, S>> shards) {
-    return new MultiRead<R, S>(host::replica, views, maxBytes).run(shards);
+      int namespaceId, long maxBytes, List<? extends MultiRead.OfShard<R, S>> shards) {
+    return new MultiRead<R, S>(
+            shard -> namespaces.complete(host.replica(shard), namespaceId), views, maxBytes)
+        .run(shards);
   }
 
   @Override
@@ -153,7 +155,7 @@ final class ReadService extends ShardServiceGrpc.ShardServiceImplBase {
     IntConsumer toll = namespaces.toll(request.getNamespaceId());
     answer(
         namespaces
-            .pass(request.getNamespaceId())
+            .pass(replica, request.getNamespaceId())
             .thenCompose(
                 known ->
                     views.read(
@@ -187,7 +189,7 @@ final class ReadService extends ShardServiceGrpc.ShardServiceImplBase {
     ShardChecks.check(request);
     answer(
         namespaces
-            .pass(request.getRead().getNamespaceId())
+            .pass(replica, request.getRead().getNamespaceId())
             .thenCompose(known -> changes.poll(replica, request)),
         caller);
   }
@@ -198,7 +200,7 @@ final class ReadService extends ShardServiceGrpc.ShardServiceImplBase {
     ShardChecks.check(request);
     answer(
         namespaces
-            .pass(request.getRead().getNamespaceId())
+            .pass(replica, request.getRead().getNamespaceId())
             .thenCompose(
                 known ->
                     views.read(
@@ -230,7 +232,7 @@ final class ReadService extends ShardServiceGrpc.ShardServiceImplBase {
             (ServerCallStreamObserver<T>) caller,
             piece -> pay(toll, piece),
             streams);
-    orError(namespaces.pass(namespaceId).thenRun(stream::start), caller);
+    orError(namespaces.pass(replica, namespaceId).thenRun(stream::start), caller);
   }
 
   @Override
@@ -264,7 +266,7 @@ final class ReadService extends ShardServiceGrpc.ShardServiceImplBase {
   @Override
   public void watchReplicas(
       WatchReplicasRequest request, StreamObserver<WatchReplicasResponse> caller) {
-    feed.add((ServerCallStreamObserver<WatchReplicasResponse>) caller);
+    feed.add((ServerCallStreamObserver<WatchReplicasResponse>) caller, request.getIncludeStandby());
   }
 
   /** Replicas are held by a map that tells the count: where none does, none is held. */

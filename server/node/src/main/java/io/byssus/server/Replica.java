@@ -39,6 +39,8 @@ final class Replica implements ReplayTarget {
   private final PositionWaiters waiters = new PositionWaiters(this::awaited);
   private final PositionWaiters offsetWaiters = new PositionWaiters(this::awaited);
   private final ShardReaders readers = new ShardReaders();
+  private final DigestPoints digests = new DigestPoints();
+  final AppliedLoads loads = new AppliedLoads(this::open);
   private volatile Shard shard;
   private volatile LogEndTracker logEnd;
   private volatile String halted;
@@ -74,9 +76,7 @@ final class Replica implements ReplayTarget {
     tellProgress(opened);
   }
 
-  /**
-   * A clock that was set back says nothing of an earlier moment: then it was as long ago as can be.
-   */
+  /** If the clock was set back, the moment counts as the earliest possible one. */
   private long millisSince(long millis) {
     long now = clock.millis();
     return now >= millis ? now - millis : now;
@@ -111,7 +111,7 @@ final class Replica implements ReplayTarget {
     long newest = entries.stream().mapToLong(LogEntry::appendTimeMillis).max().orElse(0);
     logTimeMillis = Math.max(logTimeMillis, newest);
     try {
-      shard.apply(entries);
+      digests.apply(shard, entries);
     } finally {
       logEnd.applied(shard.nextOffset());
       noteAtEnd();
@@ -376,6 +376,10 @@ final class Replica implements ReplayTarget {
   long lagRecords() {
     LogEndTracker tracker = logEnd;
     return tracker == null ? 0 : tracker.lagRecords();
+  }
+
+  DigestPoints digests() {
+    return digests;
   }
 
   /** Who holds on to the shard. */

@@ -24,11 +24,14 @@ final class UndroppedNamespaces {
   /** What the control plane is told of the replicas: with what of the map they still hold. */
   static List<ReplicaReport> reports(ClusterImage map, ReplicaHost host) {
     List<ReplicaReport> reports = new ArrayList<>();
+    List<Integer> sealed = AppliedLoads.sealed(map);
     for (ReplicaReport report : host.reports()) {
       try {
+        Replica replica = host.replica(report.getShard());
         reports.add(
             report.toBuilder()
-                .addAllUndroppedNamespaces(of(map, host.replica(report.getShard())))
+                .addAllUndroppedNamespaces(of(map, replica))
+                .addAllAppliedLoads(sealed.stream().filter(replica.loads::contains).toList())
                 .build());
       } catch (ByssusException e) {
         // Closed this moment: there is nothing to report of it.

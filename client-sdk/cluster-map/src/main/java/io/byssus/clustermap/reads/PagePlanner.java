@@ -2,10 +2,12 @@ package io.byssus.clustermap.reads;
 
 import com.google.protobuf.ByteString;
 import io.byssus.clustermap.ClusterImage;
+import io.byssus.clustermap.Replacements;
 import io.byssus.clustermap.replicas.ReadLevel;
 import io.byssus.clustermap.scans.PageTokens;
 import io.byssus.clustermap.scans.ScanSelection;
 import io.byssus.model.ByssusException;
+import io.byssus.model.ErrorCode;
 import io.byssus.model.Formats;
 import io.byssus.model.Position;
 import io.byssus.proto.internal.v1.NamespaceEntry;
@@ -36,17 +38,21 @@ final class PagePlanner {
   }
 
   /** A page of versions. */
-  VersionList versions(ListVersionsRequest request, NamespaceEntry namespace) {
+  VersionList versions(ListVersionsRequest request, NamespaceEntry named) {
+    IntToLongFunction hashOf =
+        id ->
+            PageTokens.versionsHash(
+                id,
+                request.getKey(),
+                request.getFromVersion(),
+                request.getToVersion(),
+                request.getOldestFirst());
+    NamespaceEntry namespace =
+        ofPages(named, request.getNamespace(), request.getPageToken(), hashOf);
     int namespaceId = namespace.getRules().getNamespaceId();
     int shard = shards.of(namespaceId, request.getKey().getPartitionKey());
     ReadLevel level = ReadLevel.of(request.getOptions(), namespace);
-    long hash =
-        PageTokens.versionsHash(
-            namespaceId,
-            request.getKey(),
-            request.getFromVersion(),
-            request.getToVersion(),
-            request.getOldestFirst());
+    long hash = hashOf.applyAsLong(namespaceId);
     Optional<PageToken> token = PageTokens.of("page_token", request.getPageToken(), hash);
     return new VersionList(
         request,
@@ -126,9 +132,10 @@ final class PagePlanner {
   private NamespaceEntry ofOtherShards(NamespaceEntry named, ScanShardRequest request) {
     int id = request.getOptions().getNamespaceId();
     Optional<NamespaceEntry> earlier =
-        ClusterImage.isOwnName(named, request.getNamespace())
-            ? Optional.empty()
-            : map.get().namespace(id).filter(entry -> wasServedLike(entry, named));
+        map.get()
+            .namespace(id)
+            .filter(ClusterImage::isActive)
+            .filter(entry -> sharesName(entry, named, request.getNamespace()));
     if (earlier.isEmpty()) {
       ClusterImage.checkId(named, id);
     }
@@ -136,14 +143,14 @@ final class PagePlanner {
   }
 
   /**
-   * The namespace that a page is read from: that of the pages before it. Where a definition was
-   * built anew meanwhile, its name leads to another one, and two builds must not be mixed.
+   * The namespace that a page is read from: that of the pages before it. After a rebuild or a bulk
+   * replace, the name refers to another namespace, and the two must not be mixed.
    *
    * @param hash of the same read in a namespace of an id
    */
   private NamespaceEntry ofPages(
       NamespaceEntry named, String name, ByteString token, IntToLongFunction hash) {
-    if (token.isEmpty() || ClusterImage.isOwnName(named, name)) {
+    if (token.isEmpty()) {
       return named;
     }
     Predicate<NamespaceEntry> began =
@@ -151,13 +158,35 @@ final class PagePlanner {
             PageTokens.decode(token)
                 .filter(t -> t.getScanHash() == hash.applyAsLong(entry.getRules().getNamespaceId()))
                 .isPresent();
-    return began.test(named)
-        ? named
-        : map.get().namespaces().stream()
-            .filter(entry -> wasServedLike(entry, named))
-            .filter(began)
-            .findFirst()
-            .orElse(named);
+    NamespaceEntry found =
+        began.test(named)
+            ? named
+            : map.get().namespaces().stream()
+                .filter(entry -> sharesName(entry, named, name))
+                .filter(began)
+                .findFirst()
+                .orElse(named);
+    if (!ClusterImage.isActive(found)) {
+      throw replaced(name);
+    }
+    return found;
+  }
+
+  /**
+   * Whether a read of a name may continue in another namespace. That includes a sealed one, because
+   * the read may have begun on a dispatcher that already has the switch in its map.
+   */
+  private boolean sharesName(NamespaceEntry entry, NamespaceEntry named, String name) {
+    return ClusterImage.isOwnName(named, name)
+        ? Replacements.isKeptBeside(entry, named) && Replacements.isReadOnly(entry)
+        : wasServedLike(entry, named);
+  }
+
+  private static ByssusException replaced(String name) {
+    return new ByssusException(
+        ErrorCode.NAMESPACE_CHANGED,
+        "namespace '%s' was replaced after the page token was issued; read from the first page"
+            .formatted(name));
   }
 
   /**
@@ -178,6 +207,16 @@ final class PagePlanner {
 
   /** The same for many scans: all are read from the namespace of the first that goes on. */
   NamespaceEntry ofPages(NamespaceEntry named, MultiScanRequest request) {
+    NamespaceEntry found = ofFirstToken(named, request);
+    int expected = request.getOptions().getNamespaceId();
+    // A client reads the rest of its scans, which may have no tokens, from the expected namespace.
+    if (found.hasReplacement() && expected != 0 && expected != found.getRules().getNamespaceId()) {
+      throw replaced(request.getNamespace());
+    }
+    return found;
+  }
+
+  private NamespaceEntry ofFirstToken(NamespaceEntry named, MultiScanRequest request) {
     return request.getScansList().stream()
         .filter(scan -> !scan.getPageToken().isEmpty())
         .findFirst()

@@ -15,6 +15,8 @@ import java.util.Optional;
  * @param sizes how much it holds: told where one namespace is described by a dispatcher, else empty
  * @param servedAs the name under which it is read as well, and not written, where a definition
  *     keeps it up to date
+ * @param deleteAt when the cluster deletes it, if it is the staging or previous namespace of a bulk
+ *     replace
  */
 public record NamespaceDescription(
     NamespaceSettings settings,
@@ -24,7 +26,31 @@ public record NamespaceDescription(
     NamespaceState state,
     Optional<Instant> undeleteUntil,
     Optional<NamespaceSizes> sizes,
-    Optional<String> servedAs) {
+    Optional<String> servedAs,
+    Optional<Instant> deleteAt) {
+
+  /** One that is not deleted automatically. */
+  public NamespaceDescription(
+      NamespaceSettings settings,
+      int id,
+      long rulesVersion,
+      Instant created,
+      NamespaceState state,
+      Optional<Instant> undeleteUntil,
+      Optional<NamespaceSizes> sizes,
+      Optional<String> servedAs) {
+    this(
+        settings,
+        id,
+        rulesVersion,
+        created,
+        state,
+        undeleteUntil,
+        sizes,
+        servedAs,
+        Optional.empty());
+  }
+
   /** One that no definition keeps up to date. */
   public NamespaceDescription(
       NamespaceSettings settings,

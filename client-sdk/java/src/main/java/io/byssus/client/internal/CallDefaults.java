@@ -52,7 +52,8 @@ public record CallDefaults(
         level,
         access().positions(options.session().orElse(session)),
         new CallTag(requestId(), toProto(options.criticality().orElse(criticality))),
-        now + readNanos(options));
+        now + readNanos(options),
+        options.namespaceId());
   }
 
   public long readNanos(ReadOptions options) {

@@ -11,13 +11,23 @@ import io.byssus.client.calls.Calls;
  * @param session what it must have seen, and where it notes what it saw
  * @param tag what every attempt carries
  * @param deadline on the clock of {@link Calls}
+ * @param namespaceId the only namespace that may be read; 0: any
  */
 public record ReadTerms(
-    Consistency consistency, SessionPositions session, CallTag tag, long deadline) {
+    Consistency consistency,
+    SessionPositions session,
+    CallTag tag,
+    long deadline,
+    int namespaceId) {
   /** Whether there is anything that the read must have seen. */
   public boolean needsToken() {
     return (consistency.equals(Consistency.SESSION) || consistency.equals(Consistency.OF_NAMESPACE))
         && !session.isEmpty();
+  }
+
+  /** Whether the read must send a namespace id. */
+  public boolean needsNamespace() {
+    return namespaceId != 0 || needsToken();
   }
 
   public String requestId() {
@@ -25,6 +35,6 @@ public record ReadTerms(
   }
 
   public ReadTerms withDeadline(long newDeadline) {
-    return new ReadTerms(consistency, session, tag, newDeadline);
+    return new ReadTerms(consistency, session, tag, newDeadline, namespaceId);
   }
 }

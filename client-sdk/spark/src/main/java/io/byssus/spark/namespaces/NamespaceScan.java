@@ -4,6 +4,7 @@ import io.byssus.client.ByssusClient;
 import io.byssus.client.Consistency;
 import io.byssus.client.Key;
 import io.byssus.client.Namespace;
+import io.byssus.client.NamespaceChanges;
 import io.byssus.client.ReadOptions;
 import io.byssus.client.ScanAll;
 import io.byssus.client.ScanAllCursor;
@@ -37,9 +38,9 @@ record NamespaceScan(NamespaceOptions where, Optional<List<UTF8String>> keys)
   private static final ReadOptions LATEST =
       ReadOptions.defaults().withConsistency(Consistency.LINEARIZABLE);
 
-  private record Shard(int number) implements InputPartition {}
+  private record Shard(int namespaceId, int number) implements InputPartition {}
 
-  private record Keys(List<UTF8String> keys) implements InputPartition {}
+  private record Keys(int namespaceId, List<UTF8String> keys) implements InputPartition {}
 
   @Override
   public StructType readSchema() {
@@ -67,19 +68,24 @@ record NamespaceScan(NamespaceOptions where, Optional<List<UTF8String>> keys)
   public InputPartition[] planInputPartitions() {
     try (ByssusClient client = where.connect()) {
       // An unknown namespace is named here, once, not by every task.
-      int shards = client.namespace(where.namespace()).shardCount();
+      NamespaceChanges resolved = client.namespace(where.namespace()).changes();
+      int shards = resolved.shardCount();
+      // Every task reads this namespace, even if a bulk replace gives its name to another.
+      int id = resolved.namespaceId();
       if (keys.isPresent()) {
-        return split(keys.get(), shards);
+        return split(id, keys.get(), shards);
       }
-      return IntStream.range(0, shards).mapToObj(Shard::new).toArray(InputPartition[]::new);
+      return IntStream.range(0, shards)
+          .mapToObj(shard -> new Shard(id, shard))
+          .toArray(InputPartition[]::new);
     }
   }
 
-  private static InputPartition[] split(List<UTF8String> keys, int maxTasks) {
+  private static InputPartition[] split(int namespaceId, List<UTF8String> keys, int maxTasks) {
     int size = Math.max(MIN_KEYS_PER_TASK, (keys.size() + maxTasks - 1) / maxTasks);
     return IntStream.iterate(0, from -> from < keys.size(), from -> from + size)
         .mapToObj(from -> keys.subList(from, Math.min(keys.size(), from + size)))
-        .map(some -> new Keys(List.copyOf(some)))
+        .map(some -> new Keys(namespaceId, List.copyOf(some)))
         .toArray(InputPartition[]::new);
   }
 
@@ -92,8 +98,8 @@ record NamespaceScan(NamespaceOptions where, Optional<List<UTF8String>> keys)
     @Override
     public PartitionReader<InternalRow> createReader(InputPartition partition) {
       return partition instanceof Keys some
-          ? new KeyReader(where, some.keys())
-          : new ShardReader(where, ((Shard) partition).number());
+          ? new KeyReader(where, some)
+          : new ShardReader(where, (Shard) partition);
     }
   }
 
@@ -101,12 +107,14 @@ record NamespaceScan(NamespaceOptions where, Optional<List<UTF8String>> keys)
     private final ByssusClient client;
     private final ScanAllCursor records;
 
-    ShardReader(NamespaceOptions where, int shard) {
+    ShardReader(NamespaceOptions where, Shard shard) {
       client = where.connect();
       records =
           client
               .namespace(where.namespace())
-              .scanAll(ScanAll.defaults().withShards(List.of(shard)), LATEST);
+              .scanAll(
+                  ScanAll.defaults().withShards(List.of(shard.number())),
+                  LATEST.withNamespaceId(shard.namespaceId()));
     }
 
     @Override
@@ -130,12 +138,14 @@ record NamespaceScan(NamespaceOptions where, Optional<List<UTF8String>> keys)
     private final ByssusClient client;
     private final Namespace namespace;
     private final Iterator<UTF8String> keys;
+    private final ReadOptions options;
     private ScanCursor records;
 
-    KeyReader(NamespaceOptions where, List<UTF8String> keys) {
+    KeyReader(NamespaceOptions where, Keys part) {
       this.client = where.connect();
       this.namespace = client.namespace(where.namespace());
-      this.keys = keys.iterator();
+      this.keys = part.keys().iterator();
+      this.options = LATEST.withNamespaceId(part.namespaceId());
     }
 
     @Override
@@ -145,7 +155,7 @@ record NamespaceScan(NamespaceOptions where, Optional<List<UTF8String>> keys)
         if (!keys.hasNext()) {
           return false;
         }
-        records = namespace.scan(io.byssus.client.Scan.of(keys.next().getBytes()), LATEST);
+        records = namespace.scan(io.byssus.client.Scan.of(keys.next().getBytes()), options);
       }
       return true;
     }

@@ -12,6 +12,7 @@ import org.apache.spark.sql.connector.catalog.TableProvider;
 import org.apache.spark.sql.connector.expressions.Transform;
 import org.apache.spark.sql.connector.read.ScanBuilder;
 import org.apache.spark.sql.connector.write.LogicalWriteInfo;
+import org.apache.spark.sql.connector.write.SupportsTruncate;
 import org.apache.spark.sql.connector.write.Write;
 import org.apache.spark.sql.connector.write.WriteBuilder;
 import org.apache.spark.sql.sources.DataSourceRegister;
@@ -64,10 +65,10 @@ public final class NamespaceSource implements TableProvider, DataSourceRegister 
    */
   private record NamespaceTable(Map<String, String> options)
       implements SupportsRead, SupportsWrite {
-    private NamespaceOptions where(CaseInsensitiveStringMap ofUse) {
+    private CaseInsensitiveStringMap with(CaseInsensitiveStringMap ofUse) {
       Map<String, String> all = new HashMap<>(new CaseInsensitiveStringMap(options));
       all.putAll(ofUse);
-      return NamespaceOptions.of(new CaseInsensitiveStringMap(all));
+      return new CaseInsensitiveStringMap(all);
     }
 
     @Override
@@ -86,23 +87,33 @@ public final class NamespaceSource implements TableProvider, DataSourceRegister 
       return EnumSet.of(
           TableCapability.BATCH_READ,
           TableCapability.BATCH_WRITE,
+          TableCapability.TRUNCATE,
           TableCapability.STREAMING_WRITE,
           TableCapability.ACCEPT_ANY_SCHEMA);
     }
 
     @Override
     public ScanBuilder newScanBuilder(CaseInsensitiveStringMap options) {
-      return new NamespaceScanBuilder(where(options));
+      return new NamespaceScanBuilder(NamespaceOptions.of(with(options)));
     }
 
     @Override
     public WriteBuilder newWriteBuilder(LogicalWriteInfo write) {
-      NamespaceOptions where = where(write.options());
+      CaseInsensitiveStringMap all = with(write.options());
+      NamespaceOptions where = NamespaceOptions.of(all);
       RecordColumns columns = RecordColumns.of(write.schema());
-      return new WriteBuilder() {
+      return new SupportsTruncate() {
+        private Write built = new NamespaceWrite(where, columns);
+
+        @Override
+        public WriteBuilder truncate() {
+          built = new NamespaceOverwrite(where, columns, NamespaceOverwrite.minRecords(all));
+          return this;
+        }
+
         @Override
         public Write build() {
-          return new NamespaceWrite(where, columns);
+          return built;
         }
       };
     }

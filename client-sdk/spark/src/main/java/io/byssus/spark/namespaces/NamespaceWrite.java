@@ -2,6 +2,7 @@ package io.byssus.spark.namespaces;
 
 import io.byssus.client.ByssusClient;
 import io.byssus.client.admin.ConflictRule;
+import io.byssus.client.admin.NamespaceDescription;
 import java.time.Clock;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.connector.write.BatchWrite;
@@ -58,23 +59,34 @@ record NamespaceWrite(NamespaceOptions where, RecordColumns columns) implements 
     };
   }
 
-  /** The version is decided once, so that a task that runs again does not win against itself. */
   private Writers writers() {
     try (ByssusClient client = where.connect()) {
-      ConflictRule rule = client.admin().describeNamespace(where.namespace()).conflictRule();
-      long version = rule == ConflictRule.VERSION ? Clock.systemUTC().millis() : NO_VERSION;
-      return new Writers(where, columns, version);
+      return Writers.of(where, columns, client.admin().describeNamespace(where.namespace()), 0);
     }
   }
 
   /**
    * Makes the writers on the executors.
    *
+   * @param namespace the name to write to
+   * @param requiredId the id that the name must have; 0: any
    * @param version of rows that have none of their own; {@link #NO_VERSION} in a namespace where
    *     the log's order decides
    */
-  record Writers(NamespaceOptions where, RecordColumns columns, long version)
+  record Writers(
+      NamespaceOptions where, RecordColumns columns, String namespace, int requiredId, long version)
       implements DataWriterFactory, StreamingDataWriterFactory {
+    /** The version is decided once, so that a task that runs again does not win against itself. */
+    static Writers of(
+        NamespaceOptions where,
+        RecordColumns columns,
+        NamespaceDescription target,
+        int requiredId) {
+      long version =
+          target.conflictRule() == ConflictRule.VERSION ? Clock.systemUTC().millis() : NO_VERSION;
+      return new Writers(where, columns, target.name(), requiredId, version);
+    }
+
     @Override
     public DataWriter<InternalRow> createWriter(int partition, long task) {
       return new RecordWriter(this);

@@ -4,6 +4,7 @@ import io.byssus.client.ByssusClient;
 import io.byssus.client.ByssusClientException;
 import io.byssus.client.Criticality;
 import io.byssus.client.Key;
+import io.byssus.client.Namespace;
 import io.byssus.client.OperationOptions;
 import io.byssus.client.StreamedWriter;
 import io.byssus.client.WriteFailure;
@@ -50,7 +51,9 @@ final class RecordWriter implements DataWriter<InternalRow> {
   private final Semaphore room = new Semaphore(MAX_OPEN_BYTES);
   private final AtomicReference<IOException> failure = new AtomicReference<>();
 
-  private record Written() implements WriterCommitMessage {}
+  private long rows;
+
+  record Written(long rows) implements WriterCommitMessage {}
 
   RecordWriter(NamespaceWrite.Writers settings) {
     this.settings = settings;
@@ -66,16 +69,21 @@ final class RecordWriter implements DataWriter<InternalRow> {
     RecordColumns columns = settings.columns();
     Key key = columns.key(row);
     spool.add(key, columns.value(row, key), columns.version(row, settings.version()));
+    rows++;
   }
 
   @Override
   public WriterCommitMessage commit() throws IOException {
     if (spool.isEmpty()) {
-      return new Written();
+      return new Written(rows);
     }
     // Closing the client ends the writer without the flush that closing the writer would do.
     try (ByssusClient client = settings.where().connect()) {
-      StreamedWriter writer = client.namespace(settings.where().namespace()).writer(OPTIONS);
+      Namespace namespace = client.namespace(settings.namespace());
+      StreamedWriter writer =
+          settings.requiredId() == 0
+              ? namespace.writer(OPTIONS)
+              : namespace.writer(OPTIONS, settings.requiredId());
       try {
         spool.drainTo((key, value, version) -> send(writer, key, value, version));
       } finally {
@@ -84,7 +92,7 @@ final class RecordWriter implements DataWriter<InternalRow> {
       }
     }
     requireNoFailure();
-    return new Written();
+    return new Written(rows);
   }
 
   private void send(StreamedWriter writer, Key key, byte[] value, long version) throws IOException {

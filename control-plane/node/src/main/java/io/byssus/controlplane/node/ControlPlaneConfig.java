@@ -13,6 +13,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -23,7 +24,10 @@ import java.util.stream.Stream;
  * @param process its addresses
  * @param nodeId which of the members it is
  * @param data where it keeps its Raft log and snapshots
- * @param members the whole group: 1, 3 or 5, the same list on every member
+ * @param members the founders of the group: 1, 3 or 5, the same list on each of them. A member that
+ *     joins needs only its own entry.
+ * @param join whether an empty data directory waits to be added instead of founding the group
+ * @param forceNewGroup whether this member recovers alone from a lost majority
  * @param raftListen where it listens for the other members
  * @param kafkaBootstrap the Kafka cluster that holds the log, {@code host:port} with commas between
  * @param kafkaProperties further settings of Kafka clients, such as those for security
@@ -37,6 +41,7 @@ import java.util.stream.Stream;
  *     names, so that it can be rolled back to
  * @param finishUpgradeAfter for how long every process must have been of a new release before the
  *     cluster's format is raised by itself
+ * @param compareEvery the period of scheduled comparisons of replicas; zero: none
  * @param backups the object store, and the schedule of backups and trimming
  */
 public record ControlPlaneConfig(
@@ -44,6 +49,8 @@ public record ControlPlaneConfig(
     String nodeId,
     Path data,
     List<Member> members,
+    boolean join,
+    boolean forceNewGroup,
     HostPort raftListen,
     String kafkaBootstrap,
     Map<String, String> kafkaProperties,
@@ -54,6 +61,7 @@ public record ControlPlaneConfig(
     Duration namespaceGrace,
     Duration generationGrace,
     Duration finishUpgradeAfter,
+    Duration compareEvery,
     BackupConfig backups) {
   private static final HostPort LISTEN = new HostPort("127.0.0.1", 7402);
   private static final HostPort METRICS = new HostPort("127.0.0.1", 9402);
@@ -64,7 +72,7 @@ public record ControlPlaneConfig(
     members = List.copyOf(members);
     kafkaProperties = Map.copyOf(kafkaProperties);
     Secrets.registerKafka(kafkaProperties);
-    List<String> problems = groupProblems(members, nodeId);
+    List<String> problems = groupProblems(members, nodeId, join);
     if (!problems.isEmpty()) {
       throw new IllegalArgumentException("members: " + String.join("; ", problems));
     }
@@ -81,7 +89,24 @@ public record ControlPlaneConfig(
     ProcessConfig process = ProcessConfig.read(file, LISTEN, METRICS);
     String nodeId =
         file.string("node-id").about("the id of this member in the list of members").required();
-    List<Member> members = readMembers(file, nodeId);
+    Optional<String> survivor =
+        file.string("force-new-group")
+            .about(
+                "after a lost majority, the id of the member that continues alone; it takes effect"
+                    + " once, and other members treat it as 'join: true'")
+            .optional();
+    boolean join =
+        file.flag("join")
+                .about(
+                    "whether a member with an empty data directory waits for 'byssus admin members"
+                        + " add' instead of founding a group")
+                .orElse(false)
+            || survivor.isPresent();
+    List<Member> members = readMembers(file, nodeId, join);
+    if (survivor.isPresent()
+        && members.stream().map(Member::id).noneMatch(survivor.get()::equals)) {
+      file.problem("force-new-group", "must be an id in members, got " + survivor.get());
+    }
     HostPort raft =
         members.stream()
             .filter(member -> member.id().equals(nodeId))
@@ -133,7 +158,9 @@ public record ControlPlaneConfig(
             .orElse(Duration.ofSeconds(1));
     Duration namespaceGrace =
         file.duration("namespace-grace", Duration.ofSeconds(1), Duration.ofDays(30))
-            .about("how long a deleted namespace can be undeleted")
+            .about(
+                "how long a deleted namespace can be undeleted, a replaced one can be rolled"
+                    + " back, and an abandoned load is kept")
             .orElse(Duration.ofHours(24));
     Duration generationGrace =
         file.duration("generation-grace", Duration.ofSeconds(1), Duration.ofDays(30))
@@ -152,6 +179,8 @@ public record ControlPlaneConfig(
         nodeId,
         data,
         members,
+        join,
+        survivor.equals(Optional.of(nodeId)),
         raftListen,
         kafka.bootstrap(),
         kafka.properties(),
@@ -162,21 +191,26 @@ public record ControlPlaneConfig(
         namespaceGrace,
         generationGrace,
         finishUpgradeAfter,
+        file.duration("compare-every", Duration.ZERO, Duration.ofDays(7))
+            .about(
+                "how often the replicas of every shard are compared, which reads all their data;"
+                    + " 0s turns scheduled comparisons off")
+            .orElse(Duration.ofHours(24)),
         BackupConfig.read(file));
   }
 
   private record Kafka(String bootstrap, Map<String, String> properties) {}
 
   /** The members that could be read; what is wrong with the group is reported. */
-  private static List<Member> readMembers(Section file, String nodeId) {
+  private static List<Member> readMembers(Section file, String nodeId, boolean join) {
     Setting<List<Member>> setting =
         file.sections("members", ControlPlaneConfig::readMember)
             .about(
-                "all members of the control plane (1, 3 or 5); the list must be identical on every"
-                    + " member");
+                "the members that found the control plane (1, 3 or 5), identical on each of them; a"
+                    + " member that joins needs only its own entry");
     List<Member> members = setting.required().stream().filter(Objects::nonNull).toList();
     if (setting.optional().isPresent()) {
-      groupProblems(members, nodeId).forEach(problem -> file.problem("members", problem));
+      groupProblems(members, nodeId, join).forEach(problem -> file.problem("members", problem));
     }
     return members;
   }
@@ -200,9 +234,9 @@ public record ControlPlaneConfig(
     return address.port() != 0;
   }
 
-  private static List<String> groupProblems(List<Member> members, String nodeId) {
+  private static List<String> groupProblems(List<Member> members, String nodeId, boolean join) {
     List<String> problems = new ArrayList<>();
-    if (!GROUP_SIZES.contains(members.size())) {
+    if (!join && !GROUP_SIZES.contains(members.size())) {
       problems.add("must have 1, 3 or 5 entries, got " + members.size());
     }
     problems.addAll(repeats("ids", members.stream().map(Member::id)));

@@ -5,6 +5,7 @@ import io.byssus.clustermap.ClusterIdHeader;
 import io.byssus.clustermap.ClusterImage;
 import io.byssus.controlplane.backups.BackupHost;
 import io.byssus.controlplane.backups.Leader;
+import io.byssus.controlplane.pools.PoolHost;
 import io.byssus.model.Formats;
 import io.byssus.proto.internal.v1.Cluster;
 import io.byssus.proto.internal.v1.ControlCommand;
@@ -48,13 +49,12 @@ public final class ControlPlaneNode implements AutoCloseable {
   private final LongSupplier nanos = System::nanoTime;
   private final HaltSwitch halt = new HaltSwitch();
   private final ReplicatedState state = new ReplicatedState(halt, HISTORY_CHANGES);
-  private final VoteGate votes;
+  private volatile VoteGate votes;
   private volatile RaftGroup group;
 
   ControlPlaneNode(ControlPlaneConfig config, NodeRuntime node) {
     this.config = config;
     this.node = node;
-    this.votes = new VoteGate(config.self().peer());
   }
 
   /**
@@ -83,9 +83,10 @@ public final class ControlPlaneNode implements AutoCloseable {
 
   void startParts(Runnable haltProcess, UnaryOperator<RaftMetaStorage> disk) throws IOException {
     DataDirectory data = node.openData(config.data());
-    MemberStamp.check(data, config);
     MeterRegistry metrics = node.startMetrics("control-plane", config.nodeId(), config.process());
     node.warnIfUnprotected(config.raftListen());
+    MemberHost members = new MemberHost(data, config, node.security().credentials(), state, halt);
+    votes = new VoteGate(RaftGroup.peer(members.view().self()));
     LeaseTable leases = new LeaseTable(config.lease(), nanos.getAsLong());
     ShardPlacement placement =
         new ShardPlacement(leases, config.replaceAfter(), config.balanceAfter(), nanos);
@@ -105,16 +106,16 @@ public final class ControlPlaneNode implements AutoCloseable {
         node.closeAtStop(
             "Raft",
             RaftGroup.join(
-                config.self(),
-                config.members(),
+                members.view(),
                 config.raftListen(),
                 node.security(),
-                data.resolve("raft"),
+                data.resolve(GroupView.RAFT_FOLDER),
                 config.electionTimeout(),
                 state,
                 new GuardedRaftServices(
                     votes, node.security().credentials(), halt, haltProcess, disk)));
     Leadership leadership = new Leadership(group, state, halt, clock, watches::furthest);
+    node.closeAtStop("members", members).start(group, leadership, watches, clock);
     ReplayerWork replayers = new ReplayerWork(leases, config.generationGrace(), placement, nanos);
     LogProvisioner logProvisioner =
         new LogProvisioner(config.kafkaBootstrap(), config.kafkaProperties(), clock, nanos);
@@ -127,8 +128,7 @@ public final class ControlPlaneNode implements AutoCloseable {
             "leader loop", leaderLoop(leadership, leases, placement, replayers, logProvisioning));
     loop.start(shorter(LONGEST_TURN, config.lease().dividedBy(4)));
     ReleaseSurvey releases =
-        new ReleaseSurvey(
-            config.self(), config.members(), node.security().credentials(), node.isUnprotected());
+        new ReleaseSurvey(members.view(), node.security().credentials(), node.isUnprotected());
     UpgradeLoop upgrade =
         node.closeAtStop(
             "upgrade loop",
@@ -145,6 +145,16 @@ public final class ControlPlaneNode implements AutoCloseable {
                 metrics));
     state.onLeadership(term -> backups.begin());
     backups.start();
+    PoolHost pools =
+        node.closeAtStop(
+            "pools",
+            new PoolHost(
+                leader(leadership, leases, upgrade),
+                config.compareEvery(),
+                config.backups().store().isPresent(),
+                metrics));
+    state.onLeadership(term -> pools.begin());
+    pools.start();
     PolicyService policy = new PolicyService(leadership::require);
     node.closeAtStop("OIDC keys", new OidcKeyLoop(leadership, state, nanos).start());
     AdminService admin =
@@ -152,8 +162,7 @@ public final class ControlPlaneNode implements AutoCloseable {
             leadership,
             state,
             logProvisioning,
-            new ClusterDescriptions(
-                config.self(), config.members(), group::alive, leases, releases),
+            new ClusterDescriptions(members.view(), group::alive, leases, releases),
             new NamespaceAdmin(leadership, config.namespaceGrace()),
             new PlacementAdmin(leadership, placement),
             new QuotaAdmin(leadership, quotas, nanos),
@@ -168,12 +177,23 @@ public final class ControlPlaneNode implements AutoCloseable {
             node.listener("control-plane")
                 .mostCalls(MOST_CALLS)
                 .service(ofThisCluster(admin, watches))
+                .service(ofThisCluster(members.memberService(), watches))
+                .service(members.groupService())
                 .service(ofThisCluster(policy, watches))
+                .serviceOnOwnPool(
+                    ofThisCluster(
+                        new ReplaceService(
+                            leadership,
+                            () -> leases.reports(nanos.getAsLong()),
+                            config.namespaceGrace(),
+                            clock),
+                        watches))
                 .service(ofThisCluster(new AccessService(leadership, policy), watches))
                 .service(ofThisCluster(new DefinitionStoreService(leadership, replayers), watches))
                 .service(
                     ofThisCluster(
-                        new OperationStoreService(leadership, replayers, backups), watches))
+                        new OperationStoreService(leadership, replayers, backups, pools), watches))
+                .service(ofThisCluster(pools.service(), watches))
                 .service(ofThisCluster(backups.service(config.generationGrace()), watches))
                 .service(
                     new ControlPlaneService(
@@ -183,10 +203,12 @@ public final class ControlPlaneNode implements AutoCloseable {
                         quotas,
                         traffic,
                         backups,
+                        pools,
                         releases,
                         config.lease(),
                         watches,
                         halt,
+                        members.recovery(),
                         nanos))
                 .endless(ControlPlaneServiceGrpc.getWatchMethod())));
     // Before the port closes, so that watchers are told to go on elsewhere.
@@ -194,7 +216,10 @@ public final class ControlPlaneNode implements AutoCloseable {
     // Raft has no callback for a leader that is lost briefly, so the loop polls.
     node.closeAtStop(
         "readiness",
-        ServiceLoop.named("readiness").interval(READINESS_PAUSE).build(this::followGroup).start());
+        ServiceLoop.named("readiness")
+            .interval(READINESS_PAUSE)
+            .build(() -> followGroup(members))
+            .start());
   }
 
   private Leader leader(Leadership leadership, LeaseTable leases, UpgradeLoop upgrade) {
@@ -271,14 +296,12 @@ public final class ControlPlaneNode implements AutoCloseable {
         nanos);
   }
 
-  private void followGroup() {
+  private void followGroup(MemberHost members) {
     Readiness readiness = node.readiness();
     if (halt.state().isPresent()) {
       readiness.waitingFor("an operator; this member has halted: " + halt.state().get());
-    } else if (group.leader().isEmpty()) {
-      readiness.waitingFor("a control-plane leader");
     } else {
-      readiness.ready();
+      members.waitingFor().ifPresentOrElse(readiness::waitingFor, readiness::ready);
     }
   }
 

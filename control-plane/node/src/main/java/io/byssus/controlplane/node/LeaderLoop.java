@@ -4,15 +4,21 @@ import static io.byssus.controlplane.state.ControlPlaneStateMachine.MAX_PLANNED_
 
 import io.byssus.clustermap.ClusterImage;
 import io.byssus.controlplane.placement.NodeReports;
+import io.byssus.controlplane.state.ControlPlaneState;
 import io.byssus.controlplane.state.NamespaceDropPlanner;
+import io.byssus.controlplane.state.ReplacePlanner;
+import io.byssus.controlplane.state.ReplacedBackups;
+import io.byssus.controlplane.state.ReplacedDispatchers;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.proto.internal.v1.AdvanceDropCommand;
 import io.byssus.proto.internal.v1.AssignShardsCommand;
 import io.byssus.proto.internal.v1.ChangeNodeCommand;
 import io.byssus.proto.internal.v1.ControlCommand;
+import io.byssus.proto.internal.v1.DeregisterNodeCommand;
 import io.byssus.proto.internal.v1.Node;
 import io.byssus.proto.internal.v1.PlannedShard;
+import io.byssus.proto.internal.v1.ReplaceCommand;
 import io.byssus.runtime.ServiceLoop;
 import java.time.Clock;
 import java.time.Duration;
@@ -90,6 +96,7 @@ final class LeaderLoop implements AutoCloseable {
       if (state.leaderTerm() != 0) {
         leadership.checkNothingLost(COMMIT_LIMIT);
         endLeases();
+        removeReplacedDispatchers();
         createLog();
         place();
         dropNamespaces();
@@ -149,6 +156,17 @@ final class LeaderLoop implements AutoCloseable {
     }
   }
 
+  private void removeReplacedDispatchers() {
+    for (Node node : ReplacedDispatchers.in(state.image())) {
+      log.info("Removing a dispatcher that another one has replaced: node={}", node.getNodeId());
+      var removal =
+          DeregisterNodeCommand.newBuilder()
+              .setNodeId(node.getNodeId())
+              .setInstanceId(node.getInstanceId());
+      leadership.submit(leadership.command().setDeregisterNode(removal).build(), COMMIT_LIMIT);
+    }
+  }
+
   private void createLog() {
     ClusterImage image = state.image();
     if (image.cluster().isPresent() && !image.logReady()) {
@@ -186,8 +204,19 @@ final class LeaderLoop implements AutoCloseable {
           slow.why(),
           slow.obstacles());
     }
+    List<ReplaceCommand> expired = ReplacePlanner.expired(state.image(), clock.millis());
+    for (ReplaceCommand step : expired.subList(0, Math.min(expired.size(), STEPS_PER_TURN))) {
+      log.info(
+          "Deleting an expired staging or previous namespace: name={} id={}",
+          step.getName(),
+          step.getNamespaceId());
+      leadership.submit(leadership.command().setReplace(step).build(), COMMIT_LIMIT);
+    }
+    ControlPlaneState now = state.state();
     List<AdvanceDropCommand> plan =
-        NamespaceDropPlanner.plan(state.image(), clock.millis(), reports);
+        NamespaceDropPlanner.plan(now.image(), clock.millis(), reports).stream()
+            .filter(step -> !ReplacedBackups.isNeeded(now, step.getNamespaceId()))
+            .toList();
     for (AdvanceDropCommand step : plan.subList(0, Math.min(plan.size(), STEPS_PER_TURN))) {
       log.info("Removing namespace: id={} state={}", step.getNamespaceId(), step.getTo());
       leadership.submit(leadership.command().setAdvanceDrop(step).build(), COMMIT_LIMIT);

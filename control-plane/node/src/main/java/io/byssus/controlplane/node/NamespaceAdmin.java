@@ -2,6 +2,7 @@ package io.byssus.controlplane.node;
 
 import com.google.protobuf.Message;
 import io.byssus.clustermap.ClusterImage;
+import io.byssus.clustermap.Replacements;
 import io.byssus.controlplane.state.NamespaceSpecs;
 import io.byssus.model.ByssusException;
 import io.byssus.model.Formats;
@@ -197,6 +198,11 @@ final class NamespaceAdmin {
             .setState(ClusterImage.isActive(entry) ? NamespaceState.ACTIVE : entry.getState())
             .setUndeleteUntilMs(entry.getUndeleteUntilMs())
             .setServedAs(entry.getServedAs());
+    if (Replacements.isKept(entry)) {
+      described
+          .setKeptFor(Replacements.name(entry))
+          .setDeleteAtMs(ClusterImage.isActive(entry) ? entry.getReplacement().getDeleteAtMs() : 0);
+    }
     if (entry.hasQuota()) {
       described.setQuota(entry.getQuota());
     }

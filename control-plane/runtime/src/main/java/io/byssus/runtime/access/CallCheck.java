@@ -83,8 +83,9 @@ final class CallCheck {
   /** Checks one request, before its handler receives it. */
   void request(Message request) {
     if (rule.namesOwnNode()) {
-      String own = identity.certificate().map(CertificateName::name).orElse("");
-      if (!rule.names(request).equals(List.of(own))) {
+      List<?> nodes = rule.names(request);
+      if (nodes.size() != 1
+          || identity.certificate().filter(own -> own.covers((String) nodes.get(0))).isEmpty()) {
         deny(denied("requires the certificate of the node that the request names"));
       }
       return;
@@ -96,6 +97,8 @@ final class CallCheck {
     for (Object name : rule.names(request)) {
       if (name instanceof Integer id) {
         port.namespaces().require(caller, rule.declared().getLevel(), id);
+      } else if (rule.type(request).equals(Permission.NAMESPACE)) {
+        caller.require(port.namespaces().named(rule.declared().getLevel(), (String) name));
       } else {
         caller.require(
             new Permission(rule.declared().getLevel(), rule.type(request), (String) name));

@@ -1,6 +1,7 @@
 package io.byssus.runtime.access;
 
 import io.byssus.clustermap.ClusterImage;
+import io.byssus.clustermap.Replacements;
 import io.byssus.model.Permission;
 import io.byssus.proto.access.v1.Level;
 import io.byssus.proto.internal.v1.NamespaceEntry;
@@ -27,6 +28,22 @@ public record NamespaceIds(Supplier<ClusterImage> map) {
     }
   }
 
+  /**
+   * The permission for a name in a request. A staging or previous namespace has the permissions of
+   * the name for which it is kept.
+   */
+  public Permission named(Level level, String name) {
+    return Permission.namespace(
+        level,
+        Replacements.isGeneratedName(name)
+            ? map.get()
+                .namespace(name)
+                .filter(Replacements::isKept)
+                .map(Replacements::name)
+                .orElse(name)
+            : name);
+  }
+
   /** An unknown id could become any namespace, so only an administrator may use it. */
   private Permission permission(Level level, int id) {
     return map.get()
@@ -37,7 +54,9 @@ public record NamespaceIds(Supplier<ClusterImage> map) {
 
   /** A served name grants only reading: generations are changed by replayers alone. */
   private static String name(Level level, NamespaceEntry entry) {
-    return level == Level.READ ? ClusterImage.publicName(entry) : entry.getRules().getName();
+    return level == Level.READ && !entry.hasReplacement()
+        ? ClusterImage.publicName(entry)
+        : Replacements.name(entry);
   }
 
   private static String shown(Level level, int id) {

@@ -39,6 +39,9 @@ public final class ControlPlaneStateMachine {
    */
   public static Decision decide(ControlPlaneState state, ControlCommand command) {
     ControlCommand known = StoredFormat.read(command.getFormatVersion(), command, "command");
+    if (known.hasRecoverGroup()) {
+      return new Decision.Replaced(ControlPlaneState.of(known.getRecoverGroup()));
+    }
     try {
       requireRaised(state, known);
       return new Decision.Accepted(changes(state, known));
@@ -112,8 +115,11 @@ public final class ControlPlaneStateMachine {
       case RESTORE_CLUSTER -> LogSwitch.restore(state, command.getRestoreCluster(), now);
       case REBUILD_DEFINITIONS ->
           DefinitionRecovery.rebuild(state, command.getRebuildDefinitions(), now);
+      case REPLACE -> Changes.of(ReplaceRules.change(state, command.getReplace(), now));
       case CHANGE_POLICY -> AccessRules.change(state, command.getChangePolicy(), now);
-      case COMMAND_NOT_SET -> throw new IllegalArgumentException("unknown command");
+      case POOL -> PoolRules.apply(state, command.getPool(), now);
+      case CHANGE_MEMBER -> Changes.of(MemberRules.change(image, command.getChangeMember()));
+      case RECOVER_GROUP, COMMAND_NOT_SET -> throw new IllegalArgumentException("unknown command");
     };
   }
 
@@ -185,7 +191,9 @@ public final class ControlPlaneStateMachine {
     return List.of(
         MapChange.newBuilder()
             .setCluster(
-                wanted.toBuilder()
+                (present.hasGroup()
+                        ? wanted.toBuilder().setGroup(present.getGroup())
+                        : wanted.toBuilder())
                     .setClusterId(present.getClusterId())
                     .setLogFormatVersion(
                         Math.max(present.getLogFormatVersion(), wanted.getLogFormatVersion())))
@@ -200,6 +208,9 @@ public final class ControlPlaneStateMachine {
         .clearLogFormatVersion()
         .clearWantedReplicas()
         .clearIncarnation()
+        .clearGroup()
+        .clearServingPool()
+        .clearStandbyPool()
         .build();
   }
 

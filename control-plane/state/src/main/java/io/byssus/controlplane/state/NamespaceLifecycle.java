@@ -1,6 +1,7 @@
 package io.byssus.controlplane.state;
 
 import io.byssus.clustermap.ClusterImage;
+import io.byssus.clustermap.Replacements;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.proto.admin.v1.NamespaceSpec;
@@ -60,6 +61,12 @@ final class NamespaceLifecycle {
     if (!ClusterImage.isOwnName(present, spec.getName())) {
       throw readOnly(state, spec.getName(), "change");
     }
+    if (Replacements.isKept(present)) {
+      throw new ByssusException(
+          ErrorCode.NAMESPACE_READ_ONLY,
+          "namespace '%s' takes the settings of '%s' at a switch; change that namespace instead"
+              .formatted(spec.getName(), Replacements.name(present)));
+    }
     if (NamespaceSpecs.of(present).equals(spec)) {
       return List.of();
     }
@@ -93,6 +100,9 @@ final class NamespaceLifecycle {
             .orElseThrow(() -> image.namespaceNotFound(command.getName()));
     if (!present.getServedAs().isEmpty()) {
       throw readOnly(state, present.getServedAs(), "delete");
+    }
+    if (Replacements.isKept(present)) {
+      return changed(new NameSwap(image.revision() + 1, nowMs, 0).deleted(present));
     }
     return changed(
         present.toBuilder()
@@ -177,7 +187,7 @@ final class NamespaceLifecycle {
     return changes;
   }
 
-  private static void requireFree(ControlPlaneState state, String name) {
+  static void requireFree(ControlPlaneState state, String name) {
     Optional<NamespaceEntry> holder = state.image().namespace(name);
     if (holder.isPresent()) {
       throw new ByssusException(
@@ -192,7 +202,7 @@ final class NamespaceLifecycle {
   }
 
   /** What a definition keeps up to date is changed by changing the definition. */
-  private static ByssusException readOnly(ControlPlaneState state, String name, String verb) {
+  static ByssusException readOnly(ControlPlaneState state, String name, String verb) {
     return new ByssusException(
         ErrorCode.NAMESPACE_READ_ONLY,
         "namespace '"

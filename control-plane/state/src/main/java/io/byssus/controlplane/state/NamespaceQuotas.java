@@ -6,6 +6,7 @@ import io.byssus.proto.internal.v1.MapChange;
 import io.byssus.proto.internal.v1.NamespaceEntry;
 import io.byssus.proto.internal.v1.SetQuotaCommand;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** How much may be done with a namespace. Pure: image and command in, changes out. */
 final class NamespaceQuotas {
@@ -22,12 +23,16 @@ final class NamespaceQuotas {
         image
             .namespace(command.getNamespace())
             .orElseThrow(() -> image.namespaceNotFound(command.getNamespace()));
-    NamespaceEntry.Builder next = present.toBuilder().clearQuota();
-    if (!command.getQuota().equals(Quota.getDefaultInstance())) {
-      next.setQuota(command.getQuota());
-    }
-    return next.build().equals(present)
-        ? List.of()
-        : List.of(MapChange.newBuilder().setNamespace(next).build());
+    // A running load follows the quota of the namespace that it replaces.
+    return Stream.concat(Stream.of(present), ReplaceRules.keptBeside(image, present).stream())
+        .filter(entry -> !entry.getQuota().equals(command.getQuota()))
+        .map(entry -> MapChange.newBuilder().setNamespace(with(entry, command.getQuota())).build())
+        .toList();
+  }
+
+  private static NamespaceEntry.Builder with(NamespaceEntry entry, Quota quota) {
+    return quota.equals(Quota.getDefaultInstance())
+        ? entry.toBuilder().clearQuota()
+        : entry.toBuilder().setQuota(quota);
   }
 }

@@ -125,8 +125,7 @@ public final class RestoreRules {
   /** Only a namespace's own name counts: the map does not record since when a name is served. */
   private static Optional<NamespaceEntry> named(ClusterImage image, String name, long timeMs) {
     return image.namespaces().stream()
-        .filter(entry -> entry.getRules().getName().equals(name))
-        .filter(entry -> entry.getCreatedMs() <= timeMs)
+        .filter(entry -> ReplacedBackups.hadName(entry, name, timeMs))
         .filter(entry -> entry.getDeletedMs() == 0 || entry.getDeletedMs() > timeMs)
         .max(Comparator.comparingInt(entry -> entry.getRules().getNamespaceId()));
   }

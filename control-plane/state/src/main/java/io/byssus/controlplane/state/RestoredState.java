@@ -49,7 +49,11 @@ final class RestoredState {
     definitions.addAll(Definitions.reserveUpTo(stored.lastGeneration() + SKIPPED_GENERATIONS));
     long revision = empty.image().revision() + 1;
     return new Changes(
-        namespaces(backup, ServedNames.byNamespace(restored), revision, nowMs),
+        namespaces(
+            ReplacedBackups.restored(backup.getMap().getNamespacesList(), backupStartedMs, nowMs),
+            ServedNames.byNamespace(restored),
+            revision,
+            nowMs),
         definitions,
         List.of());
   }
@@ -106,9 +110,9 @@ final class RestoredState {
    * @param revision the map's revision before these changes
    */
   private static List<MapChange> namespaces(
-      ControlSnapshot backup, Map<String, String> servedAs, long revision, long nowMs) {
+      List<NamespaceEntry> backup, Map<String, String> servedAs, long revision, long nowMs) {
     // In the order of deletion, which decides what an undelete by name brings back.
-    List<NamespaceEntry> entries = new ArrayList<>(backup.getMap().getNamespacesList());
+    List<NamespaceEntry> entries = new ArrayList<>(backup);
     entries.sort(Comparator.comparingLong(NamespaceEntry::getDeletedRevision));
     List<MapChange> changes = new ArrayList<>();
     for (NamespaceEntry entry : entries) {

@@ -1,5 +1,6 @@
 package io.byssus.cli.imports;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
@@ -26,8 +27,13 @@ public final class ResumeFile {
    *
    * @param cluster the id of the cluster that has the namespace
    * @param namespace the id of the namespace
+   * @param replaces whether that is a staging namespace; omitted if false, as by earlier releases
    */
-  public record Content(String cluster, int namespace, ImportPoint point) {}
+  public record Content(
+      String cluster,
+      int namespace,
+      ImportPoint point,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean replaces) {}
 
   /** Where the import of this file stopped; empty where there is no file. */
   public Optional<Content> load() throws IOException {

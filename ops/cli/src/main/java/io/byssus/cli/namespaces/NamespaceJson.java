@@ -28,6 +28,7 @@ final class NamespaceJson {
     object.put("rules_version", namespace.rulesVersion());
     object.put("created", namespace.created().toString());
     namespace.undeleteUntil().ifPresent(until -> object.put("undelete_until", until.toString()));
+    namespace.deleteAt().ifPresent(time -> object.put("delete_at", time.toString()));
     namespace.sizes().ifPresent(sizes -> object.set("sizes", of(sizes)));
     return object;
   }

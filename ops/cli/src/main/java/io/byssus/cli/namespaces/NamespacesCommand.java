@@ -35,6 +35,7 @@ public final class NamespacesCommand {
         .addSubcommand(new NamespacesUpdateCommand(streams))
         .addSubcommand(new NamespacesDeleteCommand(streams))
         .addSubcommand(new NamespacesUndeleteCommand(streams))
+        .addSubcommand(new NamespacesRollbackCommand(streams))
         .addSubcommand(new NamespacesQuotaCommand(streams))
         .addSubcommand(new NamespacesListCommand(streams))
         .addSubcommand(new NamespacesDescribeCommand(streams));

@@ -6,6 +6,7 @@ import io.byssus.cli.core.Output;
 import io.byssus.cli.core.Streams;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.admin.NamespaceDescription;
+import io.byssus.clustermap.Replacements;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -46,6 +47,7 @@ final class NamespacesDeleteCommand implements Callable<Integer> {
               + " is deleted"
               + namespace
                   .undeleteUntil()
+                  .filter(until -> !Replacements.isGeneratedName(name))
                   .map(until -> "; it can be undeleted until " + until)
                   .orElse(""));
     }

@@ -73,6 +73,7 @@ final class NamespacesDescribeCommand implements Callable<Integer> {
     table.row("cache", told(reads.cache(), "none"));
     table.row("rules version", namespace.rulesVersion());
     table.row("created", namespace.created());
+    namespace.deleteAt().ifPresent(time -> table.row("kept until", time));
     namespace.sizes().ifPresent(sizes -> addSizes(table, sizes));
     return table;
   }

@@ -29,9 +29,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.LongSupplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** {@code byssus import}: writes the records of a file into a namespace. */
 @Command(
@@ -40,10 +43,9 @@ import picocli.CommandLine.Option;
     description = {
       "Writes the records of a file, or of standard input, into a namespace.",
       "",
-      "Reads the output of 'byssus export', other JSON lines and CSV, optionally"
-          + " gzipped. Each row",
-      "is one record. An invalid row stops the import, which reports its line and"
-          + " the problem.",
+      "Reads the output of 'byssus export', other JSON lines and CSV, optionally gzipped, and",
+      "Parquet files or directories. Each row is one record. An invalid row stops the import,",
+      "which reports its position and the problem.",
       "",
       "Importing a file again writes the same records again, overwriting any"
           + " changes made since;",
@@ -58,6 +60,8 @@ import picocli.CommandLine.Option;
       "  byssus import --namespace places cities.csv.gz --partition-key country --sort-key id",
       "  byssus import --namespace places cities.csv --partition-key '{country}/{region}'"
           + " --dry-run",
+      "  byssus import --namespace places places.parquet --partition-key country --sort-key id",
+      "  byssus import --namespace places places.jsonl --replace",
       "  psql shop -c '\\copy users to stdout csv header' |",
       "    byssus import --namespace users --partition-key email"
     })
@@ -77,6 +81,9 @@ public final class ImportCommand implements Callable<Integer> {
   @Mixin private Connection connection;
   @Mixin private SessionFile sessionFile;
   @Mixin private LifetimeOptions lifetime;
+  @Mixin private ReplaceOptions replace;
+
+  @Spec private CommandSpec spec;
 
   @Option(
       names = "--namespace",
@@ -120,15 +127,16 @@ public final class ImportCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
+    replace.validate(spec.commandLine(), rejected != null);
     try (ImportInput input = source.open(streams)) {
       streams.err().println(source.name() + ": " + input.description());
       if (rejected == null) {
-        return run(input, Optional.empty());
+        return run(input, Optional.empty(), () -> 0);
       }
       try (RejectedFile file =
           new RejectedFile(
               rejected, force, input.header(), input.charset(), streams.err()::println)) {
-        int exit = run(input, Optional.of(file));
+        int exit = run(input, Optional.of(file), file::count);
         file.finish();
         if (file.count() == 0) {
           return exit;
@@ -140,7 +148,7 @@ public final class ImportCommand implements Callable<Integer> {
                     + TransferProgress.number(file.count())
                     + "; they are in "
                     + rejected);
-        return ExitCodes.FAILED;
+        return replace.replaces() && !dryRun ? exit : ExitCodes.FAILED;
       } catch (FileAlreadyExistsException e) {
         streams.err().println("byssus: " + rejected + " exists already; --force replaces it");
         return ExitCodes.CONFLICT;
@@ -151,9 +159,9 @@ public final class ImportCommand implements Callable<Integer> {
     }
   }
 
-  private int run(ImportInput input, Optional<RejectedRows> bad)
+  private int run(ImportInput input, Optional<RejectedRows> bad, LongSupplier badCount)
       throws IOException, BadRowException {
-    return dryRun ? show(input.records(Optional.empty(), bad)) : write(input, bad);
+    return dryRun ? show(input.records(Optional.empty(), bad)) : write(input, bad, badCount);
   }
 
   private int show(RecordReader records) throws IOException, BadRowException {
@@ -169,25 +177,28 @@ public final class ImportCommand implements Callable<Integer> {
     return ExitCodes.OK;
   }
 
-  private int write(ImportInput input, Optional<RejectedRows> bad)
+  private int write(ImportInput input, Optional<RejectedRows> bad, LongSupplier badCount)
       throws IOException, BadRowException {
     Session session = sessionFile.load();
+    Optional<ResumeFile> saved = Optional.ofNullable(resume).map(ResumeFile::new);
     try (ByssusClient client = connection.open()) {
-      ImportRun run =
-          new ImportRun(
-              client,
-              describe(client),
-              Optional.ofNullable(resume).map(ResumeFile::new),
-              new TransferProgress(streams.err(), System::nanoTime),
-              streams.err());
-      run.write(
-          input.records(Optional.of(run.rule()), bad),
-          WRITES.withSession(session),
-          this::terms,
-          source::part);
-      sessionFile.save(session);
+      ReplaceRun.Loader loader =
+          target -> {
+            var progress = new TransferProgress(streams.err(), System::nanoTime);
+            var run =
+                new ImportRun(client, target, saved, progress, streams.err(), replace.replaces());
+            RecordReader records = input.records(Optional.of(run.rule()), bad);
+            long count = run.write(records, WRITES.withSession(session), this::terms, source::part);
+            sessionFile.save(session);
+            return replace.objection(records, count, badCount.getAsLong());
+          };
+      NamespaceDescription named = describe(client);
+      if (replace.replaces()) {
+        return new ReplaceRun(client, namespace, saved, streams.err()).run(loader);
+      }
+      loader.load(named);
+      return ExitCodes.OK;
     }
-    return ExitCodes.OK;
   }
 
   private NamespaceDescription describe(ByssusClient client) {

@@ -29,16 +29,20 @@ final class ImportRun {
   private final TransferProgress progress;
   private final PrintStream err;
   private final String cluster;
+  private final boolean replaces;
 
   /**
    * @param resume holds how far an earlier run has come, if any
+   * @param replaces whether the namespace is a staging namespace, which the caller commits
    */
   ImportRun(
       ByssusClient client,
       NamespaceDescription namespace,
       Optional<ResumeFile> resume,
       TransferProgress progress,
-      PrintStream err) {
+      PrintStream err,
+      boolean replaces) {
+    this.replaces = replaces;
     this.client = client;
     this.namespace = namespace;
     this.resume = resume;
@@ -55,9 +59,10 @@ final class ImportRun {
    * Writes all records.
    *
    * @param part how much of the input was read, for people
+   * @return the number of records in the input
    * @throws RuntimeException what the first failed write failed with
    */
-  void write(
+  long write(
       RecordReader records,
       WriterOptions options,
       UnaryOperator<OperationOptions> terms,
@@ -82,7 +87,7 @@ final class ImportRun {
       complete = outcome.failure().isEmpty();
     } finally {
       if (!complete) {
-        stopped(outcome);
+        stopped(outcome, records);
         reportRepeated(records);
       }
     }
@@ -94,9 +99,12 @@ final class ImportRun {
       err.println("existing records left unchanged: " + TransferProgress.number(outcome.present()));
     }
     reportRepeated(records);
-    if (resume.isPresent()) {
+    if (replaces) {
+      save(outcome);
+    } else if (resume.isPresent()) {
       resume.get().delete();
     }
+    return outcome.settled().records();
   }
 
   private ImportPoint from() throws IOException {
@@ -115,7 +123,7 @@ final class ImportRun {
   }
 
   private ResumeFile.Content content(ImportPoint point) {
-    return new ResumeFile.Content(cluster, namespace.id(), point);
+    return new ResumeFile.Content(cluster, namespace.id(), point, replaces);
   }
 
   private void save(Acknowledgements outcome) throws IOException {
@@ -124,7 +132,7 @@ final class ImportRun {
     }
   }
 
-  private void stopped(Acknowledgements outcome) throws IOException {
+  private void stopped(Acknowledgements outcome, RecordReader records) throws IOException {
     save(outcome);
     if (outcome.written() + outcome.present() + outcome.failed() == 0) {
       err.println("nothing was written");
@@ -135,7 +143,7 @@ final class ImportRun {
     text.append(outcome.written() == 1 ? " is written" : " are written");
     if (outcome.failure().isPresent()) {
       text.append(", ").append(TransferProgress.number(outcome.failed()));
-      text.append(" failed, for example at line ").append(outcome.failure().get().line());
+      text.append(" failed, for example at ").append(records.place(outcome.failure().get().line()));
     }
     text.append(
         resume.isPresent()
@@ -168,8 +176,8 @@ final class ImportRun {
       err.println(
           "warning: rows with a duplicate key: "
               + TransferProgress.number(repeated.count())
-              + ", the first in line "
-              + repeated.firstLine()
+              + ", the first in "
+              + records.place(repeated.firstLine())
               + ". Only one record per key is kept; to keep all rows, use a --sort-key that"
               + " distinguishes them");
     }

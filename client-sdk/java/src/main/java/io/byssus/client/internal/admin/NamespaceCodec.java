@@ -5,18 +5,20 @@ import io.byssus.client.admin.NamespaceDescription;
 import io.byssus.client.admin.NamespaceSettings;
 import io.byssus.client.admin.NamespaceSizes;
 import io.byssus.client.admin.NamespaceState;
+import io.byssus.client.admin.NamespaceSwitch;
 import io.byssus.client.admin.ReadDefaults;
 import io.byssus.client.admin.ReadLevel;
 import io.byssus.client.calls.Durations;
 import io.byssus.proto.admin.v1.DescribeNamespaceResponse;
 import io.byssus.proto.admin.v1.Namespace;
 import io.byssus.proto.admin.v1.NamespaceSpec;
+import io.byssus.proto.admin.v1.SwitchProgress;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 
 /** Between the messages about namespaces and the values that users see. */
-final class NamespaceCodec {
+public final class NamespaceCodec {
   private NamespaceCodec() {}
 
   static NamespaceSpec toProto(NamespaceSettings settings) {
@@ -63,7 +65,16 @@ final class NamespaceCodec {
             : Optional.empty());
   }
 
-  static NamespaceDescription description(Namespace namespace) {
+  public static NamespaceSwitch switched(SwitchProgress progress, boolean changed) {
+    return new NamespaceSwitch(
+        description(progress.getCurrent()),
+        progress.hasPrevious()
+            ? Optional.of(description(progress.getPrevious()))
+            : Optional.empty(),
+        changed);
+  }
+
+  public static NamespaceDescription description(Namespace namespace) {
     return description(namespace, Optional.empty());
   }
 
@@ -79,7 +90,8 @@ final class NamespaceCodec {
             ? Optional.empty()
             : Optional.of(Instant.ofEpochMilli(namespace.getUndeleteUntilMs())),
         sizes,
-        Optional.of(namespace.getServedAs()).filter(name -> !name.isEmpty()));
+        Optional.of(namespace.getServedAs()).filter(name -> !name.isEmpty()),
+        Optional.of(namespace.getDeleteAtMs()).filter(ms -> ms != 0).map(Instant::ofEpochMilli));
   }
 
   private static NamespaceSettings settings(NamespaceSpec spec) {

@@ -40,6 +40,9 @@ final class MultiReadCall<Q, A, T> implements LiveCalls.Call {
 
   private int restarts;
 
+  /** The namespace that the results so far come from; 0 before the first request. */
+  private int namespaceId;
+
   MultiReadCall(ReadPath path, String namespace, MultiReads<Q, A, T> reads, ReadTerms terms) {
     this.path = path;
     this.namespace = namespace;
@@ -57,9 +60,8 @@ final class MultiReadCall<Q, A, T> implements LiveCalls.Call {
   }
 
   /** The name leads to another namespace now: what was read of the earlier one does not count. */
-  private void restart(SessionView view) {
-    path.directory().drop(namespace, view.namespace());
-    restarts++;
+  private void restart() {
+    namespaceId = 0;
     reads.restart();
     openAll();
     ask();
@@ -103,6 +105,12 @@ final class MultiReadCall<Q, A, T> implements LiveCalls.Call {
   }
 
   private void send(List<Integer> asked, SessionView view) {
+    if (namespaceId != 0 && namespaceId != view.namespace().id()) {
+      // Another call of this client has resolved the name again.
+      restart();
+      return;
+    }
+    namespaceId = view.namespace().id();
     Q request = reads.request(asked, view.options(terms));
     path.send(
         reads.method(),
@@ -120,7 +128,8 @@ final class MultiReadCall<Q, A, T> implements LiveCalls.Call {
           @Override
           public void failed(CallFailure failure) {
             if (failure.code() == ErrorCode.NAMESPACE_CHANGED && restarts < ReadPath.MAX_STARTS) {
-              restart(view);
+              path.idRefused(namespace, view, restarts++);
+              restart();
             } else {
               callFailed(asked, failure);
             }

@@ -101,6 +101,19 @@ public record ReadPath(
     return resolved;
   }
 
+  /**
+   * Forgets a name's id after a read has failed with it. Every second time the id is kept: while
+   * two dispatchers disagree about a name, the one that resolves it and the one that gets the read
+   * could otherwise differ on every attempt.
+   *
+   * @param restarts how often the read has been restarted before
+   */
+  void idRefused(String namespace, SessionView view, int restarts) {
+    if (restarts % 2 == 0) {
+      directory.drop(namespace, view.namespace());
+    }
+  }
+
   /** The terms of a read that starts now. */
   public ReadTerms terms(ReadOptions options) {
     return defaults.read(options, calls.now());
@@ -180,7 +193,7 @@ public record ReadPath(
       Collection<ByteString> partitionKeys,
       Consumer<SessionView> found,
       Consumer<CallFailure> failed) {
-    if (terms.needsToken()) {
+    if (terms.needsNamespace()) {
       resolvedView(namespace, terms, partitionKeys, found, failed);
     } else {
       found.accept(SessionView.NONE);
@@ -201,7 +214,11 @@ public record ReadPath(
         new RetriedCall.Outcome<>() {
           @Override
           public void answered(ResolvedNamespace resolved) {
-            found.accept(SessionView.of(terms, resolved, partitionKeys));
+            ResolvedNamespace wanted =
+                terms.namespaceId() == 0
+                    ? resolved
+                    : new ResolvedNamespace(terms.namespaceId(), resolved.shardCount());
+            found.accept(SessionView.of(terms, wanted, partitionKeys));
           }
 
           @Override
@@ -223,7 +240,7 @@ public record ReadPath(
   public Awaited awaitView(
       String namespace, ReadTerms terms, Collection<ByteString> partitionKeys, long nanos)
       throws InterruptedException {
-    return terms.needsToken()
+    return terms.needsNamespace()
         ? awaitResolvedView(namespace, terms, partitionKeys, nanos)
         : new Awaited(SessionView.NONE, null);
   }

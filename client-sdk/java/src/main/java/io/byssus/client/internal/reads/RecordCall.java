@@ -161,7 +161,7 @@ final class RecordCall<Q, R, T> {
   private void failed(SessionView view, CallFailure failure) {
     if (failure.code() != ErrorCode.SESSION_LOST || view.namespace() == null) {
       if (failure.knowledgeIsStale() && view.namespace() != null) {
-        path.directory().drop(namespace, view.namespace());
+        path.idRefused(namespace, view, starts - 1);
         if (failure.code() == ErrorCode.NAMESPACE_CHANGED && starts < ReadPath.MAX_STARTS) {
           begin();
           return;

@@ -33,7 +33,7 @@ public final class ScanFailures {
       return !view.positions().isEmpty() && !view.drop(terms.session(), shard(view));
     }
     if (failure.knowledgeIsStale() && view.namespace() != null) {
-      path.directory().drop(progress.namespace(), view.namespace());
+      path.idRefused(progress.namespace(), view, restarts);
       if (failure.code() == ErrorCode.NAMESPACE_CHANGED) {
         // Nothing has been read yet: pages stay with their namespace.
         return restarts++ < ReadPath.MAX_STARTS;

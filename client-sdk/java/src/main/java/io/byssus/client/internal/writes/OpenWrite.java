@@ -90,7 +90,7 @@ final class OpenWrite implements Runnable, ShardWriter.Opening {
   private CallBackoff backoff;
   private TokenRetry tokenRetry;
   private WriteResult result;
-  private ByssusClientException failure;
+  ByssusClientException failure;
 
   OpenWrite(
       WriterLoop loop,

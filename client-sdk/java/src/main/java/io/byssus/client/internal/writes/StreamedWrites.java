@@ -1,5 +1,6 @@
 package io.byssus.client.internal.writes;
 
+import io.byssus.client.ByssusClientException;
 import io.byssus.client.WriteListener;
 import io.byssus.client.calls.CallFailure;
 import io.byssus.client.calls.Calls;
@@ -7,6 +8,7 @@ import io.byssus.client.internal.Blocking;
 import io.byssus.client.internal.WriteTerms;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Submits the writes of one {@link io.byssus.client.StreamedWriter}, and calls their listeners in
@@ -34,6 +36,9 @@ public final class StreamedWrites {
 
   /** The periods with unreported writes, oldest first, and the current one. Guarded by itself. */
   private final ArrayDeque<Period> periods = new ArrayDeque<>(List.of(new Period(0)));
+
+  /** The failure of a write, once any has failed. */
+  private volatile ByssusClientException failure;
 
   /** The writes that were submitted between two flushes. */
   private final class Period implements Outcomes {
@@ -71,7 +76,7 @@ public final class StreamedWrites {
       open.keepUntilDelivered(ended);
       calls.callBack(
           () -> {
-            ended.forEach(OpenWrite::report);
+            ended.forEach(StreamedWrites.this::report);
             open.delivered(ended);
             reported(ended.size());
           });
@@ -138,9 +143,21 @@ public final class StreamedWrites {
     write.refuse(open.full());
     calls.callBack(
         () -> {
-          write.report();
+          report(write);
           period.reported(1);
         });
+  }
+
+  private void report(OpenWrite write) {
+    if (write.failure != null) {
+      failure = write.failure;
+    }
+    write.report();
+  }
+
+  /** The failure of one of the reported writes; empty if none has failed. */
+  public Optional<ByssusClientException> failure() {
+    return Optional.ofNullable(failure);
   }
 
   /** Waits until the listeners of all writes that were submitted so far have returned. */

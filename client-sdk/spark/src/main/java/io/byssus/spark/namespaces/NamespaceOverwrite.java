@@ -1,0 +1,92 @@
+package io.byssus.spark.namespaces;
+
+import io.byssus.client.ByssusClient;
+import io.byssus.client.NamespaceLoad;
+import io.byssus.client.admin.NamespaceDescription;
+import java.util.Arrays;
+import org.apache.spark.sql.connector.write.BatchWrite;
+import org.apache.spark.sql.connector.write.DataWriterFactory;
+import org.apache.spark.sql.connector.write.PhysicalWriteInfo;
+import org.apache.spark.sql.connector.write.Write;
+import org.apache.spark.sql.connector.write.WriterCommitMessage;
+import org.apache.spark.sql.connector.write.streaming.StreamingWrite;
+import org.apache.spark.sql.util.CaseInsensitiveStringMap;
+
+/**
+ * Replaces all records of a namespace. The tasks write to a staging namespace, which takes the name
+ * when the driver commits the job. A task attempt that outlives the job cannot change the result,
+ * because the staging name no longer exists then.
+ *
+ * @param minRecords the job fails if it has fewer rows
+ */
+record NamespaceOverwrite(NamespaceOptions where, RecordColumns columns, long minRecords)
+    implements Write {
+
+  static long minRecords(CaseInsensitiveStringMap options) {
+    String text = options.getOrDefault("minRecords", "1").strip();
+    if (!text.matches("[0-9]{1,18}")) {
+      throw new IllegalArgumentException(
+          "option minRecords must be a whole number of at least 0, got '" + text + "'");
+    }
+    return Long.parseLong(text);
+  }
+
+  @Override
+  public String description() {
+    return "byssus " + where.namespace() + ", overwrite";
+  }
+
+  @Override
+  public BatchWrite toBatch() {
+    return new Job();
+  }
+
+  @Override
+  public StreamingWrite toStreaming() {
+    throw new UnsupportedOperationException(
+        "a stream cannot overwrite a Byssus namespace; use the output mode append, or overwrite"
+            + " the namespace in foreachBatch");
+  }
+
+  /** Runs on the driver, which renews the load while the tasks run. */
+  private final class Job implements BatchWrite {
+    private ByssusClient client;
+    private NamespaceLoad load;
+
+    @Override
+    public DataWriterFactory createBatchWriterFactory(PhysicalWriteInfo info) {
+      client = where.connect();
+      try {
+        load = client.loads().start(where.namespace());
+      } catch (RuntimeException e) {
+        client.close();
+        throw e;
+      }
+      NamespaceDescription staging = load.staging();
+      return NamespaceWrite.Writers.of(where, columns, staging, staging.id());
+    }
+
+    @Override
+    public void commit(WriterCommitMessage[] messages) {
+      long rows = Arrays.stream(messages).mapToLong(m -> ((RecordWriter.Written) m).rows()).sum();
+      if (rows < minRecords) {
+        throw new IllegalStateException(
+            ("namespace '%s' was not replaced: the job has %d rows, and the option minRecords is"
+                    + " %d. Check the input, or lower that limit")
+                .formatted(where.namespace(), rows, minRecords));
+      }
+      load.commit();
+      client.close();
+    }
+
+    /** Spark also calls this after a failed commit. It never undoes a switch. */
+    @Override
+    public void abort(WriterCommitMessage[] messages) {
+      try {
+        load.close();
+      } finally {
+        client.close();
+      }
+    }
+  }
+}

@@ -1,0 +1,248 @@
+package io.byssus.controlplane.state;
+
+import io.byssus.clustermap.ClusterImage;
+import io.byssus.clustermap.Replacements;
+import io.byssus.model.ByssusException;
+import io.byssus.model.ErrorCode;
+import io.byssus.model.NamespaceNames;
+import io.byssus.proto.admin.v1.NamespaceSpec;
+import io.byssus.proto.internal.v1.CreateNamespaceCommand;
+import io.byssus.proto.internal.v1.MapChange;
+import io.byssus.proto.internal.v1.NamespaceEntry;
+import io.byssus.proto.internal.v1.ReplaceCommand;
+import io.byssus.proto.internal.v1.Replacement;
+import io.byssus.proto.internal.v1.Replacement.Role;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The steps of a bulk replace. Repeating a step other than START changes nothing. Pure: state and
+ * command in, changes out.
+ */
+public final class ReplaceRules {
+  /** The maximum number of staging namespaces of one name. */
+  static final int MAX_LOADS = 3;
+
+  private final ControlPlaneState state;
+  private final ClusterImage image;
+  private final ReplaceCommand command;
+  private final long nowMs;
+  private final NameSwap swap;
+
+  private ReplaceRules(ControlPlaneState state, ReplaceCommand command, long nowMs) {
+    this.state = state;
+    this.image = state.image();
+    this.command = command;
+    this.nowMs = nowMs;
+    this.swap = new NameSwap(image.revision() + 1, nowMs, command.getKeepMs());
+  }
+
+  static List<MapChange> change(ControlPlaneState state, ReplaceCommand command, long nowMs) {
+    NamespaceNames.problem(command.getName())
+        .ifPresent(
+            problem -> {
+              throw ByssusException.invalid("namespace", problem);
+            });
+    ReplaceRules rules = new ReplaceRules(state, command, nowMs);
+    List<NamespaceEntry> changed =
+        switch (command.getStep()) {
+          case START -> rules.start();
+          case RENEW, SEAL, SWITCH -> rules.advance();
+          case ABORT -> rules.abort();
+          case ROLL_BACK -> rules.rollBack();
+          case EXPIRE -> rules.expire();
+          case STEP_UNSPECIFIED, UNRECOGNIZED ->
+              throw ByssusException.invalid("step", "must be set");
+        };
+    return changed.stream().map(each -> MapChange.newBuilder().setNamespace(each).build()).toList();
+  }
+
+  /** The active staging and previous namespaces of the current one. */
+  static List<NamespaceEntry> keptBeside(ClusterImage image, NamespaceEntry current) {
+    return image.namespaces().stream()
+        .filter(entry -> ClusterImage.isActive(entry) && Replacements.isKeptBeside(entry, current))
+        .toList();
+  }
+
+  /** The namespace that most recently lost its name to the current one, if it is still kept. */
+  public static Optional<NamespaceEntry> previous(ClusterImage image, NamespaceEntry current) {
+    return keptBeside(image, current).stream()
+        .filter(entry -> !Replacements.isStaging(entry))
+        .max(Comparator.comparingLong(entry -> entry.getReplacement().getRoleRevision()));
+  }
+
+  private List<NamespaceEntry> start() {
+    NamespaceEntry current = current();
+    // Change retention begins with the switch: a reader of changes copies the new records anyway.
+    NamespaceSpec spec =
+        NamespaceSpecs.of(current).toBuilder()
+            .setName(NameSwap.stagingName(state.nextNamespaceId(), command.getName()))
+            .clearChangeRetentionMs()
+            .build();
+    var create = CreateNamespaceCommand.newBuilder().setSpec(spec).build();
+    NamespaceEntry.Builder staging =
+        NamespaceLifecycle.create(state, create, nowMs).get(0).getNamespace().toBuilder()
+            .setReplacement(
+                Replacement.newBuilder()
+                    .setName(command.getName())
+                    .setFirstId(Replacements.firstId(current))
+                    .setExpectedId(id(current))
+                    .setIncarnation(incarnation()));
+    if (current.hasQuota()) {
+      staging.setQuota(current.getQuota());
+    }
+    List<NamespaceEntry> changed = new ArrayList<>();
+    keptBeside(image, current).stream()
+        .filter(Replacements::isStaging)
+        .sorted(Comparator.comparingLong(ReplaceRules::deleteAtMs).reversed())
+        .skip(MAX_LOADS - 1)
+        .forEach(abandoned -> changed.add(swap.deleted(abandoned)));
+    changed.add(swap.withRole(staging, Role.LOADING).build());
+    return changed;
+  }
+
+  private List<NamespaceEntry> advance() {
+    NamespaceEntry staging =
+        addressed()
+            .filter(Replacements::isLoaded)
+            .orElseThrow(
+                () ->
+                    notFound(
+                        "namespace '%s' has no load with id %s; start the load again"
+                            .formatted(command.getName(), shownId())));
+    if (!Replacements.isStaging(staging)) {
+      return List.of();
+    }
+    NamespaceEntry current = current();
+    requireCommittable(staging, current);
+    NamespaceEntry.Builder next = staging.toBuilder();
+    boolean sealed = staging.getReplacement().getRole() == Role.SEALED;
+    if (command.getStep() == ReplaceCommand.Step.RENEW) {
+      next.getReplacementBuilder().setDeleteAtMs(nowMs + command.getKeepMs());
+      return List.of(next.build());
+    }
+    if (command.getStep() == ReplaceCommand.Step.SEAL) {
+      next.getRulesBuilder().setVersion(Replacements.SEALED_VERSION);
+      return sealed ? List.of() : List.of(swap.withRole(next, Role.SEALED).build());
+    }
+    if (!sealed) {
+      throw ByssusException.invalid("step", "must be SEAL before it is SWITCH");
+    }
+    return switchTo(staging, current);
+  }
+
+  private void requireCommittable(NamespaceEntry staging, NamespaceEntry current) {
+    Replacement load = staging.getReplacement();
+    String problem;
+    if (load.getExpectedId() != id(current)) {
+      problem = "the namespace was replaced, rolled back or recreated after the load started";
+    } else if (load.getIncarnation() != incarnation()) {
+      problem = "the log was replaced after the load started, and may have lost its writes";
+    } else if (!ClusterImage.isActive(staging)) {
+      problem =
+          ("its staging namespace '%s' was deleted, because the load was aborted, was not renewed"
+                  + " in time, or was superseded by other loads or a rollback")
+              .formatted(staging.getRules().getName());
+    } else {
+      return;
+    }
+    throw new ByssusException(
+        ErrorCode.NAMESPACE_CHANGED,
+        "load %s cannot replace namespace '%s': %s; start the load again"
+            .formatted(shownId(), command.getName(), problem));
+  }
+
+  private List<NamespaceEntry> abort() {
+    return addressed()
+        .filter(entry -> ClusterImage.isActive(entry) && Replacements.isStaging(entry))
+        .map(swap::deleted)
+        .stream()
+        .toList();
+  }
+
+  private List<NamespaceEntry> expire() {
+    return addressed().filter(entry -> isExpired(entry, nowMs)).map(swap::deleted).stream()
+        .toList();
+  }
+
+  static boolean isExpired(NamespaceEntry entry, long nowMs) {
+    return Replacements.isKept(entry) && ClusterImage.isActive(entry) && nowMs >= deleteAtMs(entry);
+  }
+
+  private List<NamespaceEntry> rollBack() {
+    NamespaceEntry current = current();
+    int wanted = command.getNamespaceId();
+    if (wanted == id(current)) {
+      return List.of();
+    }
+    Optional<NamespaceEntry> previous = previous(image, current);
+    if (previous.isEmpty()) {
+      throw notFound(
+          ("namespace '%s' has no previous table: it was never replaced, or that table has been"
+                  + " deleted. To recover older records, use 'byssus backup restore-namespace'")
+              .formatted(command.getName()));
+    }
+    if (wanted != 0 && wanted != id(previous.get())) {
+      throw notFound(
+          "the previous table of namespace '%s' has id %d, not %s"
+              .formatted(command.getName(), id(previous.get()), shownId()));
+    }
+    boolean repeated = wanted == 0 && id(previous.get()) > id(current);
+    return repeated ? List.of() : switchTo(previous.get(), current);
+  }
+
+  /** Other loads are deleted, or a later rollback would make their expected id valid again. */
+  private List<NamespaceEntry> switchTo(NamespaceEntry incoming, NamespaceEntry outgoing) {
+    NamespaceEntry previous = swap.replaced(outgoing);
+    NamespaceLifecycle.requireFree(state, previous.getRules().getName());
+    List<NamespaceEntry> changed = new ArrayList<>();
+    changed.add(swap.named(incoming, outgoing));
+    changed.add(previous);
+    keptBeside(image, outgoing).stream()
+        .filter(entry -> id(entry) != id(incoming))
+        .forEach(entry -> changed.add(swap.deleted(entry)));
+    return changed;
+  }
+
+  private NamespaceEntry current() {
+    String name = command.getName();
+    if (name.startsWith("_")) {
+      throw ByssusException.invalid(
+          "namespace", "must not begin with _, because such namespaces belong to Byssus");
+    }
+    NamespaceEntry current = image.namespace(name).orElseThrow(() -> image.namespaceNotFound(name));
+    if (!ClusterImage.isOwnName(current, name)) {
+      throw NamespaceLifecycle.readOnly(state, name, "change or roll back");
+    }
+    return current;
+  }
+
+  /** The id must belong to the name, because the caller's permission was checked on the name. */
+  private Optional<NamespaceEntry> addressed() {
+    return image
+        .namespace(command.getNamespaceId())
+        .filter(entry -> entry.getReplacement().getName().equals(command.getName()));
+  }
+
+  private int incarnation() {
+    return LogSwitch.incarnation(RequestChecks.initialised(image));
+  }
+
+  private String shownId() {
+    return Integer.toUnsignedString(command.getNamespaceId());
+  }
+
+  private static ByssusException notFound(String message) {
+    return new ByssusException(ErrorCode.NAMESPACE_NOT_FOUND, message);
+  }
+
+  private static long deleteAtMs(NamespaceEntry entry) {
+    return entry.getReplacement().getDeleteAtMs();
+  }
+
+  private static int id(NamespaceEntry entry) {
+    return entry.getRules().getNamespaceId();
+  }
+}

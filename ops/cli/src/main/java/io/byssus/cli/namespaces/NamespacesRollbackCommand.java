@@ -1,0 +1,72 @@
+package io.byssus.cli.namespaces;
+
+import io.byssus.cli.core.Connection;
+import io.byssus.cli.core.ExitCodes;
+import io.byssus.cli.core.Output;
+import io.byssus.cli.core.Streams;
+import io.byssus.client.ByssusClient;
+import io.byssus.client.admin.NamespaceDescription;
+import io.byssus.client.admin.NamespaceSwitch;
+import java.time.temporal.ChronoUnit;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code byssus admin namespaces rollback}. */
+@Command(
+    name = "rollback",
+    description = {
+      "Switches a replaced namespace back to its previous table.",
+      "Undoes 'byssus import --replace' or a Spark overwrite, for a day by default. Writes made"
+          + " since the replace stay in the newer table, and running loads of the namespace fail."
+          + " Repeating the command changes nothing. Exit code 3 if no previous table is kept."
+    },
+    footer = {
+      "",
+      "Examples:",
+      "  byssus admin namespaces rollback prices",
+      "  byssus admin namespaces rollback prices --to 12"
+    })
+final class NamespacesRollbackCommand implements Callable<Integer> {
+  private final Streams streams;
+
+  @Mixin private Connection connection;
+  @Mixin private Output output;
+
+  @Parameters(paramLabel = "NAME", description = "The namespace.")
+  private String name;
+
+  @Option(
+      names = "--to",
+      paramLabel = "ID",
+      description = "The id of the table to switch to. Use it to undo a rollback.")
+  private int to;
+
+  NamespacesRollbackCommand(Streams streams) {
+    this.streams = streams;
+  }
+
+  @Override
+  public Integer call() {
+    try (ByssusClient client = connection.open()) {
+      NamespaceSwitch result = client.loads().rollBack(name, to);
+      String sentence =
+          "namespace %s %s table %d%s"
+              .formatted(
+                  name,
+                  result.changed() ? "now serves" : "already serves",
+                  result.current().id(),
+                  result.previous().map(this::wayBack).orElse(""));
+      NamespacesCommand.print(streams, output, result.current(), sentence);
+    }
+    return ExitCodes.OK;
+  }
+
+  private String wayBack(NamespaceDescription previous) {
+    return "; until %s, 'byssus admin namespaces rollback %s --to %d' switches to the other one"
+        .formatted(
+            previous.deleteAt().orElseThrow().truncatedTo(ChronoUnit.SECONDS), name, previous.id());
+  }
+}

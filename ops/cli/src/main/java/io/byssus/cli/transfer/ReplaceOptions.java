@@ -1,0 +1,82 @@
+package io.byssus.cli.transfer;
+
+import io.byssus.cli.core.TransferProgress;
+import io.byssus.cli.imports.RecordReader;
+import java.util.Optional;
+import picocli.CommandLine;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+
+/** Whether an import replaces its namespace, and which inputs may do that. */
+final class ReplaceOptions {
+  @Option(
+      names = "--replace",
+      description =
+          "Replace all records of the namespace atomically, once the whole input is loaded. Exit"
+              + " code 0 only if the namespace was replaced. Undo it with 'byssus admin namespaces"
+              + " rollback'.")
+  private boolean replace;
+
+  @Option(
+      names = "--min-records",
+      paramLabel = "N",
+      description = "With --replace: keep the old records if the input has fewer. Default: 1")
+  private Long minRecords;
+
+  @Option(
+      names = "--max-rejected",
+      paramLabel = "N",
+      description =
+          "With --replace and --rejected: keep the old records if more rows are rejected."
+              + " Default: 0")
+  private Long maxRejected;
+
+  boolean replaces() {
+    return replace;
+  }
+
+  /**
+   * @param skipsRows whether {@code --rejected} is given
+   */
+  void validate(CommandLine command, boolean skipsRows) {
+    if (!replace && (minRecords != null || maxRejected != null)) {
+      throw new ParameterException(command, "--min-records and --max-rejected require --replace");
+    }
+    if (maxRejected != null && !skipsRows) {
+      throw new ParameterException(command, "--max-rejected requires --rejected FILE");
+    }
+    if (minRecords() < 0 || maxRejected() < 0) {
+      throw new ParameterException(command, "--min-records and --max-rejected must be at least 0");
+    }
+  }
+
+  /** Why an input that has been read to its end must not replace a namespace. */
+  Optional<String> objection(RecordReader input, long records, long rejected) {
+    if (rejected > maxRejected()) {
+      return Optional.of(
+          "%s rejected, and --max-rejected is %d. Correct the input, or raise that limit"
+              .formatted(
+                  rejected == 1 ? "1 row was" : TransferProgress.number(rejected) + " rows were",
+                  maxRejected()));
+    }
+    if (records < minRecords()) {
+      return Optional.of(
+          "the input has %s, and --min-records is %d. Check the input, or lower that limit"
+              .formatted(TransferProgress.records(records), minRecords()));
+    }
+    if (records > 0 && !input.unseenColumns().isEmpty()) {
+      return Optional.of(
+          "no row has a column %s. Correct the name, or remove it from the options"
+              .formatted(String.join(", ", input.unseenColumns())));
+    }
+    return Optional.empty();
+  }
+
+  private long minRecords() {
+    return minRecords == null ? 1 : minRecords;
+  }
+
+  private long maxRejected() {
+    return maxRejected == null ? 0 : maxRejected;
+  }
+}
