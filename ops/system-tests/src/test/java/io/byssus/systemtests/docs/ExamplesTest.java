@@ -36,6 +36,7 @@ final class ExamplesTest {
           "README.md",
           "ops/docs/getting-started.md",
           "ops/docs/records.md",
+          "ops/docs/replace.md",
           "ops/docs/java.md",
           "ops/docs/http.md",
           "ops/docs/sinks.md",

@@ -7,11 +7,15 @@ import com.google.protobuf.Message;
 import io.byssus.proto.access.v1.AccessServiceGrpc;
 import io.byssus.proto.admin.v1.AdminServiceGrpc;
 import io.byssus.proto.admin.v1.BackupServiceGrpc;
+import io.byssus.proto.admin.v1.MemberServiceGrpc;
+import io.byssus.proto.admin.v1.PoolServiceGrpc;
+import io.byssus.proto.admin.v1.ReplaceServiceGrpc;
 import io.byssus.proto.admin.v1.StatusServiceGrpc;
 import io.byssus.proto.changes.v1.ChangeServiceGrpc;
 import io.byssus.proto.definitions.v1.DefinitionServiceGrpc;
 import io.byssus.proto.internal.v1.ControlPlaneServiceGrpc;
 import io.byssus.proto.internal.v1.DefinitionStoreServiceGrpc;
+import io.byssus.proto.internal.v1.GroupServiceGrpc;
 import io.byssus.proto.internal.v1.OperationStoreServiceGrpc;
 import io.byssus.proto.internal.v1.PolicyServiceGrpc;
 import io.byssus.proto.internal.v1.ReplayerServiceGrpc;
@@ -42,6 +46,10 @@ final class RpcTable {
           KvServiceGrpc.getServiceDescriptor(),
           AdminServiceGrpc.getServiceDescriptor(),
           BackupServiceGrpc.getServiceDescriptor(),
+          MemberServiceGrpc.getServiceDescriptor(),
+          GroupServiceGrpc.getServiceDescriptor(),
+          PoolServiceGrpc.getServiceDescriptor(),
+          ReplaceServiceGrpc.getServiceDescriptor(),
           StatusServiceGrpc.getServiceDescriptor(),
           TailServiceGrpc.getServiceDescriptor(),
           AccessServiceGrpc.getServiceDescriptor(),
