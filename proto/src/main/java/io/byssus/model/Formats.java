@@ -33,6 +33,12 @@ public final class Formats {
   /** The first format that records authors, principals and the former names of namespaces. */
   public static final int ACCESS_CONTROL = 3;
 
+  /** The first format with pools of servers and the comparison of replicas. */
+  public static final int POOLS = 3;
+
+  /** The first format that records the members of the control plane. */
+  public static final int MEMBERS = 3;
+
   /** The highest format that this release reads, and writes once the cluster has reached it. */
   public static final int HIGHEST = 3;
 

@@ -6,6 +6,8 @@ import io.byssus.proto.internal.v1.Cluster;
 import io.byssus.proto.internal.v1.LogIdentity;
 import io.byssus.proto.internal.v1.WatchRequest;
 import io.byssus.proto.internal.v1.WatchResponse;
+import io.grpc.Channel;
+import io.grpc.StatusRuntimeException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -40,6 +42,9 @@ public final class ClusterMapWatcher implements AutoCloseable {
   /** The pause before a watch that lacked a permission is tried again. */
   public static final Duration DENIED_PAUSE = Duration.ofSeconds(15);
 
+  /** The metadata key of the error with which a recovering member refuses a watch. */
+  public static final String RECOVERING = "recovering";
+
   private final ControlPlaneClient client;
   private final Optional<MapFile> file;
   private final String ownClusterId;
@@ -59,6 +64,7 @@ public final class ClusterMapWatcher implements AutoCloseable {
   private boolean replaced;
   private volatile Optional<String> connectedTo = Optional.empty();
   private volatile Optional<String> refusal = Optional.empty();
+  private volatile Consumer<Channel> offer = member -> {};
   private volatile boolean closed;
 
   /**
@@ -184,12 +190,24 @@ public final class ClusterMapWatcher implements AutoCloseable {
     return refusal;
   }
 
+  /** Sets the call that gives this node's state to a member that recovers from a lost majority. */
+  public void offerWith(Consumer<Channel> call) {
+    offer = call;
+  }
+
+  private void offerTo(String member) {
+    try {
+      offer.accept(client.channel(member));
+    } catch (StatusRuntimeException | ByssusException e) {
+      log.warn("Failed to offer the cluster map to member {}: {}", member, e.getMessage());
+    }
+  }
+
   private void run() {
     List<String> members = client.members();
-    int at = random.nextInt(members.size());
+    String member = members.get(random.nextInt(members.size()));
     boolean deniedBefore = false;
     while (!closed) {
-      String member = members.get(at);
       boolean denied = false;
       try {
         String reason = follow(member);
@@ -210,6 +228,9 @@ public final class ClusterMapWatcher implements AutoCloseable {
           }
           refusal = Optional.of(member + ": " + e.getMessage());
         }
+        if (e.metadata().containsKey(RECOVERING)) {
+          offerTo(member);
+        }
         denied = e.code() == ErrorCode.PERMISSION_DENIED;
         if (denied && !deniedBefore) {
           log.warn("Cannot follow the cluster map: member={} reason={}", member, e.getMessage());
@@ -228,7 +249,7 @@ public final class ClusterMapWatcher implements AutoCloseable {
       } finally {
         connectedTo = Optional.empty();
       }
-      at = (at + 1) % members.size();
+      member = client.after(member);
       deniedBefore = denied;
       try {
         if (denied) {

@@ -17,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Calls the control plane: finds the leader among the members and stays with it.
@@ -49,7 +50,8 @@ public final class ControlPlaneClient implements AutoCloseable {
   private static final Duration FIRST_PAUSE = Duration.ofMillis(50);
   private static final Duration MAX_PAUSE = Duration.ofMillis(500);
 
-  private final List<String> members;
+  private final List<String> configured;
+  private volatile List<String> members;
   private final PeerCredentials credentials;
   private final ClientInterceptor[] interceptors;
   private final Map<String, PeerChannel> channels = new LinkedHashMap<>();
@@ -69,7 +71,8 @@ public final class ControlPlaneClient implements AutoCloseable {
     if (members.isEmpty()) {
       throw new IllegalArgumentException("no control-plane member is configured");
     }
-    this.members = List.copyOf(members);
+    this.configured = List.copyOf(members);
+    this.members = configured;
     this.credentials = credentials;
     this.interceptors = interceptors.clone();
   }
@@ -116,7 +119,7 @@ public final class ControlPlaneClient implements AutoCloseable {
           continue;
         }
         strangers = rejectsCaller(error.code()) ? strangers + 1 : 0;
-        if (strangers == members.size()) {
+        if (strangers >= members.size()) {
           throw error;
         }
         if (!mayHelpElsewhere(error.code())) {
@@ -129,6 +132,10 @@ public final class ControlPlaneClient implements AutoCloseable {
         last = moreTelling(last, error);
         leader.compareAndSet(target, null);
         String hint = error.metadata().getOrDefault("leader", "");
+        if (hint.equals(target)) {
+          // An outdated lookup of the leader's name may have connected it to another member.
+          reconnect(target);
+        }
         // Two members that name each other are asked only as often as anyone else.
         if (!hinted && !hint.equals(target) && believed(hint)) {
           hinted = true;
@@ -158,7 +165,28 @@ public final class ControlPlaneClient implements AutoCloseable {
     clusterId = cluster;
   }
 
-  /** The members' gRPC addresses, as configured. */
+  /**
+   * Calls these members from now on. The configured addresses are tried after them, because a
+   * cached list can be older than the configuration.
+   *
+   * @return whether the members have changed
+   */
+  public synchronized boolean follow(List<String> current) {
+    List<String> next = Stream.concat(current.stream(), configured.stream()).distinct().toList();
+    if (next.equals(members)) {
+      return false;
+    }
+    members = next;
+    leader.updateAndGet(known -> known != null && current.contains(known) ? known : null);
+    for (String address : List.copyOf(channels.keySet())) {
+      if (!next.contains(address)) {
+        channels.remove(address).shutdown();
+      }
+    }
+    return true;
+  }
+
+  /** The gRPC addresses of the members that it follows, and the configured ones. */
   public List<String> members() {
     return members;
   }
@@ -225,12 +253,20 @@ public final class ControlPlaneClient implements AutoCloseable {
         && pause(backoff, deadline);
   }
 
+  private synchronized void reconnect(String address) {
+    if (channels.containsKey(address)) {
+      channels.get(address).enterIdle();
+    }
+  }
+
   private synchronized boolean believed(String hint) {
     return channels.containsKey(hint) || !hint.isEmpty() && channels.size() < MAX_CHANNELS;
   }
 
-  private String after(String target) {
-    return members.get((members.indexOf(target) + 1) % members.size());
+  /** The member to try after another one. */
+  String after(String target) {
+    List<String> now = members;
+    return now.get((now.indexOf(target) + 1) % now.size());
   }
 
   private static boolean pause(Backoff backoff, Deadline deadline) {

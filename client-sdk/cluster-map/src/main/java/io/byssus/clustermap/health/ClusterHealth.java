@@ -27,6 +27,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Finds a cluster's problems, most severe first, and their remedies. */
 public final class ClusterHealth {
@@ -65,6 +66,7 @@ public final class ClusterHealth {
     health.checkMembers();
     health.checkNodes();
     health.checkShards();
+    health.findings.addAll(PoolHealth.check(cluster, health.nodes, health.shards));
     if (cluster.getLogReady()) {
       health.checkTopics(topics, mayDescribeTopic);
     }
@@ -115,7 +117,14 @@ public final class ClusterHealth {
                   ? "; if one more member fails, namespaces cannot be created and replicas cannot"
                       + " be moved"
                   : ""),
-          "restart the member with its existing data directory, never with an empty one");
+          "restart the member with its existing data directory; if that is lost, replace the member"
+              + " with 'byssus admin members'");
+    } else if (members > 0 && members % 2 == 0) {
+      found(
+          members == 2 ? Severity.RISK : Severity.NOTE,
+          "the control plane has %d members, which tolerate no more failures than %d"
+              .formatted(members, members - 1),
+          "add a member with 'byssus admin members add'");
     }
   }
 
@@ -132,9 +141,9 @@ public final class ClusterHealth {
       }
     }
     List<NodeDescription> stuck =
-        nodes.stream().filter(node -> node.getDraining() && node.getReplicas() > 0).toList();
+        serving().filter(node -> node.getDraining() && node.getReplicas() > 0).toList();
     long taking =
-        nodes.stream()
+        serving()
             .filter(
                 node -> node.getRole() == NodeRole.SERVER && node.getUp() && !node.getDraining())
             .count();
@@ -316,11 +325,16 @@ public final class ClusterHealth {
   }
 
   private long up(NodeRole role) {
-    return nodes.stream().filter(node -> node.getRole() == role && node.getUp()).count();
+    return serving().filter(node -> node.getRole() == role && node.getUp()).count();
   }
 
   private List<NodeDescription> down(NodeRole role) {
-    return nodes.stream().filter(node -> node.getRole() == role && !node.getUp()).toList();
+    return serving().filter(node -> node.getRole() == role && !node.getUp()).toList();
+  }
+
+  /** All nodes except the servers outside the serving pool. */
+  private Stream<NodeDescription> serving() {
+    return nodes.stream().filter(node -> !PoolHealth.isOutside(cluster, node));
   }
 
   private static String count(long count, String what) {
@@ -331,12 +345,12 @@ public final class ClusterHealth {
     return listed(nodes.stream().map(NodeDescription::getNodeId).toList());
   }
 
-  private static String shown(List<Integer> numbers) {
+  static String shown(List<Integer> numbers) {
     return (numbers.size() == 1 ? "shard " : numbers.size() + " shards: ")
         + listed(numbers.stream().map(String::valueOf).toList());
   }
 
-  private static String listed(List<String> all) {
+  static String listed(List<String> all) {
     return all.stream().limit(MAX_NAMED).collect(Collectors.joining(", "))
         + (all.size() > MAX_NAMED ? " and " + (all.size() - MAX_NAMED) + " more" : "");
   }

@@ -109,8 +109,7 @@ public final class BackupHost implements AutoCloseable {
   void requireCurrentCatalog(ControlPlaneState state) throws IOException {
     term()
         .audit()
-        .requireCurrentCatalog(
-            state.image().clusterId(), () -> leader.required().get().catalog().lastBackup());
+        .requireCurrentCatalog(state.image().clusterId(), () -> leader.required().get().catalog());
   }
 
   private void trim(ControlPlaneState state) throws IOException {

@@ -63,7 +63,7 @@ final class SnapshotTasks {
   synchronized void request(
       Catalog catalog, int shard, List<String> servers, boolean asIs, boolean full) {
     Entry entry = entries.computeIfAbsent(shard, key -> new Entry());
-    long sequence = catalog.sequence(shard) + 1;
+    long sequence = catalog.nextSequence(shard);
     entry.task =
         entry
             .task
@@ -84,7 +84,8 @@ final class SnapshotTasks {
             .setBackup(
                 asIs ? newest.map(ShardSnapshot::getBackup).orElse(0L) : catalog.lastBackup());
     newest
-        .filter(base -> !full)
+        // After skipped sequences, lost members may have deleted the objects of the newest one.
+        .filter(base -> !full && base.getSequence() + 1 == sequence)
         .ifPresent(
             base ->
                 task.setBase(base)

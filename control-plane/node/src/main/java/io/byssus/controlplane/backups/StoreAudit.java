@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -67,20 +68,25 @@ final class StoreAudit {
    * control plane that was restored from an old copy would overwrite and delete such backups. Any
    * thread may call this.
    *
-   * @param lastBackup returns the catalog's newest number, as of after the store was listed
+   * @param current returns the catalog, as of after the store was listed
    */
-  void requireCurrentCatalog(String clusterId, LongSupplier lastBackup) throws IOException {
+  void requireCurrentCatalog(String clusterId, Supplier<Catalog> current) throws IOException {
     if (catalogIsCurrent) {
       return;
     }
     BackupStore backups = new BackupStore(store, clusterId);
     NavigableSet<Long> numbers = backups.numbers();
-    if (!numbers.isEmpty() && numbers.last() > lastBackup.getAsLong()) {
+    Catalog catalog = current.get();
+    Optional<Long> unknown =
+        numbers.descendingSet().stream()
+            .filter(number -> number > catalog.lastBackup() || catalog.isSkipped(number))
+            .findFirst();
+    if (unknown.isPresent()) {
       throw new IOException(
           ("the control plane's state is older than backup %s, so nothing is backed up or trimmed."
-                  + " Start the members on their newest data, or run 'byssus admin init"
-                  + " --from-backup'")
-              .formatted(backups.url(numbers.last())));
+                  + " Start the members on their newest data, recover one with force-new-group,"
+                  + " or run 'byssus admin init --from-backup'")
+              .formatted(backups.url(unknown.get())));
     }
     catalogIsCurrent = true;
   }

@@ -1,6 +1,7 @@
 package io.byssus.controlplane.node;
 
 import io.byssus.clustermap.ClusterImage;
+import io.byssus.clustermap.Pools;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.model.Formats;
@@ -14,6 +15,7 @@ import io.byssus.proto.admin.v1.NodeRole;
 import io.byssus.proto.admin.v1.ReplicaDescription;
 import io.byssus.proto.admin.v1.ShardDescription;
 import io.byssus.proto.internal.v1.Cluster;
+import io.byssus.proto.internal.v1.GroupMember;
 import io.byssus.proto.internal.v1.Node;
 import io.byssus.proto.internal.v1.ReplicaReport;
 import io.byssus.proto.internal.v1.ShardAssignment;
@@ -27,8 +29,7 @@ import java.util.function.Supplier;
 
 /** The leader's view of the cluster, as administrators are told it. */
 final class ClusterDescriptions {
-  private final Member self;
-  private final List<Member> members;
+  private final GroupView view;
   private final Supplier<Set<String>> membersAlive;
   private final LeaseTable leases;
   private final ReleaseSurvey survey;
@@ -39,13 +40,8 @@ final class ClusterDescriptions {
    * @param membersAlive the ids of the members that the leader reaches
    */
   ClusterDescriptions(
-      Member self,
-      List<Member> members,
-      Supplier<Set<String>> membersAlive,
-      LeaseTable leases,
-      ReleaseSurvey survey) {
-    this.self = self;
-    this.members = members;
+      GroupView view, Supplier<Set<String>> membersAlive, LeaseTable leases, ReleaseSurvey survey) {
+    this.view = view;
     this.membersAlive = membersAlive;
     this.leases = leases;
     this.survey = survey;
@@ -70,6 +66,8 @@ final class ClusterDescriptions {
         .setExpectedServers(cluster.getExpectedServers())
         .setPlaced(image.shards().size() == cluster.getShardCount())
         .setFormat(image.format())
+        .setServingPool(Pools.serving(image))
+        .setStandbyPool(cluster.getStandbyPool())
         .setHighestFormat(Formats.HIGHEST)
         .setLogReplicationFactor(cluster.getLogReplicationFactor())
         .build();
@@ -78,7 +76,7 @@ final class ClusterDescriptions {
   ListNodesResponse nodes(ClusterImage image, ListNodesRequest request) {
     Map<String, Integer> replicas = new HashMap<>();
     for (ShardAssignment shard : image.shards()) {
-      shard.getReplicasList().forEach(id -> replicas.merge(id, 1, Integer::sum));
+      Pools.holders(shard).forEach(id -> replicas.merge(id, 1, Integer::sum));
     }
     List<NodeDescription> nodes = new ArrayList<>();
     for (Node node : image.nodes()) {
@@ -91,18 +89,19 @@ final class ClusterDescriptions {
               .setReplicas(replicas.getOrDefault(node.getNodeId(), 0))
               .putAllLabels(node.getLabelsMap())
               .setDraining(node.getDraining())
+              .setPool(node.getRole() == NodeRole.SERVER ? Pools.of(node) : node.getPool())
               .setUnprotected(survey.isUnprotected(node))
               .build());
     }
     Set<String> alive = membersAlive.get();
-    for (Member member : members) {
-      boolean leads = member.equals(self);
+    for (GroupMember member : view.members()) {
+      boolean leads = member.getId().equals(view.self().getId());
       nodes.add(
           NodeDescription.newBuilder()
-              .setNodeId(member.id())
+              .setNodeId(member.getId())
               .setRole(NodeRole.CONTROL_PLANE)
-              .setAddress(member.address().toString())
-              .setUp(leads || alive.contains(member.id()))
+              .setAddress(member.getAddress())
+              .setUp(leads || alive.contains(member.getId()))
               .setLeader(leads)
               .setUnprotected(survey.isUnprotected(member))
               .build());
@@ -157,6 +156,14 @@ final class ClusterDescriptions {
       described.addReplicas(
           replica(image, nodeId, shard.getShard(), nowNanos).toBuilder()
               .setLeaving(shard.getLeavingList().contains(nodeId)));
+    }
+    for (String nodeId : shard.getStandbyList()) {
+      described.addStandby(
+          replica(image, nodeId, shard.getShard(), nowNanos).toBuilder()
+              .setLeaving(shard.getStandbyLeavingList().contains(nodeId)));
+    }
+    if (shard.hasMismatch()) {
+      described.setMismatch(shard.getMismatch());
     }
     return described.build();
   }

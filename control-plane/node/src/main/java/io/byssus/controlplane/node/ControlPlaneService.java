@@ -2,6 +2,7 @@ package io.byssus.controlplane.node;
 
 import io.byssus.clustermap.ClusterImage;
 import io.byssus.controlplane.backups.BackupHost;
+import io.byssus.controlplane.pools.PoolHost;
 import io.byssus.controlplane.state.ControlPlaneState;
 import io.byssus.controlplane.state.Decision;
 import io.byssus.model.ByssusException;
@@ -50,10 +51,12 @@ final class ControlPlaneService extends ControlPlaneServiceGrpc.ControlPlaneServ
   private final QuotaLedger quotas;
   private final TrafficHistory traffic;
   private final BackupHost backups;
+  private final PoolHost pools;
   private final ReleaseSurvey releases;
   private final Duration lease;
   private final WatchHub watches;
   private final HaltSwitch halt;
+  private final GroupRecovery recovery;
   private final LongSupplier nanos;
 
   ControlPlaneService(
@@ -63,10 +66,12 @@ final class ControlPlaneService extends ControlPlaneServiceGrpc.ControlPlaneServ
       QuotaLedger quotas,
       TrafficHistory traffic,
       BackupHost backups,
+      PoolHost pools,
       ReleaseSurvey releases,
       Duration lease,
       WatchHub watches,
       HaltSwitch halt,
+      GroupRecovery recovery,
       LongSupplier nanos) {
     this.leadership = leadership;
     this.leases = leases;
@@ -74,10 +79,12 @@ final class ControlPlaneService extends ControlPlaneServiceGrpc.ControlPlaneServ
     this.quotas = quotas;
     this.traffic = traffic;
     this.backups = backups;
+    this.pools = pools;
     this.releases = releases;
     this.lease = lease;
     this.watches = watches;
     this.halt = halt;
+    this.recovery = recovery;
     this.nanos = nanos;
   }
 
@@ -85,6 +92,7 @@ final class ControlPlaneService extends ControlPlaneServiceGrpc.ControlPlaneServ
   public void registerNode(
       RegisterNodeRequest request, StreamObserver<RegisterNodeResponse> answer) {
     Node node = request.getNode();
+    recovery.heard(node.getNodeId(), request.getHighestFormat(), 0);
     int format = leadership.require().format();
     if (Formats.reported(request.getHighestFormat()) < format) {
       throw ByssusException.invalid(
@@ -146,6 +154,8 @@ final class ControlPlaneService extends ControlPlaneServiceGrpc.ControlPlaneServ
 
   @Override
   public void heartbeat(HeartbeatRequest request, StreamObserver<HeartbeatResponse> answer) {
+    recovery.heard(
+        request.getNodeId(), request.getHighestFormat(), request.getDefinitionsRevision());
     ClusterImage image = leadership.require().image();
     Node node =
         image
@@ -202,6 +212,7 @@ final class ControlPlaneService extends ControlPlaneServiceGrpc.ControlPlaneServ
       response.setDefinitionsRevision(state.definitions().revision());
     } else if (node.getRole() == NodeRole.SERVER) {
       backups.exchange(state, request, response);
+      pools.exchange(request, response);
     }
     answer.onNext(response.build());
     answer.onCompleted();
@@ -243,6 +254,7 @@ final class ControlPlaneService extends ControlPlaneServiceGrpc.ControlPlaneServ
   @Override
   public void watch(WatchRequest request, StreamObserver<WatchResponse> steps) {
     halt.check();
+    recovery.refuseWatch();
     watches.watch(request, (ServerCallStreamObserver<WatchResponse>) steps);
   }
 }

@@ -1,9 +1,13 @@
 package io.byssus.controlplane.node;
 
 import com.alipay.sofa.jraft.core.DefaultJRaftServiceFactory;
+import com.alipay.sofa.jraft.entity.LogEntry;
+import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.option.RaftOptions;
+import com.alipay.sofa.jraft.storage.LogStorage;
 import com.alipay.sofa.jraft.storage.RaftMetaStorage;
 import io.byssus.clustermap.PeerCredentials;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /**
@@ -17,6 +21,7 @@ final class GuardedRaftServices extends DefaultJRaftServiceFactory {
   private final HaltSwitch halt;
   private final Runnable haltProcess;
   private final UnaryOperator<RaftMetaStorage> disk;
+  private volatile LogStorage log;
 
   /**
    * Guards the parts.
@@ -43,6 +48,17 @@ final class GuardedRaftServices extends DefaultJRaftServiceFactory {
 
   PeerCredentials credentials() {
     return credentials;
+  }
+
+  /** The id of the last entry in the log; empty if it has none. */
+  Optional<LogId> lastLogId() {
+    return Optional.ofNullable(log.getEntry(log.getLastLogIndex())).map(LogEntry::getId);
+  }
+
+  @Override
+  public LogStorage createLogStorage(String uri, RaftOptions options) {
+    log = super.createLogStorage(uri, options);
+    return log;
   }
 
   @Override

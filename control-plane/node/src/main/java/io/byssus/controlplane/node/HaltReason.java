@@ -10,6 +10,8 @@ enum HaltReason {
   SNAPSHOT_UNREADABLE,
   /** Nodes know later changes than the members: going on would give ids of namespaces twice. */
   CHANGES_LOST,
+  /** The group no longer has this member, or has known it with another data directory. */
+  NOT_A_MEMBER,
   /** Raft itself reported a fault, such as a log that cannot be written. */
   RAFT_FAILED,
   /** The leader's own work failed beyond what the next turn could mend. */

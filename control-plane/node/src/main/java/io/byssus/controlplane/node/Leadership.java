@@ -11,6 +11,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -134,7 +135,8 @@ final class Leadership {
               + " of the cluster map, but the control plane only has revision "
               + caughtUp.image().revision()
               + ": its members are running on old copies of their data. Stop the members and"
-              + " restore the most recent copies of their data directories",
+              + " restore the most recent copies of their data directories, or recover one"
+              + " member with force-new-group (docs/operations/members.md)",
           null);
       group.leave();
     }
@@ -146,15 +148,19 @@ final class Leadership {
   }
 
   private ByssusException notLeader() {
+    Optional<String> recovery = state.recovery();
+    if (recovery.isPresent()) {
+      return new ByssusException(ErrorCode.CONTROL_PLANE_UNAVAILABLE, recovery.get());
+    }
     return group
         .leader()
         .map(
             leader ->
                 new ByssusException(
                     ErrorCode.NOT_LEADER,
-                    "the leader is " + leader.id() + " at " + leader.address(),
+                    "the leader is " + leader.getId() + " at " + leader.getAddress(),
                     List.of(),
-                    Map.of("leader", leader.address().toString()),
+                    Map.of("leader", leader.getAddress()),
                     null))
         .orElseGet(
             () ->

@@ -1,16 +1,27 @@
 package io.byssus.controlplane.node;
 
+import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.RaftGroupService;
+import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.conf.Configuration;
+import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.Task;
+import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.rpc.RaftRpcServerFactory;
 import com.alipay.sofa.jraft.rpc.RpcServer;
+import com.alipay.sofa.jraft.util.Endpoint;
+import com.google.common.collect.Comparators;
 import io.byssus.clustermap.Threads;
+import io.byssus.controlplane.state.MemberPlanner;
+import io.byssus.model.ByssusException;
+import io.byssus.model.ErrorCode;
 import io.byssus.proto.internal.v1.ControlCommand;
+import io.byssus.proto.internal.v1.DescribeMemberResponse;
+import io.byssus.proto.internal.v1.GroupMember;
 import io.byssus.runtime.access.NodeSecurity;
 import io.byssus.runtime.config.HostPort;
 import java.io.IOException;
@@ -23,6 +34,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /** This member's place in the Raft group: proposes commands, and knows who leads. */
@@ -30,23 +42,38 @@ final class RaftGroup implements AutoCloseable {
   static final String GROUP = "control-plane";
 
   private static final int SNAPSHOT_SECONDS = 300;
+  private static final int CATCH_UP_ENTRIES = 16;
   private static final int TIMER_THREADS = 2;
   private static final int RPC_THREADS = 6;
   private static final int RPC_QUEUE = 10_000;
   private static final int CLIENT_THREADS = 6;
   private static final int DISRUPTOR_EVENTS = 4_096;
 
-  private final List<Member> members;
+  private final GroupView view;
+  private final ReplicatedState state;
+  private final GuardedRaftServices services;
   private final ExecutorService rpcThreads;
   private final RaftGroupService service;
   private final Node node;
 
   private RaftGroup(
-      List<Member> members, ExecutorService rpcThreads, RaftGroupService service, Node node) {
-    this.members = members;
+      GroupView view,
+      ReplicatedState state,
+      GuardedRaftServices services,
+      ExecutorService rpcThreads,
+      RaftGroupService service) {
+    this.view = view;
+    this.state = state;
+    this.services = services;
     this.rpcThreads = rpcThreads;
     this.service = service;
-    this.node = node;
+    this.node = service.start();
+  }
+
+  /** A member's identity in JRaft. */
+  static PeerId peer(GroupMember member) {
+    HostPort raft = HostPort.parse(member.getRaftAddress()).orElseThrow();
+    return new PeerId(new Endpoint(raft.host(), raft.port()), member.getIndex());
   }
 
   /**
@@ -57,8 +84,7 @@ final class RaftGroup implements AutoCloseable {
    * @throws IOException where the address is taken or what is on disk cannot be used
    */
   static RaftGroup join(
-      Member self,
-      List<Member> members,
+      GroupView view,
       HostPort listen,
       NodeSecurity security,
       Path directory,
@@ -67,13 +93,14 @@ final class RaftGroup implements AutoCloseable {
       GuardedRaftServices services)
       throws IOException {
     Files.createDirectories(directory);
-    NodeOptions options = options(members, directory, electionTimeout, state, services);
+    NodeOptions options =
+        options(view.file().getFoundersList(), directory, electionTimeout, state, services);
     ExecutorService rpcThreads = Threads.pool("raft-rpc", RPC_THREADS, RPC_QUEUE);
     RpcServer server = VoteGatedRpcFactory.instance().server(listen, security);
     RaftRpcServerFactory.addRaftRequestProcessors(server, rpcThreads, rpcThreads);
-    RaftGroupService service = new RaftGroupService(GROUP, self.peer(), options, server);
+    RaftGroupService service = new RaftGroupService(GROUP, peer(view.self()), options, server);
     try {
-      return new RaftGroup(members, rpcThreads, service, service.start());
+      return new RaftGroup(view, state, services, rpcThreads, service);
     } catch (RuntimeException | Error e) {
       service.shutdown();
       rpcThreads.shutdownNow();
@@ -82,7 +109,7 @@ final class RaftGroup implements AutoCloseable {
   }
 
   private static NodeOptions options(
-      List<Member> members,
+      List<GroupMember> founders,
       Path directory,
       Duration electionTimeout,
       ReplicatedState state,
@@ -91,12 +118,13 @@ final class RaftGroup implements AutoCloseable {
     options.setFsm(state);
     options.setServiceFactory(services);
     options.setInitialConf(
-        new Configuration(members.stream().map(Member::peer).collect(Collectors.toList())));
+        new Configuration(founders.stream().map(RaftGroup::peer).collect(Collectors.toList())));
     options.setLogUri(directory.resolve("log").toString());
     options.setRaftMetaUri(directory.resolve("meta").toString());
     options.setSnapshotUri(directory.resolve("snapshot").toString());
     options.setElectionTimeoutMs((int) electionTimeout.toMillis());
     options.setSnapshotIntervalSecs(SNAPSHOT_SECONDS);
+    options.setCatchupMargin(CATCH_UP_ENTRIES);
     options.setDisableCli(true);
     options.setTimerPoolSize(TIMER_THREADS);
     // A node's own timers are wheels that turn every millisecond: 4,000 wake-ups a second at rest.
@@ -124,18 +152,18 @@ final class RaftGroup implements AutoCloseable {
   }
 
   /** The member that leads, as far as this one knows. */
-  Optional<Member> leader() {
+  Optional<GroupMember> leader() {
     PeerId leader = node.getLeaderId();
-    return leader == null ? Optional.empty() : member(leader);
+    return view.members().stream().filter(member -> peer(member).equals(leader)).findFirst();
   }
 
   /** The ids of the members that are up, as far as this one knows; of use on the leader only. */
   Set<String> alive() {
     try {
-      return node.listAlivePeers().stream()
-          .map(this::member)
-          .flatMap(Optional::stream)
-          .map(Member::id)
+      List<PeerId> alive = node.listAlivePeers();
+      return view.members().stream()
+          .filter(member -> alive.contains(peer(member)))
+          .map(GroupMember::getId)
           .collect(Collectors.toSet());
     } catch (IllegalStateException e) {
       // Not the leader any more.
@@ -143,19 +171,70 @@ final class RaftGroup implements AutoCloseable {
     }
   }
 
-  private Optional<Member> member(PeerId peer) {
-    return members.stream().filter(member -> member.peer().equals(peer)).findFirst();
+  /**
+   * Compares members with the Raft configuration.
+   *
+   * @throws ByssusException NOT_LEADER
+   */
+  MemberPlanner planner(List<GroupMember> members) {
+    try {
+      List<PeerId> voters = node.listPeers();
+      List<PeerId> alive = node.listAlivePeers();
+      return new MemberPlanner(
+          members, each -> voters.contains(peer(each)), each -> alive.contains(peer(each)));
+    } catch (IllegalStateException e) {
+      throw new ByssusException(ErrorCode.NOT_LEADER, "this member is no longer the leader", e);
+    }
+  }
+
+  /**
+   * Replicates the log to a member, and makes it a voter when it has caught up. JRaft's learners
+   * are not used, because one that restarts before its promotion has no election timer.
+   */
+  CompletableFuture<Void> addVoter(GroupMember member) {
+    return run("add " + member.getId(), done -> node.addPeer(peer(member), done));
+  }
+
+  CompletableFuture<Void> removeVoter(GroupMember member) {
+    return run("remove " + member.getId(), done -> node.removePeer(peer(member), done));
+  }
+
+  /** Starts a transfer of leadership, unless another change is in progress. */
+  void transferTo(GroupMember member) {
+    node.transferLeadershipTo(peer(member));
+  }
+
+  /** Makes this member the only voter, without the consent of the others. */
+  void resetToSelf() throws IOException {
+    Status status = node.resetPeers(new Configuration(List.of(peer(view.self()))));
+    // After a restart during a recovery, the member may already be electing itself.
+    if (!status.isOk() && status.getRaftError() != RaftError.EBUSY) {
+      throw new IOException("Raft refused the new group: " + status);
+    }
+  }
+
+  /** Begins a description with the last entry of the log, which a snapshot may have replaced. */
+  DescribeMemberResponse.Builder describeLog() {
+    LogId last =
+        Comparators.max(services.lastLogId().orElseGet(LogId::new), state.loadedSnapshot());
+    return DescribeMemberResponse.newBuilder()
+        .setLastLogTerm(last.getTerm())
+        .setLastLogIndex(last.getIndex());
   }
 
   /** Takes a snapshot in the background and cuts the log behind it. */
   CompletableFuture<Void> snapshot() {
+    return run("take a snapshot", node::snapshot);
+  }
+
+  private static CompletableFuture<Void> run(String what, Consumer<Closure> call) {
     CompletableFuture<Void> done = new CompletableFuture<>();
-    node.snapshot(
+    call.accept(
         status -> {
           if (status.isOk()) {
             done.complete(null);
           } else {
-            done.completeExceptionally(new IOException("failed to take a snapshot: " + status));
+            done.completeExceptionally(new IOException("failed to " + what + ": " + status));
           }
         });
     return done;

@@ -8,10 +8,10 @@ import io.byssus.model.Formats;
 import io.byssus.proto.internal.v1.ControlPlaneServiceGrpc;
 import io.byssus.proto.internal.v1.DescribeReleaseRequest;
 import io.byssus.proto.internal.v1.DescribeReleaseResponse;
+import io.byssus.proto.internal.v1.GroupMember;
 import io.byssus.proto.internal.v1.Node;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,11 +26,12 @@ import java.util.concurrent.ConcurrentHashMap;
 final class ReleaseSurvey implements AutoCloseable {
   private static final Duration ASK_LIMIT = Duration.ofSeconds(1);
 
-  private final Map<Member, ControlPlaneClient> others = new LinkedHashMap<>();
+  private final Map<String, ControlPlaneClient> clients = new ConcurrentHashMap<>();
   private final Map<String, Report> reports = new ConcurrentHashMap<>();
   private final Set<String> unprotectedNodes = ConcurrentHashMap.newKeySet();
-  private final Set<Member> unprotectedMembers = ConcurrentHashMap.newKeySet();
-  private final Member self;
+  private final Set<String> unprotectedMembers = ConcurrentHashMap.newKeySet();
+  private final GroupView view;
+  private final PeerCredentials credentials;
 
   private record Report(String instanceId, int format) {}
 
@@ -46,16 +47,10 @@ final class ReleaseSurvey implements AutoCloseable {
     }
   }
 
-  ReleaseSurvey(
-      Member self, List<Member> members, PeerCredentials credentials, boolean unprotected) {
-    this.self = self;
-    mark(unprotectedMembers, self, unprotected);
-    for (Member member : members) {
-      if (!member.equals(self)) {
-        others.put(
-            member, new ControlPlaneClient(List.of(member.address().toString()), credentials));
-      }
-    }
+  ReleaseSurvey(GroupView view, PeerCredentials credentials, boolean unprotected) {
+    this.view = view;
+    this.credentials = credentials;
+    mark(unprotectedMembers, view.self().getId(), unprotected);
   }
 
   /** Keeps what a node reported. */
@@ -73,15 +68,15 @@ final class ReleaseSurvey implements AutoCloseable {
   }
 
   /** As of the last call of {@link #releases}. */
-  boolean isUnprotected(Member member) {
-    return unprotectedMembers.contains(member);
+  boolean isUnprotected(GroupMember member) {
+    return unprotectedMembers.contains(member.getId());
   }
 
   /** This member's response to the others. */
   DescribeReleaseResponse describe() {
     return DescribeReleaseResponse.newBuilder()
         .setHighestFormat(Formats.HIGHEST)
-        .setUnprotected(isUnprotected(self))
+        .setUnprotected(isUnprotected(view.self()))
         .build();
   }
 
@@ -106,7 +101,15 @@ final class ReleaseSurvey implements AutoCloseable {
    */
   List<Release> releases(ClusterImage image) {
     List<Release> releases = new ArrayList<>();
-    others.keySet().forEach(member -> releases.add(new Release(member.id(), ask(member))));
+    List<GroupMember> others = view.others();
+    others.forEach(member -> releases.add(new Release(member.getId(), ask(member))));
+    clients.forEach(
+        (address, client) -> {
+          if (others.stream().noneMatch(member -> member.getAddress().equals(address))) {
+            clients.remove(address);
+            client.close();
+          }
+        });
     reports.keySet().removeIf(nodeId -> image.node(nodeId).isEmpty());
     unprotectedNodes.retainAll(reports.keySet());
     for (Node node : image.nodes()) {
@@ -119,17 +122,18 @@ final class ReleaseSurvey implements AutoCloseable {
     return releases;
   }
 
-  private Optional<Integer> ask(Member member) {
+  private Optional<Integer> ask(GroupMember member) {
     try {
       DescribeReleaseResponse release =
-          others
-              .get(member)
+          clients
+              .computeIfAbsent(
+                  member.getAddress(), to -> new ControlPlaneClient(List.of(to), credentials))
               .call(
                   ASK_LIMIT,
                   channel ->
                       ControlPlaneServiceGrpc.newBlockingStub(channel)
                           .describeRelease(DescribeReleaseRequest.getDefaultInstance()));
-      mark(unprotectedMembers, member, release.getUnprotected());
+      mark(unprotectedMembers, member.getId(), release.getUnprotected());
       return Optional.of(Formats.reported(release.getHighestFormat()));
     } catch (ByssusException e) {
       // It is away, or of the first release, which does not know the question.
@@ -139,6 +143,6 @@ final class ReleaseSurvey implements AutoCloseable {
 
   @Override
   public void close() {
-    others.values().forEach(ControlPlaneClient::close);
+    clients.values().forEach(ControlPlaneClient::close);
   }
 }

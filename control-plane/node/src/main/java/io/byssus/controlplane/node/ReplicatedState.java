@@ -4,6 +4,7 @@ import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.Iterator;
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.core.StateMachineAdapter;
+import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.error.RaftException;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
@@ -46,6 +47,9 @@ final class ReplicatedState extends StateMachineAdapter implements WatchedMap {
   private final AtomicLong appliedSinceSnapshot = new AtomicLong();
   private volatile ControlPlaneState state = ControlPlaneState.initial();
   private volatile long leaderTerm;
+  private volatile long raftLeaderTerm;
+  private volatile Optional<String> recovery = Optional.empty();
+  private volatile LogId loadedSnapshot = new LogId();
 
   /**
    * An empty state.
@@ -75,6 +79,35 @@ final class ReplicatedState extends StateMachineAdapter implements WatchedMap {
   /** The term that this member leads; 0 where it does not. */
   long leaderTerm() {
     return leaderTerm;
+  }
+
+  /** Withholds leadership from all other parts until {@link #recovered}. */
+  void recovering(String progress) {
+    recovery = Optional.of("the control plane is recovering from a lost majority: " + progress);
+  }
+
+  /** The progress of a recovery from a lost majority; empty if none is running. */
+  Optional<String> recovery() {
+    return recovery;
+  }
+
+  /** Whether Raft has elected this member, and its whole log is applied, during a recovery. */
+  boolean leadsRecovery() {
+    return recovery.isPresent() && raftLeaderTerm != 0;
+  }
+
+  synchronized void recovered() {
+    recovery = Optional.empty();
+    tellLeadership(raftLeaderTerm);
+  }
+
+  ChangeHistory history() {
+    return history;
+  }
+
+  /** The last log entry that the loaded snapshot includes. */
+  LogId loadedSnapshot() {
+    return loadedSnapshot;
   }
 
   long appliedIndex() {
@@ -127,11 +160,15 @@ final class ReplicatedState extends StateMachineAdapter implements WatchedMap {
     ControlCommand command = ControlCommand.parseFrom(entries.getData().duplicate());
     ControlPlaneState before = state;
     Decision decision = ControlPlaneStateMachine.decide(before, command);
-    ControlPlaneState after = ControlPlaneStateMachine.replay(before, decision.changes());
-    publish(after, () -> history.add(after.image().revision(), decision.changes().map()));
+    if (decision instanceof Decision.Replaced replaced) {
+      publish(replaced.state(), () -> history.restart(replaced.state().image().revision()));
+    } else {
+      ControlPlaneState after = ControlPlaneStateMachine.replay(before, decision.changes());
+      publish(after, () -> history.add(after.image().revision(), decision.changes().map()));
+    }
     appliedIndex.set(entries.getIndex());
     appliedSinceSnapshot.incrementAndGet();
-    return new Outcome(decision, after);
+    return new Outcome(decision, state);
   }
 
   /** The history first: who sees the new revision must find its changes. */
@@ -170,7 +207,9 @@ final class ReplicatedState extends StateMachineAdapter implements WatchedMap {
       ControlPlaneState loaded =
           ControlPlaneState.of(StateFile.read(Path.of(reader.getPath(), SNAPSHOT_FILE)));
       publish(loaded, () -> history.restart(loaded.image().revision()));
-      appliedIndex.set(reader.load().getLastIncludedIndex());
+      loadedSnapshot =
+          new LogId(reader.load().getLastIncludedIndex(), reader.load().getLastIncludedTerm());
+      appliedIndex.set(loadedSnapshot.getIndex());
       appliedSinceSnapshot.set(0);
       log.info("Loaded a Raft snapshot: revision={}", loaded.image().revision());
       return true;
@@ -193,7 +232,11 @@ final class ReplicatedState extends StateMachineAdapter implements WatchedMap {
   }
 
   /** Nobody may act as leader before the parts are prepared for it, nor after they were told. */
-  private void tellLeadership(long term) {
+  private synchronized void tellLeadership(long term) {
+    raftLeaderTerm = term;
+    if (recovery.isPresent()) {
+      return;
+    }
     if (term == 0) {
       leaderTerm = 0;
     }

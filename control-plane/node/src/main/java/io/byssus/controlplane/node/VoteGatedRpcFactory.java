@@ -12,7 +12,6 @@ import com.google.protobuf.Message;
 import io.byssus.clustermap.PeerChannel;
 import io.byssus.clustermap.PeerCredentials;
 import io.byssus.clustermap.tls.CertificateRole;
-import io.byssus.runtime.SecurityMode;
 import io.byssus.runtime.access.NodeSecurity;
 import io.byssus.runtime.config.HostPort;
 import io.grpc.MethodDescriptor;
@@ -75,9 +74,7 @@ public final class VoteGatedRpcFactory extends GrpcRaftRpcFactory {
   }
 
   RpcClient client(PeerCredentials credentials) {
-    return credentials.isTls()
-        ? new TlsRaftClient(credentials, this::method)
-        : super.createRpcClient(null);
+    return new RaftClient(credentials, this::method);
   }
 
   /** JRaft serves each request class as a service with one method. */
@@ -101,12 +98,10 @@ public final class VoteGatedRpcFactory extends GrpcRaftRpcFactory {
             .fallbackHandlerRegistry(handlers)
             .directExecutor()
             .maxInboundMessageSize(MAX_MESSAGE_BYTES);
-    if (security.mode() != SecurityMode.OFF) {
-      // A TlsRaftClient sends keep-alive pings.
-      server
-          .permitKeepAliveTime(PeerChannel.KEEP_ALIVE.toMillis() / 2, TimeUnit.MILLISECONDS)
-          .permitKeepAliveWithoutCalls(true);
-    }
+    // A RaftClient sends keep-alive pings.
+    server
+        .permitKeepAliveTime(PeerChannel.KEEP_ALIVE.toMillis() / 2, TimeUnit.MILLISECONDS)
+        .permitKeepAliveWithoutCalls(true);
     return new GrpcServer(server.build(), handlers, parsers, getMarshallerRegistry());
   }
 }

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.byssus.controlplane.state.Catalog;
 import io.byssus.controlplane.state.ControlPlaneState;
 import io.byssus.proto.internal.v1.ControlCommand;
 import io.byssus.proto.internal.v1.RaiseFloorsCommand;
@@ -66,15 +67,16 @@ class StoreAuditTest {
 
   @Test
   void aCatalogThatIsOlderThanABackupInTheStoreIsRefused() throws IOException {
+    Catalog old = cluster.state.catalog();
     replaceBackups("second");
 
     IOException refused =
         assertThrows(
             IOException.class,
-            () -> cluster.audit.requireCurrentCatalog(TestLeader.CLUSTER, () -> 1));
+            () -> cluster.audit.requireCurrentCatalog(TestLeader.CLUSTER, () -> old));
 
     assertTrue(refused.getMessage().contains("/backups/2"), refused.getMessage());
-    cluster.audit.requireCurrentCatalog(TestLeader.CLUSTER, () -> 2);
+    cluster.audit.requireCurrentCatalog(TestLeader.CLUSTER, () -> cluster.state.catalog());
   }
 
   @Test

@@ -122,7 +122,7 @@ final class RaftTlsTest {
     RpcClient client = VoteGatedRpcFactory.instance().client(credentials);
     try {
       client.invokeSync(
-          group.member(0).peer().getEndpoint(),
+          RaftGroup.peer(group.member(0).founder()).getEndpoint(),
           PingRequest.newBuilder().setSendTimestamp(1).build(),
           TestGroup.LIMIT.toMillis());
       return Status.Code.OK;

@@ -115,6 +115,8 @@ final class TestGroup implements AutoCloseable {
         member.id(),
         directory.resolve(member.id()),
         members,
+        false,
+        false,
         member.raft(),
         kafka,
         Map.of(),
@@ -125,6 +127,7 @@ final class TestGroup implements AutoCloseable {
         namespaceGrace,
         Duration.ofHours(1),
         finishUpgradeAfter,
+        Duration.ZERO,
         BackupConfig.DEFAULT);
   }
 

@@ -27,7 +27,7 @@ final class VoteStorageTest {
       ControlPlaneNode patient1 = startPatient(group, 1);
       ControlPlaneNode patient2 = startPatient(group, 2);
       try {
-        var self = group.member(0).peer();
+        var self = RaftGroup.peer(group.member(0).founder());
         ControlPlaneNode faulty =
             group.start(0, storage -> new FaultyMetaStorage(storage, self::equals));
         await().atMost(TestGroup.LIMIT).until(() -> faulty.halted().state().isPresent());
@@ -52,7 +52,7 @@ final class VoteStorageTest {
   void aMemberThatCannotStoreItsVoteForAnotherEndsItsProcessAndDoesNotVote() throws Exception {
     AtomicInteger halts = new AtomicInteger();
     try (TestGroup group = new TestGroup(directory, 3, "127.0.0.1:1")) {
-      var candidate = group.member(0).peer();
+      var candidate = RaftGroup.peer(group.member(0).founder());
       ControlPlaneNode[] faulty = new ControlPlaneNode[3];
       try {
         for (int i = 1; i < 3; i++) {
@@ -106,6 +106,8 @@ final class VoteStorageTest {
         config.nodeId(),
         config.data(),
         config.members(),
+        false,
+        false,
         config.raftListen(),
         config.kafkaBootstrap(),
         config.kafkaProperties(),
@@ -116,6 +118,7 @@ final class VoteStorageTest {
         config.namespaceGrace(),
         config.generationGrace(),
         config.finishUpgradeAfter(),
+        config.compareEvery(),
         config.backups());
   }
 }

@@ -5,6 +5,7 @@ import io.byssus.clustermap.ControlPlaneClient;
 import io.byssus.clustermap.PeerCredentials;
 import io.byssus.clustermap.tls.CertificateRole;
 import io.byssus.clustermap.tls.TlsFiles;
+import io.byssus.proto.internal.v1.Policy;
 import io.byssus.runtime.DataDirectory;
 import io.byssus.runtime.PortSecurity;
 import io.byssus.runtime.SecurityConfig;
@@ -27,6 +28,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,6 +48,7 @@ public final class NodeSecurity implements PortSecurity, AutoCloseable {
   private final Optional<Enabled> enabled;
   private final Optional<ServiceLoop> loop;
   private volatile Supplier<ClusterImage> map = ClusterImage::empty;
+  private volatile Optional<Policy> policy = Optional.empty();
   private DeniedList denied = DeniedList.EMPTY;
 
   private record Enabled(Path directory, TlsFiles files, CallCheck.Port port, AuditWriter audit) {}
@@ -138,8 +141,15 @@ public final class NodeSecurity implements PortSecurity, AutoCloseable {
     if (!connectsWithTls() || enabled.get().port().nodesOnly()) {
       return () -> {};
     }
-    return new PolicyFollower(controlPlane, nodeId, data, enabled.get().port().authenticator()::use)
+    Consumer<Policy> enforce = enabled.get().port().authenticator()::use;
+    return new PolicyFollower(
+            controlPlane, nodeId, data, enforce.andThen(used -> policy = Optional.of(used)))
         .start();
+  }
+
+  /** The access policy that the node enforces; absent if it has none. */
+  public Optional<Policy> policy() {
+    return policy;
   }
 
   @Override

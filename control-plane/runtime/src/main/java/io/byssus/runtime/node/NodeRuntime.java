@@ -44,6 +44,7 @@ public final class NodeRuntime implements AutoCloseable {
   private final Readiness readiness = new Readiness();
   private final ProcessLifecycle lifecycle = new ProcessLifecycle(readiness);
   private NodeSecurity security = NodeSecurity.OFF;
+  private String role = "";
   private String nodeId;
   private ProcessConfig addresses;
   private MeterRegistry registry;
@@ -102,6 +103,7 @@ public final class NodeRuntime implements AutoCloseable {
                   nodeId,
                   metrics.registry()));
     }
+    this.role = role;
     this.nodeId = nodeId;
     Optional<TlsFiles> tls =
         process.security().filter(SecurityConfig::metricsTls).flatMap(on -> security.files());
@@ -173,6 +175,11 @@ public final class NodeRuntime implements AutoCloseable {
             "cluster map",
             ClusterMapWatcher.start(controlPlane, file, clusterId, lifecycle::beginAnew));
     closeAtStop("access policy", security.followPolicy(controlPlane, nodeId, data, map::current));
+    closeAtStop("members", MemberFollower.follow(map, controlPlane));
+    // A replayer runs plug-ins, so a recovery does not accept its copy.
+    if (!role.equals(CertificateRole.REPLAYER.text())) {
+      MemberFollower.offerState(map, security, nodeId);
+    }
     return map;
   }
 
@@ -208,6 +215,7 @@ public final class NodeRuntime implements AutoCloseable {
             .setAddress(advertisedAddress())
             .setInstanceId(instanceId)
             .putAllLabels(config.labels())
+            .setPool(config.pool())
             .build();
     return closeAtStop(
         "lease",

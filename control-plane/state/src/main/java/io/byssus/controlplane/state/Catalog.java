@@ -3,6 +3,7 @@ package io.byssus.controlplane.state;
 import io.byssus.proto.internal.v1.ControlSnapshot;
 import io.byssus.proto.internal.v1.ShardCatalog;
 import io.byssus.proto.internal.v1.ShardSnapshot;
+import io.byssus.proto.internal.v1.SkippedNumbers;
 import io.byssus.proto.internal.v1.SnapshotCatalog;
 import io.byssus.proto.internal.v1.StoredBackup;
 import java.util.Collection;
@@ -19,29 +20,38 @@ import java.util.function.Predicate;
  * part of the store is garbage, or an upload in progress. Immutable.
  */
 public final class Catalog {
-  static final Catalog NONE = new Catalog(new TreeMap<>(), new TreeMap<>(), 0, 0);
+  static final Catalog NONE =
+      new Catalog(new TreeMap<>(), new TreeMap<>(), 0, 0, SkippedNumbers.getDefaultInstance());
 
   private final NavigableMap<Integer, ShardCatalog> shards;
   private final NavigableMap<Long, StoredBackup> backups;
   private final long lastBackup;
   private final long lastStartedMs;
+  private final SkippedNumbers skipped;
 
   private Catalog(
       NavigableMap<Integer, ShardCatalog> shards,
       NavigableMap<Long, StoredBackup> backups,
       long lastBackup,
-      long lastStartedMs) {
+      long lastStartedMs,
+      SkippedNumbers skipped) {
     this.shards = shards;
     this.backups = backups;
     this.lastBackup = lastBackup;
     this.lastStartedMs = lastStartedMs;
+    this.skipped = skipped;
   }
 
   static Catalog of(ControlSnapshot snapshot) {
     SnapshotCatalog stored = snapshot.getCatalog();
     NavigableMap<Long, StoredBackup> backups = new TreeMap<>();
     stored.getBackupsList().forEach(backup -> backups.put(backup.getNumber(), backup));
-    return new Catalog(new TreeMap<>(), backups, stored.getLastBackup(), stored.getLastStartedMs())
+    return new Catalog(
+            new TreeMap<>(),
+            backups,
+            stored.getLastBackup(),
+            stored.getLastStartedMs(),
+            stored.getSkipped())
         .withShards(stored.getShardsList());
   }
 
@@ -53,6 +63,9 @@ public final class Catalog {
               .addAllBackups(backups.values())
               .setLastBackup(lastBackup)
               .setLastStartedMs(lastStartedMs));
+      if (skipped.getLastBackup() != 0) {
+        snapshot.getCatalogBuilder().setSkipped(skipped);
+      }
     }
   }
 
@@ -82,6 +95,18 @@ public final class Catalog {
   /** The sequence of a shard's newest snapshot; 0 if it has none. */
   public long sequence(int shard) {
     return newest(shard).map(ShardSnapshot::getSequence).orElse(0L);
+  }
+
+  /** The sequence that a shard's next snapshot must have. */
+  public long nextSequence(int shard) {
+    return Math.max(sequence(shard), skipped.getLastSequence()) + 1;
+  }
+
+  /** Whether a recovery from a lost majority skipped a backup's number, and did not find it. */
+  public boolean isSkipped(long backup) {
+    return backup >= skipped.getFirstBackup()
+        && backup <= skipped.getLastBackup()
+        && !backups.containsKey(backup);
   }
 
   /** Whether a shard's newest snapshot is recent enough for a backup. */
@@ -129,12 +154,12 @@ public final class Catalog {
   Catalog withShards(Collection<ShardCatalog> changed) {
     NavigableMap<Integer, ShardCatalog> next = new TreeMap<>(shards);
     changed.forEach(shard -> next.put(shard.getShard(), shard));
-    return new Catalog(next, backups, lastBackup, lastStartedMs);
+    return new Catalog(next, backups, lastBackup, lastStartedMs, skipped);
   }
 
   /** Returns the catalog of a new log that continues from one snapshot of every shard. */
   Catalog withOrigins(List<ShardSnapshot> origins) {
-    return new Catalog(new TreeMap<>(), backups, lastBackup, 0)
+    return new Catalog(new TreeMap<>(), backups, lastBackup, 0, skipped)
         .withShards(
             origins.stream()
                 .map(
@@ -150,14 +175,14 @@ public final class Catalog {
     NavigableMap<Long, StoredBackup> next = new TreeMap<>(backups);
     next.put(backup.getNumber(), backup);
     return backup.getNumber() > lastBackup
-        ? new Catalog(shards, next, backup.getNumber(), backup.getStartedMs())
-        : new Catalog(shards, next, lastBackup, lastStartedMs);
+        ? new Catalog(shards, next, backup.getNumber(), backup.getStartedMs(), skipped)
+        : new Catalog(shards, next, lastBackup, lastStartedMs, skipped);
   }
 
   Catalog withoutBackups(Predicate<StoredBackup> removed) {
     NavigableMap<Long, StoredBackup> next = new TreeMap<>(backups);
     next.values().removeIf(removed);
-    return new Catalog(shards, next, lastBackup, lastStartedMs);
+    return new Catalog(shards, next, lastBackup, lastStartedMs, skipped);
   }
 
   @Override
@@ -166,11 +191,12 @@ public final class Catalog {
         && shards.equals(that.shards)
         && backups.equals(that.backups)
         && lastBackup == that.lastBackup
-        && lastStartedMs == that.lastStartedMs;
+        && lastStartedMs == that.lastStartedMs
+        && skipped.equals(that.skipped);
   }
 
   @Override
   public int hashCode() {
-    return Objects.hash(shards, backups, lastBackup, lastStartedMs);
+    return Objects.hash(shards, backups, lastBackup, lastStartedMs, skipped);
   }
 }

@@ -23,7 +23,7 @@ final class CatalogRules {
       int shard = snapshot.getShard();
       if (state.image().shard(shard).isPresent()
           && snapshot.getIncarnation() == LogSwitch.incarnation(cluster)
-          && snapshot.getSequence() == catalog.sequence(shard) + 1) {
+          && snapshot.getSequence() == catalog.nextSequence(shard)) {
         changed.put(
             shard,
             catalog.shard(shard).toBuilder()

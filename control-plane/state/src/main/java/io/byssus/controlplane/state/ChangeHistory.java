@@ -58,6 +58,11 @@ public final class ChangeHistory {
     end = revision;
   }
 
+  /** The oldest revision whose later changes are kept. */
+  synchronized long start() {
+    return start;
+  }
+
   /**
    * The changes after a revision, in order; none where it is the newest.
    *

@@ -14,6 +14,14 @@ public sealed interface Decision {
    */
   record Accepted(Changes changes) implements Decision {}
 
+  /** The command replaces the whole state, which changes cannot express. */
+  record Replaced(ControlPlaneState state) implements Decision {
+    @Override
+    public Changes changes() {
+      return Changes.NONE;
+    }
+  }
+
   /** The command is refused, and nothing changes. */
   record Rejected(ByssusException reason) implements Decision {
     @Override

@@ -33,12 +33,17 @@ public final class AdminCommand {
         .addSubcommand(new AdminRebalanceCommand(streams))
         .addSubcommand(new AdminRebalanceCommand.Plan(streams))
         .addSubcommand(new AdminReplicasCommand(streams))
+        .addSubcommand(AdminPoolsCommand.create(streams))
+        .addSubcommand(new AdminCompareCommand(streams))
+        .addSubcommand(new AdminCutOverCommand(streams))
+        .addSubcommand(new AdminRebuildReplicaCommand(streams))
         .addSubcommand(new AdminRepairTopicsCommand(streams))
         .addSubcommand(new AdminRecoverLogCommand(streams))
         .addSubcommand(new AdminRebuildDefinitionsCommand(streams))
         .addSubcommand(new AdminFinishUpgradeCommand(streams))
         .addSubcommand(new AdminClusterCommand(streams))
         .addSubcommand(NamespacesCommand.create(streams))
+        .addSubcommand(AdminMembersCommand.create(streams))
         .addSubcommand(new AdminNodesCommand(streams))
         .addSubcommand(new AdminShardsCommand(streams));
   }
