@@ -41,6 +41,103 @@ groups:
         annotations:
           summary: "The clock of {{ $labels.instance }} differs from the log's by {{ $value }} seconds"
           description: "Correct this machine's clock, or the clocks of the Kafka brokers if all processes report this"
+      - alert: ByssusControlPlaneAbsent
+        expr: absent(byssus_control_leader)
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: "No control-plane member reports metrics"
+          description: "Most other alerts cannot fire. Start the members, or correct the scrape configuration"
+      - alert: ByssusMemberHalted
+        expr: byssus_control_halted > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: "The control-plane member {{ $labels.instance }} has halted and needs an operator"
+          description: "For the reason, see the member's /healthz or its log output"
+      - alert: ByssusInvalidLogRecords
+        expr: sum(increase(byssus_replica_applied_total{fate="undecodable"}[10m])) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "Replicas are skipping invalid records in the log"
+          description: "Check whether another Kafka producer writes to the log topic. The records are copied to the topic NAME.wal.dead-letter"
+      - alert: ByssusLogSettingsChanged
+        expr: sum(increase(byssus_control_log_settings_changed_total[1h])) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "A setting of the log's Kafka topics was changed to a value that risks data loss"
+          description: "The log output of the control-plane leader names the setting. Exclude the log from tools that change topics"
+      - alert: ByssusNamespaceRemovalStuck
+        expr: max(byssus_control_namespaces{state="dropping"}) > 0
+        for: 1h
+        labels:
+          severity: warning
+        annotations:
+          summary: "The records of {{ $value }} deleted namespaces have not been removed"
+          description: "The log output of the control-plane leader names the replica that has not removed them"
+      - alert: ByssusWritesFailing
+        expr: sum by (reason) (rate(byssus_dispatcher_writes_failed_total[5m])) > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Writes keep failing with {{ $labels.reason }}"
+          description: "See docs/reference/errors.md, and run: byssus admin status"
+      - alert: ByssusUnreadResponses
+        expr: byssus_grpc_resting_bytes / byssus_grpc_resting_limit_bytes > 0.8
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Unread responses use {{ $value | humanizePercentage }} of their memory on {{ $labels.instance }}"
+          description: "At the limit, new scans fail with OVERLOADED. Find the clients that do not read their scans, or raise MaxDirectMemorySize"
+  - name: byssus-replayers
+    rules:
+      - alert: ByssusDefinitionPartsFailed
+        expr: byssus_replayer_parts_failed > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $value }} components of definitions failed to start on {{ $labels.instance }}"
+          description: "For the errors, run: byssus get, and byssus describe KIND NAME"
+      - alert: ByssusConnectorRestarting
+        expr: sum by (instance) (increase(byssus_replayer_connector_restarts_total[15m])) > 0
+        for: 30m
+        labels:
+          severity: warning
+        annotations:
+          summary: "A connector keeps failing on {{ $labels.instance }}"
+          description: "For the errors, run: byssus get, and byssus describe KIND NAME"
+  - name: byssus-comparisons
+    rules:
+      - alert: ByssusReplicasDiffer
+        expr: max(byssus_compare_mismatched_shards) > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $value }} shards have replicas with different data"
+          description: "For the shards and servers, run: byssus admin status"
+      - alert: ByssusComparisonIncomplete
+        expr: max(byssus_compare_incomplete_shards) > 0
+        for: 26h
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $value }} shards were not fully compared"
+          description: "For the reasons, run: byssus admin compare"
+      - alert: ByssusComparisonOverdue
+        expr: max(byssus_compare_age_seconds) > 2 * 24 * 3600
+        for: 1h
+        labels:
+          severity: warning
+        annotations:
+          summary: "No comparison of the replicas has finished in 2 days"
+          description: "To see whether one is running, run: byssus operations list"
   # Only the control-plane leader has values for these gauges. The other members report NaN, which max() ignores.
   - name: byssus-backups
     rules:

@@ -34,6 +34,18 @@
         <include>deploy/**</include>
         <include>docs/**</include>
       </includes>
+      <excludes>
+        <!-- A symbolic link, which the next file set replaces by its files. -->
+        <exclude>deploy/chart/alerts</exclude>
+        <exclude>deploy/chart/alerts/**</exclude>
+      </excludes>
+    </fileSet>
+    <fileSet>
+      <directory>../dashboards</directory>
+      <outputDirectory>deploy/chart/alerts</outputDirectory>
+      <includes>
+        <include>*.yaml</include>
+      </includes>
     </fileSet>
     <fileSet>
       <directory>../../proto/src/main/protobuf</directory>

@@ -309,6 +309,10 @@ public final class GrpcListener implements AutoCloseable {
       Gauge.builder("byssus.grpc.resting.bytes", resting, RestingCallers::bytes)
           .description("Bytes of responses that slow callers have not read")
           .register(registry);
+      long restingLimit = restingBytes;
+      Gauge.builder("byssus.grpc.resting.limit.bytes", () -> restingLimit)
+          .description("Bytes of unread responses at which new streams are refused")
+          .register(registry);
       Gauge.builder("byssus.grpc.tasks.queued", admission, CallAdmission::queuedTasks)
           .description("Tasks waiting for a thread of the gRPC executor")
           .register(registry);

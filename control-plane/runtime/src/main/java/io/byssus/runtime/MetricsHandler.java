@@ -86,13 +86,16 @@ final class MetricsHandler extends SimpleChannelInboundHandler<FullHttpRequest> 
     }
     return switch (new QueryStringDecoder(request.uri()).path()) {
       case "/metrics" -> response(HttpResponseStatus.OK, PROMETHEUS, metrics.get());
-      case "/healthz" -> health();
-      default -> response(HttpResponseStatus.NOT_FOUND, PLAIN, "try /metrics or /healthz\n");
+      case "/healthz" -> health(readiness.state());
+      case "/readyz" -> health(readiness.caughtUpState());
+      case "/livez" -> response(HttpResponseStatus.OK, PLAIN, "running\n");
+      default ->
+          response(
+              HttpResponseStatus.NOT_FOUND, PLAIN, "try /metrics, /healthz, /readyz or /livez\n");
     };
   }
 
-  private FullHttpResponse health() {
-    var state = readiness.state();
+  private static FullHttpResponse health(Readiness.State state) {
     var status = state.serving() ? HttpResponseStatus.OK : HttpResponseStatus.SERVICE_UNAVAILABLE;
     return response(status, PLAIN, state.reason() + "\n");
   }

@@ -2,6 +2,7 @@ package io.byssus.runtime;
 
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -19,6 +20,22 @@ public final class Readiness {
 
   private final List<Consumer<State>> listeners = new CopyOnWriteArrayList<>();
   private volatile State state = new State(false, false, "starting");
+
+  private volatile Optional<String> catchingUp = Optional.empty();
+
+  /** Sets what a serving process must finish before the next process may be restarted. */
+  public void catchingUp(Optional<String> what) {
+    catchingUp = what;
+  }
+
+  /** Like {@link #state}, but not serving while the process is {@link #catchingUp}. */
+  State caughtUpState() {
+    State current = state;
+    return catchingUp
+        .filter(what -> current.serving())
+        .map(what -> new State(false, false, "waiting for " + what))
+        .orElse(current);
+  }
 
   /** What it is now. */
   public State state() {

@@ -85,6 +85,18 @@ class MetricsEndpointTest {
   }
 
   @Test
+  void onlyReadinessWaitsForTheCatchUpAndLivenessWaitsForNothing() throws Exception {
+    readiness.catchingUp(Optional.of("2 replicas"));
+    assertEquals(200, get("/livez").statusCode());
+    assertEquals("starting\n", get("/readyz").body());
+    readiness.ready();
+    assertEquals(200, get("/healthz").statusCode());
+    assertEquals(503, get("/readyz").statusCode());
+    readiness.catchingUp(Optional.empty());
+    assertEquals(200, get("/readyz").statusCode());
+  }
+
+  @Test
   void refusesWhatItDoesNotServe() throws Exception {
     assertEquals(404, get("/").statusCode());
     var post = HttpRequest.newBuilder(uri("/metrics")).POST(BodyPublishers.ofString("x")).build();

@@ -2,6 +2,7 @@ package io.byssus.cli;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -49,6 +50,25 @@ final class CertsCommandTest {
 
   private Holder holder(String name) throws IOException {
     return tree.holder(name).orElseThrow();
+  }
+
+  @Test
+  void aHelmReleaseGetsOneSharedCertificateForEachRole() throws IOException {
+    certs(2, "give either", "create");
+    certs(2, "give either", "create", "--helm-release", "data/shop", SERVER);
+    certs(2, "must be NAMESPACE/RELEASE", "create", "--helm-release", "shop");
+    certs(0, "", "create", "--helm-release", "data/shop", "--host", "db.example.org");
+
+    assertEquals(List.of("*.shop-server.data.svc"), holder("shop-server-").hosts());
+    assertTrue(holder("shop-dispatcher-").hosts().contains("db.example.org"));
+    assertTrue(holder("shop-server-").name().covers("shop-server-green-12"));
+    assertFalse(holder("shop-server-").name().covers("shop-replayer-0"));
+    certs(0, "", "issue", "node", SERVER);
+    assertFalse(holder("server-1").name().covers("server-10"));
+    certs(0, "", "issue", "node", "--helm-release", "other/shop");
+    certs(0, "", "renew");
+    assertEquals(List.of("*.shop-server.other.svc"), holder("shop-server-").hosts());
+    certs(2, "missing required parameter: NAME", "issue", "user");
   }
 
   @Test

@@ -49,6 +49,9 @@ class DistributionIT {
             "deploy/server.yaml",
             "deploy/dispatcher.yaml",
             "deploy/replayer.yaml",
+            "deploy/Dockerfile",
+            "deploy/chart/templates/_pod.tpl",
+            "deploy/chart/alerts/store.yaml",
             "proto/byssus/kv/v1/kv.proto",
             "proto/byssus/admin/v1/admin.proto",
             "proto/byssus/error/v1/error.proto")) {

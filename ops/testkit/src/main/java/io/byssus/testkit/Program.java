@@ -24,11 +24,13 @@ public enum Program {
   CHROMIUM("chromium", "chromedriver"),
   GIT("git"),
   HELM("helm"),
+  KUBERNETES("kube-apiserver", "etcd", "kubectl"),
   MEMCACHED("memcached"),
   MOTO("moto_server"),
   MYSQL("mysqld", "mysql"),
   NODE("node", "npm"),
   POSTGRESQL("postgres", "initdb", "psql"),
+  PROMTOOL("promtool"),
   REDIS("redis-server"),
   S3("minio");
 

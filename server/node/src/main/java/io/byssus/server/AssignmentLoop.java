@@ -2,6 +2,7 @@ package io.byssus.server;
 
 import io.byssus.clustermap.ClusterImage;
 import io.byssus.clustermap.ClusterMapWatcher;
+import io.byssus.proto.admin.v1.ReplicaState;
 import io.byssus.proto.internal.v1.Node;
 import io.byssus.runtime.DataDirectory;
 import io.byssus.runtime.Readiness;
@@ -12,6 +13,8 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Owns the thread that brings the replicas in line with the newest cluster map, and tells whether
@@ -31,6 +34,9 @@ final class AssignmentLoop implements AutoCloseable {
   private final Readiness readiness;
   private final ServiceLoop loop;
   private final AutoCloseable listener;
+
+  /** The shards that have not caught up since the start; null until the server first serves. */
+  private Set<Integer> behind;
 
   /** A loop that runs at once. */
   AssignmentLoop(
@@ -92,8 +98,25 @@ final class AssignmentLoop implements AutoCloseable {
     } else if (host.isOpening()) {
       readiness.waitingFor("its replicas to open");
     } else {
+      reportCatchUp();
       readiness.ready();
     }
+  }
+
+  /**
+   * Only the first catch-up after a start counts. Later lag affects all servers at once if Kafka is
+   * down, and new replicas are built while their old copies still exist.
+   */
+  private void reportCatchUp() {
+    if (behind == null) {
+      behind = host.replicas().stream().map(Replica::shard).collect(Collectors.toSet());
+    }
+    behind.removeIf(
+        shard -> !host.holds(shard) || host.replica(shard).state() == ReplicaState.CAUGHT_UP);
+    readiness.catchingUp(
+        behind.isEmpty()
+            ? Optional.empty()
+            : Optional.of(behind.size() + " replicas to catch up; see 'byssus admin shards'"));
   }
 
   private boolean isOurs(Optional<Node> node) {

@@ -37,8 +37,8 @@ final class ReplicaFeed implements AutoCloseable {
   }
 
   /** Takes on a watcher, within its call's handler. */
-  void add(ServerCallStreamObserver<WatchReplicasResponse> caller) {
-    Watcher watcher = new Watcher(caller);
+  void add(ServerCallStreamObserver<WatchReplicasResponse> caller, boolean withStandby) {
+    Watcher watcher = new Watcher(caller, host.nodeId(), withStandby);
     caller.setOnCancelHandler(() -> watchers.remove(watcher));
     watchers.add(watcher);
     List<ReplicaReport> reports = host.reports();
@@ -78,10 +78,17 @@ final class ReplicaFeed implements AutoCloseable {
   /** One dispatcher's stream, and what it was last told. */
   private static final class Watcher {
     private final ServerCallStreamObserver<WatchReplicasResponse> caller;
+    private final String nodeId;
     private final Map<Integer, ReplicaReport> told = new HashMap<>();
+    private final boolean withStandby;
     private boolean ended;
 
-    Watcher(ServerCallStreamObserver<WatchReplicasResponse> caller) {
+    Watcher(
+        ServerCallStreamObserver<WatchReplicasResponse> caller,
+        String nodeId,
+        boolean withStandby) {
+      this.withStandby = withStandby;
+      this.nodeId = nodeId;
       this.caller = caller;
     }
 
@@ -89,9 +96,12 @@ final class ReplicaFeed implements AutoCloseable {
       if (ended || caller.isCancelled() || !caller.isReady()) {
         return;
       }
-      WatchReplicasResponse.Builder step = times.toBuilder();
+      WatchReplicasResponse.Builder step = times.toBuilder().setNodeId(nodeId);
       Set<Integer> gone = new HashSet<>(told.keySet());
       for (ReplicaReport report : reports) {
+        if (report.getStandby() && !withStandby) {
+          continue;
+        }
         gone.remove(report.getShard());
         ReplicaReport before = told.put(report.getShard(), report);
         if (all || before == null || changed(before, report)) {
@@ -108,6 +118,7 @@ final class ReplicaFeed implements AutoCloseable {
     private static boolean changed(ReplicaReport before, ReplicaReport now) {
       return before.getState() != now.getState()
           || before.getAppliedPosition() != now.getAppliedPosition()
+          || before.getStandby() != now.getStandby()
           || before.getEpoch() != now.getEpoch();
     }
 

@@ -1,6 +1,7 @@
 package io.byssus.server;
 
 import io.byssus.clustermap.ClusterImage;
+import io.byssus.clustermap.Pools;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.proto.admin.v1.ReplicaState;
@@ -32,6 +33,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -59,6 +61,9 @@ final class ReplicaHost implements AutoCloseable {
   private final Set<Replica> flushed = ConcurrentHashMap.newKeySet();
   private final Set<Integer> discarded = ConcurrentHashMap.newKeySet();
   private final Map<Integer, Replica> replicas = new ConcurrentSkipListMap<>();
+  private final Map<Integer, Long> startedRebuilds = new ConcurrentHashMap<>();
+  private volatile Map<Integer, Long> rebuilds = Map.of();
+  private volatile Set<Integer> standby = Set.of();
   private LogIdentity identity;
   private Replayer replayer;
   private volatile boolean closed;
@@ -84,6 +89,10 @@ final class ReplicaHost implements AutoCloseable {
     this.retries = new StorageRetries(shards, ElapsedClock.OF_PROCESS);
   }
 
+  String nodeId() {
+    return nodeId;
+  }
+
   /** The copies of shards that are assigned elsewhere. */
   KeptCopies keptCopies() {
     return keptCopies;
@@ -93,6 +102,16 @@ final class ReplicaHost implements AutoCloseable {
   void discard(List<Integer> numbers) {
     discarded.retainAll(numbers);
     discarded.addAll(numbers);
+  }
+
+  /** By shard, the operation for which the replica is set aside and built again. */
+  void rebuild(Map<Integer, Long> operations) {
+    rebuilds = Map.copyOf(operations);
+  }
+
+  /** By shard, the last such operation. Call it before {@link #reports}, which must be newer. */
+  Map<Integer, Long> startedRebuilds() {
+    return Map.copyOf(startedRebuilds);
   }
 
   /** Brings the replicas in line with a map. */
@@ -116,6 +135,11 @@ final class ReplicaHost implements AutoCloseable {
     List.copyOf(replicas.keySet()).stream()
         .filter(number -> !mine.containsKey(number))
         .forEach(this::drop);
+    standby =
+        mine.values().stream()
+            .filter(assignment -> assignment.getStandbyList().contains(nodeId))
+            .map(ShardAssignment::getShard)
+            .collect(Collectors.toUnmodifiableSet());
     mine.values().forEach(assignment -> hold(assignment, map));
     try {
       keptCopies.deleteOld();
@@ -131,7 +155,7 @@ final class ReplicaHost implements AutoCloseable {
       return mine;
     }
     for (ShardAssignment shard : map.shards()) {
-      if (shard.getReplicasList().contains(nodeId)) {
+      if (Pools.holders(shard).contains(nodeId)) {
         mine.put(shard.getShard(), shard);
       }
     }
@@ -141,9 +165,17 @@ final class ReplicaHost implements AutoCloseable {
   private void hold(ShardAssignment assignment, ClusterImage map) {
     int number = assignment.getShard();
     Replica held = replicas.get(number);
-    Optional<SnapshotInstaller.Result> result = installer.flatMap(each -> each.result(number));
+    Long rebuild = rebuilds.get(number);
+    boolean discards =
+        held != null && rebuild != null && !rebuild.equals(startedRebuilds.get(number));
+    // Closing the replica cancels a download whose result is not taken.
+    Optional<SnapshotInstaller.Result> result =
+        installer.filter(each -> !discards).flatMap(each -> each.result(number));
     if (held == null) {
       open(assignment, map, true, () -> keptCopies.held(number));
+    } else if (discards) {
+      open(assignment, map, true, () -> ShardDirectories.setAside(directory(number)));
+      startedRebuilds.put(number, rebuild);
     } else if (result.isPresent() && result.get().failure().isEmpty()) {
       open(assignment, map, false, result.get().install());
     } else if (result.isPresent() && held.state() == ReplicaState.OPENING) {
@@ -290,6 +322,7 @@ final class ReplicaHost implements AutoCloseable {
       try {
         ReplicaReport.Builder report =
             replica.report().toBuilder().setFlushPending(!flushed.contains(replica));
+        report.setStandby(standby.contains(replica.shard()));
         installer.ifPresent(each -> each.describe(report));
         reports.add(report.build());
       } catch (ByssusException e) {

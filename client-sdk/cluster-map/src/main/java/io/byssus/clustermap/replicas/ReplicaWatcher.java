@@ -69,7 +69,7 @@ public final class ReplicaWatcher implements AutoCloseable {
             .to(server.address())
             .newCall(ShardServiceGrpc.getWatchReplicasMethod(), CallOptions.DEFAULT);
     ClientCalls.asyncServerStreamingCall(
-        call, WatchReplicasRequest.getDefaultInstance(), new Reports());
+        call, WatchReplicasRequest.newBuilder().setIncludeStandby(true).build(), new Reports());
     if (closed.get()) {
       cancel();
     }
@@ -81,6 +81,12 @@ public final class ReplicaWatcher implements AutoCloseable {
     @Override
     public void onNext(WatchReplicasResponse step) {
       if (closed.get()) {
+        return;
+      }
+      if (!step.getNodeId().isEmpty() && !step.getNodeId().equals(server.nodeId())) {
+        log.debug("Reached another server: wanted={} found={}", server.nodeId(), step.getNodeId());
+        cancel();
+        channels.reconnectUnlessAt(server.address(), step.getNodeId());
         return;
       }
       if (!heard) {

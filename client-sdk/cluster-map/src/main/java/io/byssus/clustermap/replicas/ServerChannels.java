@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -42,6 +43,7 @@ public final class ServerChannels implements ServerCalls, AutoCloseable {
   private final Supplier<String> requestId;
   private final List<ClientInterceptor> interceptors;
   private final Map<Place, Connection> connections = new ConcurrentHashMap<>();
+  private volatile Map<String, String> addresses = Map.of();
   private volatile boolean closed;
 
   private record Place(String address, EventLoop loop, boolean forScans) {}
@@ -176,12 +178,27 @@ public final class ServerChannels implements ServerCalls, AutoCloseable {
 
   /** Closes connections to addresses that no node has any more; calls on them fail. */
   public void follow(ClusterImage map) {
-    Set<String> wanted = map.nodes().stream().map(Node::getAddress).collect(Collectors.toSet());
+    addresses = map.nodes().stream().collect(Collectors.toMap(Node::getNodeId, Node::getAddress));
+    Set<String> wanted = Set.copyOf(addresses.values());
+    closeIf(address -> !wanted.contains(address));
+  }
+
+  /**
+   * Closes the connections to an address that has led to a node, unless it is that node's address.
+   * The next call looks the name up again.
+   */
+  void reconnectUnlessAt(String address, String nodeId) {
+    if (!address.equals(addresses.get(nodeId))) {
+      closeIf(address::equals);
+    }
+  }
+
+  private void closeIf(Predicate<String> isUnwanted) {
     connections
         .entrySet()
         .removeIf(
             entry -> {
-              boolean unwanted = !wanted.contains(entry.getKey().address);
+              boolean unwanted = isUnwanted.test(entry.getKey().address);
               if (unwanted) {
                 entry.getValue().channel.shutdownNow();
               }

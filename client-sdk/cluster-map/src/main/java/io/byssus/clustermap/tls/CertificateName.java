@@ -49,6 +49,14 @@ public record CertificateName(String cluster, CertificateRole role, String name)
                     + uris));
   }
 
+  /**
+   * Whether a node with this id may use the certificate. A name that ends with a hyphen is shared
+   * by all nodes whose ids begin with it, such as the pods of one Kubernetes workload.
+   */
+  public boolean covers(String nodeId) {
+    return name.endsWith("-") ? nodeId.startsWith(name) : nodeId.equals(name);
+  }
+
   /** The holder as roles, the audit log and the {@code denied} file name it. */
   public String principal() {
     return (role.isNode() ? "node:" : "cert:") + name;

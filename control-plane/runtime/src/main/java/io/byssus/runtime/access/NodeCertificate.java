@@ -37,7 +37,9 @@ final class NodeCertificate implements TlsFiles.Check {
     try {
       CertificateName name = CertificateName.of(material.chain().get(0));
       CertificateName expected = new CertificateName(cluster.orElse(name.cluster()), role, nodeId);
-      if (!name.equals(expected)) {
+      if (!name.cluster().equals(expected.cluster())
+          || name.role() != role
+          || !name.covers(nodeId)) {
         throw new IOException(
             file + " is the certificate of " + name + ", but this process needs " + expected);
       }

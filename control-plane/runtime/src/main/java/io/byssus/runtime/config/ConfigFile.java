@@ -16,13 +16,14 @@ public record ConfigFile(Path path, Optional<Path> securityDirectory) {
   }
 
   /**
-   * Reads the file.
+   * Reads the file, and replaces each {@code ${env:NAME}} in a value by that environment variable.
    *
    * @throws ConfigException if it cannot be read or has any problem
    */
   public <T> T read(Function<Section, T> reader) {
     return ConfigReader.read(
         path,
+        Optional.of(System.getenv()),
         root -> {
           securityDirectory.ifPresent(
               directory ->

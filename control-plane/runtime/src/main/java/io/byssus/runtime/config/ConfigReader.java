@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import org.snakeyaml.engine.v2.nodes.MappingNode;
 import org.snakeyaml.engine.v2.nodes.Node;
@@ -43,6 +44,8 @@ public final class ConfigReader {
   private final List<ConfigProblem> problems = new ArrayList<>();
   private final List<SettingReference> references = new ArrayList<>();
 
+  private Optional<Map<String, String>> environment = Optional.empty();
+
   private ConfigReader(Path directory, int firstLine, boolean describing) {
     this.directory = directory;
     this.firstLine = firstLine;
@@ -55,9 +58,16 @@ public final class ConfigReader {
    * @throws ConfigException if the file cannot be read or has any problem
    */
   public static <T> T read(Path file, Function<Section, T> reader) {
+    return read(file, Optional.empty(), reader);
+  }
+
+  /** Reads a file; with an environment, its values may refer to {@link Variables}. */
+  static <T> T read(
+      Path file, Optional<Map<String, String>> environment, Function<Section, T> reader) {
     try {
-      var directory = file.toAbsolutePath().getParent();
-      return read(file.toString(), directory, Files.readString(file), reader);
+      var config = new ConfigReader(file.toAbsolutePath().getParent(), 1, false);
+      config.environment = environment;
+      return config.read(file.toString(), Files.readString(file), reader);
     } catch (NoSuchFileException e) {
       throw unreadable(file, "no such file");
     } catch (IOException e) {
@@ -112,6 +122,22 @@ public final class ConfigReader {
   /** Whether nothing is read, and all that could be is asked for; see {@link #schema}. */
   boolean describing() {
     return describing;
+  }
+
+  /** Returns a setting's value with its variables replaced, if this file may use variables. */
+  Node expand(Node value) {
+    return environment.map(all -> Variables.expand(value, all, this::unset)).orElse(value);
+  }
+
+  private void unset(Node value, String variable) {
+    Place at = place(value);
+    var problem =
+        new ConfigProblem(
+            at.line(), at.column(), "the environment variable " + variable + " is not set");
+    // A setting can be read more than once.
+    if (!problems.contains(problem)) {
+      problems.add(problem);
+    }
   }
 
   void problem(Place place, String text) {

@@ -331,7 +331,7 @@ public final class Section {
   /** The setting's value; empty if it is absent or empty. */
   Optional<Node> value(String key) {
     return Optional.ofNullable(present.get(key))
-        .map(NodeTuple::getValueNode)
+        .map(tuple -> config.expand(tuple.getValueNode()))
         .filter(node -> !node.getTag().equals(Tag.NULL));
   }
 

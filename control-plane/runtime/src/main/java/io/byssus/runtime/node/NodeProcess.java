@@ -39,6 +39,7 @@ public final class NodeProcess {
    */
   public static int run(
       String role, boolean exitWithStdin, Supplier<NodeRuntime.Assembly> configure) {
+    NameCaches.shorten();
     try {
       NodeRuntime.Assembly assembly = configure.get();
       ProcessLifecycle process = new ProcessLifecycle(new Readiness());

@@ -109,12 +109,22 @@ final class AdminInitCommand implements Callable<Integer> {
               + " endpoint and credentials of its own store.")
   private String fromBackup;
 
+  @Option(
+      names = "--if-absent",
+      description =
+          "Change nothing and succeed if the cluster already has this --name, even if its other"
+              + " settings differ.")
+  private boolean ifAbsent;
+
   AdminInitCommand(Streams streams) {
     this.streams = streams;
   }
 
   @Override
   public Integer call() {
+    if (ifAbsent && reportExisting()) {
+      return ExitCodes.OK;
+    }
     if (fromBackup != null) {
       return restore();
     }
@@ -139,6 +149,21 @@ final class AdminInitCommand implements Callable<Integer> {
       warnOfFewCopies(copies);
     }
     return ExitCodes.OK;
+  }
+
+  private boolean reportExisting() {
+    if (name == null || replace) {
+      throw new ParameterException(
+          spec.commandLine(), "--if-absent needs --name, and cannot be combined with --replace");
+    }
+    try (ByssusClient client = connection.open()) {
+      if (!name(client.admin()).equals(Optional.of(name))) {
+        return false;
+      }
+      String id = client.admin().describeCluster().id();
+      print(id, "cluster " + name + " already exists, id " + id + "; its settings are unchanged");
+      return true;
+    }
   }
 
   private int restore() {

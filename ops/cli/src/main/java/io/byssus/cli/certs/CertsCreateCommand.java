@@ -30,9 +30,9 @@ final class CertsCreateCommand implements Callable<Integer> {
 
   @Parameters(
       paramLabel = "FILE",
-      arity = "1..*",
+      arity = "0..*",
       description = "The nodes' configuration files. " + NodeFiles.HELP)
-  private List<String> files;
+  private List<String> files = new ArrayList<>();
 
   @Option(
       names = "--cluster",
@@ -71,7 +71,11 @@ final class CertsCreateCommand implements Callable<Integer> {
     streams.out().println();
     streams
         .out()
-        .println("Copy each node's folder to that node only, and start it with --security FOLDER.");
+        .println(
+            files.isEmpty()
+                ? "Create a Secret from each role's folder; see docs/operations/kubernetes.md."
+                : "Copy each node's folder to that node only, and start it with --security"
+                    + " FOLDER.");
     streams
         .out()
         .println("Clients with a token need only " + tree.folder(CertificateTree.CLIENT) + ".");

@@ -38,10 +38,10 @@ final class CertsIssueCommand implements Callable<Integer> {
 
   @Parameters(
       index = "1..*",
-      arity = "1..*",
+      arity = "0..*",
       paramLabel = "NAME",
       description = "The holders' names; for nodes, their configuration files. " + NodeFiles.HELP)
-  private List<String> names;
+  private List<String> names = new ArrayList<>();
 
   @Mixin private TreeOption directory;
   @Mixin private NodeFiles nodeFiles;
@@ -62,6 +62,9 @@ final class CertsIssueCommand implements Callable<Integer> {
         }
       }
       case "user", "admin" -> {
+        if (names.isEmpty()) {
+          throw new ByssusException(ErrorCode.INVALID_REQUEST, "missing required parameter: NAME");
+        }
         CertificateRole role = CertificateRole.named(kind).orElseThrow();
         names.forEach(name -> CertificateTree.checkName(role, name));
         for (String name : names) {

@@ -41,10 +41,25 @@ final class NodeFiles {
       description = "Further DNS names or IP addresses of dispatchers, such as a load balancer's.")
   private List<String> dispatcherHosts = new ArrayList<>();
 
+  @Option(
+      names = "--helm-release",
+      paramLabel = "NAMESPACE/RELEASE",
+      description =
+          "Instead of configuration files: issue one certificate for each role of this release of"
+              + " the Helm chart, shared by the role's pods.")
+  private String helmRelease;
+
   record Node(CertificateRole role, String id, List<String> hosts) {}
 
   /** Reads and validates all files, so that a mistake is reported before anything is written. */
   List<Node> read(List<String> arguments) {
+    if (arguments.isEmpty() == (helmRelease == null)) {
+      throw invalid("give either the nodes' configuration files or --helm-release");
+    }
+    if (helmRelease != null) {
+      Authority.checkHosts(dispatcherHosts);
+      return HelmRelease.parse(helmRelease).nodes(dispatcherHosts);
+    }
     Map<String, String> files = new HashMap<>();
     List<Node> nodes = new ArrayList<>();
     for (String argument : arguments) {

@@ -12,6 +12,7 @@ import io.byssus.cluster.LocalClusterConfig;
 import io.byssus.cluster.NodeRole;
 import io.byssus.clustermap.health.HaltAdvice;
 import io.byssus.model.ByssusException;
+import io.byssus.model.ErrorCode;
 import io.byssus.runtime.ExitWithStdin;
 import io.byssus.runtime.ProcessLifecycle;
 import io.byssus.runtime.Readiness;
@@ -132,6 +133,11 @@ public final class LocalCommand implements Callable<Integer> {
   public Integer call() throws IOException, InterruptedException {
     if (noHttp && httpPort != null) {
       throw ByssusException.invalid("--http-port", "cannot be combined with --no-http");
+    }
+    if (LocalCommand.class.getResource("/io/byssus/kafka/EmbeddedKafka.class") == null) {
+      throw new ByssusException(
+          ErrorCode.NOT_SUPPORTED,
+          "the container image has no Kafka broker; run 'byssus local' from the distribution");
     }
     LocalBackupConfig backupConfig = backups.config();
     Files.createDirectories(data);

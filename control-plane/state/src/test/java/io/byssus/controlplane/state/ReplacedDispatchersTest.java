@@ -1,0 +1,48 @@
+package io.byssus.controlplane.state;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.byssus.proto.admin.v1.NodeRole;
+import io.byssus.proto.internal.v1.ChangeNodeCommand;
+import io.byssus.proto.internal.v1.ControlCommand;
+import io.byssus.proto.internal.v1.Node;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+final class ReplacedDispatchersTest {
+  private final LiveState live = LiveState.ready(1, 1, 1);
+
+  @Test
+  void aDownDispatcherIsReplacedOnlyByARunningDispatcherAtItsAddress() {
+    start("old", NodeRole.DISPATCHER, "service:7400");
+    start("elsewhere", NodeRole.DISPATCHER, "other:7400");
+    start("replayer", NodeRole.REPLAYER, "service:7400");
+    markDown("old");
+    assertEquals(List.of(), replaced());
+
+    start("new", NodeRole.DISPATCHER, "service:7400");
+    markDown("replayer");
+    markDown("elsewhere");
+    assertEquals(List.of("old"), replaced());
+
+    markDown("new");
+    assertEquals(List.of(), replaced());
+  }
+
+  private void start(String id, NodeRole role, String address) {
+    Node.Builder node = Commands.server(id, id, Map.of()).toBuilder();
+    live.granted(Commands.register(node.setRole(role).setAddress(address).build(), "", 1));
+  }
+
+  private void markDown(String id) {
+    live.granted(
+        ControlCommand.newBuilder()
+            .setChangeNode(ChangeNodeCommand.newBuilder().setNodeId(id).setInstanceId(id))
+            .build());
+  }
+
+  private List<String> replaced() {
+    return ReplacedDispatchers.in(live.image()).stream().map(Node::getNodeId).toList();
+  }
+}

@@ -1,0 +1,21 @@
+{{- /* Mistakes that values.schema.json cannot describe. */}}
+{{- if not (regexMatch "^[a-z]([a-z0-9-]{0,22}[a-z0-9])?$" .Release.Name) }}
+{{- fail (printf "the release name must begin with a letter and have at most 24 characters of a-z, 0-9 and '-', got '%s'" .Release.Name) }}
+{{- end }}
+{{- with .Values.store }}
+{{- if and .claim (or .url .endpoint .region .credentialsSecret) }}
+{{- fail "store.claim cannot be combined with store.url, endpoint, region or credentialsSecret; remove one of them" }}
+{{- end }}
+{{- if and (not .url) (or .endpoint .region .credentialsSecret) }}
+{{- fail "store.endpoint, region and credentialsSecret need store.url; set it to s3://BUCKET/PREFIX" }}
+{{- end }}
+{{- if and $.Values.init.fromBackup (not (or .url .claim)) }}
+{{- fail "init.fromBackup needs an object store; set store.url or store.claim" }}
+{{- end }}
+{{- end }}
+{{- if and .Values.init.enabled (lt (int .Values.server.replicas) (int .Values.init.replicationFactor)) }}
+{{- fail (printf "server.replicas must be at least init.replicationFactor, %d, got %d; change one, or set init.enabled to false if the cluster exists" (int .Values.init.replicationFactor) (int .Values.server.replicas)) }}
+{{- end }}
+{{- if and .Values.monitoring.rules (not .Values.monitoring.podMonitor) }}
+{{- fail "monitoring.rules needs monitoring.podMonitor, because the rules select its job label" }}
+{{- end }}
