@@ -26,6 +26,7 @@ import java.util.Optional;
  * @param lagLimit how far in time the fastest replica of a shard may be behind before the shard's
  *     writes are refused
  * @param mostCalls how many calls may be open before new ones are refused
+ * @param pool the pool of servers that it reads from; empty: the serving one
  * @param http absent if the HTTP port is off
  */
 public record DispatcherConfig(
@@ -37,6 +38,7 @@ public record DispatcherConfig(
     Optional<Path> data,
     Duration lagLimit,
     int mostCalls,
+    String pool,
     Optional<HttpConfig> http)
     implements NodeConfig {
   private static final HostPort LISTEN = new HostPort("127.0.0.1", 7400);
@@ -61,6 +63,7 @@ public record DispatcherConfig(
         Optional.empty(),
         LAG_LIMIT,
         MOST_CALLS,
+        "",
         Optional.empty());
   }
 
@@ -101,6 +104,10 @@ public record DispatcherConfig(
         r.integer("most-calls", 1, 1_000_000)
             .about("the maximum number of concurrent gRPC calls; further calls are refused")
             .orElse(MOST_CALLS),
+        NodeConfig.readPool(
+            r,
+            "the pool of servers that this dispatcher reads from, in order to test a standby pool;"
+                + " by default the serving pool"),
         HttpConfig.read(r, process));
   }
 }

@@ -304,6 +304,7 @@ class DispatcherNodeTest {
             data,
             Duration.ofSeconds(60),
             mostCalls,
+            "",
             Optional.empty());
     return closing(
         new NodeRuntime()

@@ -145,6 +145,7 @@ public final class TestCluster implements AutoCloseable {
             Optional.empty(),
             Duration.ofSeconds(60),
             4_000,
+            "",
             Optional.empty());
     return new NodeRuntime().start(new DispatcherAssembly(config, clock(), cluster -> log, hooks));
   }

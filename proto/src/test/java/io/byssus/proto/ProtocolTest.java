@@ -13,6 +13,7 @@ import io.byssus.proto.access.v1.AccessProto;
 import io.byssus.proto.access.v1.RuleProto;
 import io.byssus.proto.admin.v1.AdminProto;
 import io.byssus.proto.admin.v1.BackupProto;
+import io.byssus.proto.admin.v1.PoolsProto;
 import io.byssus.proto.admin.v1.StatusProto;
 import io.byssus.proto.changes.v1.ChangesProto;
 import io.byssus.proto.definitions.v1.DefinitionsProto;
@@ -69,6 +70,7 @@ class ProtocolTest {
           AdminProto.getDescriptor(),
           BackupProto.getDescriptor(),
           StatusProto.getDescriptor(),
+          PoolsProto.getDescriptor(),
           TailProto.getDescriptor(),
           BackupFileProto.getDescriptor(),
           SnapshotsProto.getDescriptor(),

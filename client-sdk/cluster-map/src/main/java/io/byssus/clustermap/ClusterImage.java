@@ -369,7 +369,7 @@ public final class ClusterImage {
 
   /** Whether a node is assigned a replica of any shard. */
   public boolean holdsReplicas(String nodeId) {
-    return shards.values().stream().anyMatch(shard -> shard.getReplicasList().contains(nodeId));
+    return shards.values().stream().anyMatch(shard -> Pools.holders(shard).contains(nodeId));
   }
 
   /** The server or dispatcher of an id. */

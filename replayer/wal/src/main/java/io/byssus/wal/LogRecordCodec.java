@@ -77,7 +77,7 @@ public final class LogRecordCodec {
               ? new Readable(record)
               : new Undecodable("a namespace config without rules");
       case INCARNATION_START -> checkIncarnation(record);
-      case BARRIER, TICK -> new Readable(record);
+      case BARRIER, TICK, DIGEST -> new Readable(record);
       case NAMESPACE_DROP ->
           record.getNamespaceId() == 0
               ? new Undecodable("a namespace deletion without a namespace id")

@@ -2,6 +2,7 @@ package io.byssus.server;
 
 import io.byssus.model.Formats;
 import io.byssus.proto.log.v1.Barrier;
+import io.byssus.proto.log.v1.Digest;
 import io.byssus.proto.log.v1.LogRecord;
 import io.byssus.proto.log.v1.NamespaceConfig;
 import io.byssus.proto.log.v1.NamespaceDrop;
@@ -24,6 +25,7 @@ final class MarkAppender {
   private final Counter ticks;
   private final Counter configs;
   private final Counter drops;
+  private final Counter digests;
 
   MarkAppender(Supplier<Wal> log, MeterRegistry registry) {
     this.log = log;
@@ -31,6 +33,7 @@ final class MarkAppender {
     this.ticks = counter(registry, "tick");
     this.configs = counter(registry, "namespace-config");
     this.drops = counter(registry, "namespace-drop");
+    this.digests = counter(registry, "digest");
   }
 
   private static Counter counter(MeterRegistry registry, String kind) {
@@ -43,6 +46,16 @@ final class MarkAppender {
   /** Marks this moment. */
   CompletableFuture<Long> barrier(int shard) {
     return append(shard, barriers, LogRecord.newBuilder().setBarrier(Barrier.getDefaultInstance()));
+  }
+
+  /** Marks the position at which replicas are compared. */
+  CompletableFuture<Long> digest(int shard, long id) {
+    return append(
+        shard,
+        digests,
+        LogRecord.newBuilder()
+            .setFormatVersion(Formats.POOLS)
+            .setDigest(Digest.newBuilder().setId(id)));
   }
 
   /** Moves the shard clock on. */

@@ -122,6 +122,8 @@ final class ServerAssembly implements NodeRuntime.Assembly {
         new ClockWatch(
             "server", StampTimes.TOLERATED_MILLIS, () -> clocks(logHost, host), metrics));
     MarkAppender marks = new MarkAppender(logHost::wal, metrics);
+    DigestLoop digests =
+        node.closeAtStop("digests", new DigestLoop(host::replica, marks, System::nanoTime).start());
     Barriers barriers = node.closeAtStop("barriers", new Barriers(marks));
     node.closeAtStop(
         "ticks",
@@ -179,9 +181,11 @@ final class ServerAssembly implements NodeRuntime.Assembly {
             heartbeat -> {
               quotas.report(heartbeat);
               snapshots.report(heartbeat);
+              digests.report(heartbeat);
               damage.report(heartbeat);
               restores.report(heartbeat);
               heartbeat
+                  .putAllStartedRebuilds(host.startedRebuilds())
                   .setReads(TrafficMeters.reads(metrics))
                   .addAllReplicas(UndroppedNamespaces.reports(map.current(), host))
                   .addAllKeptCopies(host.keptCopies().reports(map.current()));
@@ -189,7 +193,9 @@ final class ServerAssembly implements NodeRuntime.Assembly {
             answer -> {
               quotas.answered(answer);
               snapshots.answered(answer);
+              digests.answered(answer);
               restores.answered(answer);
+              host.rebuild(answer.getRebuildsMap());
               host.discard(answer.getDiscardedReplicasList());
               host.keptCopies().spare(answer.getSpareCopiesList());
             });

@@ -1,5 +1,6 @@
 package io.byssus.server;
 
+import io.byssus.clustermap.Pools;
 import io.byssus.runtime.DirectMemory;
 import io.byssus.runtime.ProcessConfig;
 import io.byssus.runtime.config.DataSize;
@@ -27,6 +28,7 @@ import java.util.Optional;
  * @param storage what all its replicas may use together
  * @param applyThreads how many replicas are applied at once
  * @param store the object store for snapshots
+ * @param pool its pool; empty for the default pool, which needs no new cluster format
  */
 public record ServerConfig(
     ProcessConfig process,
@@ -37,7 +39,8 @@ public record ServerConfig(
     KafkaClients kafka,
     StorageConfig storage,
     int applyThreads,
-    Optional<StoreConfig> store)
+    Optional<StoreConfig> store,
+    String pool)
     implements NodeConfig {
   /** How many replicas are applied at once where the configuration does not say. */
   public static final int USUAL_APPLY_THREADS = 2;
@@ -49,6 +52,7 @@ public record ServerConfig(
   public ServerConfig {
     labels = Map.copyOf(labels);
     controlPlane = List.copyOf(controlPlane);
+    pool = pool.equals(Pools.DEFAULT) ? "" : pool;
   }
 
   /** Reads a configuration file. */
@@ -68,7 +72,11 @@ public record ServerConfig(
         file.integer("apply-threads", 1, 256)
             .about("the number of threads that apply log records to this server's replicas")
             .orElse(USUAL_APPLY_THREADS),
-        StoreConfig.read(file));
+        StoreConfig.read(file),
+        NodeConfig.readPool(
+            file,
+            "the pool of servers that this server belongs to, by default the pool named default;"
+                + " it cannot change while the server holds replicas"));
   }
 
   private static StorageConfig readStorage(Section storage) {

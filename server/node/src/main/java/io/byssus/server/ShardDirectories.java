@@ -46,9 +46,7 @@ final class ShardDirectories {
     delete(old);
   }
 
-  /**
-   * Renames a shard's directory that holds writes which exist nowhere else. It is never deleted.
-   */
+  /** Renames a shard's directory whose data may exist nowhere else. It is never deleted. */
   static void setAside(Path directory) throws IOException {
     Path aside = directory;
     for (int number = 1; Files.exists(aside); number++) {
@@ -56,8 +54,8 @@ final class ShardDirectories {
     }
     Files.move(directory, aside);
     log.warn(
-        "Set aside a replica with writes that a recovery has discarded; delete the directory if"
-            + " they are not needed: directory={}",
+        "Set aside a replica that a recovery or a rebuild has discarded; delete the directory if"
+            + " its data is not needed: directory={}",
         aside);
   }
 

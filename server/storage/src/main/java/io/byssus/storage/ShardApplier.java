@@ -268,7 +268,7 @@ final class ShardApplier {
     switch (record.getBodyCase()) {
       case WRITE -> applyWrite(record, entry.offset());
       case NAMESPACE_DROP -> drop(record.getNamespaceId());
-      case NAMESPACE_CONFIG, INCARNATION_START, BARRIER, TICK -> other++;
+      case NAMESPACE_CONFIG, INCARNATION_START, BARRIER, TICK, DIGEST -> other++;
       case BODY_NOT_SET -> throw new IllegalStateException("a record without a body");
     }
   }

@@ -2,6 +2,7 @@ package io.byssus.storage;
 
 import io.byssus.model.XxHash64;
 import java.nio.ByteBuffer;
+import java.util.function.LongConsumer;
 
 /**
  * One number for all logical state of a shard at a position: records with their versions and
@@ -9,15 +10,24 @@ import java.nio.ByteBuffer;
  * changes, shard clock and incarnation. Equal on equal replicas. What has ended by the shard clock
  * is left out wherever its bytes still are, and so are dead letters and the broker's leader epochs,
  * which are no part of the state.
+ *
+ * <p>Replicas of different releases are compared by it, so a change requires a new cluster format.
  */
 final class ShardDigest {
+  private static final int PROGRESS_BYTES = 256 * 1024;
+
+  private final LongConsumer progress;
   private long digest;
+  private long unreportedBytes;
 
-  private ShardDigest() {}
+  private ShardDigest(LongConsumer progress) {
+    this.progress = progress;
+  }
 
-  static long of(ShardStore store, ShardStore.View view, ShardHeader header) {
+  static long of(
+      ShardStore store, ShardStore.View view, ShardHeader header, LongConsumer progress) {
     long clockMillis = header.clockMillis();
-    ShardDigest digest = new ShardDigest();
+    ShardDigest digest = new ShardDigest(progress);
     digest.add(
         ByteBuffer.allocate(24)
             .putLong(header.incarnation())
@@ -80,5 +90,10 @@ final class ShardDigest {
 
   private void add(byte[] bytes) {
     digest = XxHash64.hash(bytes, digest + bytes.length);
+    unreportedBytes += bytes.length;
+    if (unreportedBytes >= PROGRESS_BYTES) {
+      progress.accept(unreportedBytes);
+      unreportedBytes = 0;
+    }
   }
 }

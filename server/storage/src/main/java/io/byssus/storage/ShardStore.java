@@ -302,6 +302,12 @@ final class ShardStore implements RecordRows.Rows, AutoCloseable {
 
     private View() {}
 
+    /** Keeps a read of the whole shard from displacing the blocks that other reads need. */
+    View withoutCaching() {
+      options.setFillCache(false);
+      return this;
+    }
+
     @Override
     public byte[] get(byte[] key) {
       return ShardStore.this.get(options, key);
@@ -328,7 +334,7 @@ final class ShardStore implements RecordRows.Rows, AutoCloseable {
       end = new Slice(to);
       options = new ReadOptions().setIterateLowerBound(start).setIterateUpperBound(end);
       if (view != null) {
-        options.setSnapshot(view.snapshot);
+        options.setSnapshot(view.snapshot).setFillCache(view.options.fillCache());
       }
       iterator = db.newIterator(options);
       if (Arrays.compareUnsigned(from, to) < 0) {

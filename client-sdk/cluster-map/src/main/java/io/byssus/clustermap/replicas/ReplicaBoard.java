@@ -46,6 +46,7 @@ public final class ReplicaBoard {
    * @param lagRecords how many records it was behind the log's end, as far as it knew
    * @param appliedPosition the position that it had applied
    * @param haltReason the name of the reason, a colon and a sentence; empty unless it has halted
+   * @param standby whether it belongs to the standby pool, according to its server
    */
   public record Standing(
       boolean reporting,
@@ -56,7 +57,8 @@ public final class ReplicaBoard {
       long behindMs,
       long lagRecords,
       long appliedPosition,
-      String haltReason) {
+      String haltReason,
+      boolean standby) {
 
     private static Standing unknown(boolean suspect) {
       return new Standing(
@@ -68,7 +70,8 @@ public final class ReplicaBoard {
           Long.MAX_VALUE,
           0,
           0,
-          "");
+          "",
+          false);
     }
 
     /** Whether its last report says that it has halted. */
@@ -208,7 +211,8 @@ public final class ReplicaBoard {
         (report.hasBehindMs() ? report.getBehindMs() : report.getAgeMs()) + sinceMs,
         report.getLagRecords(),
         report.getAppliedPosition(),
-        report.getHaltReason());
+        report.getHaltReason(),
+        report.getStandby());
   }
 
   private Server server(String nodeId) {

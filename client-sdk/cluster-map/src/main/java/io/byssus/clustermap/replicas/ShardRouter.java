@@ -1,6 +1,7 @@
 package io.byssus.clustermap.replicas;
 
 import io.byssus.clustermap.ClusterImage;
+import io.byssus.clustermap.Pools;
 import io.byssus.model.Position;
 import io.byssus.proto.admin.v1.ReplicaState;
 import io.byssus.proto.internal.v1.Node;
@@ -25,6 +26,9 @@ import java.util.random.RandomGenerator;
  * built; last those that have just failed, halted or are down. All are named: any may be the only
  * one left. Where none promises the answer, the map may be old: then servers count too that report
  * the shard though the map does not name them.
+ *
+ * <p>Standby replicas are named only by a router for their pool. A replica that a comparison has
+ * outvoted comes last.
  *
  * <p>Records are read from a halted replica only as a last resort; see {@link #forRecords}.
  */
@@ -65,13 +69,25 @@ public final class ShardRouter {
   private final Supplier<ClusterImage> map;
   private final ReplicaBoard board;
   private final RandomGenerator random;
+  private final String pool;
 
   /**
-   * A router.
+   * A router for the serving pool.
    *
    * @param random safe for use by many threads
    */
   public ShardRouter(Supplier<ClusterImage> map, ReplicaBoard board, RandomGenerator random) {
+    this(map, board, random, "");
+  }
+
+  /**
+   * A router for one pool, whether it serves or stands by.
+   *
+   * @param pool the serving pool is used if this is empty, or holds no replica of a shard
+   */
+  public ShardRouter(
+      Supplier<ClusterImage> map, ReplicaBoard board, RandomGenerator random, String pool) {
+    this.pool = pool;
     this.map = map;
     this.board = board;
     this.random = random;
@@ -161,7 +177,7 @@ public final class ShardRouter {
     for (int i = 0; i < assigned.size(); i++) {
       Optional<Node> node = image.node(assigned.get(i));
       if (node.isPresent()) {
-        Candidate candidate = candidate(node.get(), shard, atLeast);
+        Candidate candidate = candidate(image, node.get(), shard, atLeast);
         candidates.add(candidate);
         anyPromising |= candidate.rank == Rank.PROMISING;
       }
@@ -170,8 +186,9 @@ public final class ShardRouter {
       // The map may be old, and the shard have moved since: servers say themselves what they hold.
       for (Node node : image.nodes()) {
         boolean named = assigned.contains(node.getNodeId());
-        if (!named && board.standing(node.getNodeId(), shard).serves()) {
-          candidates.add(candidate(node, shard, atLeast));
+        ReplicaBoard.Standing standing = board.standing(node.getNodeId(), shard);
+        if (!named && standing.serves() && isInPool(image, node, standing)) {
+          candidates.add(candidate(image, node, shard, atLeast));
         }
       }
     }
@@ -210,7 +227,7 @@ public final class ShardRouter {
     long oldest = image.shards().isEmpty() ? Long.MAX_VALUE : 0;
     for (ShardAssignment shard : image.shards()) {
       long youngest = Long.MAX_VALUE;
-      for (String nodeId : shard.getReplicasList()) {
+      for (String nodeId : assigned(image, shard.getShard())) {
         ReplicaBoard.Standing standing = board.standing(nodeId, shard.getShard());
         if (standing.state() == ReplicaState.CAUGHT_UP) {
           youngest = Math.min(youngest, standing.ageMs());
@@ -232,13 +249,29 @@ public final class ShardRouter {
     board.suspect(replica.nodeId());
   }
 
-  private static List<String> assigned(ClusterImage image, int shard) {
-    return image.shard(shard).<List<String>>map(ShardAssignment::getReplicasList).orElse(List.of());
+  private List<String> assigned(ClusterImage image, int shard) {
+    ShardAssignment assignment = assignment(image, shard);
+    return !pool.isEmpty() && assignment.getStandbyCount() > 0 && Pools.isStandby(image, pool)
+        ? assignment.getStandbyList()
+        : assignment.getReplicasList();
   }
 
-  private Candidate candidate(Node node, int shard, long atLeast) {
+  private static ShardAssignment assignment(ClusterImage image, int shard) {
+    return image.shard(shard).orElse(ShardAssignment.getDefaultInstance());
+  }
+
+  /** The server's own report decides what serves, because the map may predate a cut-over. */
+  private boolean isInPool(ClusterImage image, Node server, ReplicaBoard.Standing standing) {
+    return Pools.isStandby(image, pool) ? Pools.of(server).equals(pool) : !standing.standby();
+  }
+
+  private Candidate candidate(ClusterImage image, Node node, int shard, long atLeast) {
     ReplicaBoard.Standing standing = board.standing(node.getNodeId(), shard);
-    return new Candidate(node, rank(node, standing, atLeast), standing, random.nextLong());
+    Rank rank =
+        Pools.isOutvoted(assignment(image, shard), node.getNodeId())
+            ? Rank.DOUBTFUL
+            : rank(node, standing, atLeast);
+    return new Candidate(node, rank, standing, random.nextLong());
   }
 
   private static Rank rank(Node node, ReplicaBoard.Standing standing, long atLeast) {

@@ -9,12 +9,28 @@ import java.util.List;
  * @param incarnation the log's incarnation
  * @param epoch rises with every change of the assignment
  * @param feedOwner the node that acts for all replicas; empty while none is up
- * @param replicas its replicas
+ * @param replicas its replicas in the serving pool
+ * @param standby its replicas in the standby pool
+ * @param differing the servers whose replica a comparison has found to differ from others
  */
 public record ShardDescription(
-    int shard, int incarnation, long epoch, String feedOwner, List<ReplicaDescription> replicas) {
-  /** Copies the list. */
+    int shard,
+    int incarnation,
+    long epoch,
+    String feedOwner,
+    List<ReplicaDescription> replicas,
+    List<ReplicaDescription> standby,
+    List<String> differing) {
+  /** Copies the lists. */
   public ShardDescription {
     replicas = List.copyOf(replicas);
+    standby = List.copyOf(standby);
+    differing = List.copyOf(differing);
+  }
+
+  /** A shard without standby or differing replicas. */
+  public ShardDescription(
+      int shard, int incarnation, long epoch, String feedOwner, List<ReplicaDescription> replicas) {
+    this(shard, incarnation, epoch, feedOwner, replicas, List.of(), List.of());
   }
 }

@@ -1,13 +1,10 @@
 package io.byssus.controlplane.backups;
 
-import io.byssus.controlplane.state.ControlPlaneState;
 import io.byssus.controlplane.state.FloorPlanner;
 import io.micrometer.core.instrument.Counter;
-import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.Optional;
 import java.util.function.Supplier;
-import java.util.function.ToDoubleFunction;
 
 /** The metrics of backups and trimming. Only the leader has values for the gauges. */
 final class BackupMetrics {
@@ -31,8 +28,8 @@ final class BackupMetrics {
       boolean hasStore,
       Supplier<LogTrimmer> trimmer,
       Supplier<Optional<StoreHealth>> health) {
-    gauge(
-        leader,
+    leader.gauge(
+        registry,
         "byssus.backup.age.seconds",
         "Time since the newest complete backup began; infinite before the first one, and NaN if"
             + " no backup is expected or this member is not the leader",
@@ -45,23 +42,23 @@ final class BackupMetrics {
               .map(backup -> (leader.clock().millis() - backup.getStartedMs()) / 1_000.0)
               .orElse(none);
         });
-    gauge(
-        leader,
+    leader.gauge(
+        registry,
         "byssus.backup.damaged.shards",
         "Shards with a snapshot that has a missing or damaged object",
         state -> health.get().map(known -> known.damage().size()).orElse(0));
-    gauge(
-        leader,
+    leader.gauge(
+        registry,
         "byssus.log.records",
         "The number of records in the log",
         state -> trimmer.get().size().map(size -> (double) size.records()).orElse(Double.NaN));
-    gauge(
-        leader,
+    leader.gauge(
+        registry,
         "byssus.log.size.bytes",
         "The size of one copy of the log in Kafka; 0 if Kafka's ACLs hide it",
         state -> trimmer.get().size().map(size -> (double) size.bytes()).orElse(Double.NaN));
-    gauge(
-        leader,
+    leader.gauge(
+        registry,
         "byssus.log.floor.held.seconds",
         "The longest time for which a replica, an operation or a damaged snapshot has prevented"
             + " the trimming of a shard",
@@ -71,17 +68,10 @@ final class BackupMetrics {
                     .max()
                     .orElse(0)
                 / 1_000.0);
-    gauge(
-        leader,
+    leader.gauge(
+        registry,
         "byssus.log.trim.failing",
         "1 if Kafka failed the last attempt to trim the log, otherwise 0",
         state -> hasStore && trimmer.get().error().isPresent() ? 1 : 0);
-  }
-
-  private void gauge(
-      Leader leader, String name, String description, ToDoubleFunction<ControlPlaneState> value) {
-    Gauge.builder(name, () -> leader.leading().get().map(value::applyAsDouble).orElse(Double.NaN))
-        .description(description)
-        .register(registry);
   }
 }

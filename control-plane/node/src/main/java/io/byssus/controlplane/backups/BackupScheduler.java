@@ -2,6 +2,7 @@ package io.byssus.controlplane.backups;
 
 import io.byssus.controlplane.state.BackupRules;
 import io.byssus.controlplane.state.Catalog;
+import io.byssus.controlplane.state.ComparisonRules;
 import io.byssus.controlplane.state.ControlPlaneState;
 import io.byssus.controlplane.state.StoreOperations;
 import io.byssus.proto.admin.v1.ReplicaState;
@@ -102,10 +103,13 @@ final class BackupScheduler {
 
   private ControlPlaneState request(ControlPlaneState state) {
     Catalog catalog = state.catalog();
+    Map<Integer, String> rebuilding = ComparisonRules.rebuilding(state);
     for (ShardAssignment shard : state.image().shards()) {
       int number = shard.getShard();
       boolean damaged = catalog.newest(number).filter(health::isDamaged).isPresent();
-      if (damaged || !catalog.covers(number, catalog.lastBackup())) {
+      if (damaged
+          || !catalog.covers(number, catalog.lastBackup())
+          || ComparisonRules.needsSnapshot(catalog, shard, rebuilding)) {
         tasks.request(catalog, number, sources(state, shard), false, damaged);
       } else {
         tasks.forget(number);
@@ -129,6 +133,9 @@ final class BackupScheduler {
                 servers.add(server.equals(previous) ? 0 : servers.size(), server);
               }
             });
+    Map<Integer, String> rebuilding = ComparisonRules.rebuilding(state);
+    servers.retainAll(shard.getReplicasList());
+    servers.removeIf(server -> !ComparisonRules.isTrusted(shard, server, rebuilding));
     return servers;
   }
 

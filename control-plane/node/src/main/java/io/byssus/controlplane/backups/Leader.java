@@ -1,6 +1,7 @@
 package io.byssus.controlplane.backups;
 
 import io.byssus.clustermap.ClusterImage;
+import io.byssus.clustermap.Pools;
 import io.byssus.controlplane.placement.NodeReports;
 import io.byssus.controlplane.state.ControlPlaneState;
 import io.byssus.controlplane.state.FloorPlanner;
@@ -16,9 +17,14 @@ import io.byssus.proto.operations.v1.Operation;
 import io.byssus.proto.operations.v1.OperationProgress;
 import io.byssus.proto.operations.v1.OperationState;
 import io.byssus.snapshots.Progress;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Clock;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
@@ -26,6 +32,7 @@ import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.ToDoubleFunction;
 
 /**
  * This member in its role as the leader.
@@ -47,12 +54,13 @@ public record Leader(
     Clock clock,
     LongSupplier nanos) {
 
-  ControlPlaneState submit(ControlCommand.Builder command) {
+  /** Has a command committed, and returns the state after it. */
+  public ControlPlaneState submit(ControlCommand.Builder command) {
     return commit.apply(command.setNowMs(clock.millis()).build());
   }
 
   /** Ends an operation with a result, or with an error if it did not succeed. */
-  void end(Operation operation, boolean succeeded, String text, OperationProgress progress) {
+  public void end(Operation operation, boolean succeeded, String text, OperationProgress progress) {
     EndOperationCommand.Builder end =
         EndOperationCommand.newBuilder().setId(operation.getId()).setProgress(progress);
     submit(
@@ -61,6 +69,17 @@ public record Leader(
                 succeeded
                     ? end.setState(OperationState.SUCCEEDED).setResult(text)
                     : end.setState(OperationState.FAILED).setError(text)));
+  }
+
+  /** Registers a gauge that is NaN unless this member is the leader. */
+  public void gauge(
+      MeterRegistry registry,
+      String name,
+      String description,
+      ToDoubleFunction<ControlPlaneState> value) {
+    Gauge.builder(name, () -> leading.get().map(value::applyAsDouble).orElse(Double.NaN))
+        .description(description)
+        .register(registry);
   }
 
   /** Aborts a transfer when its operation has ended, or this member no longer leads. */
@@ -87,11 +106,16 @@ public record Leader(
     return current;
   }
 
-  /** As {@link #replicas}, including reports from before the assignment last changed. */
+  /**
+   * As {@link #replicas}, including reports from before the assignment last changed. Standby
+   * replicas follow the serving ones, and outvoted replicas come last.
+   */
   Map<String, ReplicaReport> lastReports(ClusterImage image, ShardAssignment shard) {
     NodeReports all = reports.get();
     Map<String, ReplicaReport> found = new LinkedHashMap<>();
-    for (String server : shard.getReplicasList()) {
+    List<String> servers = new ArrayList<>(Pools.holders(shard));
+    servers.sort(Comparator.comparing(server -> Pools.isOutvoted(shard, server)));
+    for (String server : servers) {
       image
           .node(server)
           .flatMap(node -> all.replica(node, shard.getShard()))
@@ -108,7 +132,9 @@ public record Leader(
             .setTotal(image.cluster().orElseThrow().getShardCount())
             .setStep("waiting for replicas to follow the new log");
     for (ShardAssignment shard : image.shards()) {
-      Collection<ReplicaReport> replicas = replicas(image, shard).values();
+      Map<String, ReplicaReport> serving = replicas(image, shard);
+      serving.keySet().retainAll(shard.getReplicasList());
+      Collection<ReplicaReport> replicas = serving.values();
       if (replicas.stream()
           .filter(report -> FloorPlanner.nextOffset(report, shard.getIncarnation()) > 0)
           .anyMatch(report -> report.getState() == ReplicaState.CAUGHT_UP)) {

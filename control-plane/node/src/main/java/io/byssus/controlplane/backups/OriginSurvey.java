@@ -1,6 +1,7 @@
 package io.byssus.controlplane.backups;
 
 import io.byssus.clustermap.ClusterImage;
+import io.byssus.clustermap.Pools;
 import io.byssus.controlplane.backups.LogReader.Head;
 import io.byssus.controlplane.backups.LogReader.Place;
 import io.byssus.controlplane.backups.OriginPlanner.Choice;
@@ -57,7 +58,7 @@ final class OriginSurvey {
     for (ShardAssignment shard : image.shards()) {
       Map<String, ReplicaReport> replicas = leader.replicas(image, shard);
       Optional<String> silent =
-          shard.getReplicasList().stream()
+          Pools.holders(shard).stream()
               .filter(server -> isAwaited(leader, image, server, replicas.get(server)))
               .findFirst();
       if (silent.isPresent()) {

@@ -8,13 +8,14 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** Summarises one problem per shard in a text of bounded length. */
-final class ShardProblems {
+public final class ShardProblems {
   private static final int MAX_PROBLEMS = 3;
   private static final int MAX_SHARDS = 8;
 
   private ShardProblems() {}
 
-  static String text(Map<Integer, String> problems) {
+  /** Groups the shards by their problem. */
+  public static String text(Map<Integer, String> problems) {
     Map<String, List<Integer>> shards = new LinkedHashMap<>();
     new TreeMap<>(problems)
         .forEach(
@@ -30,7 +31,7 @@ final class ShardProblems {
   }
 
   /** Names some shards, such as "shards 1, 2 and 30 more". */
-  static String names(List<Integer> shards) {
+  public static String names(List<Integer> shards) {
     return (shards.size() == 1 ? "shard " : "shards ")
         + shards.stream().limit(MAX_SHARDS).map(String::valueOf).collect(Collectors.joining(", "))
         + (shards.size() > MAX_SHARDS ? " and " + (shards.size() - MAX_SHARDS) + " more" : "");

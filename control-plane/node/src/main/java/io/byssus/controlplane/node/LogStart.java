@@ -136,7 +136,7 @@ final class LogStart {
   }
 
   private static boolean isMark(ConsumerRecord<byte[], byte[]> record) {
-    return read(record).filter(r -> r.hasTick() || r.hasBarrier()).isPresent();
+    return read(record).filter(r -> r.hasTick() || r.hasBarrier() || r.hasDigest()).isPresent();
   }
 
   private boolean isOurs(IncarnationStart start) {

@@ -1,6 +1,7 @@
 package io.byssus.controlplane.node;
 
 import io.byssus.controlplane.backups.BackupHost;
+import io.byssus.controlplane.pools.PoolHost;
 import io.byssus.controlplane.state.ControlPlaneState;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
@@ -28,11 +29,14 @@ final class OperationStoreService extends OperationStoreServiceGrpc.OperationSto
   private final Leadership leadership;
   private final ReplayerWork replayers;
   private final BackupHost backups;
+  private final PoolHost pools;
 
-  OperationStoreService(Leadership leadership, ReplayerWork replayers, BackupHost backups) {
+  OperationStoreService(
+      Leadership leadership, ReplayerWork replayers, BackupHost backups, PoolHost pools) {
     this.leadership = leadership;
     this.replayers = replayers;
     this.backups = backups;
+    this.pools = pools;
   }
 
   @Override
@@ -76,7 +80,8 @@ final class OperationStoreService extends OperationStoreServiceGrpc.OperationSto
   }
 
   private Operation withProgress(ControlPlaneState state, Operation operation) {
-    return backups.withProgress(state, replayers.withProgress(state.image(), operation));
+    return pools.withProgress(
+        backups.withProgress(state, replayers.withProgress(state.image(), operation)));
   }
 
   private static Collection<Operation> listed(

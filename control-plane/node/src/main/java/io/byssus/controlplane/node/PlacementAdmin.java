@@ -1,6 +1,7 @@
 package io.byssus.controlplane.node;
 
 import io.byssus.clustermap.ClusterImage;
+import io.byssus.controlplane.placement.PoolViews;
 import io.byssus.controlplane.placement.Rebalancer;
 import io.byssus.controlplane.state.ClusterOperations;
 import io.byssus.controlplane.state.ControlPlaneState;
@@ -105,7 +106,7 @@ final class PlacementAdmin {
   }
 
   PlanRebalanceResponse planned() {
-    ClusterImage image = leadership.require().image();
+    ClusterImage image = PoolViews.serving(leadership.require().image());
     List<Rebalancer.Move> moves = placement.rebalancing(image, MOST_PLANNED);
     Map<String, Integer> before = new HashMap<>();
     for (ShardAssignment shard : image.shards()) {

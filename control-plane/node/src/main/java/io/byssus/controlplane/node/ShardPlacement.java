@@ -1,20 +1,25 @@
 package io.byssus.controlplane.node;
 
 import io.byssus.clustermap.ClusterImage;
+import io.byssus.clustermap.Pools;
 import io.byssus.controlplane.placement.GivenUpBuilds;
 import io.byssus.controlplane.placement.MeasuredLoads;
 import io.byssus.controlplane.placement.NodeReports;
 import io.byssus.controlplane.placement.PlacementPlanner;
+import io.byssus.controlplane.placement.PoolViews;
 import io.byssus.controlplane.placement.Rebalancer;
 import io.byssus.controlplane.state.ClusterOperations;
 import io.byssus.controlplane.state.ClusterProgress;
 import io.byssus.controlplane.state.ControlPlaneState;
+import io.byssus.controlplane.state.PoolRules;
 import io.byssus.proto.internal.v1.EndOperationCommand;
 import io.byssus.proto.internal.v1.KeptCopy;
 import io.byssus.proto.internal.v1.PlannedShard;
 import io.byssus.proto.operations.v1.Operation;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 
@@ -27,7 +32,7 @@ final class ShardPlacement {
   private final PlacementPlanner planner;
   private final Duration balanceAfter;
   private final LongSupplier nanos;
-  private final GivenUpBuilds givenUp = new GivenUpBuilds();
+  private final Map<String, GivenUpBuilds> givenUpByPool = new HashMap<>();
   private final MeasuredLoads loads = new MeasuredLoads();
 
   /**
@@ -46,7 +51,7 @@ final class ShardPlacement {
 
   /** Forgets everything: at the beginning of a leadership. */
   synchronized void begin() {
-    givenUp.begin();
+    givenUpByPool.clear();
     loads.begin();
   }
 
@@ -55,13 +60,23 @@ final class ShardPlacement {
     long now = nanos.getAsLong();
     ClusterImage image = state.image();
     NodeReports reports = leases.reports(now);
-    givenUp.look(image, reports, now);
     loads.look(image, reports, now);
     Duration watched = leases.watched(now);
-    return planner.plan(
+    givenUpByPool.keySet().retainAll(PoolRules.names(image));
+    return PoolViews.plan(
         image,
-        new PlacementPlanner.View(
-            nowMs, watched, reports, givenUp, loads, balancing(state, watched)));
+        (pool, view) -> {
+          GivenUpBuilds givenUp = givenUp(pool);
+          givenUp.look(view, reports, now);
+          return planner.plan(
+              view,
+              new PlacementPlanner.View(
+                  nowMs, watched, reports, givenUp, loads, balancing(state, watched)));
+        });
+  }
+
+  private GivenUpBuilds givenUp(String pool) {
+    return givenUpByPool.computeIfAbsent(pool, name -> new GivenUpBuilds());
   }
 
   private PlacementPlanner.Balancing balancing(ControlPlaneState state, Duration watched) {
@@ -75,7 +90,7 @@ final class ShardPlacement {
 
   /** What a rebalance would move. */
   synchronized List<Rebalancer.Move> rebalancing(ClusterImage image, int atMost) {
-    return Rebalancer.plan(image, loads, givenUp, atMost);
+    return Rebalancer.plan(PoolViews.serving(image), loads, givenUp(Pools.serving(image)), atMost);
   }
 
   /** How an operation about the cluster has ended, if it has. */
@@ -83,7 +98,9 @@ final class ShardPlacement {
     return ClusterOperations.end(
         image,
         leases.reports(nanos.getAsLong()),
-        () -> PlacementPlanner.isBalanced(image, loads, givenUp),
+        () ->
+            PlacementPlanner.isBalanced(
+                PoolViews.serving(image), loads, givenUp(Pools.serving(image))),
         operation);
   }
 
@@ -95,8 +112,9 @@ final class ShardPlacement {
   /** The shards of which a server may delete the copy that it has kept. */
   List<Integer> spare(ClusterImage image, String nodeId, List<KeptCopy> copies) {
     NodeReports reports = leases.reports(nanos.getAsLong());
+    ClusterImage pool = copies.isEmpty() ? image : PoolViews.around(image, nodeId);
     return copies.stream()
-        .filter(copy -> PlacementPlanner.isSpare(image, reports, nodeId, copy))
+        .filter(copy -> PlacementPlanner.isSpare(pool, reports, nodeId, copy))
         .map(KeptCopy::getShard)
         .toList();
   }

@@ -1,5 +1,6 @@
 package io.byssus.runtime.node;
 
+import io.byssus.clustermap.Pools;
 import io.byssus.runtime.ProcessConfig;
 import io.byssus.runtime.config.HostPort;
 import io.byssus.runtime.config.Section;
@@ -20,6 +21,20 @@ public interface NodeConfig {
 
   /** The members of the control plane. */
   List<HostPort> controlPlane();
+
+  /** A server's pool, or the pool that a dispatcher reads from; empty if it is not set. */
+  default String pool() {
+    return "";
+  }
+
+  /** Reads the setting {@code pool}; empty if it is not set. */
+  static String readPool(Section file, String about) {
+    return file.string("pool")
+        .about(about)
+        .check(Pools::isName, Pools.NAME_RULE)
+        .optional()
+        .orElse("");
+  }
 
   /** Reads the setting {@code control-plane}. */
   static List<HostPort> readControlPlane(Section file) {

@@ -1,8 +1,10 @@
 package io.byssus.controlplane.state;
 
 import io.byssus.clustermap.ClusterImage;
+import io.byssus.clustermap.Pools;
 import io.byssus.controlplane.placement.NodeReports;
 import io.byssus.controlplane.placement.PlacementPlanner;
+import io.byssus.controlplane.placement.PoolViews;
 import io.byssus.controlplane.placement.ShardSteps;
 import io.byssus.model.ByssusException;
 import io.byssus.proto.admin.v1.NodeRole;
@@ -61,7 +63,7 @@ public final class ClusterOperations {
   static List<MapChange> begin(ClusterImage image, Operation asked) {
     Cluster cluster = RequestChecks.initialised(image);
     return switch (asked.getKind()) {
-      case MOVE_SHARD -> List.of(changed(image, move(image, asked)));
+      case MOVE_SHARD -> List.of(changed(image, asked, move(image, asked)));
       case DRAIN_NODE -> draining(image, server(image, asked, "node"), true);
       case UNDRAIN_NODE -> draining(image, server(image, asked, "node"), false);
       case REBALANCE -> List.of();
@@ -75,10 +77,19 @@ public final class ClusterOperations {
     };
   }
 
+  /** The view of the pool that an operation concerns. */
+  static ClusterImage pool(ClusterImage image, Operation operation) {
+    return PoolViews.around(image, subject(operation));
+  }
+
+  private static String subject(Operation operation) {
+    return operation.getArgumentsOrDefault("from", operation.getArgumentsOrDefault("node", ""));
+  }
+
   private static PlannedShard move(ClusterImage image, Operation asked) {
     int number = number(asked, "shard");
     ShardAssignment shard =
-        image
+        pool(image, asked)
             .shard(number)
             .orElseThrow(
                 () ->
@@ -88,6 +99,12 @@ public final class ClusterOperations {
                             + number));
     Node from = server(image, asked, "from");
     Node to = server(image, asked, "to");
+    if (!Pools.of(from).equals(Pools.of(to))) {
+      throw ByssusException.invalid(
+          "to_node",
+          "must be in pool %s like the source, but is in pool %s"
+              .formatted(Pools.of(from), Pools.of(to)));
+    }
     RequestChecks checks = new RequestChecks();
     checks.require(
         shard.getReplicasList().contains(from.getNodeId()),
@@ -114,7 +131,7 @@ public final class ClusterOperations {
   }
 
   private static List<MapChange> setReplicas(ClusterImage image, Cluster cluster, int replicas) {
-    long servers = takers(image);
+    long servers = takers(PoolViews.serving(image));
     RequestChecks checks = new RequestChecks();
     checks.range("replicas", replicas, 1, RequestChecks.MAX_REPLICAS);
     checks.require(
@@ -145,10 +162,10 @@ public final class ClusterOperations {
     Map<String, String> arguments = operation.getArgumentsMap();
     return switch (operation.getKind()) {
       case MOVE_SHARD ->
-          image
+          pool(image, operation)
               .shard(number(operation, "shard"))
               .flatMap(s -> ShardSteps.takeBack(s, arguments.get("from"), arguments.get("to")))
-              .map(planned -> List.of(changed(image, planned)))
+              .map(planned -> List.of(changed(image, operation, planned)))
               .orElse(List.of());
       case DRAIN_NODE ->
           image
@@ -162,12 +179,14 @@ public final class ClusterOperations {
   private static List<MapChange> draining(ClusterImage image, Node server, boolean draining) {
     if (draining) {
       boolean another =
-          image.nodes().stream()
+          PoolViews.around(image, server.getNodeId()).nodes().stream()
               .filter(node -> node.getRole() == NodeRole.SERVER && !node.equals(server))
               .anyMatch(node -> node.getUp() && !node.getDraining());
       RequestChecks checks = new RequestChecks();
       checks.require(
-          another, "node_id", "is the last server that is up, so no server can take its replicas");
+          another,
+          "node_id",
+          "is the last server that is up in its pool, so no server can take its replicas");
       checks.done();
     }
     return server.getDraining() == draining
@@ -175,9 +194,11 @@ public final class ClusterOperations {
         : List.of(MapChange.newBuilder().setNode(server.toBuilder().setDraining(draining)).build());
   }
 
-  private static MapChange changed(ClusterImage image, PlannedShard planned) {
+  private static MapChange changed(ClusterImage image, Operation move, PlannedShard planned) {
     ShardAssignment now = image.shard(planned.getShard()).orElseThrow();
-    return MapChange.newBuilder().setShard(ShardRules.next(planned, now)).build();
+    PlannedShard step =
+        planned.toBuilder().setStandby(PoolViews.isStandby(image, subject(move))).build();
+    return MapChange.newBuilder().setShard(ShardRules.next(step, now)).build();
   }
 
   private static Node server(ClusterImage image, Operation asked, String argument) {
@@ -214,7 +235,7 @@ public final class ClusterOperations {
     Map<String, String> arguments = operation.getArgumentsMap();
     return switch (operation.getKind()) {
       case MOVE_SHARD ->
-          image
+          pool(image, operation)
               .shard(number(operation, "shard"))
               .flatMap(shard -> endOfMove(shard, arguments.get("from"), arguments.get("to")));
       case DRAIN_NODE -> endOfDrain(image, arguments.get("node"));

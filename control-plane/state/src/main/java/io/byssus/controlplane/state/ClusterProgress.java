@@ -1,6 +1,7 @@
 package io.byssus.controlplane.state;
 
 import io.byssus.clustermap.ClusterImage;
+import io.byssus.clustermap.Pools;
 import io.byssus.controlplane.placement.NodeReports;
 import io.byssus.controlplane.placement.PlacementPlanner;
 import io.byssus.proto.admin.v1.ReplicaState;
@@ -17,10 +18,11 @@ public final class ClusterProgress {
 
   /** An operation with how far it is; one that has ended, or is about a definition, as it is. */
   public static Operation withProgress(
-      ClusterImage image, NodeReports reports, Operation operation) {
+      ClusterImage cluster, NodeReports reports, Operation operation) {
     if (!ClusterOperations.isOne(operation) || !Operations.runs(operation)) {
       return operation;
     }
+    ClusterImage image = ClusterOperations.pool(cluster, operation);
     OperationProgress.Builder progress = operation.getProgress().toBuilder();
     switch (operation.getKind()) {
       case ClusterOperations.MOVE_SHARD ->
@@ -77,7 +79,7 @@ public final class ClusterProgress {
   }
 
   private static long replicas(ClusterImage image, String node) {
-    return image.shards().stream().filter(s -> s.getReplicasList().contains(node)).count();
+    return image.shards().stream().filter(s -> Pools.holders(s).contains(node)).count();
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.byssus.controlplane.state;
 
+import io.byssus.clustermap.Pools;
 import io.byssus.controlplane.placement.NodeReports;
 import io.byssus.model.Position;
 import io.byssus.proto.admin.v1.ReplicaState;
@@ -92,7 +93,7 @@ public final class FloorPlanner {
                     .formatted(operation.getId(), operation.getKind()))
         .or(
             () ->
-                shard.getReplicasList().stream()
+                Pools.holders(shard).stream()
                     .filter(lost.negate())
                     .flatMap(server -> replicaHolding(shard, server, snapshot).stream())
                     .findFirst());

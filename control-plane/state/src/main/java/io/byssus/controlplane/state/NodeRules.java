@@ -1,6 +1,7 @@
 package io.byssus.controlplane.state;
 
 import io.byssus.clustermap.ClusterImage;
+import io.byssus.clustermap.Pools;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.proto.internal.v1.ChangeNodeCommand;
@@ -91,6 +92,13 @@ final class NodeRules {
               + ": replicas are placed on node "
               + node.getNodeId()
               + ", so a process with another role needs another node id");
+    }
+    if (!Pools.of(present).equals(Pools.of(node)) && image.holdsReplicas(node.getNodeId())) {
+      throw ByssusException.invalid(
+          "node.pool",
+          ("must be '%s', because server %s holds replicas of that pool; restore the setting"
+                  + " 'pool', or first run 'byssus admin drain %2$s'")
+              .formatted(Pools.of(present), node.getNodeId()));
     }
   }
 

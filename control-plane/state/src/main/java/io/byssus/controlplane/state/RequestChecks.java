@@ -1,6 +1,7 @@
 package io.byssus.controlplane.state;
 
 import io.byssus.clustermap.ClusterImage;
+import io.byssus.clustermap.Pools;
 import io.byssus.controlplane.placement.PlacementPlanner;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
@@ -120,6 +121,10 @@ final class RequestChecks {
             + shown(node.getAddress())
             + "'");
     checks.length("node.instance_id", node.getInstanceId(), 1, MAX_INSTANCE_ID);
+    checks.require(
+        node.getPool().isEmpty() || Pools.isName(node.getPool()),
+        "node.pool",
+        "must be " + Pools.NAME_RULE);
     checks.range("node.labels", node.getLabelsCount(), 0, MAX_LABELS);
     node.getLabelsMap()
         .forEach(

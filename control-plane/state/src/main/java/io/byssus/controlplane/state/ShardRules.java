@@ -1,6 +1,7 @@
 package io.byssus.controlplane.state;
 
 import io.byssus.clustermap.ClusterImage;
+import io.byssus.clustermap.Pools;
 import io.byssus.model.ByssusException;
 import io.byssus.proto.internal.v1.AssignShardsCommand;
 import io.byssus.proto.internal.v1.Cluster;
@@ -30,9 +31,13 @@ final class ShardRules {
       RequestChecks.plannedShard(image, planned, shardCount);
       Optional<ShardAssignment> present = image.shard(planned.getShard());
       long epoch = present.map(ShardAssignment::getEpoch).orElse(0L);
-      if (epoch == planned.getPlannedFromEpoch() && keepsWanted(image, planned)) {
-        changes.add(
-            MapChange.newBuilder().setShard(next(planned, LogSwitch.incarnation(cluster))).build());
+      if (epoch == planned.getPlannedFromEpoch()
+          && keepsWanted(image, planned)
+          && isInPool(image, planned)) {
+        ShardAssignment.Builder from =
+            present.orElse(ShardAssignment.getDefaultInstance()).toBuilder();
+        from.setIncarnation(LogSwitch.incarnation(cluster));
+        changes.add(MapChange.newBuilder().setShard(next(planned, from.build())).build());
       }
     }
     checkNoneTwice(command);
@@ -48,19 +53,27 @@ final class ShardRules {
     return !planned.getKeepsWanted() || up >= image.replicasWanted();
   }
 
-  static ShardAssignment next(PlannedShard planned, ShardAssignment present) {
-    return next(planned, present.getIncarnation());
+  /** A server without replicas may have joined another pool since the plan was made. */
+  private static boolean isInPool(ClusterImage image, PlannedShard planned) {
+    String pool = planned.getStandby() ? Pools.standby(image).orElse("") : Pools.serving(image);
+    return planned.getReplicasList().stream()
+        .allMatch(id -> Pools.of(image.node(id).orElseThrow()).equals(pool));
   }
 
-  private static ShardAssignment next(PlannedShard planned, int incarnation) {
-    return ShardAssignment.newBuilder()
-        .setShard(planned.getShard())
-        .setIncarnation(incarnation)
-        .setEpoch(planned.getPlannedFromEpoch() + 1)
-        .addAllReplicas(planned.getReplicasList())
-        .addAllLeaving(planned.getLeavingList())
-        .setFeedOwner(planned.getFeedOwner())
-        .build();
+  static ShardAssignment next(PlannedShard planned, ShardAssignment present) {
+    ShardAssignment.Builder next =
+        present.toBuilder()
+            .setShard(planned.getShard())
+            .setEpoch(planned.getPlannedFromEpoch() + 1);
+    if (planned.getStandby()) {
+      next.clearStandby().addAllStandby(planned.getReplicasList());
+      next.clearStandbyLeaving().addAllStandbyLeaving(planned.getLeavingList());
+    } else {
+      next.clearReplicas().addAllReplicas(planned.getReplicasList());
+      next.clearLeaving().addAllLeaving(planned.getLeavingList());
+      next.setFeedOwner(planned.getFeedOwner());
+    }
+    return ComparisonRules.pruned(next.build());
   }
 
   private static void checkNoneTwice(AssignShardsCommand command) {

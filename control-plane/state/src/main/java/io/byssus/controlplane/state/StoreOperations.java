@@ -37,7 +37,13 @@ public final class StoreOperations {
   }
 
   static boolean runsOnLeader(Operation operation) {
-    return Stream.of(BACKUP, VERIFY_BACKUP, RECOVER_LOG).anyMatch(kind -> is(operation, kind));
+    return Stream.of(
+            BACKUP,
+            VERIFY_BACKUP,
+            RECOVER_LOG,
+            ComparisonRules.COMPARE,
+            ComparisonRules.REBUILD_REPLICA)
+        .anyMatch(kind -> is(operation, kind));
   }
 
   /** The running operations of a kind, oldest first. */

@@ -1,9 +1,11 @@
 package io.byssus.controlplane.state;
 
 import io.byssus.clustermap.ClusterImage;
+import io.byssus.clustermap.Pools;
 import io.byssus.controlplane.placement.GivenUpBuilds;
 import io.byssus.controlplane.placement.NodeReports;
 import io.byssus.controlplane.placement.PlacementPlanner;
+import io.byssus.controlplane.placement.PoolViews;
 import io.byssus.model.ByssusException;
 import io.byssus.proto.admin.v1.ReplicaState;
 import io.byssus.proto.internal.v1.ControlCommand;
@@ -82,15 +84,15 @@ final class LiveState {
 
   /** Plans where every server reports that it is as far as the map. */
   List<PlannedShard> plan(long nowMs, Duration watched) {
-    return planner.plan(
-        image(),
+    PlacementPlanner.View view =
         new PlacementPlanner.View(
             nowMs,
             watched,
             reports(),
             new GivenUpBuilds(),
             shard -> 0,
-            PlacementPlanner.Balancing.OFF));
+            PlacementPlanner.Balancing.OFF);
+    return PoolViews.plan(image(), (name, pool) -> planner.plan(pool, view));
   }
 
   /** What servers report that are as far as the map. */
@@ -106,7 +108,7 @@ final class LiveState {
       public Optional<ReplicaReport> replica(Node node, int shard) {
         return image
             .shard(shard)
-            .filter(now -> node.getUp() && now.getReplicasList().contains(node.getNodeId()))
+            .filter(now -> node.getUp() && Pools.holders(now).contains(node.getNodeId()))
             .map(
                 now ->
                     ReplicaReport.newBuilder()

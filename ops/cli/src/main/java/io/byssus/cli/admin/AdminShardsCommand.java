@@ -3,6 +3,7 @@ package io.byssus.cli.admin;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.Iterables;
 import io.byssus.cli.core.Connection;
 import io.byssus.cli.core.ExitCodes;
 import io.byssus.cli.core.Output;
@@ -59,12 +60,12 @@ final class AdminShardsCommand implements Callable<Integer> {
         new Table(
             ">SHARD", "NODE", "STATE", "APPLIED", ">LAG", ">RECORDS", ">BYTES", ">EPOCH", "HALTED");
     for (ShardDescription shard : shards) {
-      for (ReplicaDescription replica : shard.replicas()) {
+      for (ReplicaDescription replica : Iterables.concat(shard.replicas(), shard.standby())) {
         String mark = replica.nodeId().equals(shard.feedOwner()) ? " *" : "";
         table.row(
             shard.shard(),
             replica.nodeId() + mark,
-            shown(replica),
+            shown(shard, replica),
             replica.applied().map(Position::toString).orElse("-"),
             replica.lagRecords(),
             replica.recordsEstimate(),
@@ -80,8 +81,11 @@ final class AdminShardsCommand implements Callable<Integer> {
     return replica.state().name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
-  private static String shown(ReplicaDescription replica) {
-    return state(replica) + (replica.leaving() ? ", leaving" : "");
+  private static String shown(ShardDescription shard, ReplicaDescription replica) {
+    return state(replica)
+        + (shard.standby().contains(replica) ? ", standby" : "")
+        + (replica.leaving() ? ", leaving" : "")
+        + (shard.differing().contains(replica.nodeId()) ? ", differs" : "");
   }
 
   private static ObjectNode json(ShardDescription shard) {
@@ -90,8 +94,18 @@ final class AdminShardsCommand implements Callable<Integer> {
     object.put("incarnation", shard.incarnation());
     object.put("epoch", shard.epoch());
     object.put("feed_owner", shard.feedOwner());
-    ArrayNode replicas = object.putArray("replicas");
-    for (ReplicaDescription replica : shard.replicas()) {
+    addReplicas(object.putArray("replicas"), shard.replicas());
+    if (!shard.standby().isEmpty()) {
+      addReplicas(object.putArray("standby"), shard.standby());
+    }
+    if (!shard.differing().isEmpty()) {
+      shard.differing().forEach(object.putArray("differing")::add);
+    }
+    return object;
+  }
+
+  private static void addReplicas(ArrayNode replicas, List<ReplicaDescription> all) {
+    for (ReplicaDescription replica : all) {
       ObjectNode one = replicas.addObject();
       one.put("node", replica.nodeId());
       one.put("state", state(replica));
@@ -102,6 +116,5 @@ final class AdminShardsCommand implements Callable<Integer> {
       one.put("halt_reason", replica.haltReason());
       one.put("leaving", replica.leaving());
     }
-    return object;
   }
 }

@@ -4,6 +4,7 @@ import io.byssus.client.admin.ClusterDescription;
 import io.byssus.client.admin.ClusterSettings;
 import io.byssus.client.admin.NodeDescription;
 import io.byssus.client.admin.NodeRole;
+import io.byssus.client.admin.PoolDescription;
 import io.byssus.client.admin.Quota;
 import io.byssus.client.admin.QuotaUsage;
 import io.byssus.client.admin.RebalancePlan;
@@ -83,7 +84,24 @@ public final class AdminCodec {
         shard.getIncarnation(),
         shard.getEpoch(),
         shard.getFeedOwner(),
-        shard.getReplicasList().stream().map(AdminCodec::replica).toList());
+        shard.getReplicasList().stream().map(AdminCodec::replica).toList(),
+        shard.getStandbyList().stream().map(AdminCodec::replica).toList(),
+        shard.getMismatch().getServersList());
+  }
+
+  public static PoolDescription pool(io.byssus.proto.admin.v1.PoolDescription pool) {
+    return new PoolDescription(
+        pool.getName(),
+        switch (pool.getRole()) {
+          case POOL_SERVING -> PoolDescription.Role.SERVING;
+          case POOL_STANDBY -> PoolDescription.Role.STANDBY;
+          case POOL_UNUSED -> PoolDescription.Role.UNUSED;
+          case POOL_ROLE_UNSPECIFIED, UNRECOGNIZED -> PoolDescription.Role.UNKNOWN;
+        },
+        pool.getServersList(),
+        pool.getServersUp(),
+        pool.getReadyShards(),
+        pool.getShardCount());
   }
 
   private static ReplicaDescription replica(io.byssus.proto.admin.v1.ReplicaDescription replica) {

@@ -1,0 +1,96 @@
+package io.byssus.controlplane.pools;
+
+import io.byssus.clustermap.ClusterImage;
+import io.byssus.clustermap.Pools;
+import io.byssus.controlplane.backups.Leader;
+import io.byssus.controlplane.state.ComparisonRules;
+import io.byssus.controlplane.state.ControlPlaneState;
+import io.byssus.controlplane.state.StoreOperations;
+import io.byssus.model.Formats;
+import io.byssus.proto.internal.v1.ShardAssignment;
+import io.byssus.proto.operations.v1.Operation;
+import io.byssus.proto.operations.v1.OperationState;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Decides when all shards are compared, from the operations that are kept, and has the metrics. */
+final class ComparisonSchedule {
+  /** A new leader waits this long, because replicas are busy catching up after a restart. */
+  private static final Duration MAX_INITIAL_DELAY = Duration.ofHours(1);
+
+  private final Duration every;
+
+  /** A schedule with a period; zero turns it off. */
+  ComparisonSchedule(Duration every) {
+    this.every = every;
+  }
+
+  /**
+   * Whether a comparison is to begin, for a member that has been the leader for {@code leading}.
+   */
+  boolean isDue(ControlPlaneState state, Duration leading, long nowMs) {
+    return applies(state)
+        && (leading.compareTo(every) >= 0 || leading.compareTo(MAX_INITIAL_DELAY) >= 0)
+        && StoreOperations.recovery(state).isEmpty()
+        && comparisons(state)
+            .findFirst()
+            .map(last -> last.getEndedMs() != 0 && nowMs - last.getStartedMs() >= every.toMillis())
+            .orElse(true);
+  }
+
+  private boolean applies(ControlPlaneState state) {
+    ClusterImage image = state.image();
+    return !every.isZero()
+        && state.format() >= Formats.POOLS
+        && !image.shards().isEmpty()
+        && (image.replicasWanted() > 1 || Pools.standby(image).isPresent());
+  }
+
+  /** The comparisons of all shards, newest first. */
+  private static Stream<Operation> comparisons(ControlPlaneState state) {
+    return state.operations().newestFirst().stream()
+        .filter(each -> each.getKind().equals(ComparisonRules.COMPARE))
+        .filter(each -> each.getDefinitionKind().isEmpty() && each.getArgumentsCount() == 0);
+  }
+
+  private static Optional<Operation> lastFinished(ControlPlaneState state) {
+    return comparisons(state)
+        .filter(each -> each.getEndedMs() != 0 && each.getState() != OperationState.CANCELLED)
+        .findFirst();
+  }
+
+  void register(Leader leader, MeterRegistry registry) {
+    leader.gauge(
+        registry,
+        "byssus.compare.mismatched.shards",
+        "Shards whose replicas a comparison has found to differ; NaN unless this member is the"
+            + " leader",
+        state -> state.image().shards().stream().filter(ShardAssignment::hasMismatch).count());
+    leader.gauge(
+        registry,
+        "byssus.compare.incomplete.shards",
+        "Shards with a replica that the last comparison of all shards did not compare; NaN"
+            + " without scheduled comparisons",
+        state ->
+            !applies(state)
+                ? Double.NaN
+                : lastFinished(state)
+                    .map(last -> last.getProgress().getTotal() - last.getProgress().getDone())
+                    .orElse(0L)
+                    .doubleValue());
+    leader.gauge(
+        registry,
+        "byssus.compare.age.seconds",
+        "Time since the last comparison of all shards finished, or since the first began; NaN"
+            + " before that, and without scheduled comparisons",
+        state ->
+            lastFinished(state)
+                .map(Operation::getEndedMs)
+                .or(() -> comparisons(state).map(Operation::getStartedMs).min(Long::compare))
+                .filter(since -> applies(state))
+                .map(since -> (leader.clock().millis() - since) / 1_000.0)
+                .orElse(Double.NaN));
+  }
+}

@@ -1,0 +1,104 @@
+package io.byssus.controlplane.pools;
+
+import io.byssus.clustermap.Pools;
+import io.byssus.controlplane.backups.Leader;
+import io.byssus.controlplane.state.ComparisonRules;
+import io.byssus.controlplane.state.ControlPlaneState;
+import io.byssus.controlplane.state.PoolReadiness;
+import io.byssus.controlplane.state.StoreOperations;
+import io.byssus.proto.internal.v1.HeartbeatRequest;
+import io.byssus.proto.internal.v1.HeartbeatResponse;
+import io.byssus.proto.internal.v1.ShardAssignment;
+import io.byssus.proto.operations.v1.Operation;
+import io.byssus.proto.operations.v1.OperationProgress;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Runs a {@code rebuild-replica} operation: waits for a snapshot of another replica, has the server
+ * set its data aside, waits for the new replica, and compares the shard.
+ */
+final class RebuildCheck implements ReplicaCheck {
+  private final Leader leader;
+  private final Operation operation;
+  private final boolean hasStore;
+  private final int number;
+  private final String server;
+  private final Comparison comparison;
+  private boolean comparing;
+  private volatile boolean permitted;
+  private volatile boolean setAside;
+  private volatile String step = "starting";
+
+  RebuildCheck(Leader leader, Operation operation, boolean hasStore) {
+    this.leader = leader;
+    this.operation = operation;
+    this.hasStore = hasStore;
+    this.number = (int) StoreOperations.number(operation, "shard");
+    this.server = operation.getArgumentsOrThrow("node");
+    this.comparison = new Comparison(List.of(number));
+  }
+
+  @Override
+  public void turn(ControlPlaneState state, PoolReadiness readiness) {
+    ShardAssignment shard = state.image().shard(number).orElseThrow();
+    if (!Pools.holders(shard).contains(server)) {
+      leader.end(
+          operation,
+          false,
+          "server %s no longer holds shard %d; run 'byssus admin compare --shard %2$d'"
+              .formatted(server, number),
+          OperationProgress.getDefaultInstance());
+    } else if (!setAside) {
+      Optional<String> obstacle = obstacle(state, shard, readiness);
+      permitted = obstacle.isEmpty();
+      step = obstacle.orElse("waiting for server " + server + " to set its replica aside");
+    } else if (!comparing) {
+      // The flag was set before these reports were read, so they describe the new replica.
+      PoolReadiness now = new PoolReadiness(state, leader.reports().get());
+      comparing = now.isCurrent(number, server);
+      step = server + " " + now.fault(number, server).orElse("has built its new replica");
+    } else if (comparison.turn(leader, state, readiness)) {
+      leader.end(
+          operation,
+          true,
+          "rebuilt shard %d on %s\n%s".formatted(number, server, comparison.report()),
+          comparison.progress());
+    } else {
+      step = "comparing the replicas";
+    }
+  }
+
+  private Optional<String> obstacle(
+      ControlPlaneState state, ShardAssignment shard, PoolReadiness readiness) {
+    if (StoreOperations.recovery(state).isPresent()) {
+      return Optional.of("waiting for the recovery of the log");
+    }
+    if (shard.getReplicasList().stream()
+        .noneMatch(other -> readiness.isReady(number, other) && !Pools.isOutvoted(shard, other))) {
+      return Optional.of("waiting for another replica of the serving pool to be ready");
+    }
+    return hasStore && ComparisonRules.needsSnapshot(state.catalog(), shard, Map.of(number, server))
+        ? Optional.of(
+            "waiting for a snapshot of another replica ('byssus admin status' shows errors)")
+        : Optional.empty();
+  }
+
+  @Override
+  public void exchange(HeartbeatRequest heartbeat, HeartbeatResponse.Builder response) {
+    comparison.exchange(heartbeat, response);
+    if (heartbeat.getNodeId().equals(server)) {
+      if (heartbeat.getStartedRebuildsOrDefault(number, 0) == operation.getId()) {
+        setAside = true;
+      } else if (permitted && !setAside) {
+        response.putRebuilds(number, operation.getId());
+      }
+    }
+  }
+
+  @Override
+  public OperationProgress progress() {
+    return OperationProgress.newBuilder().setStep(step).build();
+  }
+}

@@ -1,0 +1,153 @@
+package io.byssus.controlplane.state;
+
+import io.byssus.clustermap.ClusterImage;
+import io.byssus.clustermap.Pools;
+import io.byssus.model.ByssusException;
+import io.byssus.proto.admin.v1.CompareReplicasRequest;
+import io.byssus.proto.admin.v1.RebuildReplicaRequest;
+import io.byssus.proto.admin.v1.ShardMismatch;
+import io.byssus.proto.internal.v1.MapChange;
+import io.byssus.proto.internal.v1.ShardAssignment;
+import io.byssus.proto.internal.v1.ShardMismatches;
+import io.byssus.proto.internal.v1.ShardSnapshot;
+import io.byssus.proto.operations.v1.Operation;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * How comparisons and rebuilds of replicas begin, and how their results are stored. The leader runs
+ * both operations. Pure.
+ */
+public final class ComparisonRules {
+  /** Compares replicas: argument shard, or none for all shards. */
+  public static final String COMPARE = "compare";
+
+  /** Replaces a replica's data: arguments shard and node. */
+  public static final String REBUILD_REPLICA = "rebuild-replica";
+
+  private ComparisonRules() {}
+
+  /** The kind and arguments of the operation that serves a request. */
+  public static Operation operation(CompareReplicasRequest request) {
+    Operation.Builder operation = Operation.newBuilder().setKind(COMPARE);
+    if (request.hasShard()) {
+      operation.putArguments("shard", Integer.toString(request.getShard()));
+    }
+    return operation.build();
+  }
+
+  /** The kind and arguments of the operation that serves a request. */
+  public static Operation operation(RebuildReplicaRequest request) {
+    return Operation.newBuilder()
+        .setKind(REBUILD_REPLICA)
+        .putArguments("shard", Integer.toString(request.getShard()))
+        .putArguments("node", request.getNodeId())
+        .build();
+  }
+
+  static Changes compare(ControlPlaneState state, CompareReplicasRequest request, long nowMs) {
+    shard(state, request.getShard());
+    return StoreOperations.start(state, COMPARE, operation(request).getArgumentsMap(), nowMs);
+  }
+
+  static Changes rebuild(ControlPlaneState state, RebuildReplicaRequest request, long nowMs) {
+    ShardAssignment shard = shard(state, request.getShard());
+    String server = request.getNodeId();
+    if (!Pools.holders(shard).contains(server)) {
+      throw ByssusException.invalid(
+          "node_id",
+          "must hold shard %d, which is on %s"
+              .formatted(shard.getShard(), String.join(", ", Pools.holders(shard))));
+    }
+    RequestChecks checks = new RequestChecks();
+    checks.require(
+        shard.getReplicasList().stream()
+            .anyMatch(other -> !other.equals(server) && !Pools.isOutvoted(shard, other)),
+        "node_id",
+        "must not hold the serving pool's only usable replica of shard %d; first add a replica, or cut over"
+            .formatted(shard.getShard()));
+    checks.require(
+        rebuilding(state, shard.getShard()).orElse(server).equals(server),
+        "shard",
+        "has another replica that is being rebuilt; wait for it ('byssus operations list')");
+    checks.done();
+    return StoreOperations.start(
+        state, REBUILD_REPLICA, operation(request).getArgumentsMap(), nowMs);
+  }
+
+  private static ShardAssignment shard(ControlPlaneState state, int number) {
+    RequestChecks checks = new RequestChecks();
+    checks.range("shard", number, 0, StoreOperations.requirePlaced(state).getShardCount() - 1);
+    checks.done();
+    return state.image().shard(number).orElseThrow();
+  }
+
+  private static Optional<String> rebuilding(ControlPlaneState state, int shard) {
+    return Optional.ofNullable(rebuilding(state).get(shard));
+  }
+
+  /** By shard, the server whose replica an operation is rebuilding. */
+  public static Map<Integer, String> rebuilding(ControlPlaneState state) {
+    Map<Integer, String> servers = new HashMap<>();
+    for (Operation operation : StoreOperations.running(state, REBUILD_REPLICA)) {
+      servers.put(
+          ClusterOperations.number(operation, "shard"), operation.getArgumentsOrThrow("node"));
+    }
+    return servers;
+  }
+
+  /**
+   * Whether other replicas may be built from a server's snapshots.
+   *
+   * @param rebuilding see {@link #rebuilding(ControlPlaneState)}
+   */
+  public static boolean isTrusted(
+      ShardAssignment shard, String server, Map<Integer, String> rebuilding) {
+    return !Pools.isOutvoted(shard, server) && !server.equals(rebuilding.get(shard.getShard()));
+  }
+
+  /**
+   * Whether a shard's newest snapshot may hold wrong data, so that a new one is due. A rebuild also
+   * needs a new one if the server of the newest no longer holds the shard, and so is not compared.
+   */
+  public static boolean needsSnapshot(
+      Catalog catalog, ShardAssignment shard, Map<Integer, String> rebuilding) {
+    return catalog
+        .newest(shard.getShard())
+        .map(ShardSnapshot::getServer)
+        .filter(
+            server ->
+                !isTrusted(shard, server, rebuilding)
+                    || (rebuilding.containsKey(shard.getShard())
+                        && !shard.getReplicasList().contains(server)))
+        .isPresent();
+  }
+
+  static List<MapChange> record(ClusterImage image, ShardMismatches results) {
+    List<MapChange> changes = new ArrayList<>();
+    for (ShardAssignment shard : image.shards()) {
+      ShardMismatch found = results.getShardsMap().get(shard.getShard());
+      ShardAssignment next =
+          found == null ? shard : pruned(shard.toBuilder().setMismatch(found).build());
+      if (!next.equals(shard)) {
+        changes.add(MapChange.newBuilder().setShard(next).build());
+      }
+    }
+    return changes;
+  }
+
+  /** Limits a mismatch to the servers that hold the shard. A single replica differs from none. */
+  static ShardAssignment pruned(ShardAssignment shard) {
+    List<String> holders = Pools.holders(shard);
+    List<String> servers =
+        shard.getMismatch().getServersList().stream().filter(holders::contains).toList();
+    return servers.isEmpty() || holders.size() < 2
+        ? shard.toBuilder().clearMismatch().build()
+        : shard.toBuilder()
+            .setMismatch(shard.getMismatch().toBuilder().clearServers().addAllServers(servers))
+            .build();
+  }
+}

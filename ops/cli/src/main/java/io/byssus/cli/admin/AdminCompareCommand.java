@@ -1,0 +1,37 @@
+package io.byssus.cli.admin;
+
+import io.byssus.cli.core.Streams;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code byssus admin compare}: compares replicas by their digests. */
+@Command(
+    name = "compare",
+    description = {
+      "Compares the replicas of every shard, in both pools, at the same log position.",
+      "Each replica hashes all its data in the background. Exits with code 8 if replicas differ,"
+          + " and otherwise with code 1 if a replica could not be compared. Ctrl-C stops waiting"
+          + " but does not cancel the comparison."
+    },
+    footer = {"", "Examples:", "  byssus admin compare", "  byssus admin compare --shard 17"})
+final class AdminCompareCommand implements Callable<Integer> {
+  private final Streams streams;
+
+  @Mixin private ClusterOperation operation;
+
+  @Option(names = "--shard", paramLabel = "SHARD", description = "Compare only this shard.")
+  private Integer shard;
+
+  AdminCompareCommand(Streams streams) {
+    this.streams = streams;
+  }
+
+  @Override
+  public Integer call() {
+    return operation.run(
+        streams,
+        client -> shard == null ? client.pools().compare() : client.pools().compare(shard));
+  }
+}

@@ -1,0 +1,41 @@
+package io.byssus.cli.admin;
+
+import io.byssus.cli.core.Connection;
+import io.byssus.cli.core.ExitCodes;
+import io.byssus.cli.core.Streams;
+import io.byssus.client.ByssusClient;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** {@code byssus admin pools retire}: empties the standby pool. */
+@Command(
+    name = "retire",
+    description = {
+      "Removes all replicas from the standby pool, so that its servers can be stopped.",
+      "A cut-over to the pool is no longer possible afterwards. Servers of the pool that are down"
+          + " leave the cluster at once, and the others when they stop."
+    },
+    footer = {"", "Example:", "  byssus admin pools retire default"})
+final class AdminPoolsRetireCommand implements Callable<Integer> {
+  private final Streams streams;
+
+  @Mixin private Connection connection;
+
+  @Parameters(index = "0", paramLabel = "POOL", description = "The standby pool.")
+  private String pool;
+
+  AdminPoolsRetireCommand(Streams streams) {
+    this.streams = streams;
+  }
+
+  @Override
+  public Integer call() {
+    try (ByssusClient client = connection.open()) {
+      client.pools().retire(pool);
+    }
+    streams.out().println("pool " + pool + " holds no replicas; its servers can be stopped");
+    return ExitCodes.OK;
+  }
+}

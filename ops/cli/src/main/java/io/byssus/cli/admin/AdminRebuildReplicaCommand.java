@@ -1,0 +1,41 @@
+package io.byssus.cli.admin;
+
+import io.byssus.cli.core.Streams;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** {@code byssus admin rebuild-replica}: replaces a replica's data. */
+@Command(
+    name = "rebuild-replica",
+    description = {
+      "Replaces the data of one replica, and then compares the shard's replicas.",
+      "The replica is built from a snapshot of another one, or without an object store from the"
+          + " log. The server keeps the old data in the directory shards/SHARD.discarded-N. Ctrl-C"
+          + " stops waiting but does not cancel the rebuild."
+    },
+    footer = {"", "Example:", "  byssus admin rebuild-replica 17 server-2"})
+final class AdminRebuildReplicaCommand implements Callable<Integer> {
+  private final Streams streams;
+
+  @Mixin private ClusterOperation operation;
+
+  @Parameters(index = "0", paramLabel = "SHARD", description = "The shard number.")
+  private int shard;
+
+  @Parameters(
+      index = "1",
+      paramLabel = "SERVER",
+      description = "The server that holds the replica.")
+  private String server;
+
+  AdminRebuildReplicaCommand(Streams streams) {
+    this.streams = streams;
+  }
+
+  @Override
+  public Integer call() {
+    return operation.run(streams, client -> client.pools().rebuildReplica(shard, server));
+  }
+}
