@@ -40,6 +40,7 @@
     <module>replayer/wal</module>
     <module>replayer/definitions</module>
     <module>replayer/tables</module>
+    <module>replayer/parquet</module>
     <module>replayer/connect-sink</module>
     <module>replayer/node</module>
     <module>replayer/sinks</module>
@@ -217,6 +218,11 @@
       <dependency>
         <groupId>io.byssus</groupId>
         <artifactId>byssus-definitions</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.byssus</groupId>
+        <artifactId>byssus-parquet</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -40,6 +40,10 @@
     </dependency>
     <dependency>
       <groupId>io.byssus</groupId>
+      <artifactId>byssus-parquet</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.byssus</groupId>
       <artifactId>byssus-signals</artifactId>
     </dependency>
     <dependency>
@@ -79,6 +83,12 @@
     <dependency>
       <groupId>net.jqwik</groupId>
       <artifactId>jqwik</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.duckdb</groupId>
+      <artifactId>duckdb_jdbc</artifactId>
+      <version>1.5.6.0</version>
       <scope>test</scope>
     </dependency>
     <dependency>

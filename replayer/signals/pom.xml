@@ -73,8 +73,8 @@
       <artifactId>protobuf-java</artifactId>
     </dependency>
     <dependency>
-      <groupId>blue.strategic.parquet</groupId>
-      <artifactId>parquet-floor</artifactId>
+      <groupId>io.byssus</groupId>
+      <artifactId>byssus-parquet</artifactId>
     </dependency>
     <dependency>
       <groupId>io.micrometer</groupId>

@@ -4,7 +4,21 @@ package io.byssus.cli.imports;
 public final class BadRowException extends Exception {
   private static final long serialVersionUID = 1L;
 
+  private final long line;
+  private final String problem;
+
   BadRowException(long line, String problem) {
-    super("line " + line + ": " + problem);
+    this("line " + line, line, problem);
+  }
+
+  private BadRowException(String place, long line, String problem) {
+    super(place + ": " + problem);
+    this.line = line;
+    this.problem = problem;
+  }
+
+  /** The same problem, with the row identified as its format identifies rows. */
+  BadRowException placedIn(RowReader rows) {
+    return new BadRowException(rows.place(line), line, problem);
   }
 }

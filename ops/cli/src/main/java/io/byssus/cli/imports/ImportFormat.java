@@ -6,5 +6,8 @@ public enum ImportFormat {
   JSONL,
 
   /** Separated values: commas, semicolons, tabs or another character. */
-  CSV
+  CSV,
+
+  /** A Parquet file, or a directory of them. */
+  PARQUET
 }

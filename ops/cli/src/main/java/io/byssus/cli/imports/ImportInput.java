@@ -3,24 +3,35 @@ package io.byssus.cli.imports;
 import io.byssus.client.admin.ConflictRule;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
+import io.byssus.parquet.ParquetFile;
 import java.io.BufferedReader;
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.PushbackInputStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /** An input whose encoding, format and columns are found. */
 public final class ImportInput implements AutoCloseable {
   /** Titles and a header have room in it. */
   private static final int START = 1 << 16;
 
-  private final EncodedReader text;
+  private final Closeable source;
   private final Charset charset;
   private final RowReader rows;
   private final ColumnOptions columns;
 
-  private ImportInput(EncodedReader text, Charset charset, RowReader rows, ColumnOptions columns) {
-    this.text = text;
+  private ImportInput(Closeable source, Charset charset, RowReader rows, ColumnOptions columns) {
+    this.source = source;
     this.charset = charset;
     this.rows = rows;
     this.columns = columns;
@@ -33,6 +44,94 @@ public final class ImportInput implements AutoCloseable {
    * @throws ByssusException where it is no such input, or it is not clear how to read it
    */
   public static ImportInput open(InputStream in, InputOptions options, ColumnOptions columns)
+      throws IOException {
+    var stream = new PushbackInputStream(in, ParquetFile.SIGNATURE_BYTES);
+    byte[] signature = stream.readNBytes(ParquetFile.SIGNATURE_BYTES);
+    stream.unread(signature);
+    return isParquet(signature, options)
+        ? spool(stream, options, columns)
+        : text(stream, options, columns);
+  }
+
+  /**
+   * Opens a directory or a regular file as Parquet, without copying it.
+   *
+   * @return empty if the path has another format or is a pipe; use {@link #open} then
+   */
+  public static Optional<ImportInput> openParquet(
+      Path path, InputOptions options, ColumnOptions columns) throws IOException {
+    boolean directory = Files.isDirectory(path);
+    if (directory && !options.format().map(ImportFormat.PARQUET::equals).orElse(true)) {
+      throw new ByssusException(
+          ErrorCode.INVALID_REQUEST,
+          path + " is a directory, which is supported only for Parquet; specify one file");
+    }
+    if (!directory && !(Files.isRegularFile(path) && isParquet(signature(path), options))) {
+      return Optional.empty();
+    }
+    ParquetRows rows = parquetRows(path, options);
+    return Optional.of(new ImportInput(rows, StandardCharsets.UTF_8, rows, columns));
+  }
+
+  private static byte[] signature(Path path) throws IOException {
+    try (FileChannel file = FileChannel.open(path)) {
+      ByteBuffer start = ByteBuffer.allocate(ParquetFile.SIGNATURE_BYTES);
+      file.read(start, 0);
+      return Arrays.copyOf(start.array(), start.position());
+    }
+  }
+
+  private static boolean isParquet(byte[] signature, InputOptions options) {
+    return options
+        .format()
+        .map(ImportFormat.PARQUET::equals)
+        .orElseGet(() -> ParquetFile.isParquet(signature));
+  }
+
+  private static ParquetRows parquetRows(Path path, InputOptions options) throws IOException {
+    if (options.encoding().isPresent()
+        || options.delimiter().isPresent()
+        || !options.columns().isEmpty()) {
+      throw new ByssusException(
+          ErrorCode.INVALID_REQUEST,
+          "--encoding, --delimiter and --columns do not apply to Parquet; remove them. To store"
+              + " only some columns, list them in --value");
+    }
+    return new ParquetRows(path);
+  }
+
+  /** Copies a stream to a temporary file, because Parquet's metadata is at the end. */
+  private static ImportInput spool(InputStream in, InputOptions options, ColumnOptions columns)
+      throws IOException {
+    Path copy = Files.createTempFile("byssus-", ".parquet");
+    copy.toFile().deleteOnExit();
+    try {
+      try (in;
+          OutputStream out = Files.newOutputStream(copy)) {
+        in.transferTo(out);
+      } catch (IOException e) {
+        throw new IOException(
+            "cannot copy the Parquet input to "
+                + copy
+                + " ("
+                + e.getMessage()
+                + "); specify a file instead of a pipe",
+            e);
+      }
+      ParquetRows rows = parquetRows(copy, options);
+      Closeable source =
+          () -> {
+            rows.close();
+            Files.deleteIfExists(copy);
+          };
+      return new ImportInput(source, StandardCharsets.UTF_8, rows, columns);
+    } catch (IOException | RuntimeException e) {
+      Files.deleteIfExists(copy);
+      throw e;
+    }
+  }
+
+  private static ImportInput text(InputStream in, InputOptions options, ColumnOptions columns)
       throws IOException {
     InputText input = InputText.open(in, options.encoding());
     BufferedReader buffered = new BufferedReader(input.reader(), START);
@@ -96,11 +195,16 @@ public final class ImportInput implements AutoCloseable {
 
   /** How the input was understood, for people. */
   public String description() {
-    return rows.description() + ", " + charset.name();
+    return rows.description() + (rows instanceof ParquetRows ? "" : ", " + charset.name());
+  }
+
+  /** The percentage of the rows that were read, if the format declares their number. */
+  public OptionalInt percentRead() {
+    return rows.percentRead();
   }
 
   @Override
   public void close() throws IOException {
-    text.close();
+    source.close();
   }
 }

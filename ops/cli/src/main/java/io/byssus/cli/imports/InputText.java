@@ -37,7 +37,7 @@ record InputText(EncodedReader reader, Charset charset) {
     FOREIGN.put("425a68", "compressed with bzip2; pipe it through bzcat");
     FOREIGN.put("fd377a585a00", "compressed with xz; pipe it through xzcat");
     FOREIGN.put("28b52ffd", "compressed with zstd; pipe it through zstdcat");
-    FOREIGN.put("50415231", "a Parquet file; convert it to CSV or JSON lines");
+    FOREIGN.put("50415231", "a Parquet file; remove --format, and decompress it if it is gzipped");
   }
 
   /**

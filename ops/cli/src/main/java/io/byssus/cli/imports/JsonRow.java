@@ -15,7 +15,7 @@ import java.util.List;
  * @param source the line without blanks around it
  */
 record JsonRow(long line, ObjectNode json, String source) implements Row {
-  private static final String BASE64 = "_base64";
+  static final String BASE64 = "_base64";
 
   /** The name of the field that a name stands for. */
   static String plain(String name) {
@@ -60,6 +60,10 @@ record JsonRow(long line, ObjectNode json, String source) implements Row {
       JsonNode content = json.get(field);
       if (content != null) {
         object.set(field, content);
+      }
+      JsonNode encoded = json.get(field + BASE64);
+      if (encoded != null && !json.hasNonNull(field)) {
+        object.set(field + BASE64, encoded);
       }
     }
     return BadBytes.utf8(object.toString(), "the row", line);

@@ -17,7 +17,7 @@ import java.util.Set;
 
 /** Reads JSON lines: an object on each. */
 final class JsonRows implements RowReader {
-  private static final JsonMapper JSON =
+  static final JsonMapper JSON =
       JsonMapper.builder()
           .enable(DeserializationFeature.FAIL_ON_READING_DUP_TREE_KEY)
           .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
@@ -79,9 +79,13 @@ final class JsonRows implements RowReader {
     } catch (JsonEOFException e) {
       throw new BadRowException(line, "is not a JSON object: it does not end on its line");
     } catch (JsonProcessingException e) {
-      String reason = e.getOriginalMessage().replaceFirst(": enable `.*", "");
-      throw new BadRowException(line, "is not a JSON object: " + reason);
+      throw new BadRowException(line, "is not a JSON object: " + reason(e));
     }
+  }
+
+  /** The parser's message without the advice about its own options. */
+  static String reason(JsonProcessingException e) {
+    return e.getOriginalMessage().replaceFirst(": enable `.*", "");
   }
 
   @Override

@@ -37,11 +37,16 @@ public final class RecordReader {
         return Optional.of(record);
       } catch (BadRowException e) {
         if (rejected.isEmpty()) {
-          throw e;
+          throw e.placedIn(rows);
         }
-        rejected.get().add(e, row == null ? rows.badRow() : row.source());
+        rejected.get().add(e.placedIn(rows), row == null ? rows.badRow() : row.source());
       }
     }
+  }
+
+  /** Identifies the row with this {@link ImportedRecord#line} in a message, as in "line 7". */
+  public String place(long line) {
+    return rows.place(line);
   }
 
   /** The columns that the user names and no row had. */

@@ -2,6 +2,7 @@ package io.byssus.cli.imports;
 
 import java.io.IOException;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /** Reads the rows of an input, one after the other. */
 interface RowReader {
@@ -15,6 +16,16 @@ interface RowReader {
    * @throws io.byssus.model.ByssusException where the rest cannot be read either
    */
   Optional<Row> next() throws IOException, BadRowException;
+
+  /** Identifies the row with this {@link Row#line} in a message. */
+  default String place(long line) {
+    return "line " + line;
+  }
+
+  /** The percentage of the rows that were read, if their number is known. */
+  default OptionalInt percentRead() {
+    return OptionalInt.empty();
+  }
 
   /** The row at which the last {@link #next} failed, as the input has it. */
   String badRow();

@@ -122,6 +122,10 @@ public final class Template {
 
   private static byte[] bytes(Row row, String field) throws BadRowException {
     byte[] bytes = row.bytes(field);
+    if (bytes == null && row.fields().contains(field)) {
+      throw new BadRowException(
+          row.line(), "the column " + field + " is null; the record needs a value from it");
+    }
     if (bytes == null) {
       throw new BadRowException(
           row.line(),

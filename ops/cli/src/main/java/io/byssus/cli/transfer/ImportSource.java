@@ -26,7 +26,9 @@ final class ImportSource {
   @Parameters(
       arity = "0..1",
       paramLabel = "FILE",
-      description = "The file, - for standard input. Default: standard input")
+      description =
+          "The file, a directory of Parquet files, or - for standard input. Default: standard"
+              + " input")
   private String file;
 
   @Option(
@@ -80,7 +82,7 @@ final class ImportSource {
       names = "--format",
       paramLabel = "FORMAT",
       converter = FormatText.class,
-      description = "jsonl or csv. Default: detected from the first character")
+      description = "jsonl, csv or parquet. Default: detected from the first bytes")
   private ImportFormat format;
 
   @Option(
@@ -107,6 +109,7 @@ final class ImportSource {
       description = "Comma-separated column names, for CSV without a header.")
   private List<String> columns = List.of();
 
+  private ImportInput input;
   private Counted counted;
   private long size;
 
@@ -121,18 +124,24 @@ final class ImportSource {
 
   /** Opens the input. */
   ImportInput open(Streams streams) throws IOException {
+    var options =
+        new InputOptions(
+            Optional.ofNullable(format),
+            Optional.ofNullable(encoding),
+            Optional.ofNullable(delimiter),
+            columns);
+    Optional<ImportInput> parquet =
+        path() == null ? Optional.empty() : ImportInput.openParquet(path(), options, record());
+    input = parquet.isPresent() ? parquet.get() : openStream(streams, options);
+    return input;
+  }
+
+  private ImportInput openStream(Streams streams, InputOptions options) throws IOException {
     InputStream in = path() == null ? streams.in() : Files.newInputStream(path());
     size = path() == null ? 0 : Files.size(path());
     counted = new Counted(in);
     try {
-      return ImportInput.open(
-          counted,
-          new InputOptions(
-              Optional.ofNullable(format),
-              Optional.ofNullable(encoding),
-              Optional.ofNullable(delimiter),
-              columns),
-          record());
+      return ImportInput.open(counted, options, record());
     } catch (IOException | RuntimeException e) {
       in.close();
       throw e;
@@ -141,6 +150,9 @@ final class ImportSource {
 
   /** How much of it was read, for people. */
   String part() {
+    if (input.percentRead().isPresent()) {
+      return input.percentRead().getAsInt() + " % of " + name();
+    }
     return size > 0
         ? counted.count * 100 / size + " % of " + file
         : (counted.count >> 20) + " MiB read";
@@ -176,8 +188,10 @@ final class ImportSource {
       return switch (text) {
         case "jsonl" -> ImportFormat.JSONL;
         case "csv" -> ImportFormat.CSV;
+        case "parquet" -> ImportFormat.PARQUET;
         default ->
-            throw new TypeConversionException("'" + text + "' is not a format; use jsonl or csv");
+            throw new TypeConversionException(
+                "'" + text + "' is not a format; use jsonl, csv or parquet");
       };
     }
   }

@@ -1,44 +1,89 @@
 package io.byssus.signals.events;
 
 import io.byssus.expressions.JsonValues;
+import io.byssus.parquet.ParquetFile;
+import io.byssus.parquet.ParquetValue;
+import io.byssus.parquet.UnreadableParquetException;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import org.apache.parquet.column.page.PageReadStore;
-import org.apache.parquet.example.data.Group;
-import org.apache.parquet.example.data.simple.convert.GroupRecordConverter;
-import org.apache.parquet.hadoop.ParquetFileReader;
-import org.apache.parquet.io.ColumnIOFactory;
-import org.apache.parquet.io.LocalInputFile;
-import org.apache.parquet.io.MessageColumnIO;
-import org.apache.parquet.io.RecordReader;
-import org.apache.parquet.schema.MessageType;
+import java.time.LocalDateTime;
+import java.time.OffsetTime;
+import java.time.ZoneOffset;
+import java.time.temporal.Temporal;
+import java.util.Base64;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
 
-/** An event in each row. */
+/**
+ * Reads each row of a Parquet file as an event. Timestamps are text in UTC, bytes and UUIDs are
+ * base64, and null columns are absent.
+ */
 final class ParquetEvents implements HistoryFile {
-  private final ParquetFileReader file;
-  private final MessageType schema;
-  private final MessageColumnIO columns;
-  private RecordReader<Group> rows;
-  private long left;
+  private final Path path;
+  private final ParquetFile file;
 
   ParquetEvents(Path path) throws IOException {
-    file = ParquetFileReader.open(new LocalInputFile(path));
-    schema = file.getFileMetaData().getSchema();
-    columns = new ColumnIOFactory().getColumnIO(schema);
+    this.path = path;
+    try {
+      this.file = ParquetFile.open(path);
+    } catch (UnreadableParquetException e) {
+      throw named(e);
+    }
   }
 
   @Override
   public byte[] next() throws IOException {
-    while (left == 0) {
-      PageReadStore group = file.readNextRowGroup();
-      if (group == null) {
-        return null;
-      }
-      left = group.getRowCount();
-      rows = columns.getRecordReader(group, new GroupRecordConverter(schema));
+    try {
+      return file.next().map(row -> JsonValues.write(value(row))).orElse(null);
+    } catch (UnreadableParquetException e) {
+      throw named(e);
     }
-    left--;
-    return JsonValues.write(ParquetValues.of(rows.read()));
+  }
+
+  private IOException named(UnreadableParquetException e) {
+    return new IOException(path + " " + e.getMessage(), e);
+  }
+
+  private static Object value(Object value) {
+    if (value instanceof Map<?, ?> struct) {
+      Map<String, Object> fields = object(struct);
+      fields.values().removeIf(Objects::isNull);
+      return fields;
+    } else if (value instanceof ParquetValue.Entries map) {
+      return object(map.entries());
+    } else if (value instanceof List<?> list) {
+      return list.stream().map(ParquetEvents::value).toList();
+    } else if (value instanceof ParquetValue.Json json) {
+      return json.text();
+    } else if (value instanceof ParquetValue.Undecoded bad) {
+      return bad.stored() instanceof byte[] text
+          ? new String(text, StandardCharsets.UTF_8)
+          : value(bad.stored());
+    } else if (value instanceof Float number) {
+      return Double.parseDouble(number.toString());
+    } else if (value instanceof LocalDateTime local) {
+      return local.toInstant(ZoneOffset.UTC).toString();
+    } else if (value instanceof OffsetTime time) {
+      return time.toLocalTime().toString();
+    } else if (value instanceof UUID id) {
+      ByteBuffer bytes = ByteBuffer.allocate(2 * Long.BYTES);
+      bytes.putLong(id.getMostSignificantBits()).putLong(id.getLeastSignificantBits());
+      return value(bytes.array());
+    } else if (value instanceof byte[] bytes) {
+      return Base64.getEncoder().encodeToString(bytes);
+    }
+    return value instanceof Temporal ? value.toString() : value;
+  }
+
+  private static Map<String, Object> object(Map<?, ?> entries) {
+    Map<String, Object> object = new LinkedHashMap<>();
+    entries.forEach((key, value) -> object.put(String.valueOf(value(key)), value(value)));
+    return object;
   }
 
   @Override

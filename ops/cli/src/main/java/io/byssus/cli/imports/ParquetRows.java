@@ -1,0 +1,145 @@
+package io.byssus.cli.imports;
+
+import io.byssus.cli.core.TransferProgress;
+import io.byssus.model.ByssusException;
+import io.byssus.model.ErrorCode;
+import io.byssus.parquet.ParquetFile;
+import io.byssus.parquet.UnreadableParquetException;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * Reads a Parquet file, or the files of a directory in turn. The "line" of a row is its number in
+ * the whole input.
+ */
+final class ParquetRows implements RowReader, Closeable {
+  /** The files that have rows, by the number of their first row. */
+  private final NavigableMap<Long, ParquetPart> parts = new TreeMap<>();
+
+  private final Columns columns;
+  private final int files;
+  private long total;
+  private long row;
+  private ParquetPart part;
+  private ParquetFile file;
+
+  /** Reads every footer, so that a truncated or unsupported file fails before the first write. */
+  ParquetRows(Path input) throws IOException {
+    List<ParquetPart> listed = ParquetPart.list(input);
+    Set<String> names = new LinkedHashSet<>();
+    for (ParquetPart each : listed) {
+      try (ParquetFile opened = ParquetFile.open(each.file())) {
+        opened.columnNames().forEach(name -> names.add(JsonRow.plain(name)));
+        names.addAll(each.partition().keySet());
+        if (opened.rowCount() > 0) {
+          parts.put(total + 1, each);
+          total += opened.rowCount();
+        }
+      } catch (UnreadableParquetException e) {
+        throw invalid(each, e.getMessage(), e);
+      }
+    }
+    if (names.isEmpty()) {
+      throw new ByssusException(ErrorCode.INVALID_REQUEST, "the input is empty: it has no columns");
+    }
+    this.columns = new Columns(List.copyOf(names));
+    this.files = listed.size();
+  }
+
+  private static ByssusException invalid(ParquetPart part, String problem, Throwable cause) {
+    String subject = part.name().isEmpty() ? "the input" : part.name();
+    return new ByssusException(ErrorCode.INVALID_REQUEST, subject + " " + problem, cause);
+  }
+
+  @Override
+  public Columns columns() {
+    return columns;
+  }
+
+  @Override
+  public Optional<Row> next() throws IOException {
+    if (row == total) {
+      return Optional.empty();
+    }
+    row++;
+    try {
+      if (parts.containsKey(row)) {
+        openPart();
+      }
+      Map<String, Object> values = file.next().orElseThrow();
+      for (Map.Entry<String, String> column : part.partition().entrySet()) {
+        if (!values.containsKey(column.getKey())) {
+          values.put(column.getKey(), column.getValue());
+        }
+      }
+      return Optional.of(ParquetRow.of(row, values));
+    } catch (UnreadableParquetException e) {
+      throw invalid(part, e.getMessage(), e);
+    } catch (OutOfMemoryError e) {
+      // Pages have a budget, but decoded dictionaries and single rows do not.
+      close();
+      throw invalid(
+          part,
+          "has dictionaries or a row that exceed the heap of "
+              + (Runtime.getRuntime().maxMemory() >> 20)
+              + " MiB. Increase the heap, as in BYSSUS_JAVA_OPTS=-Xmx2g",
+          e);
+    }
+  }
+
+  private void openPart() throws IOException {
+    close();
+    part = parts.get(row);
+    file = ParquetFile.open(part.file());
+    Long next = parts.higherKey(row);
+    if (row + file.rowCount() != (next == null ? total + 1 : next)) {
+      throw invalid(part, "changed during the import; run the import again", null);
+    }
+  }
+
+  @Override
+  public String place(long line) {
+    Map.Entry<Long, ParquetPart> first = parts.floorEntry(line);
+    String name = first.getValue().name();
+    return "row " + (line - first.getKey() + 1) + (name.isEmpty() ? "" : " of " + name);
+  }
+
+  @Override
+  public OptionalInt percentRead() {
+    return OptionalInt.of(total == 0 ? 100 : (int) (row * 100 / total));
+  }
+
+  @Override
+  public String badRow() {
+    throw new IllegalStateException("next() rejects no Parquet row");
+  }
+
+  @Override
+  public String header() {
+    return "";
+  }
+
+  @Override
+  public String description() {
+    return "Parquet, "
+        + TransferProgress.number(total)
+        + (total == 1 ? " row" : " rows")
+        + (files == 1 ? "" : " in " + TransferProgress.number(files) + " files");
+  }
+
+  @Override
+  public void close() throws IOException {
+    if (file != null) {
+      file.close();
+    }
+  }
+}
