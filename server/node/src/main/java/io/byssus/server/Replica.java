@@ -184,11 +184,7 @@ final class Replica implements ReplayTarget {
     return now == null ? Optional.empty() : Optional.of(HaltReason.LOG_NOT_OURS + ": " + now);
   }
 
-  /**
-   * The shard, to read from.
-   *
-   * @throws ByssusException where it is not open
-   */
+  /** The shard, to read from. Throws a {@link ByssusException} if it is not open. */
   Shard open() {
     Shard open = shard;
     if (open == null) {
