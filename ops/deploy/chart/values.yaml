@@ -95,8 +95,8 @@ server:
   config:
     storage: {block-cache: 1GiB, memtables: 256MiB}
 
-# Further pools of servers. Each entry overrides the values of "server".
-#   green: {image: "byssus:next", volume: {storageClass: fast}}
+# Further pools of servers. Each needs replicas, and inherits its other values from "server".
+#   green: {replicas: 3, image: "byssus:next", volume: {storageClass: fast}}
 pools: {}
 
 dispatcher:

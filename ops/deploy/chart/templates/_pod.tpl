@@ -45,8 +45,8 @@ secrets: {{ quote . }}
 {{- $all := .root.Values }}
 {{- $secrets := include "byssus.secrets" . | fromYaml }}
 {{- $claim := and (include "byssus.usesStore" .) $all.store.claim }}
-{{- /* A change of these keys must not restart the members that are running. */}}
-{{- $config := omit (include "byssus.config" . | fromYaml) "join" "force-new-group" "members" }}
+{{- /* A change of these keys must not restart pods: a running process does not use them. */}}
+{{- $config := omit (include "byssus.config" . | fromYaml) "join" "force-new-group" "members" "control-plane" }}
 {{- $labels := include "byssus.labels" . | fromYaml -}}
 metadata:
   labels: {{ toJson $labels }}

@@ -16,6 +16,15 @@
 {{- if and .Values.init.enabled (lt (int .Values.server.replicas) (int .Values.init.replicationFactor)) }}
 {{- fail (printf "server.replicas must be at least init.replicationFactor, %d, got %d; change one, or set init.enabled to false if the cluster exists" (int .Values.init.replicationFactor) (int .Values.server.replicas)) }}
 {{- end }}
+{{- if and .Values.init.enabled .Values.init.fromBackup .Values.controlPlane.join }}
+{{- fail "init.fromBackup needs a new control plane; set controlPlane.join to false, or init.enabled to false if the restore is complete" }}
+{{- end }}
+{{- /* lookup finds nothing if the chart is only rendered. */}}
+{{- with lookup "apps/v1" "StatefulSet" .Release.Namespace (printf "%s-control-plane" .Release.Name) }}
+{{- if and (lt (int .spec.replicas) (int $.Values.controlPlane.replicas)) (not $.Values.controlPlane.join) (gt (int .spec.replicas) 0) }}
+{{- fail "to raise controlPlane.replicas, set controlPlane.join to true; otherwise the new pods could found a second group" }}
+{{- end }}
+{{- end }}
 {{- if and .Values.monitoring.rules (not .Values.monitoring.podMonitor) }}
 {{- fail "monitoring.rules needs monitoring.podMonitor, because the rules select its job label" }}
 {{- end }}

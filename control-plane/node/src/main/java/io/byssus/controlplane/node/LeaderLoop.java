@@ -157,7 +157,8 @@ final class LeaderLoop implements AutoCloseable {
   }
 
   private void removeReplacedDispatchers() {
-    for (Node node : ReplacedDispatchers.in(state.image())) {
+    long downBeforeMs = clock.millis() - placement.replaceAfter().toMillis();
+    for (Node node : ReplacedDispatchers.in(state.image(), downBeforeMs)) {
       log.info("Removing a dispatcher that another one has replaced: node={}", node.getNodeId());
       var removal =
           DeregisterNodeCommand.newBuilder()

@@ -30,6 +30,7 @@ import java.util.function.LongSupplier;
 final class ShardPlacement {
   private final LeaseTable leases;
   private final PlacementPlanner planner;
+  private final Duration replaceAfter;
   private final Duration balanceAfter;
   private final LongSupplier nanos;
   private final Map<String, GivenUpBuilds> givenUpByPool = new HashMap<>();
@@ -45,8 +46,14 @@ final class ShardPlacement {
       LeaseTable leases, Duration replaceAfter, Duration balanceAfter, LongSupplier nanos) {
     this.leases = leases;
     this.planner = new PlacementPlanner(replaceAfter);
+    this.replaceAfter = replaceAfter;
     this.balanceAfter = balanceAfter;
     this.nanos = nanos;
+  }
+
+  /** How long a node may be down before it counts as lost. */
+  Duration replaceAfter() {
+    return replaceAfter;
   }
 
   /** Forgets everything: at the beginning of a leadership. */

@@ -25,6 +25,8 @@ final class ReplacedDispatchersTest {
     markDown("replayer");
     markDown("elsewhere");
     assertEquals(List.of("old"), replaced());
+    long downSince = live.image().node("old").orElseThrow().getSinceMs();
+    assertEquals(List.of(), ReplacedDispatchers.in(live.image(), downSince));
 
     markDown("new");
     assertEquals(List.of(), replaced());
@@ -43,6 +45,8 @@ final class ReplacedDispatchersTest {
   }
 
   private List<String> replaced() {
-    return ReplacedDispatchers.in(live.image()).stream().map(Node::getNodeId).toList();
+    return ReplacedDispatchers.in(live.image(), Long.MAX_VALUE).stream()
+        .map(Node::getNodeId)
+        .toList();
   }
 }

@@ -33,7 +33,7 @@ final class ChartTest {
       image: byssus:next
       imagePullSecrets: [pull]
       serviceAccountName: byssus
-      init: {name: other, fromBackup: "s3://backups/old"}
+      init: {name: other}
       controlPlane: {replicas: 5, join: true, config: {backup-every: 1h}}
       server:
         replicas: 9
@@ -83,13 +83,13 @@ final class ChartTest {
     workspace = new Workspace(directory);
   }
 
-  @ParameterizedTest
+  @ParameterizedTest(name = "{index}")
   @ValueSource(
       strings = {
         "{}",
         MOST_OPTIONS,
         PLAINTEXT,
-        "security: {mode: permissive}",
+        "{security: {mode: permissive}, init: {fromBackup: 's3://backups/old'}}",
         "controlPlane: {forceNewGroup: shop-control-plane-1}"
       })
   void theChartPassesLintAndEveryRoleAcceptsItsConfiguration(String values) throws Exception {
@@ -125,7 +125,9 @@ final class ChartTest {
           server: {volume: {size: 100GB}}          | /server/volume/size
           controlPlane: {replicas: 2}              | /controlPlane/replicas
           security: {mode: off}                    | /security/mode
-          pools: {default: {}}                     | default
+          pools: {default: {replicas: 1}}          | default
+          pools: {green: {image: next}}            | replicas
+          {init: {fromBackup: x}, controlPlane: {join: true}} | needs a new control plane
           store: {claim: backups}                  | store.claim cannot be combined
           store: {url: ""}                         | need store.url
           monitoring: {rules: true}                | needs monitoring.podMonitor
@@ -140,7 +142,7 @@ final class ChartTest {
     List<JsonNode> after =
         workspace.render(
             """
-            controlPlane: {join: true}
+            controlPlane: {join: true, replicas: 5}
             server: {replicas: 7}
             pools: {green: {replicas: 0, config: {apply-threads: 4}}}
             replayer: {config: {history: /history}}
@@ -177,6 +179,9 @@ final class ChartTest {
 
       workspace.helm("install shop", workspace.chartWith("{}")).succeeded();
       String firstJob = api.kubectl("get jobs -o name").succeeded();
+      workspace
+          .helm("upgrade shop", workspace.chartWith("controlPlane: {replicas: 5}"))
+          .failedWith("set controlPlane.join to true");
       workspace.helm("upgrade shop", workspace.chartWith(MOST_OPTIONS)).succeeded();
       String objects = api.kubectl("get sts,jobs,prometheusrules -o name").succeeded();
       assertTrue(objects.contains("statefulset.apps/shop-server-green\n"), objects);

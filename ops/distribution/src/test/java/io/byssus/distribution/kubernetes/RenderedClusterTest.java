@@ -62,7 +62,10 @@ final class RenderedClusterTest {
           security.protocol: {name: kafka-login, key: protocol}
       store: {endpoint: "%s", region: us-east-1}
       init: {shards: 4, replicationFactor: 1}
-      controlPlane: {javaOptions: -Xmx128m, join: %b, config: {election-timeout: 3s, lease: 10s}}
+      controlPlane:
+        javaOptions: -Xmx128m
+        join: %b
+        config: {election-timeout: 3s, lease: 10s, replace-after: %s}
       server:
         replicas: 2
         javaOptions: -Xmx160m
@@ -111,7 +114,8 @@ final class RenderedClusterTest {
       secrets.put("shop-admin-tls", directory.resolve("tls/admin"));
       secrets.put("shop-store", s3.credentialsFile().getParent());
       secrets.put("kafka-login", Path.of(workspace.write("protocol", "PLAINTEXT")).getParent());
-      host.apply(workspace.render(VALUES.formatted(KAFKA, kafka.port(), s3.endpoint(), false)));
+      host.apply(
+          workspace.render(VALUES.formatted(KAFKA, kafka.port(), s3.endpoint(), false, "10m")));
 
       startWithoutNames();
       try (ByssusClient client =
@@ -123,12 +127,17 @@ final class RenderedClusterTest {
         checkThatTheMetricsOfAlertsExist();
         swapTheServersAddresses(client);
         replaceTheDispatcher(client, nextDispatcher);
-        host.apply(workspace.render(VALUES.formatted(KAFKA, kafka.port(), s3.endpoint(), true)));
+        host.apply(
+            workspace.render(VALUES.formatted(KAFKA, kafka.port(), s3.endpoint(), true, "20s")));
         replaceAMembersVolumeAndRotateTheAddresses(client);
-        admin("admin cut-over green").succeeded();
+        await(
+            "the removal of the old dispatcher", () -> node(client, "shop-dispatcher-a").isEmpty());
+        admin("admin pools add green").succeeded();
+        await("the cut-over", () -> admin("admin cut-over green").exitCode() == 0);
+        SERVERS.forEach(name -> host.pod(name).process().kill());
         await("reads from the pool green", () -> readsAll(client, "t"));
       }
-      for (Pod pod : List.of(host.pod("shop-replayer-0"), host.pod(SERVERS.get(0)))) {
+      for (Pod pod : List.of(host.pod("shop-replayer-0"), host.pod("shop-server-green-0"))) {
         pod.process().stop(TIMEOUT);
         assertEquals(OptionalInt.of(0), pod.process().exitCode(), host::logs);
       }
@@ -235,7 +244,8 @@ final class RenderedClusterTest {
     host.start("Deployment", "shop-dispatcher-b", address);
     host.publishNames();
     awaitReady();
-    await("the removal of the old pod", () -> node(client, "shop-dispatcher-a").isEmpty());
+    await(
+        "the old pod's lease to end", () -> !node(client, "shop-dispatcher-a").orElseThrow().up());
     Key key = Key.of("later");
     client.namespace("t").put(key, "{}");
     await("the replayer's write", () -> client.namespace("copy-t").get(key).isPresent());
