@@ -1,7 +1,11 @@
 package io.byssus.clustermap;
 
+import io.byssus.model.NamespaceNames;
 import io.byssus.proto.internal.v1.NamespaceEntry;
 import io.byssus.proto.internal.v1.Replacement.Role;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Classifies the namespaces of a bulk replace. A <em>staging</em> namespace is loaded to take a
@@ -14,6 +18,9 @@ public final class Replacements {
    * later one has applied them all.
    */
   public static final long SEALED_VERSION = 2;
+
+  private static final Pattern GENERATED_NAME =
+      Pattern.compile("_(?:load|previous)-([0-9]{1,9})-.+");
 
   private Replacements() {}
 
@@ -43,9 +50,36 @@ public final class Replacements {
     return entry.hasReplacement() ? entry.getReplacement().getName() : entry.getRules().getName();
   }
 
+  /** The name of a staging namespace. */
+  public static String stagingName(int id, String name) {
+    return generatedName("load", id, name);
+  }
+
+  /** The name of a previous namespace. */
+  public static String previousName(int id, String name) {
+    return generatedName("previous", id, name);
+  }
+
+  private static String generatedName(String kind, int id, String name) {
+    String full = kind + "-" + id + "-" + name;
+    return "_" + full.substring(0, Math.min(full.length(), NamespaceNames.MOST_CHARACTERS));
+  }
+
   /** Whether a name has the form of a staging or previous namespace's. */
   public static boolean isGeneratedName(String name) {
-    return name.startsWith("_load-") || name.startsWith("_previous-");
+    return name.startsWith("_") && GENERATED_NAME.matcher(name).matches();
+  }
+
+  /** The namespace, in any state and role, for which a name was generated. */
+  public static Optional<NamespaceEntry> generatedFor(ClusterImage map, String name) {
+    Matcher parts = GENERATED_NAME.matcher(name);
+    int id = parts.matches() ? Integer.parseInt(parts.group(1)) : 0;
+    return map.namespace(id)
+        .filter(NamespaceEntry::hasReplacement)
+        .filter(
+            entry ->
+                name.equals(stagingName(id, name(entry)))
+                    || name.equals(previousName(id, name(entry))));
   }
 
   /** The id of the namespace that was created under that name. */

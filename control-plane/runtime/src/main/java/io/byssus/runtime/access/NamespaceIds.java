@@ -5,6 +5,7 @@ import io.byssus.clustermap.Replacements;
 import io.byssus.model.Permission;
 import io.byssus.proto.access.v1.Level;
 import io.byssus.proto.internal.v1.NamespaceEntry;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
@@ -33,15 +34,16 @@ public record NamespaceIds(Supplier<ClusterImage> map) {
    * the name for which it is kept.
    */
   public Permission named(Level level, String name) {
-    return Permission.namespace(
-        level,
-        Replacements.isGeneratedName(name)
-            ? map.get()
-                .namespace(name)
-                .filter(Replacements::isKept)
-                .map(Replacements::name)
-                .orElse(name)
-            : name);
+    if (!Replacements.isGeneratedName(name)) {
+      return Permission.namespace(level, name);
+    }
+    ClusterImage image = map.get();
+    // A loader whose namespace is gone gets NAMESPACE_NOT_FOUND, but may not create that name.
+    Optional<NamespaceEntry> entry =
+        image.namespace(name).isPresent() || level == Level.MANAGE
+            ? image.namespace(name)
+            : Replacements.generatedFor(image, name);
+    return Permission.namespace(level, entry.map(Replacements::name).orElse(name));
   }
 
   /** An unknown id could become any namespace, so only an administrator may use it. */

@@ -1,7 +1,6 @@
 package io.byssus.controlplane.state;
 
 import io.byssus.clustermap.Replacements;
-import io.byssus.model.NamespaceNames;
 import io.byssus.proto.admin.v1.NamespaceState;
 import io.byssus.proto.internal.v1.NamePeriod;
 import io.byssus.proto.internal.v1.NamespaceEntry;
@@ -16,15 +15,6 @@ import io.byssus.proto.internal.v1.Replacement.Role;
  */
 record NameSwap(long revision, long nowMs, long keepMs) {
   private static final int MAX_PERIODS = 16;
-
-  static String stagingName(int id, String name) {
-    return generatedName("load", id, name);
-  }
-
-  private static String generatedName(String kind, int id, String name) {
-    String full = kind + "-" + id + "-" + name;
-    return "_" + full.substring(0, Math.min(full.length(), NamespaceNames.MOST_CHARACTERS));
-  }
 
   /**
    * The namespace that takes the name, with the settings and the quota that the name has now. Its
@@ -62,7 +52,7 @@ record NameSwap(long revision, long nowMs, long keepMs) {
     replacement.getPeriodsBuilder(replacement.getPeriodsCount() - 1).setUntilMs(nowMs);
     previous
         .getRulesBuilder()
-        .setName(generatedName("previous", outgoing.getRules().getNamespaceId(), name))
+        .setName(Replacements.previousName(outgoing.getRules().getNamespaceId(), name))
         .setVersion(outgoing.getRules().getVersion() + 1);
     return withRole(previous, Role.PREVIOUS).build();
   }

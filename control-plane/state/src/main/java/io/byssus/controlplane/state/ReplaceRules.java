@@ -78,7 +78,7 @@ public final class ReplaceRules {
     // Change retention begins with the switch: a reader of changes copies the new records anyway.
     NamespaceSpec spec =
         NamespaceSpecs.of(current).toBuilder()
-            .setName(NameSwap.stagingName(state.nextNamespaceId(), command.getName()))
+            .setName(Replacements.stagingName(state.nextNamespaceId(), command.getName()))
             .clearChangeRetentionMs()
             .build();
     var create = CreateNamespaceCommand.newBuilder().setSpec(spec).build();

@@ -26,6 +26,9 @@ record ReplaceRun(
     ByssusClient client, String namespace, Optional<ResumeFile> resume, PrintStream err) {
   private static final Duration COMMIT_TIMEOUT = Duration.ofMinutes(10);
 
+  /** A switch takes a few heartbeats, which is not worth a message. */
+  private static final Duration USUAL_WAIT = Duration.ofSeconds(15);
+
   /** Writes the whole input. */
   interface Loader {
     /** Returns why the input must not replace the namespace; empty if it may. */
@@ -92,7 +95,14 @@ record ReplaceRun(
 
   private NamespaceSwitch commit(NamespaceLoad load) {
     try {
-      return load.commit(COMMIT_TIMEOUT, reason -> err.println("waiting: " + reason));
+      long quietUntil = System.nanoTime() + USUAL_WAIT.toNanos();
+      return load.commit(
+          COMMIT_TIMEOUT,
+          reason -> {
+            if (System.nanoTime() - quietUntil >= 0) {
+              err.println("waiting: " + reason);
+            }
+          });
     } catch (ByssusClientException e) {
       if (ExitCodes.of(e.code()) == ExitCodes.UNAVAILABLE) {
         err.println(

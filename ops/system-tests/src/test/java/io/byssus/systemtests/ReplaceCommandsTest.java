@@ -1,0 +1,219 @@
+package io.byssus.systemtests;
+
+import static io.byssus.systemtests.LeastPrivilege.apply;
+import static io.byssus.systemtests.LeastPrivilege.await;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.byssus.cli.ByssusCommand;
+import io.byssus.cli.core.Streams;
+import io.byssus.client.ByssusClient;
+import io.byssus.client.ByssusClientException;
+import io.byssus.client.Key;
+import io.byssus.client.Namespace;
+import io.byssus.client.NamespaceLoad;
+import io.byssus.client.PageToken;
+import io.byssus.client.ReadOptions;
+import io.byssus.client.Scan;
+import io.byssus.client.ScanAll;
+import io.byssus.client.ScanAllCursor;
+import io.byssus.client.WriterOptions;
+import io.byssus.client.access.AccessLevel;
+import io.byssus.client.admin.NamespaceDescription;
+import io.byssus.client.admin.NamespaceSettings;
+import io.byssus.model.ErrorCode;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code import --replace} and its rollback on a cluster with security, and the usual mistakes. */
+@Tag("faults")
+@Timeout(300)
+final class ReplaceCommandsTest {
+  private static final String HEADER = "id,value\n";
+
+  @TempDir private static Path folder;
+  @AutoClose private static SecureLocalCluster cluster;
+  private static ByssusClient admin;
+  private static Path token;
+
+  @BeforeAll
+  static void start() throws Exception {
+    cluster = SecureLocalCluster.start(folder);
+    admin = cluster.admin();
+    token = cluster.token("loader", AccessLevel.MANAGE, "namespace/*");
+  }
+
+  @Test
+  void anUnfitInputKeepsTheOldTable() throws Exception {
+    admin.admin().createNamespace("fees");
+    byssus(0, "now serves", "a,1\n", "import --replace --namespace fees");
+    String command = "import --replace --namespace fees";
+    String rejected = command + " --force --rejected " + folder.resolve("rejected");
+
+    byssus(1, "the input has 0 records", "", command);
+    byssus(1, "--min-records is 2", "b,2\n", command + " --min-records 2");
+    byssus(2, "fees was not replaced", "b,2\n,3\n", command);
+    byssus(1, "1 row was rejected", "b,2\n,3\n", rejected);
+    byssus(2, "require --replace", "b,2\n", "import --namespace fees --min-records 1");
+    byssus(3, "there is no namespace feez", "b,2\n", "import --replace --namespace feez");
+
+    assertEquals(Map.of("a", "1"), records("fees", 0));
+    assertEquals(1, keptFor("fees").size());
+    Path saved = folder.resolve("resume");
+    String resumable = rejected + " --resume " + saved;
+    byssus(1, "was not replaced", "b,2\n,3\n", resumable);
+    byssus(2, "belongs to an import", "b,2\n", "import --namespace fees --resume " + saved);
+    byssus(0, "resuming after 1 record", "b,2\n,3\n", resumable + " --max-rejected 1");
+    assertEquals(Map.of("b", "2"), records("fees", 0));
+    assertFalse(Files.exists(saved));
+    byssus(0, "now serves", "", command + " --min-records 0");
+    assertEquals(Map.of(), records("fees", 0));
+  }
+
+  @Test
+  void aRollbackCanBeRepeatedAndUndoneAndAMirrorFollows() {
+    var settings = NamespaceSettings.of("plans").withChangeRetention(Duration.ofHours(1));
+    admin.admin().createNamespace(settings);
+    admin.namespace("plans").put(Key.of("old"), "1");
+    apply("ChangeSource", "plans", "namespace: plans, partitions: 1").accept(admin);
+    apply("Sink", "copy", "from: plans, namespaces: {}").accept(admin);
+    awaitMirror("old");
+    byssus(3, "has no previous table", "", "admin namespaces rollback plans");
+    byssus(6, "belongs to Sink", "a,1\n", "import --replace --namespace copy-plans");
+
+    byssus(0, "now serves", "new,2\n", "import --replace --namespace plans");
+    int newer = admin.admin().describeNamespace("plans").id();
+    awaitMirror("new");
+    admin.namespace("plans").put(Key.of("later"), "3");
+    awaitMirror("later", "new");
+    byssus(0, "now serves", "", "admin namespaces rollback plans");
+    byssus(0, "already serves", "", "admin namespaces rollback plans");
+    assertEquals(Map.of("old", "1"), records("plans", 0));
+    awaitMirror("old");
+    byssus(0, "now serves table " + newer, "", "admin namespaces rollback plans --to " + newer);
+    assertEquals(Map.of("later", "3", "new", "2"), records("plans", 0));
+  }
+
+  private static void awaitMirror(String... keys) {
+    await(() -> assertEquals(Set.of(keys), records("copy-plans", 0).keySet()));
+  }
+
+  @Test
+  void theFirstOfTwoLoadsWinsAndRunningReadsStayInTheirTable() {
+    int first = admin.admin().createNamespace("rates").id();
+    Namespace rates = admin.namespace("rates");
+    rates.put(Key.of("k", "1"), "old");
+    rates.put(Key.of("k", "2"), "old");
+    PageToken page = rates.scanPage(Scan.of("k").limit(1)).nextPage().orElseThrow();
+    Scan rest = Scan.of("k").after(page);
+
+    try (NamespaceLoad loser = admin.loads().start("rates");
+        NamespaceLoad winner = admin.loads().start("rates")) {
+      winner.writer(WriterOptions.defaults()).put(Key.of("k", "2"), "new");
+      String previous = winner.commit().previous().orElseThrow().name();
+      loser.writer(WriterOptions.defaults()).put(Key.of("k", "2"), "late");
+      assertCode(ErrorCode.NAMESPACE_CHANGED, loser::commit);
+      Namespace zombie = admin.namespace(winner.staging().name());
+      assertCode(ErrorCode.NAMESPACE_NOT_FOUND, () -> zombie.put(Key.of("k", "2"), "late"));
+      assertCode(
+          ErrorCode.NAMESPACE_READ_ONLY, () -> admin.namespace(previous).put(Key.of("k"), "x"));
+    }
+
+    assertEquals("old", rates.scanPage(rest).records().get(0).valueUtf8());
+    assertCode(ErrorCode.NAMESPACE_CHANGED, () -> rates.multiScan(List.of(rest, Scan.of("j"))));
+    assertEquals(Map.of("k", "old"), records("rates", first));
+    assertEquals(Map.of("k", "new"), records("rates", 0));
+    ReadOptions pinned = ReadOptions.defaults().withNamespaceId(first);
+    assertCode(ErrorCode.NAMESPACE_CHANGED, () -> rates.get(Key.of("k", "2"), pinned));
+    byssus(0, "is deleted\n", "", "admin namespaces delete " + keptFor("rates").get(0));
+    assertCode(ErrorCode.NAMESPACE_CHANGED, () -> rates.scanPage(rest));
+  }
+
+  @Test
+  void permissionsOnTheNameCoverItsOtherTables() {
+    admin.admin().createNamespace("wages");
+    admin.namespace("wages").put(Key.of("k"), "old");
+    try (var user = new LeastPrivilege(cluster, "payroll")) {
+      user.needs(
+          client -> {
+            try (NamespaceLoad load = client.loads().start("wages")) {
+              load.writer(WriterOptions.defaults()).put(Key.of("k"), "new");
+              load.commit();
+            }
+          },
+          "manage namespace/wages");
+      try (NamespaceLoad ended = user.client().loads().start("wages")) {
+        admin.admin().deleteNamespace(ended.staging().name());
+        ended.writer(WriterOptions.defaults()).put(Key.of("k"), "late");
+        assertCode(ErrorCode.NAMESPACE_CHANGED, ended::commit);
+        Namespace gone = user.client().namespace(ended.staging().name());
+        assertCode(ErrorCode.NAMESPACE_NOT_FOUND, () -> gone.put(Key.of("k"), "late"));
+        user.denial(client -> client.admin().createNamespace(gone.name()));
+      }
+      String previous = keptFor("wages").get(0);
+      user.needs(client -> client.namespace(previous).get(Key.of("k")), "read namespace/wages");
+      assertEquals(
+          List.of(previous, "wages"),
+          user.client().admin().listNamespaces().stream().map(NamespaceDescription::name).toList());
+      user.needs(client -> client.loads().rollBack("wages"), "manage namespace/wages");
+    }
+    assertEquals(Map.of("k", "old"), records("wages", 0));
+  }
+
+  private static List<String> keptFor(String name) {
+    return admin.admin().listNamespaces().stream()
+        .filter(each -> each.deleteAt().isPresent() && each.name().endsWith("-" + name))
+        .map(NamespaceDescription::name)
+        .toList();
+  }
+
+  private static Map<String, String> records(String namespace, int id) {
+    Map<String, String> records = new TreeMap<>();
+    ReadOptions options = ReadOptions.defaults().withNamespaceId(id);
+    try (ScanAllCursor all = admin.namespace(namespace).scanAll(ScanAll.defaults(), options)) {
+      all.forEach(
+          each -> records.put(new String(each.key().partitionKey(), UTF_8), each.valueUtf8()));
+    }
+    return records;
+  }
+
+  private static void assertCode(ErrorCode code, Executable call) {
+    ByssusClientException failure = assertThrows(ByssusClientException.class, call);
+    assertEquals(code, failure.code(), failure::toString);
+  }
+
+  /** Runs a command with CSV rows on its standard input, and checks its exit code and output. */
+  private static void byssus(int exit, String expected, String rows, String words) {
+    List<String> all = new ArrayList<>(List.of(words.split(" ")));
+    all.addAll(List.of("--endpoint", cluster.cluster().endpoint(), "--timeout", "1m"));
+    all.addAll(List.of("--tls", cluster.trust().toString(), "--token-file", token.toString()));
+    var output = new ByteArrayOutputStream();
+    var both = new PrintStream(output, true, UTF_8);
+    var input = new ByteArrayInputStream((HEADER + rows).getBytes(UTF_8));
+    int code =
+        ByssusCommand.on(new Streams(input, both, both, false)).execute(all.toArray(String[]::new));
+    String text = "$ byssus " + words + "\n" + output.toString(UTF_8);
+    System.out.print(text);
+    assertEquals(exit, code, text);
+    assertTrue(text.contains(expected), text);
+  }
+}
