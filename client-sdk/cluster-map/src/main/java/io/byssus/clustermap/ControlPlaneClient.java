@@ -51,6 +51,7 @@ public final class ControlPlaneClient implements AutoCloseable {
   private static final Duration MAX_PAUSE = Duration.ofMillis(500);
 
   private final List<String> configured;
+  private volatile List<String> followed = List.of();
   private volatile List<String> members;
   private final PeerCredentials credentials;
   private final ClientInterceptor[] interceptors;
@@ -122,7 +123,7 @@ public final class ControlPlaneClient implements AutoCloseable {
         if (strangers >= members.size()) {
           throw error;
         }
-        if (!mayHelpElsewhere(error.code())) {
+        if (!mayHelpElsewhere(error.code()) && !isReused(target, error.code())) {
           leader.set(target);
           throw error;
         }
@@ -173,10 +174,11 @@ public final class ControlPlaneClient implements AutoCloseable {
    */
   public synchronized boolean follow(List<String> current) {
     List<String> next = Stream.concat(current.stream(), configured.stream()).distinct().toList();
-    if (next.equals(members)) {
+    if (current.equals(followed)) {
       return false;
     }
     members = next;
+    followed = List.copyOf(current);
     leader.updateAndGet(known -> known != null && current.contains(known) ? known : null);
     for (String address : List.copyOf(channels.keySet())) {
       if (!next.contains(address)) {
@@ -240,6 +242,11 @@ public final class ControlPlaneClient implements AutoCloseable {
       case NOT_LEADER, CONTROL_PLANE_UNAVAILABLE, SHUTTING_DOWN, DEADLINE_PASSED -> true;
       default -> rejectsCaller(code);
     };
+  }
+
+  /** A process of another role may have taken over the address of a former member. */
+  private boolean isReused(String address, ErrorCode code) {
+    return code == ErrorCode.NOT_SUPPORTED && !followed.isEmpty() && !followed.contains(address);
   }
 
   /** Any member can return these, so they do not identify the leader. */

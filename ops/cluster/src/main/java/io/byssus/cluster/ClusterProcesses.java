@@ -81,6 +81,13 @@ public final class ClusterProcesses implements AutoCloseable {
                     config.settings().getOrDefault(NodeRole.KAFKA, Map.of())));
   }
 
+  /** Adds a node on new ports, to be configured and started. No other thread may use this. */
+  public void add(String name, NodeRole role) throws IOException {
+    nodes.put(name, ClusterNode.place(name, role, config.directory(), ports));
+    processes.put(name, new ChildProcess(name, config.directory().resolve(name + ".log")));
+    Files.createDirectories(node(name).data());
+  }
+
   /** The names of all nodes of a role. */
   public List<String> nodes(NodeRole role) {
     return nodes.values().stream()

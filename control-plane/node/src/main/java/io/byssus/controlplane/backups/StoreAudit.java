@@ -85,7 +85,7 @@ final class StoreAudit {
       throw new IOException(
           ("the control plane's state is older than backup %s, so nothing is backed up or trimmed."
                   + " Start the members on their newest data, recover one with force-new-group,"
-                  + " or run 'byssus admin init --from-backup'")
+                  + " or run 'byssus admin init --from-backup'. If the file is damaged, delete it")
               .formatted(backups.url(unknown.get())));
     }
     catalogIsCurrent = true;
@@ -195,7 +195,7 @@ final class StoreAudit {
       }
     }
     health.audited(shard, problems);
-    if (newestRead) {
+    if (newestRead && !state.catalog().predatesRecovery(newest)) {
       delete(garbage, objects::delete);
     }
     shards.put(shard, new Audit(nanos.getAsLong(), sequences(referenced)));

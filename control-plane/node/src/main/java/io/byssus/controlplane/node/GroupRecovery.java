@@ -14,6 +14,7 @@ import io.byssus.proto.internal.v1.BackupFile;
 import io.byssus.proto.internal.v1.ControlCommand;
 import io.byssus.proto.internal.v1.ControlSnapshot;
 import io.byssus.proto.internal.v1.DescribeMemberResponse;
+import io.byssus.proto.internal.v1.GroupMember;
 import io.byssus.proto.internal.v1.Node;
 import io.byssus.proto.internal.v1.OfferStateRequest;
 import io.byssus.proto.internal.v1.StoredBackup;
@@ -32,7 +33,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
@@ -50,6 +51,7 @@ final class GroupRecovery {
   private static final Duration MIN_WAIT = Duration.ofSeconds(5);
 
   private static final Duration MAX_WAIT = Duration.ofSeconds(60);
+  private static final Duration OUTDATED_TIMEOUT = Duration.ofSeconds(15);
   private static final Comparator<DescribeMemberResponse> BY_LOG =
       Comparator.comparingLong(DescribeMemberResponse::getLastLogTerm)
           .thenComparingLong(DescribeMemberResponse::getLastLogIndex);
@@ -65,7 +67,7 @@ final class GroupRecovery {
   private Optional<RecoveredState> collected = Optional.empty();
   private final Set<String> offered = new HashSet<>();
   private final Set<String> heard = new HashSet<>();
-  private final Set<String> outdated = new TreeSet<>();
+  private final Map<String, Long> outdated = new TreeMap<>();
   private OptionalLong firstOfferNanos = OptionalLong.empty();
 
   GroupRecovery(
@@ -88,24 +90,41 @@ final class GroupRecovery {
    *
    * @throws IOException if another member shows that this is unnecessary, or loses more changes
    */
-  void begin(DescribeMemberResponse self, List<DescribeMemberResponse> others) throws IOException {
-    for (DescribeMemberResponse other : others) {
-      String id = other.getFile().getSelf().getId();
-      if (other.getHasLeader()) {
+  void begin(DescribeMemberResponse self, MemberProbe probe) throws IOException {
+    for (GroupMember member : view.others()) {
+      Optional<String> objection = objection(member, self, probe);
+      if (objection.isPresent()) {
         throw new IOException(
-            ("refusing force-new-group: member %s has a leader, so the majority is not lost."
-                    + " Remove the setting")
-                .formatted(id));
-      }
-      if (BY_LOG.compare(other, self) > 0) {
-        throw new IOException(
-            "refusing force-new-group: member %s has a newer Raft log. Set 'force-new-group: %1$s'"
-                .formatted(id));
+            "refusing force-new-group: member %s %s.%s"
+                .formatted(
+                    member.getId(),
+                    objection.get(),
+                    view.isSaved()
+                        ? " An earlier start has left that group; to return to it, delete this data"
+                            + " directory and replace this member"
+                        : ""));
       }
     }
     view.save();
     log.warn("Forcing a new control-plane group with this member alone");
     raft.resetToSelf();
+  }
+
+  private static Optional<String> objection(
+      GroupMember member, DescribeMemberResponse self, MemberProbe probe) {
+    try {
+      DescribeMemberResponse other = probe.describe(member.getAddress());
+      if (other.getHasLeader()) {
+        return Optional.of("has a leader, so the majority is not lost. Remove the setting");
+      }
+      return BY_LOG.compare(other, self) > 0
+          ? Optional.of("has a newer Raft log. Set 'force-new-group: " + member.getId() + "'")
+          : Optional.empty();
+    } catch (ByssusException e) {
+      return e.code() == ErrorCode.NOT_SUPPORTED
+          ? Optional.of("runs an earlier release, and may have a leader. Upgrade or stop it")
+          : Optional.empty();
+    }
   }
 
   /**
@@ -141,7 +160,7 @@ final class GroupRecovery {
         collected.get().sawDefinitions(definitionsRevision);
         heard.add(nodeId);
         if (Formats.reported(highestFormat) < Formats.MEMBERS) {
-          outdated.add(nodeId);
+          outdated.put(nodeId, nanos.getAsLong());
         } else {
           outdated.remove(nodeId);
         }
@@ -191,8 +210,10 @@ final class GroupRecovery {
     if (collected.isEmpty()) {
       collected = Optional.of(new RecoveredState(survivor, state.history()));
     }
+    outdated.values().removeIf(last -> nanos.getAsLong() - last > OUTDATED_TIMEOUT.toNanos());
     if (!outdated.isEmpty()) {
-      return Optional.of("these nodes to be upgraded: " + String.join(", ", outdated));
+      return Optional.of(
+          "these nodes to be upgraded or stopped: " + String.join(", ", outdated.keySet()));
     }
     if (firstOfferNanos.isEmpty()) {
       return Optional.of("the cluster map of a server or dispatcher; start them if they are down");

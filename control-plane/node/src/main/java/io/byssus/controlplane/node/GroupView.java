@@ -209,6 +209,11 @@ final class GroupView {
     }
   }
 
+  /** Whether the data directory already has this identity. */
+  boolean isSaved() throws IOException {
+    return GroupFile.parseFrom(data.read(FILE).orElseThrow()).getSelf().equals(self());
+  }
+
   synchronized void save() throws IOException {
     data.write(FILE, file.toByteArray());
   }

@@ -74,11 +74,22 @@ final class MemberHost implements AutoCloseable {
     boolean exists =
         probe.describeAll(others).stream()
             .map(DescribeMemberResponse::getFile)
-            .anyMatch(file -> file.hasGroup() || knowsPredecessor(file));
+            .anyMatch(file -> file.hasGroup() || knowsPredecessor(file) || hasOtherFounders(file));
     if (exists) {
       log.warn("The data directory is empty, but the group already exists; waiting to join it");
     }
     return exists;
+  }
+
+  /** A longer list of members must not found a second group around a running one. */
+  private boolean hasOtherFounders(GroupFile other) {
+    return other.getStarted()
+        && !raftAddresses(other.getFoundersList())
+            .equals(raftAddresses(config.members().stream().map(Member::founder).toList()));
+  }
+
+  private static List<String> raftAddresses(List<GroupMember> members) {
+    return members.stream().map(GroupMember::getRaftAddress).sorted().toList();
   }
 
   private boolean knowsPredecessor(GroupFile other) {
@@ -98,7 +109,7 @@ final class MemberHost implements AutoCloseable {
     recovery =
         new GroupRecovery(view, raft, state, config.backups().store(), clock, System::nanoTime);
     if (view.file().getRecovering()) {
-      recovery.begin(describe(), probe.describeAll(view.others()));
+      recovery.begin(describe(), probe);
     }
     changes.start();
     loop = ServiceLoop.named("group-view").interval(INTERVAL).build(() -> turn(watches)).start();
@@ -163,7 +174,10 @@ final class MemberHost implements AutoCloseable {
       return Optional.of("the end of a recovery; " + recovering.get());
     }
     if (!view.file().getAdmitted()) {
-      return Optional.of("'byssus admin members add " + view.self().getAddress() + "'");
+      return Optional.of(
+          ("'byssus admin members add %s'; to found a new group instead, delete the data directory"
+                  + " and start without 'join'")
+              .formatted(view.self().getAddress()));
     }
     return raft.leader().isEmpty() ? Optional.of("a control-plane leader") : Optional.empty();
   }

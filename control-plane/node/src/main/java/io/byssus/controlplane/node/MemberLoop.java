@@ -1,16 +1,22 @@
 package io.byssus.controlplane.node;
 
+import io.byssus.controlplane.state.ControlPlaneStateMachine;
 import io.byssus.controlplane.state.MemberPlanner;
 import io.byssus.model.ByssusException;
+import io.byssus.model.Formats;
 import io.byssus.proto.internal.v1.ChangeMemberCommand;
 import io.byssus.proto.internal.v1.Cluster;
 import io.byssus.proto.internal.v1.ControlCommand;
 import io.byssus.proto.internal.v1.GroupMember;
+import io.byssus.proto.internal.v1.RaiseFormatCommand;
 import io.byssus.runtime.ServiceLoop;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,6 +25,7 @@ final class MemberLoop implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(MemberLoop.class);
   private static final Duration INTERVAL = Duration.ofMillis(200);
   private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
+  private static final Duration NO_OP_INTERVAL = Duration.ofSeconds(3);
   private static final Duration COMMIT_TIMEOUT = Duration.ofSeconds(5);
 
   private final GroupView view;
@@ -96,10 +103,26 @@ final class MemberLoop implements AutoCloseable {
         member.getId(),
         member.getState());
     switch (step.action()) {
-      case ADD_VOTER -> raft.addVoter(member).get();
+      case ADD_VOTER -> awaitCatchUp(raft.addVoter(member));
       case REMOVE_VOTER -> raft.removeVoter(member).get();
       case TRANSFER -> raft.transferTo(member);
       case RECORD -> record(member);
+    }
+  }
+
+  /** JRaft notices that a member has caught up only when it acknowledges a further entry. */
+  private void awaitCatchUp(Future<Void> added) throws InterruptedException, ExecutionException {
+    while (true) {
+      try {
+        added.get(NO_OP_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+        return;
+      } catch (TimeoutException e) {
+        RaiseFormatCommand noOp =
+            RaiseFormatCommand.newBuilder().setFormat(Formats.MEMBERS).build();
+        var unused =
+            raft.propose(
+                ControlPlaneStateMachine.sealed(leadership.command().setRaiseFormat(noOp).build()));
+      }
     }
   }
 

@@ -77,7 +77,10 @@ final class MemberService extends MemberServiceGrpc.MemberServiceImplBase {
       if (process.getHighestFormat() < format) {
         throw cannotJoin(member, "its release does not support cluster format " + format);
       }
-      MemberPlanner planner = await(each -> each.down().isEmpty());
+      MemberPlanner planner = await(each -> each.down().isEmpty() && joining(each).isEmpty());
+      if (!joining(planner).isEmpty()) {
+        throw cannotJoin(member, ids(joining(planner)) + " is still joining; wait, or remove it");
+      }
       if (!planner.down().isEmpty()) {
         throw cannotJoin(member, down(planner) + "; start or remove those members first");
       }
@@ -154,6 +157,10 @@ final class MemberService extends MemberServiceGrpc.MemberServiceImplBase {
 
   private Optional<GroupMember> find(String id) {
     return loop.planner().members().stream().filter(each -> each.getId().equals(id)).findFirst();
+  }
+
+  private static List<GroupMember> joining(MemberPlanner planner) {
+    return planner.members().stream().filter(each -> each.getState() == MEMBER_JOINING).toList();
   }
 
   private static String down(MemberPlanner planner) {

@@ -42,7 +42,6 @@ final class RaftGroup implements AutoCloseable {
   static final String GROUP = "control-plane";
 
   private static final int SNAPSHOT_SECONDS = 300;
-  private static final int CATCH_UP_ENTRIES = 16;
   private static final int TIMER_THREADS = 2;
   private static final int RPC_THREADS = 6;
   private static final int RPC_QUEUE = 10_000;
@@ -124,7 +123,8 @@ final class RaftGroup implements AutoCloseable {
     options.setSnapshotUri(directory.resolve("snapshot").toString());
     options.setElectionTimeoutMs((int) electionTimeout.toMillis());
     options.setSnapshotIntervalSecs(SNAPSHOT_SECONDS);
-    options.setCatchupMargin(CATCH_UP_ENTRIES);
+    // A new voter must have the current configuration, or it refuses the leader's pre-votes.
+    options.setCatchupMargin(0);
     options.setDisableCli(true);
     options.setTimerPoolSize(TIMER_THREADS);
     // A node's own timers are wheels that turn every millisecond: 4,000 wake-ups a second at rest.

@@ -17,6 +17,7 @@ import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -40,7 +41,9 @@ final class TestGroup implements AutoCloseable {
   private Duration finishUpgradeAfter = Duration.ofHours(24);
   private Optional<CertificateTree> certificates = Optional.empty();
   private final List<Member> members;
-  private final ControlPlaneNode[] nodes;
+  private final List<Member> joiners = new ArrayList<>();
+  private final Set<Integer> forced = new HashSet<>();
+  private ControlPlaneNode[] nodes;
   private final ControlPlaneClient client;
 
   TestGroup(Path directory, int size, String kafka) throws IOException {
@@ -103,8 +106,23 @@ final class TestGroup implements AutoCloseable {
     return this;
   }
 
+  /** Adds a process that starts with {@code join}, and returns its number. */
+  int joiner() {
+    List<Integer> ports = freePorts(2);
+    int i = nodes.length;
+    joiners.add(new Member("cp-" + i, ANY.withPort(ports.get(0)), ANY.withPort(ports.get(1))));
+    nodes = Arrays.copyOf(nodes, i + 1);
+    return i;
+  }
+
+  /** Sets {@code force-new-group} for a member's next starts. */
+  void force(int i) {
+    forced.add(i);
+  }
+
   ControlPlaneConfig config(int i) {
-    Member member = members.get(i);
+    Member member = member(i);
+    boolean joins = i >= members.size();
     return new ControlPlaneConfig(
         new ProcessConfig(
             member.address(),
@@ -114,9 +132,9 @@ final class TestGroup implements AutoCloseable {
                 tree -> new SecurityConfig(tree.folder(member.id()), SecurityMode.ENFORCE, false))),
         member.id(),
         directory.resolve(member.id()),
-        members,
-        false,
-        false,
+        joins ? List.of(member) : members,
+        joins,
+        forced.contains(i),
         member.raft(),
         kafka,
         Map.of(),
@@ -162,7 +180,7 @@ final class TestGroup implements AutoCloseable {
   }
 
   Member member(int i) {
-    return members.get(i);
+    return i < members.size() ? members.get(i) : joiners.get(i - members.size());
   }
 
   ControlPlaneNode node(int i) {

@@ -102,6 +102,14 @@ public final class Catalog {
     return Math.max(sequence(shard), skipped.getLastSequence()) + 1;
   }
 
+  /**
+   * Whether a snapshot is older than the last recovery from a lost majority. The lost members may
+   * still delete it, so it neither becomes a floor nor justifies the deletion of other objects.
+   */
+  public boolean predatesRecovery(long sequence) {
+    return sequence <= skipped.getLastSequence();
+  }
+
   /** Whether a recovery from a lost majority skipped a backup's number, and did not find it. */
   public boolean isSkipped(long backup) {
     return backup >= skipped.getFirstBackup()

@@ -57,6 +57,7 @@ final class CatalogRules {
         .findFirst()
         .filter(floor -> floor.getSequence() == sequence && floor.getIncarnation() == incarnation)
         .filter(floor -> floor.getNextOffset() >= shard.getFloor())
+        .filter(floor -> !state.catalog().predatesRecovery(sequence))
         .filter(floor -> StoreOperations.holding(state, floor).isEmpty())
         .map(
             floor ->

@@ -65,6 +65,7 @@ public final class FloorPlanner {
       // A snapshot at the floor's offset trims nothing, but lets earlier snapshots go.
       long minOffset = known.getFloor() + (snapshot == known.getSnapshots(0) ? 1 : 0);
       if (snapshot.getIncarnation() != incarnation
+          || state.catalog().predatesRecovery(snapshot.getSequence())
           || snapshot.getNextOffset() < minOffset
           || snapshot.getRecordedMs() > oldestKeptMs) {
         continue;

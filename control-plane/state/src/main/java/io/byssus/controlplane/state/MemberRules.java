@@ -52,12 +52,14 @@ public final class MemberRules {
       case MEMBER_JOINING -> {
         requireRoom(members, wanted);
         // A repeat can correct the gRPC address, which is not part of the Raft identity.
-        members.put(id, wanted.toBuilder().setState(present.orElse(MEMBER_JOINING)).build());
+        // It also cancels a removal, which otherwise waits forever if the other members are lost.
+        MemberState state = present.filter(MEMBER_VOTING::equals).orElse(MEMBER_JOINING);
+        members.put(id, wanted.toBuilder().setState(state).build());
         removed.remove(id);
       }
       case MEMBER_VOTING ->
-          present.filter(MEMBER_JOINING::equals).ifPresent(state -> members.put(id, wanted));
-      case MEMBER_LEAVING -> present.ifPresent(state -> members.put(id, wanted));
+          present.filter(MEMBER_JOINING::equals).ifPresent(any -> members.put(id, wanted));
+      case MEMBER_LEAVING -> present.ifPresent(any -> members.put(id, wanted));
       case MEMBER_STATE_UNSPECIFIED, UNRECOGNIZED -> {
         if (present.equals(Optional.of(MEMBER_LEAVING))) {
           members.remove(id);
@@ -84,7 +86,7 @@ public final class MemberRules {
   private static void requireRoom(SortedMap<String, GroupMember> members, GroupMember added) {
     for (GroupMember member : members.values()) {
       boolean sameId = member.getId().equals(added.getId());
-      if (sameId && isSame(member, added) && member.getState() != MEMBER_LEAVING) {
+      if (sameId && isSame(member, added)) {
         continue;
       }
       if (sameId
