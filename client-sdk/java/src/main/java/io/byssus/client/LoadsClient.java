@@ -49,8 +49,8 @@ public final class LoadsClient {
   /**
    * Continues a load that was {@linkplain NamespaceLoad#suspend suspended}, or whose process ended.
    *
-   * @throws RefusedException with the code {@code NAMESPACE_CHANGED} if it can no longer be
-   *     committed
+   * @throws RefusedException with the code {@code NAMESPACE_CHANGED} if it has been committed, or
+   *     can no longer be
    */
   public NamespaceLoad resume(String namespace, int stagingId) {
     RequestChecks.namespaceName(namespace);

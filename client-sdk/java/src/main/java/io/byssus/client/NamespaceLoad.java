@@ -62,7 +62,10 @@ public final class NamespaceLoad implements AutoCloseable {
     return staging;
   }
 
-  /** A writer for the load's records. If one of its writes fails, so does {@link #commit}. */
+  /**
+   * A writer for the load's records. If it reports a failure to a future or a listener, {@link
+   * #commit} fails too.
+   */
   public StreamedWriter writer(WriterOptions options) {
     StreamedWriter writer = client.namespace(staging.name()).writer(options, staging.id());
     writers.add(writer);
@@ -72,8 +75,8 @@ public final class NamespaceLoad implements AutoCloseable {
   /**
    * Renews the load now. After a failed write, this reports why the load has ended.
    *
-   * @throws RefusedException with the code {@code NAMESPACE_CHANGED} if the load can no longer be
-   *     committed, for example because another one was committed first
+   * @throws RefusedException with the code {@code NAMESPACE_CHANGED} if the load has been
+   *     committed, or can no longer be, for example because another one was committed first
    */
   public void renew() {
     var request =
@@ -104,7 +107,8 @@ public final class NamespaceLoad implements AutoCloseable {
    *
    * @param timeout how long to wait for the replicas
    * @param waiting receives what the switch is waiting for, every few seconds
-   * @throws RefusedException as {@link #renew}
+   * @throws RefusedException with the code {@code NAMESPACE_CHANGED} if the load can no longer be
+   *     committed
    * @throws DeadlineExceededException if the replicas or the control plane took too long
    */
   public NamespaceSwitch commit(Duration timeout, Consumer<String> waiting) {

@@ -178,7 +178,7 @@ public final class StreamedWriter implements AutoCloseable {
     void with(WriteListener listener);
   }
 
-  private static CompletableFuture<WriteResult> told(Beginning write) {
+  private CompletableFuture<WriteResult> told(Beginning write) {
     CompletableFuture<WriteResult> future = new CompletableFuture<>();
     try {
       write.with(
@@ -190,6 +190,7 @@ public final class StreamedWriter implements AutoCloseable {
             }
           });
     } catch (InvalidRequestException | NotWrittenException e) {
+      writes.refused(e);
       future.completeExceptionally(e);
     }
     return future;

@@ -95,6 +95,24 @@ public final class NamespaceResolver {
             });
   }
 
+  /** As {@link #resolve}, for a read. Fails with INVALID_REQUEST for a staging namespace. */
+  public CompletableFuture<NamespaceEntry> readable(String name, CallDeadline deadline) {
+    CompletableFuture<NamespaceEntry> found = resolve(name, deadline);
+    return Replacements.isGeneratedName(name)
+        ? found.thenApply(NamespaceResolver::unlessStaging)
+        : found;
+  }
+
+  private static NamespaceEntry unlessStaging(NamespaceEntry namespace) {
+    if (Replacements.isStaging(namespace)) {
+      throw ByssusException.invalid(
+          "namespace",
+          "is being loaded; its records can be read as '%s' once the load is committed"
+              .formatted(Replacements.name(namespace)));
+    }
+    return namespace;
+  }
+
   private CompletableFuture<NamespaceEntry> question(String name) {
     CompletableFuture<NamespaceEntry> question;
     synchronized (unsent) {

@@ -293,7 +293,7 @@ public final class ReadPath {
       ScanRelay<A> relay, String name, Function<NamespaceEntry, ScanPlan<?, ?, A>> plan) {
     CallDeadline resolving = CallDeadline.of(Context.current(), nanoTime);
     namespaces
-        .resolve(name, resolving)
+        .readable(name, resolving)
         .thenCompose(
             namespace ->
                 quotas
@@ -355,7 +355,7 @@ public final class ReadPath {
       Function<NamespaceEntry, CompletableFuture<T>> read) {
     Context context = Context.current();
     return namespaces
-        .resolve(name, deadline)
+        .readable(name, deadline)
         .thenApply(
             namespace -> {
               ClusterImage.checkId(namespace, expectedId);

@@ -23,8 +23,8 @@ import org.slf4j.LoggerFactory;
  * the replicas that are caught up: where something is due to expire by this server's clock and not
  * by the shard clock, which only records of the log move, it appends a tick; where the shard holds
  * a namespace that the map wants gone, it appends a drop. It also appends the rules of {@link
- * PendingRetentions}. See {@link MarkPace} for who does it of the replicas of one shard. What the
- * log does not take is tried again a second later.
+ * PendingRules}. See {@link MarkPace} for who does it of the replicas of one shard. What the log
+ * does not take is tried again a second later.
  */
 final class TickLoop implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(TickLoop.class);
@@ -72,13 +72,13 @@ final class TickLoop implements AutoCloseable {
   void step() {
     ClusterImage image = map.get();
     shards.keySet().removeIf(shard -> !host.holds(shard));
-    PendingRetentions retentions = new PendingRetentions(image);
+    PendingRules pendingRules = new PendingRules(image);
     for (Replica replica : host.replicas()) {
-      look(replica, image, retentions);
+      look(replica, image, pendingRules);
     }
   }
 
-  private void look(Replica replica, ClusterImage image, PendingRetentions retentions) {
+  private void look(Replica replica, ClusterImage image, PendingRules pendingRules) {
     int shard = replica.shard();
     Paces paces =
         shards.computeIfAbsent(
@@ -99,7 +99,7 @@ final class TickLoop implements AutoCloseable {
           namespaceId);
       append("drop", shard, () -> marks.drop(shard, namespaceId));
     }
-    List<NamespaceRules> pending = caughtUp ? retentions.of(replica) : List.of();
+    List<NamespaceRules> pending = caughtUp ? pendingRules.of(replica) : List.of();
     if (paces.rules.isTime(pending.stream().mapToLong(NamespaceRules::getNamespaceId).min(), now)) {
       pending.forEach(rules -> append("config", shard, () -> marks.config(shard, rules)));
     }

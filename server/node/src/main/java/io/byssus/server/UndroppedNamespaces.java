@@ -21,7 +21,7 @@ final class UndroppedNamespaces {
     return map.namespacesToDrop().stream().filter(held::contains).limit(MOST_REPORTED).toList();
   }
 
-  /** What the control plane is told of the replicas: with what of the map they still hold. */
+  /** The replicas' heartbeat reports, with their undropped namespaces and {@link AppliedLoads}. */
   static List<ReplicaReport> reports(ClusterImage map, ReplicaHost host) {
     List<ReplicaReport> reports = new ArrayList<>();
     List<Integer> sealed = AppliedLoads.sealed(map);

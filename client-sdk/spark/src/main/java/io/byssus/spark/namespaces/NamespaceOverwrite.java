@@ -1,7 +1,9 @@
 package io.byssus.spark.namespaces;
 
 import io.byssus.client.ByssusClient;
+import io.byssus.client.DeadlineExceededException;
 import io.byssus.client.NamespaceLoad;
+import io.byssus.client.UnavailableException;
 import io.byssus.client.admin.NamespaceDescription;
 import java.util.Arrays;
 import org.apache.spark.sql.connector.write.BatchWrite;
@@ -75,7 +77,15 @@ record NamespaceOverwrite(NamespaceOptions where, RecordColumns columns, long mi
                     + " %d. Check the input, or lower that limit")
                 .formatted(where.namespace(), rows, minRecords));
       }
-      load.commit();
+      try {
+        load.commit();
+      } catch (UnavailableException | DeadlineExceededException e) {
+        throw new IllegalStateException(
+            ("the switch was not confirmed; it was made only if 'byssus admin namespaces describe"
+                    + " %s' shows id %d: %s")
+                .formatted(where.namespace(), load.staging().id(), e.getMessage()),
+            e);
+      }
       client.close();
     }
 

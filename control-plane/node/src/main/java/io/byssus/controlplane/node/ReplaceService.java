@@ -169,7 +169,15 @@ final class ReplaceService extends ReplaceServiceGrpc.ReplaceServiceImplBase {
     long nanos = deadline == null ? Long.MAX_VALUE : deadline.timeRemaining(TimeUnit.NANOSECONDS);
     Duration wait = Duration.ofNanos(Math.min(MAX_WAIT.toNanos(), nanos / 2));
     try {
-      return Await.value(wait, POLL_INTERVAL, obstacle::get, Optional::isEmpty);
+      // A loader that was killed must not switch the name later.
+      return Await.value(
+          wait,
+          POLL_INTERVAL,
+          () ->
+              Context.current().isCancelled()
+                  ? Optional.of("the call was cancelled")
+                  : obstacle.get(),
+          left -> left.isEmpty() || Context.current().isCancelled());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new ByssusException(ErrorCode.SHUTTING_DOWN, "this member is stopping", e);

@@ -112,6 +112,12 @@ public final class ReplaceRules {
                     notFound(
                         "namespace '%s' has no load with id %s; start the load again"
                             .formatted(command.getName(), shownId())));
+    if (!Replacements.isStaging(staging) && command.getStep() == ReplaceCommand.Step.RENEW) {
+      // A loader that resumed would write to the table that is being served.
+      throw new ByssusException(
+          ErrorCode.NAMESPACE_CHANGED,
+          "load %s has already replaced namespace '%s'".formatted(shownId(), command.getName()));
+    }
     if (!Replacements.isStaging(staging)) {
       return List.of();
     }

@@ -71,6 +71,8 @@ class ReplaceRulesTest {
   @Test
   void aRepeatedRollbackCommitOrAbortChangesNothing() {
     int load = commit(start());
+    assertRejected(
+        ErrorCode.NAMESPACE_CHANGED, "already replaced", cluster.refuse(step(Step.RENEW, load)));
     cluster.grant(step(Step.ABORT, load));
     cluster.grant(step(Step.ROLL_BACK, 0));
     ClusterImage rolledBack = cluster.live.image();

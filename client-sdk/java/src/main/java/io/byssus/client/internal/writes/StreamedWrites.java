@@ -155,6 +155,11 @@ public final class StreamedWrites {
     write.report();
   }
 
+  /** Records the failure of a write that was never submitted. */
+  public void refused(ByssusClientException reason) {
+    failure = reason;
+  }
+
   /** The failure of one of the reported writes; empty if none has failed. */
   public Optional<ByssusClientException> failure() {
     return Optional.ofNullable(failure);

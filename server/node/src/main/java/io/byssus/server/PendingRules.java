@@ -15,12 +15,12 @@ import java.util.stream.Stream;
  * Rules normally reach a shard with the next write, but a change retention must also take effect on
  * a shard that receives none. So must the rules that mark the end of a bulk load.
  */
-final class PendingRetentions {
+final class PendingRules {
   private final ClusterImage map;
   private final List<NamespaceRules> retaining;
   private final List<NamespaceRules> loaded;
 
-  PendingRetentions(ClusterImage map) {
+  PendingRules(ClusterImage map) {
     this.map = map;
     this.retaining =
         map.namespaces().stream()
