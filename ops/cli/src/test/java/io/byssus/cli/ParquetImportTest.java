@@ -1,6 +1,7 @@
 package io.byssus.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -60,9 +61,12 @@ class ParquetImportTest {
     assertEquals("", command.text());
     Files.delete(cut);
     Files.createDirectory(folder.resolve("_temporary"));
-    refused("the job that writes it is running or has failed", folder);
+    refused("_temporary belongs to a job that is running or has failed", folder);
+    Path data = Files.createDirectory(folder.resolve("data"));
+    Files.createFile(Files.createDirectory(folder.resolve("metadata")).resolve("v1.metadata.json"));
+    refused("is an Iceberg table", data);
     Files.createDirectory(folder.resolve("_delta_log"));
-    refused("appears to be a Delta Lake table", folder);
+    refused("is a Delta Lake table", folder);
   }
 
   @Test
@@ -84,6 +88,13 @@ class ParquetImportTest {
     assertEquals(List.of("k={\"b_base64\":\"/w==\",\"n\":1}"), records(file, "--value", "b,n"));
     run(0, file, "--value", "b");
     assertEquals("/w==", command.json().get("value_base64").asText());
+  }
+
+  @Test
+  void aFloatKeyHasNoExponentAndABase64ColumnKeepsItsName() throws Exception {
+    Path file = duck.write(folder.resolve("t"), "SELECT 12345678::DOUBLE id, 'eA==' x_base64");
+    assertEquals(List.of("12345678.0=eA=="), records(file, "--value", "x_base64"));
+    assertFalse(command.errors().contains("warning"), command::errors);
   }
 
   @Test

@@ -22,9 +22,12 @@ import java.util.stream.Stream;
 record ParquetPart(Path file, String name, Map<String, String> partition) {
   private static final String HIVE_NULL = "__HIVE_DEFAULT_PARTITION__";
 
-  /** The metadata of table formats, whose directories also hold deleted and replaced rows. */
+  /** The metadata directories of formats that keep deleted or uncommitted rows in data files. */
   private static final Map<String, String> TABLE_FORMATS =
-      Map.of("_delta_log", "a Delta Lake", ".hoodie", "a Hudi", "metadata", "an Iceberg");
+      Map.of(
+          "_delta_log", "a Delta Lake table",
+          ".hoodie", "a Hudi table",
+          "_spark_metadata", "the output of a Spark stream");
 
   /**
    * Returns the file itself, or the data files below a directory in name order.
@@ -34,6 +37,9 @@ record ParquetPart(Path file, String name, Map<String, String> partition) {
   static List<ParquetPart> list(Path input) throws IOException {
     if (!Files.isDirectory(input)) {
       return List.of(new ParquetPart(input, "", Map.of()));
+    }
+    for (Path above = input.toRealPath().getParent(); above != null; above = above.getParent()) {
+      checkNotTable(above);
     }
     List<ParquetPart> parts = new ArrayList<>();
     collect(input, Map.of(), parts);
@@ -45,13 +51,14 @@ record ParquetPart(Path file, String name, Map<String, String> partition) {
 
   private static void collect(
       Path directory, Map<String, String> partition, List<ParquetPart> parts) throws IOException {
-    check(directory);
+    checkNotTable(directory);
     List<Path> entries;
     try (Stream<Path> listed = Files.list(directory)) {
       entries = listed.sorted().toList();
     }
     for (Path entry : entries) {
       String name = entry.getFileName().toString();
+      checkFinished(entry, name);
       boolean nested = Files.isDirectory(entry);
       int equals = nested ? name.indexOf('=') : -1;
       if (name.startsWith(".")
@@ -73,27 +80,40 @@ record ParquetPart(Path file, String name, Map<String, String> partition) {
     }
   }
 
-  private static void check(Path directory) {
-    TABLE_FORMATS.forEach(
-        (marker, format) -> {
-          if (Files.isDirectory(directory.resolve(marker))) {
-            throw invalid(
-                directory
-                    + " has a directory "
-                    + marker
-                    + ", so it appears to be "
-                    + format
-                    + " table, whose files can contain deleted rows. Export the table to plain"
-                    + " Parquet files, or load it with Spark");
-          }
-        });
-    if (Files.isDirectory(directory.resolve("_temporary"))
-        && !Files.exists(directory.resolve("_SUCCESS"))) {
+  private static void checkNotTable(Path directory) throws IOException {
+    String format = isIceberg(directory.resolve("metadata")) ? "an Iceberg table" : null;
+    for (Map.Entry<String, String> marker : TABLE_FORMATS.entrySet()) {
+      format = Files.isDirectory(directory.resolve(marker.getKey())) ? marker.getValue() : format;
+    }
+    if (format != null) {
       throw invalid(
           directory
-              + " has a directory _temporary and no file _SUCCESS, so the job that writes it is"
-              + " running or has failed. Wait for the job, or remove _temporary to import the"
-              + " files that exist");
+              + " is "
+              + format
+              + ", whose files can contain deleted or uncommitted rows. Export it to plain Parquet"
+              + " files, or load it with Spark");
+    }
+  }
+
+  private static boolean isIceberg(Path metadata) throws IOException {
+    if (!Files.isDirectory(metadata) || !Files.isReadable(metadata)) {
+      return false;
+    }
+    try (Stream<Path> files = Files.list(metadata)) {
+      return files.anyMatch(file -> file.getFileName().toString().contains(".metadata.json"));
+    }
+  }
+
+  /** Hadoop's committers remove _temporary, and Databricks adds _committed_N to _started_N. */
+  private static void checkFinished(Path entry, String name) {
+    if (name.equals("_temporary")
+        || (name.startsWith("_started_")
+            && !Files.exists(entry.resolveSibling(name.replace("_started_", "_committed_"))))) {
+      throw invalid(
+          entry
+              + " belongs to a job that is running or has failed. Wait for the job, or remove "
+              + name
+              + " to import the files that exist");
     }
   }
 

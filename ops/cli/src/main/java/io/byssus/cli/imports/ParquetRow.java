@@ -29,6 +29,7 @@ import java.util.Map;
  */
 record ParquetRow(JsonRow json, Map<String, String> problems) implements Row {
   private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
+  private static final double MAX_WITHOUT_EXPONENT = 1e21;
 
   static ParquetRow of(long number, Map<String, Object> values) {
     ObjectNode object = NODES.objectNode();
@@ -168,8 +169,17 @@ record ParquetRow(JsonRow json, Map<String, String> problems) implements Row {
     return NODES.rawValueNode(new RawValue(json));
   }
 
+  /** Uses the notation that {@link JsonRow} preserves, so a rejected row keeps its key. */
   private static JsonNode floating(String text, double number) {
-    return Double.isFinite(number) ? raw(text) : NODES.textNode(text);
+    if (!Double.isFinite(number)) {
+      return NODES.textNode(text);
+    }
+    if (text.indexOf('E') < 0) {
+      return raw(text);
+    }
+    BigDecimal digits = new BigDecimal(text);
+    boolean whole = digits.scale() <= 0 && Math.abs(number) < MAX_WITHOUT_EXPONENT;
+    return raw(whole ? digits.toPlainString() + ".0" : digits.toString());
   }
 
   /** Times always have seconds, and a fraction has 3, 6 or 9 digits, as in an {@code Instant}. */

@@ -66,7 +66,7 @@ final class RecordMapping {
     this.columns = columns;
     this.rule = rule;
     this.unseen = new TreeSet<>(options.named());
-    unseen.removeIf(columns::has);
+    unseen.removeIf(name -> columns.has(name) || columns.has(JsonRow.plain(name)));
     this.exported = columns.has("partition_key");
     this.partitionKey = options.partitionKey().map(this::found).orElseGet(this::key);
     this.sortKey = options.sortKey().map(this::found).or(() -> ofRecord("sort_key"));
