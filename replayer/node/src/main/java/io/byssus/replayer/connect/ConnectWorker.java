@@ -16,7 +16,6 @@ import org.apache.kafka.connect.connector.policy.AllConnectorClientConfigOverrid
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.errors.NotFoundException;
 import org.apache.kafka.connect.json.JsonConverter;
-import org.apache.kafka.connect.runtime.RestartRequest;
 import org.apache.kafka.connect.runtime.Worker;
 import org.apache.kafka.connect.runtime.WorkerConfigTransformer;
 import org.apache.kafka.connect.runtime.distributed.DistributedConfig;
@@ -183,8 +182,7 @@ final class ConnectWorker implements AutoCloseable {
     } else if (step instanceof ConnectorPlanner.Delete delete) {
       herder.deleteConnectorConfig(delete.connector(), (error, result) -> done.accept(error));
     } else {
-      herder.restartConnectorAndTasks(
-          new RestartRequest(step.connector(), true, true), (error, result) -> done.accept(error));
+      herder.restartFailed(step.connector(), done);
     }
   }
 

@@ -4,13 +4,16 @@ import io.byssus.runtime.Await;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.connect.connector.policy.ConnectorClientConfigOverridePolicy;
+import org.apache.kafka.connect.runtime.RestartRequest;
 import org.apache.kafka.connect.runtime.Worker;
 import org.apache.kafka.connect.runtime.distributed.DistributedConfig;
 import org.apache.kafka.connect.runtime.distributed.DistributedHerder;
 import org.apache.kafka.connect.runtime.rest.RestClient;
 import org.apache.kafka.connect.storage.ConfigBackingStore;
+import org.apache.kafka.connect.storage.PrivilegedWriteException;
 import org.apache.kafka.connect.storage.StatusBackingStore;
 
 /**
@@ -54,6 +57,21 @@ final class WorkerHerder extends DistributedHerder {
   /** What ended its work; empty while it goes on. */
   Optional<Throwable> fault() {
     return Optional.ofNullable(fault);
+  }
+
+  /**
+   * Restarts the failed parts of a connector. After any other write to the configuration topic
+   * fails, Connect claims the right to write again; after this one, all later writes would fail.
+   */
+  void restartFailed(String connector, Consumer<Throwable> done) {
+    restartConnectorAndTasks(
+        new RestartRequest(connector, true, true),
+        (error, result) -> {
+          if (error instanceof PrivilegedWriteException || error instanceof IllegalStateException) {
+            fault = error;
+          }
+          done.accept(error);
+        });
   }
 
   @Override

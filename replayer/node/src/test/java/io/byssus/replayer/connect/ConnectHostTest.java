@@ -20,6 +20,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
@@ -126,6 +127,28 @@ class ConnectHostTest {
     } finally {
       NumberSource.onStart = () -> {};
       proceed.complete(null);
+    }
+  }
+
+  /** A leader is fenced if it was paused for so long that another worker led meanwhile. */
+  @Tag("faults")
+  @Test
+  void aLeaderThatWasFencedStillRestartsAFailedTask() throws Exception {
+    var connectors = Map.of("20", Map.of("numbers", numbers("numbers-20")));
+    try (Admin admin = Admin.create(Map.of("bootstrap.servers", kafka.bootstrapServers()));
+        var replayer =
+            new TestReplayer(
+                "fenced", "one", kafka.bootstrapServers(), folder.resolve("secrets"))) {
+      replayer.want(connectors, Set.of(), 20);
+      awaitStates(replayer, connectors, ConnectorState::running);
+      admin.fenceProducers(List.of("connect-cluster-fenced.connect")).all().get();
+      NumberSource.broken = true;
+      awaitStates(replayer, connectors, s -> s.error().contains("the numbers are out"));
+      NumberSource.broken = false;
+      int before = values("numbers-20").size();
+      await().atMost(LIMIT).until(() -> values("numbers-20").size() > before + 100);
+    } finally {
+      NumberSource.broken = false;
     }
   }
 
