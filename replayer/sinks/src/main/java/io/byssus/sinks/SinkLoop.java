@@ -1,5 +1,6 @@
 package io.byssus.sinks;
 
+import io.byssus.proto.definitions.v1.PartStatus;
 import io.byssus.replayer.OffsetBackup;
 import io.byssus.runtime.ServiceLoop;
 import io.byssus.runtime.kafka.KafkaClients;
@@ -55,7 +56,7 @@ final class SinkLoop implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(SinkLoop.class);
 
   private static final long MOST_OPEN_BYTES = 16L << 20;
-  private static final Duration KAFKA_LIMIT = Duration.ofSeconds(5);
+  static final Duration KAFKA_LIMIT = Duration.ofSeconds(5);
   private static final long COMMIT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
   private static final long LOOK_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final long READY_LOOK_NANOS = TimeUnit.SECONDS.toNanos(3);
@@ -341,12 +342,8 @@ final class SinkLoop implements AutoCloseable {
     boolean ready =
         !sources.isEmpty()
             && sources.stream().allMatch(source -> offsets.arrived().contains(source.topic()));
-    report =
-        new SinkReport(
-            SinkReport.parts(
-                partitions, source -> consumer.currentLag(source).orElse(0), missed::isUnrepaired),
-            complete,
-            report.ready() || ready);
+    List<PartStatus> parts = SinkReport.parts(partitions, consumer, missed::isUnrepaired);
+    report = new SinkReport(parts, complete, report.ready() || ready);
   }
 
   /** Finds the tables' topics, and subscribes to those that are new. */

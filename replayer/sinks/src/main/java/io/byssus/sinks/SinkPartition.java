@@ -75,6 +75,11 @@ final class SinkPartition {
     return table;
   }
 
+  /** While the target fails, the records that were read from Kafka and not acknowledged. */
+  long stuckRecords() {
+    return error.isEmpty() ? 0 : waiting.size() + works.stream().mapToLong(Work::changes).sum();
+  }
+
   /** Takes records to the target, or keeps them until it is free. */
   void take(
       List<ConsumerRecord<byte[], byte[]>> records, OffsetAndMetadata next, BatchCarrier carrier) {

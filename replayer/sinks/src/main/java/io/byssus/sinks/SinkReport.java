@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
-import java.util.function.ToLongFunction;
+import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -34,13 +34,16 @@ record SinkReport(List<PartStatus> parts, Set<TableName> complete, boolean ready
   /**
    * What a process carries, a part for each table.
    *
-   * @param lag how many records lie before a partition
    * @param unrepaired see {@link MissedDeletions#isUnrepaired}
    */
   static List<PartStatus> parts(
       Map<TopicPartition, SinkPartition> partitions,
-      ToLongFunction<TopicPartition> lag,
+      Consumer<?, ?> consumer,
       Predicate<TopicPartition> unrepaired) {
+    // A failing partition is not fetched, so the consumer would not notice that its end moves.
+    consumer.endOffsets(
+        partitions.keySet().stream().filter(p -> !partitions.get(p).error().isEmpty()).toList(),
+        SinkLoop.KAFKA_LIMIT);
     Map<String, PartStatus.Builder> parts = new TreeMap<>();
     partitions.forEach(
         (source, partition) -> {
@@ -49,7 +52,8 @@ record SinkReport(List<PartStatus> parts, Set<TableName> complete, boolean ready
                   partition.table().table().toString(),
                   table -> PartStatus.newBuilder().setPart(table).setRunning(true));
           part.setRecords(part.getRecords() + partition.records());
-          part.setLagRecords(part.getLagRecords() + lag.applyAsLong(source));
+          long lag = consumer.currentLag(source).orElse(0) + partition.stuckRecords();
+          part.setLagRecords(part.getLagRecords() + lag);
           if (!partition.error().isEmpty()) {
             part.setRunning(false).setError(partition.error());
           }

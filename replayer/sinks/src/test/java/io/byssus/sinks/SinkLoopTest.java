@@ -123,11 +123,9 @@ class SinkLoopTest {
         SinkLoop loop = loop()) {
       orders.put(1, other);
       await().until(() -> mirror.rows(ORDERS).equals(rows(other)));
-      await()
-          .until(
-              () ->
-                  loop.report().parts().stream()
-                      .anyMatch(part -> part.getError().equals("the target is away")));
+      await().until(() -> loop.report().parts().toString().contains("the target is away"));
+      orders.put(1, 1);
+      await().until(() -> loop.report().parts().get(0).getLagRecords() >= 4);
       orders.endSnapshot(new long[SourceTopic.PARTITIONS]);
       mirror.refuse(from -> false);
       await().until(() -> loop.report().ready());

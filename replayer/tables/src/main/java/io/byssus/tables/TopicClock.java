@@ -24,6 +24,8 @@ import org.apache.kafka.common.TopicPartition;
  * <p>{@link #step} is for one thread; the time may be read by all.
  */
 public final class TopicClock {
+  private static final long MAX_ENDS_AGE_MILLIS = 10_000;
+
   private final Topics topics;
   private final RecordsAhead ahead;
   private final Clock clock;
@@ -136,16 +138,19 @@ public final class TopicClock {
         left.keySet().stream().filter(partition -> !done.containsKey(partition)).toList();
     done.putAll(topics.offsets(unread, OffsetSpec.earliest()));
     List<TopicPartition> reached = new ArrayList<>();
-    long behind = 0;
+    List<TopicPartition> behind = new ArrayList<>();
     for (Map.Entry<TopicPartition, Long> end : left.entrySet()) {
       long next = done.get(end.getKey());
       if (next >= end.getValue() || ahead.none(end.getKey(), next, end.getValue())) {
         reached.add(end.getKey());
       } else {
-        behind += end.getValue() - next;
+        behind.add(end.getKey());
       }
     }
-    lag = behind;
+    // The backlog of a slow or stopped application keeps growing.
+    boolean outdated = !behind.isEmpty() && clock.millis() - asked > MAX_ENDS_AGE_MILLIS;
+    Map<TopicPartition, Long> ends = outdated ? topics.ends(behind) : left;
+    lag = behind.stream().mapToLong(partition -> ends.get(partition) - done.get(partition)).sum();
     return reached;
   }
 }

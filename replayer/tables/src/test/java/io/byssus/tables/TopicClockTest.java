@@ -10,9 +10,13 @@ import io.byssus.runtime.kafka.Topics;
 import io.byssus.tables.TopicClock.Stage;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -112,11 +116,35 @@ class TopicClockTest {
     return time.begun();
   }
 
+  @Test
+  void theLagOfAStoppedReaderIncludesLaterRecords() throws Exception {
+    TopicPartition partition = topic("stopped");
+    var now = new AtomicLong();
+    InstantSource instants = () -> Instant.ofEpochSecond(now.get());
+    TopicClock time = clock(partition, instants.withZone(ZoneOffset.UTC));
+    try (var producer = producer("stopped")) {
+      for (int round = 1; round <= 2; round++) {
+        producer.beginTransaction();
+        send(producer, partition);
+        send(producer, partition);
+        producer.commitTransaction();
+        time.step();
+        now.addAndGet(11);
+      }
+    }
+    // Four records and one or two commit markers.
+    assertTrue(time.lag() >= 5, "lag " + time.lag());
+  }
+
   private static TopicClock clock(TopicPartition partition) {
+    return clock(partition, Clock.systemUTC());
+  }
+
+  private static TopicClock clock(TopicPartition partition, Clock clock) {
     return new TopicClock(
         new Topics(admin, "test"),
         config,
-        Clock.systemUTC(),
+        clock,
         List.of(new Stage("readers-of-" + partition.topic(), List.of(partition))));
   }
 
