@@ -78,7 +78,7 @@ class NamespacesTest {
       assertTrue(
           size.records() > records / 2 && size.records() < records * 2, () -> size.toString());
       assertTrue(size.bytes() > records * 10L && size.bytes() < records * 200L, size::toString);
-      assertTrue(shard.shard().namespaceSize(NAMESPACE + 1).records() < records / 10);
+      assertEquals(1, shard.shard().namespaceSize(NAMESPACE + 1).records());
       assertEquals(new SizeEstimate(0, 0), shard.shard().namespaceSize(NAMESPACE + 2));
       shard.shard().flush();
     }
