@@ -49,6 +49,12 @@ test('the lag of a view is counted once, and the lag of a sink is the sum of its
   );
 });
 
+test('the lag of a view includes the rows that it has not read yet', () => {
+  const unread = part('shop.a', { lagRecords: '3000' });
+  const [{ lag }] = assess([reader('View', 2, 'shop.a', replayers([part('documents'), unread], [unread]))]);
+  assert.equal(lag, 6000);
+});
+
 test('a failing table makes only its direct and indirect readers stale', () => {
   const inputs = [{ kind: 'View', name: 'reader-2', generation: 2 }];
   const all = assess([

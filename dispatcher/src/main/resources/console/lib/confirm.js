@@ -5,6 +5,7 @@ import { Notice } from './ui.js';
 /**
  * @typedef {object} Action
  * @property {string} label the text of the button, and of the button that confirms
+ * @property {string} [confirmLabel] replaces `label` on the button that confirms
  * @property {string} title the dialog's question
  * @property {(fields: FormData) => Promise<unknown>} run performs the action; the dialog shows its error
  * @property {() => void} [onDone] called after `run` has succeeded, usually a query's `reload`
@@ -25,7 +26,7 @@ export function ConfirmButton(props) {
 }
 
 /** @param {Action & {onClose: () => void}} props */
-function Dialog({ label, title, run, onDone, danger, children, onClose }) {
+function Dialog({ label, confirmLabel = label, title, run, onDone, danger, children, onClose }) {
   const dialog = useRef(/** @type {HTMLDialogElement | null} */ (null));
   const [busy, setBusy] = useState(false);
   const [error, setError] = useState('');
@@ -52,7 +53,7 @@ function Dialog({ label, title, run, onDone, danger, children, onClose }) {
       ${error && html`<${Notice} tone="bad">${error}<//>`}
       <div class="row end">
         <button type="button" onClick=${() => dialog.current?.close()}>Close</button>
-        <button type="submit" class=${danger ? 'danger' : 'primary'} disabled=${busy}>${label}</button>
+        <button type="submit" class=${danger ? 'danger' : 'primary'} disabled=${busy}>${confirmLabel}</button>
       </div>
     </form>
   </dialog>`;

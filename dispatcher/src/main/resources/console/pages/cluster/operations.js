@@ -126,7 +126,7 @@ function progress({ state, progress }) {
 function cancel({ id, kind, state, definitionKind, definitionName }, onDone) {
   if (state !== 'RUNNING' || !may('MANAGE', definitionKind ? `${definitionKind}/${definitionName}` : 'cluster'))
     return null;
-  return html`<${ConfirmButton} small danger label="Cancel" title="Cancel ${kind} ${id}?" onDone=${onDone}
+  return html`<${ConfirmButton} small danger label="Cancel" confirmLabel="Stop the operation" title="Cancel ${kind} ${id}?" onDone=${onDone}
     run=${() => call('byssus.operations.v1.OperationService/CancelOperation', { id })}>
     The operation stops. Steps that it has completed are not undone.
   <//>`;

@@ -7,6 +7,8 @@ import { href } from '../../lib/router.js';
 import { may } from '../../lib/session.js';
 import { Forbidden, Loaded } from '../../lib/states.js';
 import { Card, Page, Tabs } from '../../lib/ui.js';
+import { keyOf } from '../pipelines/health.js';
+import { StaleNotices } from '../pipelines/problems.js';
 import { Namespaces } from './namespaces.js';
 import { Records } from './records.js';
 import { Settings } from './settings.js';
@@ -58,6 +60,7 @@ function NamespacePage({ name, query }) {
   }
 
   return html`<${Page} title=${name} crumbs=${[['Data', href(['data'])]]} badge=${summary} actions=${writer}>
+    ${owner && html`<${StaleNotices} select=${(/** @type {typeof owner} */ each) => keyOf(each) === keyOf(owner)} />`}
     <${Tabs} tabs=${tabs} current=${current.id} />
     <${Loaded} query=${described}>${content}<//>
   <//>`;

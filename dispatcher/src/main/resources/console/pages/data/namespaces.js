@@ -1,12 +1,12 @@
 import { call } from '../../lib/api.js';
-import { count, plural, size } from '../../lib/format.js';
+import { count, plural } from '../../lib/format.js';
 import { html, useRef } from '../../lib/preact.js';
 import { useQuery } from '../../lib/query.js';
 import { href, replaceParameters } from '../../lib/router.js';
 import { Empty, Loaded } from '../../lib/states.js';
 import { Filter, Table, TokenPager } from '../../lib/table.js';
 import { Badge, Card, Page } from '../../lib/ui.js';
-import { estimate, StorageUse, ThroughputUse } from './usage.js';
+import { diskSize, estimate, StorageUse, ThroughputUse } from './usage.js';
 
 /** @typedef {byssus.admin.v1.Namespace} Namespace */
 
@@ -86,9 +86,9 @@ function columns(usage) {
       cell: (row) => estimate(sizes(row), (known) => count(known.recordsEstimate)),
     },
     {
-      title: 'Size of one copy',
+      title: 'Size of one copy (estimate)',
       class: 'number gap',
-      cell: (row) => estimate(sizes(row), (known) => size(known.diskBytes)),
+      cell: (row) => estimate(sizes(row), diskSize),
     },
     {
       title: 'Throughput quota',

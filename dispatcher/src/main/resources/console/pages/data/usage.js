@@ -15,6 +15,14 @@ export function estimate(sizes, format) {
   return sizes.shardsCounted < sizes.shardCount ? `≥ ${format(sizes)}` : format(sizes);
 }
 
+/**
+ * RocksDB estimates sizes in whole blocks, so a few records may have the size 0.
+ * @param {Sizes} sizes
+ */
+export function diskSize({ diskBytes, recordsEstimate }) {
+  return Number(diskBytes) === 0 && Number(recordsEstimate) > 0 ? 'small' : size(diskBytes);
+}
+
 /** @param {Sizes | undefined} sizes */
 export function sizeSummary(sizes) {
   if (!sizes?.shardsCounted) return '';
@@ -22,7 +30,7 @@ export function sizeSummary(sizes) {
     sizes.shardsCounted < sizes.shardCount
       ? ` in ${count(sizes.shardsCounted)} of ${count(sizes.shardCount)} shards`
       : '';
-  return `about ${plural(sizes.recordsEstimate, 'record')} · ${size(sizes.diskBytes)}${partial}`;
+  return `about ${plural(sizes.recordsEstimate, 'record')} · ${diskSize(sizes)}${partial}`;
 }
 
 /** @param {{quota?: byssus.admin.v1.Quota, usage?: byssus.admin.v1.GetQuotaUsageResponse}} props */

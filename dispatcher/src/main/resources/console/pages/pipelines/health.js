@@ -106,10 +106,8 @@ export function total(parts) {
  */
 export function figures(kind, generation) {
   const parts = partsOf(generation);
-  if (kind === 'Sink') {
-    const tables = parts.filter((part) => isTablePart(part) || OMITTED_PARTS.test(part.part));
-    return tables.length > 0 ? total(tables) : {};
-  }
+  const tables = parts.filter((part) => isTablePart(part) || OMITTED_PARTS.test(part.part));
+  if (kind === 'Sink') return tables.length > 0 ? total(tables) : {};
   const main = parts.filter(({ part }) => ['capture', 'documents', 'events'].includes(part));
   if (main.length === 0) return {};
   const { rate } = total(main);
@@ -117,8 +115,8 @@ export function figures(kind, generation) {
     const lags = main.flatMap(({ lagMs }) => (lagMs === undefined ? [] : Number(lagMs)));
     return { rate, lagMs: lags.length > 0 ? Math.max(...lags) : undefined };
   }
-  // Every replayer reports the lag of the whole generation.
-  return { rate, lag: Math.max(...main.map((part) => Number(part.lagRecords))) };
+  // Every replayer reports the lag of the whole generation, but only once a view has read its tables for the first time.
+  return { rate, lag: Math.max(total(tables).lag, ...main.map((part) => Number(part.lagRecords))) };
 }
 
 /**

@@ -104,7 +104,7 @@ export function ChangeActions({ queue, change, onDone, small }) {
     }
     ${
       may('WRITE', `MergeQueue/${queue}`) &&
-      html`<${ConfirmButton} label="Cancel" title="Cancel #${change.number}?" run=${cancel} onDone=${onDone} small=${small} danger>
+      html`<${ConfirmButton} label="Cancel" confirmLabel="Remove from the queue" title="Cancel #${change.number}?" run=${cancel} onDone=${onDone} small=${small} danger>
         ${title}The change and all changes stacked on it leave the queue. A change that is already being pushed still lands.
       <//>`
     }

@@ -6,6 +6,7 @@ import { href, navigate } from '../../lib/router.js';
 import { may } from '../../lib/session.js';
 import { Empty, Loaded } from '../../lib/states.js';
 import { Card, Page } from '../../lib/ui.js';
+import { StaleNotices } from '../pipelines/problems.js';
 import { Directory } from './directory.js';
 import { UserTimeline } from './user.js';
 
@@ -31,6 +32,7 @@ export default function Users({ path: [user], query }) {
   </form>`;
 
   return html`<${Page} title=${user ?? 'Users'} crumbs=${user ? [['Users', href(['users'])]] : []} actions=${search}>
+    <${StaleNotices} select=${(/** @type {Source} */ { kind }) => KINDS.includes(kind)} />
     <${Loaded} query=${sources}>
       ${(/** @type {Source[]} */ all) => {
         if (all.length > 0)

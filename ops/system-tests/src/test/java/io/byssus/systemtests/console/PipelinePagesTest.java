@@ -199,6 +199,8 @@ final class PipelinePagesTest {
     BROWSER.click("tbody", "notes");
     BROWSER.awaitText(".notice", "Stale because of ChangeSource shop", "database");
     BROWSER.screenshot("definition-stale");
+    BROWSER.open(pipelines.replace("pipelines", "data/notes"));
+    BROWSER.awaitText(".notice", "May be stale because of ChangeSource shop", "database");
   }
 
   @Test

@@ -116,7 +116,7 @@ final class QueuePagesTest {
     BROWSER.awaitCount("dialog", 0);
 
     BROWSER.click(WAITING + ":nth-child(2)", "Cancel");
-    BROWSER.click("dialog", "Cancel");
+    BROWSER.click("dialog", "Remove from the queue");
     BROWSER.awaitText(FINISHED, "#2", "Withdrawn");
     BROWSER.click(WAITING + ":nth-child(2)", "Prioritise");
     BROWSER.type("priority", "7", Keys.ENTER);
