@@ -64,7 +64,7 @@ public final class PoolsClient {
    * CLUSTER_NOT_READY} unless every shard is ready in the pool.
    *
    * @param force whether one replica per shard that follows the log is enough, even if it lags or
-   *     differs from others
+   *     differs from others without a majority
    * @return the standby pool after the call
    */
   public Optional<String> cutOver(String pool, boolean force) {
@@ -77,10 +77,11 @@ public final class PoolsClient {
    * Removes all replicas from the standby pool, whose servers can then be stopped. Fails with code
    * {@code CLUSTER_NOT_READY} if a shard has no ready replica in the serving pool.
    *
+   * @param force whether to proceed although its replicas differ from others without a majority
    * @throws InvalidRequestException if the pool serves
    */
-  public void retire(String pool) {
-    var request = RetirePoolRequest.newBuilder().setPool(pool).build();
+  public void retire(String pool, boolean force) {
+    var request = RetirePoolRequest.newBuilder().setPool(pool).setForce(force).build();
     client.call(deadline, PoolServiceGrpc.getRetirePoolMethod(), request);
   }
 

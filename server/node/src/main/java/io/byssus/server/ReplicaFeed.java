@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Predicate;
 
 /**
  * Tells dispatchers how the replicas stand: all of them every second, those that changed five times
@@ -38,7 +39,8 @@ final class ReplicaFeed implements AutoCloseable {
 
   /** Takes on a watcher, within its call's handler. */
   void add(ServerCallStreamObserver<WatchReplicasResponse> caller, boolean withStandby) {
-    Watcher watcher = new Watcher(caller, host.nodeId(), withStandby);
+    Watcher watcher =
+        new Watcher(caller, host.nodeId(), withStandby ? report -> false : host::isRestricted);
     caller.setOnCancelHandler(() -> watchers.remove(watcher));
     watchers.add(watcher);
     List<ReplicaReport> reports = host.reports();
@@ -80,14 +82,14 @@ final class ReplicaFeed implements AutoCloseable {
     private final ServerCallStreamObserver<WatchReplicasResponse> caller;
     private final String nodeId;
     private final Map<Integer, ReplicaReport> told = new HashMap<>();
-    private final boolean withStandby;
+    private final Predicate<ReplicaReport> hidden;
     private boolean ended;
 
     Watcher(
         ServerCallStreamObserver<WatchReplicasResponse> caller,
         String nodeId,
-        boolean withStandby) {
-      this.withStandby = withStandby;
+        Predicate<ReplicaReport> hidden) {
+      this.hidden = hidden;
       this.nodeId = nodeId;
       this.caller = caller;
     }
@@ -99,7 +101,7 @@ final class ReplicaFeed implements AutoCloseable {
       WatchReplicasResponse.Builder step = times.toBuilder().setNodeId(nodeId);
       Set<Integer> gone = new HashSet<>(told.keySet());
       for (ReplicaReport report : reports) {
-        if (report.getStandby() && !withStandby) {
+        if (hidden.test(report)) {
           continue;
         }
         gone.remove(report.getShard());

@@ -33,6 +33,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -64,6 +65,7 @@ final class ReplicaHost implements AutoCloseable {
   private final Map<Integer, Long> startedRebuilds = new ConcurrentHashMap<>();
   private volatile Map<Integer, Long> rebuilds = Map.of();
   private volatile Set<Integer> standby = Set.of();
+  private volatile Set<Integer> outvoted = Set.of();
   private LogIdentity identity;
   private Replayer replayer;
   private volatile boolean closed;
@@ -135,17 +137,27 @@ final class ReplicaHost implements AutoCloseable {
     List.copyOf(replicas.keySet()).stream()
         .filter(number -> !mine.containsKey(number))
         .forEach(this::drop);
-    standby =
-        mine.values().stream()
-            .filter(assignment -> assignment.getStandbyList().contains(nodeId))
-            .map(ShardAssignment::getShard)
-            .collect(Collectors.toUnmodifiableSet());
+    standby = numbers(mine, assignment -> assignment.getStandbyList().contains(nodeId));
+    outvoted = numbers(mine, assignment -> Pools.isOutvoted(assignment, nodeId));
     mine.values().forEach(assignment -> hold(assignment, map));
     try {
       keptCopies.deleteOld();
     } catch (IOException e) {
       throw new UncheckedIOException("Failed to delete an unused replica", e);
     }
+  }
+
+  private static Set<Integer> numbers(
+      Map<Integer, ShardAssignment> all, Predicate<ShardAssignment> which) {
+    return all.values().stream()
+        .filter(which)
+        .map(ShardAssignment::getShard)
+        .collect(Collectors.toUnmodifiableSet());
+  }
+
+  /** Whether readers of earlier releases must not learn of a replica, because they would use it. */
+  boolean isRestricted(ReplicaReport report) {
+    return report.getStandby() || outvoted.contains(report.getShard());
   }
 
   /** What the map gives to this very node: another that has taken its id holds the replicas now. */

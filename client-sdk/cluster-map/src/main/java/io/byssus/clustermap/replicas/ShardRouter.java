@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
@@ -28,7 +29,7 @@ import java.util.random.RandomGenerator;
  * the shard though the map does not name them.
  *
  * <p>Standby replicas are named only by a router for their pool. A replica that a comparison has
- * outvoted comes last.
+ * outvoted returns records only if all others are down or halted.
  *
  * <p>Records are read from a halted replica only as a last resort; see {@link #forRecords}.
  */
@@ -112,6 +113,13 @@ public final class ShardRouter {
    */
   Choice forRecords(int shard, long atLeast) {
     List<Candidate> candidates = candidates(shard, atLeast);
+    ShardAssignment assignment = assignment(map.get(), shard);
+    if (assignment.hasMismatch()) {
+      Predicate<Candidate> outvoted = c -> Pools.isOutvoted(assignment, c.node.getNodeId());
+      if (candidates.stream().anyMatch(c -> !outvoted.test(c) && c.node.getUp() && !isHalted(c))) {
+        candidates.removeIf(outvoted);
+      }
+    }
     List<Replica> running = new ArrayList<>(candidates.size());
     for (Candidate candidate : candidates) {
       if (!isHalted(candidate)) {

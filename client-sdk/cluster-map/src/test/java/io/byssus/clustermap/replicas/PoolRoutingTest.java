@@ -1,6 +1,7 @@
 package io.byssus.clustermap.replicas;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.clustermap.ClusterImage;
 import io.byssus.model.Position;
@@ -20,20 +21,29 @@ import org.junit.jupiter.api.Test;
 
 /** The servers a and b serve shard 0, and the pool "green" of g and h stands by with g. */
 class PoolRoutingTest {
+  private String down = "";
   private final ReplicaBoard board = new ReplicaBoard(() -> 0);
   private final ShardAssignment.Builder shard =
       ShardAssignment.newBuilder().addReplicas("a").addReplicas("b").addStandby("g");
 
   private List<String> order(String pool) {
+    return ids(router(pool).replicas(0, Position.NONE));
+  }
+
+  private static List<String> ids(List<Replica> replicas) {
+    return replicas.stream().map(Replica::nodeId).toList();
+  }
+
+  private ShardRouter router(String pool) {
     ClusterMap.Builder map =
         ClusterMap.newBuilder()
             .setCluster(Cluster.newBuilder().setStandbyPool("green"))
             .addShards(shard);
     Map.of("a", "", "b", "", "g", "green", "h", "green")
         .forEach(
-            (id, its) -> map.addNodes(Node.newBuilder().setNodeId(id).setPool(its).setUp(true)));
-    return new ShardRouter(() -> ClusterImage.of(map.build()), board, new Random(1), pool)
-        .replicas(0, Position.NONE).stream().map(Replica::nodeId).toList();
+            (id, its) ->
+                map.addNodes(Node.newBuilder().setNodeId(id).setPool(its).setUp(!id.equals(down))));
+    return new ShardRouter(() -> ClusterImage.of(map.build()), board, new Random(1), pool);
   }
 
   private void report(String server, boolean standby) {
@@ -59,11 +69,13 @@ class PoolRoutingTest {
   }
 
   @Test
-  void anOutvotedReplicaComesLast() {
+  void anOutvotedReplicaReturnsRecordsOnlyIfTheOthersAreDown() {
     report("a", false);
     shard.setMismatch(ShardMismatch.newBuilder().addServers("a"));
     assertEquals(List.of("a", "b"), order(""));
     shard.getMismatchBuilder().setIdentified(true);
-    assertEquals(List.of("b", "a"), order(""));
+    assertEquals(List.of("b"), ids(router("").forRecords(0, Position.NONE).replicas()));
+    down = "b";
+    assertTrue(ids(router("").forRecords(0, Position.NONE).replicas()).contains("a"));
   }
 }

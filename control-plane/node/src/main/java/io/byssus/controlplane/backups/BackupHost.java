@@ -3,6 +3,7 @@ package io.byssus.controlplane.backups;
 import com.google.common.collect.Lists;
 import io.byssus.controlplane.state.ControlPlaneState;
 import io.byssus.controlplane.state.LogSwitch;
+import io.byssus.controlplane.state.PoolReadiness;
 import io.byssus.controlplane.state.RestoreRules;
 import io.byssus.controlplane.state.StoreOperations;
 import io.byssus.model.ByssusException;
@@ -12,6 +13,7 @@ import io.byssus.proto.internal.v1.FindSnapshotsRequest;
 import io.byssus.proto.internal.v1.FindSnapshotsResponse;
 import io.byssus.proto.internal.v1.HeartbeatRequest;
 import io.byssus.proto.internal.v1.HeartbeatResponse;
+import io.byssus.proto.internal.v1.ShardSnapshot;
 import io.byssus.proto.operations.v1.Operation;
 import io.byssus.proto.operations.v1.OperationState;
 import io.byssus.runtime.Await;
@@ -213,6 +215,7 @@ public final class BackupHost implements AutoCloseable {
     if (request.getOperation() == 0) {
       Lists.reverse(state.catalog().shard(request.getShard()).getSnapshotsList()).stream()
           .filter(snapshot -> term.map(each -> each.recovery().isUsable(snapshot)).orElse(true))
+          .filter(snapshot -> !isWithheld(state, snapshot))
           .forEach(response::addSnapshots);
       return response.build();
     }
@@ -229,6 +232,12 @@ public final class BackupHost implements AutoCloseable {
     RestoreRules.snapshot(state.catalog(), restore, request.getShard())
         .ifPresent(response::addSnapshots);
     return response.build();
+  }
+
+  /** No replica is built from a snapshot that may be wrong, while another server can upload one. */
+  private boolean isWithheld(ControlPlaneState state, ShardSnapshot snapshot) {
+    return new PoolReadiness(state, leader.reports().get())
+        .withholds(snapshot.getShard(), snapshot.getServer());
   }
 
   /** Returns an operation with its progress, if it runs here. */

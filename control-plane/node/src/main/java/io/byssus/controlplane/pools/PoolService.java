@@ -117,6 +117,14 @@ final class PoolService extends PoolServiceGrpc.PoolServiceImplBase {
             "the serving pool has no ready replica of %s, so pool %s may hold the only usable copy; 'byssus admin status' shows why"
                 .formatted(ShardProblems.names(shards), request.getPool()));
       }
+      List<Integer> disputed = readiness(state).disputed();
+      if (!disputed.isEmpty() && !request.getForce()) {
+        throw new ByssusException(
+            ErrorCode.CLUSTER_NOT_READY,
+            ("the replicas of %s differ without a majority, so pool %s may hold the only correct"
+                    + " data; resolve the difference, or accept this with --force")
+                .formatted(ShardProblems.names(disputed), request.getPool()));
+      }
     }
     submit(PoolCommand.newBuilder().setRetire(request.getPool()));
     log.info("Retired a pool: pool={}", request.getPool());

@@ -8,6 +8,7 @@ import io.byssus.proto.admin.v1.ReplicaState;
 import io.byssus.proto.internal.v1.Node;
 import io.byssus.proto.internal.v1.ReplicaReport;
 import io.byssus.proto.internal.v1.ShardAssignment;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -73,6 +74,26 @@ public final class PoolReadiness {
     return servers.stream().filter(server -> isReady(shard.getShard(), server)).count();
   }
 
+  /** Whether a server's snapshots may be wrong, and another server can upload a replacement. */
+  public boolean withholds(int number, String server) {
+    ShardAssignment shard = image.shard(number).orElse(ShardAssignment.getDefaultInstance());
+    return !ComparisonRules.isTrusted(shard, server, rebuilding)
+        && shard.getReplicasList().stream()
+            .filter(other -> ComparisonRules.isTrusted(shard, other, rebuilding))
+            .anyMatch(other -> fault(number, other).isEmpty());
+  }
+
+  /** The shards whose replicas differ without a majority, so that a standby one may be correct. */
+  public List<Integer> disputed() {
+    return image.shards().stream()
+        .filter(shard -> !shard.getMismatch().getIdentified())
+        .filter(
+            shard ->
+                !Collections.disjoint(shard.getMismatch().getServersList(), shard.getStandbyList()))
+        .map(ShardAssignment::getShard)
+        .toList();
+  }
+
   /** By shard, why the standby pool must not serve. */
   public Map<Integer, String> againstCutOver(boolean force) {
     Map<Integer, String> obstacles = new TreeMap<>();
@@ -85,10 +106,10 @@ public final class PoolReadiness {
 
   private Optional<String> withoutReplica(ShardAssignment shard) {
     return shard.getStandbyList().stream()
-            .filter(server -> !server.equals(rebuilding.get(shard.getShard())))
+            .filter(server -> ComparisonRules.isTrusted(shard, server, rebuilding))
             .anyMatch(server -> fault(shard.getShard(), server).isEmpty())
         ? Optional.empty()
-        : Optional.of("no replica follows the log");
+        : Optional.of("no usable replica follows the log");
   }
 
   private Optional<String> notReady(ShardAssignment shard) {

@@ -7,9 +7,11 @@ import io.byssus.proto.internal.v1.ShardAssignment;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
@@ -114,6 +116,11 @@ public record ShardVerdict(
   public Optional<ShardMismatch> update(ShardAssignment shard) {
     ShardMismatch known = shard.getMismatch();
     ShardMismatch found = mismatch.orElse(ShardMismatch.getDefaultInstance());
+    if (!isComplete() && known.getIdentified() && found.getIdentified()) {
+      Set<String> servers = new LinkedHashSet<>(known.getServersList());
+      servers.addAll(found.getServersList());
+      found = found.toBuilder().clearServers().addAllServers(servers).build();
+    }
     boolean conclusive = isComplete() || found.getIdentified() || !shard.hasMismatch();
     return Optional.of(found).filter(next -> conclusive && !next.equals(known));
   }

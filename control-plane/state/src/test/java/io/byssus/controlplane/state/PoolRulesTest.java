@@ -138,7 +138,28 @@ class PoolRulesTest {
     assertEquals(first + " is down", readiness().againstCutOver(false).get(0));
     assertEquals(Map.of(), readiness().againstCutOver(true));
     cluster.grant(rebuild(cluster.shard(0).getStandby(1)));
-    assertEquals("no replica follows the log", readiness().againstCutOver(true).get(0));
+    assertEquals("no usable replica follows the log", readiness().againstCutOver(true).get(0));
+  }
+
+  @Test
+  void anOutvotedServersSnapshotsAreWithheldWhileAnotherServerCanUpload() {
+    outvote("s0");
+    assertTrue(readiness().withholds(0, "s0"));
+    assertFalse(readiness().withholds(0, "s1"));
+    live.granted(Commands.change("s1", false, 0));
+    assertFalse(readiness().withholds(0, "s0"));
+  }
+
+  @Test
+  void aDifferenceWithoutAMajorityMayLeaveTheCorrectDataInTheStandbyPool() {
+    addGreen();
+    outvote(cluster.shard(0).getStandby(0));
+    assertEquals(List.of(), readiness().disputed());
+    ShardMismatch all =
+        ShardMismatch.newBuilder().addAllServers(Pools.holders(cluster.shard(0))).build();
+    cluster.grant(pool(c -> c.setMismatches(ShardMismatches.newBuilder().putShards(0, all))));
+    assertEquals(List.of(0), readiness().disputed());
+    assertEquals(Map.of(), readiness().againstCutOver(true));
   }
 
   @Test

@@ -82,6 +82,8 @@ class ShardVerdictTest {
         SHARD.toBuilder().setMismatch(mismatch(true, "c").orElseThrow()).build();
     assertEquals(Optional.empty(), verdict(digest(1), digest(1), DOWN).update(known));
     assertEquals(Optional.empty(), verdict(digest(1), DOWN, digest(2)).update(known));
+    DigestReport corrupt = DigestReport.newBuilder().setCorruption("checksum").build();
+    assertEquals(mismatch(true, "c", "b"), verdict(digest(1), corrupt, DOWN).update(known));
     assertEquals(mismatch(false), verdict(digest(1), digest(1), digest(1)).update(known));
   }
 }

@@ -32,7 +32,7 @@ final class AdminCutOverCommand implements Callable<Integer> {
       names = "--force",
       description =
           "Require only one replica per shard that follows the log, even if it lags or differs from"
-              + " others.")
+              + " others without a majority.")
   private boolean force;
 
   AdminCutOverCommand(Streams streams) {

@@ -7,6 +7,7 @@ import io.byssus.client.ByssusClient;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code byssus admin pools retire}: empties the standby pool. */
@@ -26,6 +27,11 @@ final class AdminPoolsRetireCommand implements Callable<Integer> {
   @Parameters(index = "0", paramLabel = "POOL", description = "The standby pool.")
   private String pool;
 
+  @Option(
+      names = "--force",
+      description = "Proceed although the pool's replicas differ from others without a majority.")
+  private boolean force;
+
   AdminPoolsRetireCommand(Streams streams) {
     this.streams = streams;
   }
@@ -33,7 +39,7 @@ final class AdminPoolsRetireCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     try (ByssusClient client = connection.open()) {
-      client.pools().retire(pool);
+      client.pools().retire(pool, force);
     }
     streams.out().println("pool " + pool + " holds no replicas; its servers can be stopped");
     return ExitCodes.OK;

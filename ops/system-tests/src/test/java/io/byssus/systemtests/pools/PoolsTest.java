@@ -60,7 +60,7 @@ final class PoolsTest {
             TestCluster.start(
                 "pools",
                 SHARDS,
-                shape.andThen(c -> c.withSetting(NodeRole.CONTROL_PLANE, "lease", "3s"))::apply);
+                shape.andThen(c -> c.withSetting(NodeRole.CONTROL_PLANE, "lease", "5s"))::apply);
         ClusterOperator connected = new ClusterOperator(started)) {
       cluster = started;
       operator = connected;
@@ -82,8 +82,7 @@ final class PoolsTest {
     }
   }
 
-  @Test
-  void aStandbyPoolIsComparedAndTakesOverWithoutAFailedCall(@TempDir Path store) throws Throwable {
+  private void runWithGreen(Path store, Executable body) throws Throwable {
     run(
         config ->
             config
@@ -97,10 +96,30 @@ final class PoolsTest {
               .createNamespace(
                   NamespaceSettings.of("load").withChangeRetention(Duration.ofSeconds(1)));
           startGreen();
+          body.execute();
+        });
+  }
+
+  @Test
+  void cutOversUnderLoadFailNoCall(@TempDir Path store) throws Throwable {
+    runWithGreen(
+        store,
+        () -> {
           try (CheckedCalls calls = new CheckedCalls(cluster, "dispatcher-1", "load")) {
             addGreenFromSnapshots(calls);
             cutOverAndBack(calls);
           }
+        });
+  }
+
+  @Test
+  void aWrongRecordIsFoundAndThePoolsSurviveARecovery(@TempDir Path store) throws Throwable {
+    runWithGreen(
+        store,
+        () -> {
+          pools.stop("dispatcher-2");
+          pools.admin("pools add green", 0);
+          awaitBothPoolsReady();
           findAndRebuildAWrongRecord();
           recoverTheLogAndRetire();
         });
@@ -193,6 +212,7 @@ final class PoolsTest {
         "compare", 8, "3 equal, 1 different", "shard " + shard + ": " + server + " differs");
     assertEquals(1, pools.metric(LEADER, MISMATCHED));
     pools.admin("status", 1, "rebuild-replica " + shard + " " + server);
+    assertEquals(SHARDS - 1, replicasForReleasedReaders(server));
     pools.admin("shards", 0, "differs", "standby");
     for (int i = 0; i < 20; i++) {
       assertEquals(
