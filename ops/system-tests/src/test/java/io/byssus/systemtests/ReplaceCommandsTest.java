@@ -82,7 +82,9 @@ final class ReplaceCommandsTest {
     String resumable = rejected + " --resume " + saved;
     byssus(1, "was not replaced", "b,2\n,3\n", resumable);
     byssus(2, "belongs to an import", "b,2\n", "import --namespace fees --resume " + saved);
+    Path copy = Files.copy(saved, folder.resolve("copy"));
     byssus(0, "resuming after 1 record", "b,2\n,3\n", resumable + " --max-rejected 1");
+    byssus(6, "already replaced", "b,2\nc,3\n", command + " --resume " + copy);
     assertEquals(Map.of("b", "2"), records("fees", 0));
     assertFalse(Files.exists(saved));
     byssus(0, "now serves", "", command + " --min-records 0");
@@ -126,6 +128,12 @@ final class ReplaceCommandsTest {
     PageToken page = rates.scanPage(Scan.of("k").limit(1)).nextPage().orElseThrow();
     Scan rest = Scan.of("k").after(page);
 
+    try (NamespaceLoad invalid = admin.loads().start("rates")) {
+      invalid.writer(WriterOptions.defaults()).put(Key.of("k"), new byte[2 << 20]);
+      assertCode(ErrorCode.INVALID_REQUEST, invalid::commit);
+      Namespace staging = admin.namespace(invalid.staging().name());
+      assertCode(ErrorCode.INVALID_REQUEST, () -> staging.get(Key.of("k")));
+    }
     try (NamespaceLoad loser = admin.loads().start("rates");
         NamespaceLoad winner = admin.loads().start("rates")) {
       winner.writer(WriterOptions.defaults()).put(Key.of("k", "2"), "new");

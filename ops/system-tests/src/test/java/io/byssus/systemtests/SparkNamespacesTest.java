@@ -100,6 +100,39 @@ final class SparkNamespacesTest {
     }
   }
 
+  @Test
+  void onlyAJobThatSucceedsOverwritesANamespace() throws Exception {
+    LocalClusterConfig config =
+        new LocalClusterConfig(data.resolve("cluster"), OptionalInt.of(1), OptionalInt.of(2), 0);
+    try (LocalCluster cluster = LocalCluster.start(config);
+        ByssusClient client = ByssusClient.connect(cluster.endpoint());
+        ChildProcess job = new ChildProcess("spark", data.resolve("spark.log"))) {
+      client.admin().createNamespace("prices");
+      client.namespace("prices").put(Key.of("old"), "old");
+
+      SparkJobIT.start(
+          job,
+          data,
+          "src/test/resources/spark/OverwriteJob.java",
+          cluster.endpoint(),
+          data.toString());
+      Awaitility.await().atMost(TIMEOUT).until(() -> !job.isAlive());
+
+      assertEquals(0, job.exitCode().orElseThrow(), () -> job.logTail(60));
+      assertEquals(
+          List.of(
+              "result: written 100 [a]",
+              "result: failed 100 [a]",
+              "result: empty 100 [a]",
+              "result: stream 100 [a]",
+              "result: retried 50 [ab]",
+              "result: scanned 50 [ab]"),
+          Files.readString(job.log()).lines().filter(line -> line.startsWith("result: ")).toList());
+      assertEquals(100, count(client, "prices"));
+      assertEquals(2, client.admin().listNamespaces().size(), "a staging namespace is left");
+    }
+  }
+
   private static int count(ByssusClient client, String namespace) {
     ReadOptions latest = ReadOptions.defaults().withConsistency(Consistency.LINEARIZABLE);
     int count = 0;
