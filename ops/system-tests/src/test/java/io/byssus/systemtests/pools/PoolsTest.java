@@ -117,7 +117,6 @@ final class PoolsTest {
     runWithGreen(
         store,
         () -> {
-          pools.stop("dispatcher-2");
           pools.admin("pools add green", 0);
           awaitBothPoolsReady();
           findAndRebuildAWrongRecord();
