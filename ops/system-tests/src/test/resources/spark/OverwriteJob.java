@@ -3,16 +3,21 @@ import java.util.Iterator;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
-import org.apache.spark.TaskContext;
 import org.apache.spark.sql.Row;
 import org.apache.spark.sql.SparkSession;
-import org.apache.spark.sql.api.java.UDF0;
 import org.apache.spark.sql.streaming.Trigger;
-import org.apache.spark.sql.types.DataTypes;
 
 /** The Spark side of SparkNamespacesTest's overwrites. Arguments: a dispatcher and a folder. */
 public final class OverwriteJob {
   private static final String INSERT = "insert overwrite prices select ";
+  private static final String FAILS_ONCE =
+      """
+      partition_key,
+      if(partition_key = '7'
+              and not java_method('java.lang.System', 'setProperty', 'failed.once', 'true') <=> 'true',
+          raise_error('first attempt'), value || 'b') as value
+      from prices where int(partition_key) < 50
+      """;
   private static SparkSession spark;
   private static String endpoint;
 
@@ -23,7 +28,6 @@ public final class OverwriteJob {
     spark.sql(
         "create temporary view prices using byssus options (endpoints '%s', namespace 'prices')"
             .formatted(endpoint));
-    spark.udf().register("attempt", new Attempt(), DataTypes.IntegerType);
 
     run("written", "", OverwriteJob::write);
     run(
@@ -36,23 +40,10 @@ public final class OverwriteJob {
                     + " as value from range(0, 100, 1, 2)"));
     run("empty", "minRecords", () -> spark.sql(INSERT + "* from prices where sort_key = 'x'"));
     run("stream", "cannot overwrite", () -> stream(arguments[1]));
-    run(
-        "retried",
-        "",
-        () ->
-            spark.sql(
-                INSERT
-                    + "partition_key, if(attempt() > 0, value || 'b', raise_error('first attempt'))"
-                    + " as value from prices where int(partition_key) < 50"));
+    run("retried", "", () -> spark.sql(INSERT + FAILS_ONCE));
+    System.out.println("result: failed once " + System.getProperty("failed.once"));
     scanDuringRollback();
     spark.stop();
-  }
-
-  public static final class Attempt implements UDF0<Integer> {
-    @Override
-    public Integer call() {
-      return TaskContext.get().attemptNumber();
-    }
   }
 
   private static Object write() {

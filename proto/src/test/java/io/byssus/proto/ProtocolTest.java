@@ -13,7 +13,9 @@ import io.byssus.proto.access.v1.AccessProto;
 import io.byssus.proto.access.v1.RuleProto;
 import io.byssus.proto.admin.v1.AdminProto;
 import io.byssus.proto.admin.v1.BackupProto;
+import io.byssus.proto.admin.v1.MembersProto;
 import io.byssus.proto.admin.v1.PoolsProto;
+import io.byssus.proto.admin.v1.ReplaceProto;
 import io.byssus.proto.admin.v1.StatusProto;
 import io.byssus.proto.changes.v1.ChangesProto;
 import io.byssus.proto.definitions.v1.DefinitionsProto;
@@ -24,6 +26,7 @@ import io.byssus.proto.internal.v1.ControlPlaneProto;
 import io.byssus.proto.internal.v1.ControlStateProto;
 import io.byssus.proto.internal.v1.DefinitionStoreProto;
 import io.byssus.proto.internal.v1.FormatsProto;
+import io.byssus.proto.internal.v1.GroupProto;
 import io.byssus.proto.internal.v1.OperationStoreProto;
 import io.byssus.proto.internal.v1.PageTokenProto;
 import io.byssus.proto.internal.v1.PolicyProto;
@@ -71,6 +74,9 @@ class ProtocolTest {
           BackupProto.getDescriptor(),
           StatusProto.getDescriptor(),
           PoolsProto.getDescriptor(),
+          GroupProto.getDescriptor(),
+          MembersProto.getDescriptor(),
+          ReplaceProto.getDescriptor(),
           TailProto.getDescriptor(),
           BackupFileProto.getDescriptor(),
           SnapshotsProto.getDescriptor(),

@@ -126,6 +126,7 @@ final class SparkNamespacesTest {
               "result: empty 100 [a]",
               "result: stream 100 [a]",
               "result: retried 50 [ab]",
+              "result: failed once true",
               "result: scanned 50 [ab]"),
           Files.readString(job.log()).lines().filter(line -> line.startsWith("result: ")).toList());
       assertEquals(100, count(client, "prices"));
