@@ -105,8 +105,10 @@ final class LostMajorityTest {
     }
     operator.loseDisk("server-1");
     operator.start("server-1");
-    operator.awaitSettled();
-    assertEquals("after", client.namespace("early").get(KEY).orElseThrow().valueUtf8());
+    Awaitility.await("the replicas are rebuilt from the store")
+        .atMost(TIMEOUT)
+        .ignoreExceptions()
+        .until(() -> client.namespace("early").get(KEY).orElseThrow().valueUtf8(), "after"::equals);
   }
 
   private void regrow() throws Exception {

@@ -198,7 +198,7 @@ final class GroupView {
 
   /** Records that the forced recovery is committed. */
   synchronized void recovered() throws IOException {
-    store(file.toBuilder().setRecovering(false), group());
+    store(file.toBuilder().setRecovering(false).setAdmitted(true), group());
   }
 
   private void store(GroupFile.Builder next, MemberGroup group) throws IOException {

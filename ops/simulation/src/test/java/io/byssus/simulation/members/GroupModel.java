@@ -339,7 +339,7 @@ final class GroupModel {
         check(
             leader
                 .last()
-                .voters
+                .voters()
                 .equals(members.stream().map(States::peer).collect(Collectors.toSet())),
             "the voters differ from the recorded members");
         return;
