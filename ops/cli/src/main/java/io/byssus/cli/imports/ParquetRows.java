@@ -1,6 +1,5 @@
 package io.byssus.cli.imports;
 
-import io.byssus.cli.core.TransferProgress;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.parquet.ParquetFile;
@@ -10,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -131,9 +131,9 @@ final class ParquetRows implements RowReader, Closeable {
   @Override
   public String description() {
     return "Parquet, "
-        + TransferProgress.number(total)
+        + String.format(Locale.ROOT, "%,d", total)
         + (total == 1 ? " row" : " rows")
-        + (files == 1 ? "" : " in " + TransferProgress.number(files) + " files");
+        + (files == 1 ? "" : " in " + String.format(Locale.ROOT, "%,d", files) + " files");
   }
 
   @Override
