@@ -32,6 +32,10 @@ final class PodHost implements AutoCloseable {
   private static final List<Integer> PORTS =
       List.of(7400, 7401, 7402, 7403, 7404, 7405, 9400, 9401, 9402, 9404);
 
+  private static final String QUICK_START =
+      "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:+UnlockDiagnosticVMOptions"
+          + " -XX:-BytecodeVerificationRemote";
+
   private final Path directory;
   private final Path image;
   private final Map<String, Path> secrets;
@@ -130,10 +134,12 @@ final class PodHost implements AutoCloseable {
     environment.put("PATH", image + ":" + System.getenv("PATH"));
     environment.put("JAVA_HOME", System.getProperty("java.home"));
     environment.put("HOME", mounts.get("/tmp").toString());
-    environment.put(
-        "JAVA_TOOL_OPTIONS",
-        "-XX:TieredStopAtLevel=1 -Djdk.net.hosts.file=%s -Djava.io.tmpdir=%s %s"
-            .formatted(directory.resolve("hosts"), mounts.get("/tmp"), S3Process.CLIENT_FLAG));
+    environment.merge(
+        "BYSSUS_JAVA_OPTS",
+        "%s -Djdk.net.hosts.file=%s -Djava.io.tmpdir=%s %s"
+            .formatted(
+                QUICK_START, directory.resolve("hosts"), mounts.get("/tmp"), S3Process.CLIENT_FLAG),
+        (own, more) -> own + " " + more);
     assertTrue(!pods.containsKey(name) || !pod(name).process().isAlive(), name + " is running");
     pods.put(name, pod);
     pod.process().start(command, environment);

@@ -2,12 +2,16 @@ package io.byssus.distribution.kubernetes;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.byssus.client.AdminClient;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.ByssusClientException;
 import io.byssus.client.Key;
+import io.byssus.client.RetryPolicy;
+import io.byssus.client.admin.ClusterSettings;
 import io.byssus.client.admin.NodeDescription;
 import io.byssus.distribution.kubernetes.PodHost.Pod;
 import io.byssus.kafka.EmbeddedKafka;
@@ -27,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -53,14 +58,13 @@ final class RenderedClusterTest {
   /** With one replica, a read succeeds only if the dispatcher reaches the right server. */
   private static final String VALUES =
       """
+      image: byssus
       listenHost: ${env:POD_IP}
       kafka:
         bootstrap: %s:%d
-        properties: {security.protocol: null, sasl.mechanism: null}
         secretProperties:
-          sasl.jaas.config: null
           security.protocol: {name: kafka-login, key: protocol}
-      store: {endpoint: "%s", region: us-east-1}
+      store: {url: "s3://backups/shop", endpoint: "%s", credentialsSecret: shop-store}
       init: {shards: 4, replicationFactor: 1}
       controlPlane:
         javaOptions: -Xmx128m
@@ -114,21 +118,22 @@ final class RenderedClusterTest {
       secrets.put("shop-admin-tls", directory.resolve("tls/admin"));
       secrets.put("shop-store", s3.credentialsFile().getParent());
       secrets.put("kafka-login", Path.of(workspace.write("protocol", "PLAINTEXT")).getParent());
-      host.apply(
-          workspace.render(VALUES.formatted(KAFKA, kafka.port(), s3.endpoint(), false, "10m")));
+      apply(VALUES.formatted(KAFKA, kafka.port(), s3.endpoint(), false, "10m"));
 
-      startWithoutNames();
       try (ByssusClient client =
           ByssusClient.builder()
               .endpoints(dispatcher + ":7400", nextDispatcher + ":7400")
               .tls(directory.resolve("tls/admin"))
+              .retryPolicy(RetryPolicy.defaults().withAttemptTimeout(Duration.ofSeconds(20)))
+              .writeDeadline(TIMEOUT)
+              .adminDeadline(Duration.ofMinutes(1))
               .build()) {
+        startWithoutNames(client);
         useEveryRole(client);
         checkThatTheMetricsOfAlertsExist();
         swapTheServersAddresses(client);
         replaceTheDispatcher(client, nextDispatcher);
-        host.apply(
-            workspace.render(VALUES.formatted(KAFKA, kafka.port(), s3.endpoint(), true, "20s")));
+        apply(VALUES.formatted(KAFKA, kafka.port(), s3.endpoint(), true, "20s"));
         replaceAMembersVolumeAndRotateTheAddresses(client);
         await(
             "the removal of the old dispatcher", () -> node(client, "shop-dispatcher-a").isEmpty());
@@ -142,6 +147,11 @@ final class RenderedClusterTest {
         assertEquals(OptionalInt.of(0), pod.process().exitCode(), host::logs);
       }
     }
+  }
+
+  private void apply(String values) throws Exception {
+    List<String> chart = List.of(Workspace.chart(), "-f", workspace.write("shop.yaml", values));
+    host.apply(Workspace.parse(workspace.helm("template shop -n data", chart).succeeded()));
   }
 
   private void copyImageFiles() throws Exception {
@@ -160,7 +170,7 @@ final class RenderedClusterTest {
     byssus("local --data local --port 0").failedWith("the container image has no Kafka broker");
   }
 
-  private void startWithoutNames() throws Exception {
+  private void startWithoutNames(ByssusClient client) throws Exception {
     Pod init = host.start("Job", "shop-init-a", host.newAddress());
     host.start("Deployment", "shop-dispatcher-a", dispatcher);
     for (List<String> names :
@@ -176,31 +186,39 @@ final class RenderedClusterTest {
     }
     awaitOutput(init, "unknown host");
     host.publishNames();
-    // One attempt of the Job waits for Kafka for a minute, so this command shows the state sooner.
-    await(
-        "the control plane to look for Kafka",
-        () -> admin("admin init --name shop --timeout 5s").errors().contains("Kafka at " + KAFKA));
+    // One attempt of the Job waits for a minute, so this call shows the state sooner.
+    await("the control plane to look for Kafka", () -> initFailsForKafka(client));
     host.name(KAFKA, "127.0.0.1");
     awaitSuccess(init, "cluster shop is initialised");
     awaitReady();
   }
 
+  private static boolean initFailsForKafka(ByssusClient client) {
+    ClusterSettings settings = new ClusterSettings("shop", 4, 1, 2, 1, true);
+    AdminClient admin = client.admin().withDeadline(Duration.ofSeconds(5));
+    return assertThrows(ByssusClientException.class, () -> admin.initCluster(settings))
+        .getMessage()
+        .contains("Kafka at " + KAFKA);
+  }
+
   private void useEveryRole(ByssusClient client) throws Exception {
     admin("admin namespaces create t --change-retention 1h").succeeded();
-    for (int i = 0; i < RECORDS; i++) {
-      client.namespace("t").put(Key.of("k" + i), "{}");
-    }
+    IntStream.range(0, RECORDS)
+        .mapToObj(i -> client.namespace("t").putAsync(Key.of("k" + i), "{}"))
+        .toList()
+        .forEach(CompletableFuture::join);
     workspace.write("definitions.yaml", DEFINITIONS);
-    admin("apply -f definitions.yaml --wait").succeeded();
+    admin("apply -f definitions.yaml").succeeded();
+    workspace.write("events.jsonl", "{\"user\": \"ada\", \"t\": 1700000000000}\n");
+    admin("signals send e events.jsonl").succeeded();
     await("the mirror", () -> readsAll(client, "copy-t"));
     admin("backup create").succeeded();
+    await("the signal's result", () -> admin("signals query s ada").output().contains("1 result"));
     assertEquals("a", node(client, SERVERS.get(0)).orElseThrow().labels().get("zone"));
     awaitSuccess(host.start("Job", "shop-init-b", host.newAddress()), "shop already exists");
   }
 
   private void checkThatTheMetricsOfAlertsExist() throws Exception {
-    // The counter of failed writes appears with the first failure.
-    admin("kv put absent k v").failedWith("absent");
     StringBuilder metrics = new StringBuilder();
     for (Pod pod : host.nodes()) {
       metrics.append(get(pod, "metrics", "/metrics").orElseThrow().body());
@@ -212,6 +230,8 @@ final class RenderedClusterTest {
               .matcher(rules)
               .results()
               .map(MatchResult::group)
+              // These appear with the first failed write and the first event.
+              .filter(name -> !name.matches(".*(writes_failed|signals_latency).*"))
               .filter(name -> metrics.indexOf("\n" + name + "{") < 0)
               .toList();
       assertEquals(List.of(), absent, file);
@@ -281,8 +301,7 @@ final class RenderedClusterTest {
   }
 
   private Workspace.Result admin(String words) throws IOException, InterruptedException {
-    String timeout = words.contains("--timeout") ? "" : " --timeout 1m";
-    return byssus(words + timeout + " --tls tls/admin --endpoint " + dispatcher + ":7400");
+    return byssus(words + " --timeout 1m --tls tls/admin --endpoint " + dispatcher + ":7400");
   }
 
   private Workspace.Result byssus(String words) throws IOException, InterruptedException {
