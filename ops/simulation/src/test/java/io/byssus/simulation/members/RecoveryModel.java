@@ -264,20 +264,28 @@ final class RecoveryModel {
       ShardSnapshot floor = listed.get(random.nextInt(listed.size()));
       if (isComplete(floor) && floor.getNextOffset() >= logStart) {
         var raise = RaiseFloorsCommand.newBuilder().setIncarnation(incarnation(state));
+        long skipped = state.toSnapshot().getCatalog().getSkipped().getLastSequence();
+        setSkipped(off.contains(Rule.NEW_SNAPSHOT_FIRST) ? 0 : skipped);
         commit(
             ControlCommand.newBuilder().setRaiseFloors(raise.putSequences(0, floor.getSequence())));
+        setSkipped(skipped);
       }
     }
     long floor = state.catalog().shard(0).getFloor();
     logStart = floor <= logEnd ? Math.max(logStart, floor) : logStart;
   }
 
+  private void setSkipped(long lastSequence) {
+    ControlSnapshot.Builder next = state.toSnapshot().toBuilder();
+    next.getCatalogBuilder().getSkippedBuilder().setLastSequence(lastSequence);
+    state = ControlPlaneState.of(next.build());
+  }
+
   private void collectObjects(Catalog catalog) {
     if (catalog.newest(0).filter(newest -> objects.containsKey(newest.getFolder())).isEmpty()) {
       return;
     }
-    if (catalog.predatesRecovery(catalog.sequence(0))
-        && !off.contains(Rule.COLLECT_AFTER_NEW_SNAPSHOT)) {
+    if (catalog.predatesRecovery(catalog.sequence(0)) && !off.contains(Rule.NEW_SNAPSHOT_FIRST)) {
       return;
     }
     Set<String> referenced = new HashSet<>();
