@@ -17,12 +17,12 @@ final class ReplacedDispatchersTest {
   void aDownDispatcherIsReplacedOnlyByARunningDispatcherAtItsAddress() {
     start("old", NodeRole.DISPATCHER, "service:7400");
     start("elsewhere", NodeRole.DISPATCHER, "other:7400");
-    start("replayer", NodeRole.REPLAYER, "service:7400");
+    start("server", NodeRole.SERVER, "service:7400");
     markDown("old");
     assertEquals(List.of(), replaced());
 
     start("new", NodeRole.DISPATCHER, "service:7400");
-    markDown("replayer");
+    markDown("server");
     markDown("elsewhere");
     assertEquals(List.of("old"), replaced());
     long downSince = live.image().node("old").orElseThrow().getSinceMs();
