@@ -3,8 +3,6 @@ package io.byssus.controlplane.state;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.byssus.proto.admin.v1.NodeRole;
-import io.byssus.proto.internal.v1.ChangeNodeCommand;
-import io.byssus.proto.internal.v1.ControlCommand;
 import io.byssus.proto.internal.v1.Node;
 import java.util.List;
 import java.util.Map;
@@ -33,15 +31,12 @@ final class ReplacedDispatchersTest {
   }
 
   private void start(String id, NodeRole role, String address) {
-    Node.Builder node = Commands.server(id, id, Map.of()).toBuilder();
+    Node.Builder node = Commands.server(id, "i-" + id, Map.of()).toBuilder();
     live.granted(Commands.register(node.setRole(role).setAddress(address).build(), "", 1));
   }
 
   private void markDown(String id) {
-    live.granted(
-        ControlCommand.newBuilder()
-            .setChangeNode(ChangeNodeCommand.newBuilder().setNodeId(id).setInstanceId(id))
-            .build());
+    live.granted(Commands.change(id, false, 2));
   }
 
   private List<String> replaced() {
