@@ -84,7 +84,8 @@ final class DigestLoop implements AutoCloseable {
       if (!entries.containsKey(task.getId())) {
         prepare(task);
       }
-      Optional.ofNullable(entries.get(task.getId())).ifPresent(entry -> follow(entry, task, response.getLeaseMs()));
+      Optional.ofNullable(entries.get(task.getId()))
+          .ifPresent(entry -> follow(entry, task, response.getLeaseMs()));
     }
     abandoned.forEach(id -> entries.remove(id).job.fail("abandoned the comparison"));
   }
@@ -108,7 +109,8 @@ final class DigestLoop implements AutoCloseable {
     entry.task = task;
     if (!task.getStarted()) {
       entry.preparingNanos = nanoTime.getAsLong();
-    } else if (nanoTime.getAsLong() - entry.preparingNanos > RECORD_TIMEOUT.plusMillis(leaseMillis).toNanos()) {
+    } else if (nanoTime.getAsLong() - entry.preparingNanos
+        > RECORD_TIMEOUT.plusMillis(leaseMillis).toNanos()) {
       entry.job.failIfWaiting(
           "did not reach the compared position within %d s; check its lag"
               .formatted(RECORD_TIMEOUT.toSeconds()));
