@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("integration")
+@Tag("faults")
 class EmbeddedKafkaMainTest {
   @TempDir Path dir;
   private final List<Process> children = new ArrayList<>();

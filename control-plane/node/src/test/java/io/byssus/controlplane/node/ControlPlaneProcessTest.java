@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A member as a real process. */
 @Timeout(60)
-@Tag("integration")
+@Tag("faults")
 final class ControlPlaneProcessTest {
   @TempDir Path directory;
   private int grpcPort;

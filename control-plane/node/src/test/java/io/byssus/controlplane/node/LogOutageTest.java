@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(90)
-@Tag("integration")
+@Tag("faults")
 final class LogOutageTest {
   @TempDir Path directory;
 

@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Checks the Helm chart with Helm and with a real Kubernetes API server. */
 @Tag("faults")
 final class ChartTest {
-  private static final String MOST_OPTIONS =
+  private static final String MANY_OPTIONS =
       """
       image: byssus:next
       imagePullSecrets: [pull]
@@ -87,7 +87,7 @@ final class ChartTest {
   @ValueSource(
       strings = {
         "{}",
-        MOST_OPTIONS,
+        MANY_OPTIONS,
         PLAINTEXT,
         "{security: {mode: permissive}, init: {fromBackup: 's3://backups/old'}}",
         "controlPlane: {forceNewGroup: shop-control-plane-1}"
@@ -171,7 +171,7 @@ final class ChartTest {
       api.kubectl("create -f kinds.yaml").succeeded();
       api.kubectl("wait --for=condition=Established -f kinds.yaml").succeeded();
 
-      for (String values : List.of("{}", MOST_OPTIONS, PLAINTEXT)) {
+      for (String values : List.of("{}", MANY_OPTIONS, PLAINTEXT)) {
         validate(api, values).succeeded();
       }
       validate(api, "podSecurityContext: {runAsNonRoot: false}").failedWith("PodSecurity");
@@ -182,7 +182,7 @@ final class ChartTest {
       workspace
           .helm("upgrade shop", workspace.chartWith("controlPlane: {replicas: 5}"))
           .failedWith("set controlPlane.join to true");
-      workspace.helm("upgrade shop", workspace.chartWith(MOST_OPTIONS)).succeeded();
+      workspace.helm("upgrade shop", workspace.chartWith(MANY_OPTIONS)).succeeded();
       String objects = api.kubectl("get sts,jobs,prometheusrules -o name").succeeded();
       assertTrue(objects.contains("statefulset.apps/shop-server-green\n"), objects);
       assertTrue(objects.contains("prometheusrule.monitoring.coreos.com/shop\n"), objects);
