@@ -5,6 +5,7 @@ import io.byssus.proto.log.v1.Barrier;
 import io.byssus.proto.log.v1.Condition;
 import io.byssus.proto.log.v1.ConflictRule;
 import io.byssus.proto.log.v1.Delete;
+import io.byssus.proto.log.v1.Digest;
 import io.byssus.proto.log.v1.Increment;
 import io.byssus.proto.log.v1.Lifetime;
 import io.byssus.proto.log.v1.LogRecord;
@@ -52,7 +53,9 @@ public enum RecordKind {
   /** As reads of what is acknowledged append it. */
   BARRIER,
   /** By a millisecond. */
-  TICK;
+  TICK,
+  /** Without computing the digest, which happens on another thread. */
+  DIGEST;
 
   private static final int KEPT_VERSIONS = 10;
   private static final long TTL_MILLIS = 3_600_000;
@@ -88,6 +91,8 @@ public enum RecordKind {
                   .setNamespaceId(values().length + 1 + (int) number));
       case INCARNATION_START -> log.start();
       case BARRIER -> log.next(LogRecord.newBuilder().setBarrier(Barrier.getDefaultInstance()));
+      case DIGEST ->
+          log.next(LogRecord.newBuilder().setDigest(Digest.newBuilder().setId(number + 1)));
       case TICK -> log.next(LogRecord.newBuilder().setTick(Tick.getDefaultInstance()));
       default ->
           log.write(
