@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** One case, for a moment, on a cluster that runs already, and one with a broker of its own. */
-@Tag("integration")
+@Tag("faults")
 class BenchTest {
   private static final Rounds SHORT = new Rounds(1, 1, Duration.ofMillis(200), List.of(0.5));
 
@@ -54,7 +54,6 @@ class BenchTest {
   }
 
   @Test
-  @Tag("faults")
   void aBacklogIsReplayedWholeWithABrokerOfItsOwn() throws Exception {
     Path temporary = Files.createDirectory(directory.resolve("temporary"));
     List<CaseResult> rows = new ArrayList<>();
@@ -71,7 +70,6 @@ class BenchTest {
   }
 
   @Test
-  @Tag("faults")
   void theTlsCasesCompareTwoClustersOfTheirOwn() throws Exception {
     List<CaseResult> rows = new ArrayList<>();
     String main = ByssusMain.class.getName();

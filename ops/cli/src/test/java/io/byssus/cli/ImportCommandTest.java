@@ -84,6 +84,7 @@ class ImportCommandTest {
   }
 
   @Test
+  @Tag("faults")
   void aDryRunShowsRecordsAndWritesNone() throws IOException {
     String input = file("t.csv", "id,name\n" + rows(0, 9) + "0,again\n");
     run(0, input, "--dry-run", "--sort-key", "{name}\\0x");
@@ -185,6 +186,7 @@ class ImportCommandTest {
   }
 
   @Test
+  @Tag("faults")
   void underTheRuleVersionEachRecordBringsItsOwn() throws IOException {
     command.expect(
         0, store.address(), "admin", "namespaces", "create", "v", "--conflict-rule", "version");

@@ -149,6 +149,7 @@ class LauncherTest {
   }
 
   @Test
+  @Tag("faults")
   void twoAtOnceBuildOnceWithFlockAndWithout() throws Exception {
     Files.createFile(temp.resolve("mvn-takes-its-time"));
     twoAtOnce(System.getenv("PATH"));

@@ -225,6 +225,7 @@ final class StoreSemanticsTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
+  @Tag("faults")
   void manyScansInOneCallReadWhatSingleOnesDo(boolean directReads) {
     TestCluster cluster = SHARED.cluster();
     String name = "many-" + directReads;

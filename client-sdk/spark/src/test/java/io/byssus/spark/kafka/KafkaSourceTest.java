@@ -88,6 +88,7 @@ class KafkaSourceTest {
   }
 
   @Test
+  @Tag("faults")
   void aCheckpointChangesHandsBothWays() throws Exception {
     Stage.topic("handed", 2, Map.of());
     String folder = Stage.folder("handed");
@@ -101,6 +102,7 @@ class KafkaSourceTest {
   }
 
   @Test
+  @Tag("faults")
   void batchesKeepToTheBytesAskedForAndKafkasToolsShowTheLag() throws Exception {
     StreamingQueryProgress[] batches =
         stream(

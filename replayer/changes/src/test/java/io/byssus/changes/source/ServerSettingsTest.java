@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Global settings of the server that differ from their defaults. */
-@Tag("integration")
+@Tag("faults")
 class ServerSettingsTest {
   @TempDir Path folder;
 
@@ -151,7 +151,6 @@ class ServerSettingsTest {
 
   @ParameterizedTest
   @CsvSource({"MARIADB, --binlog-ignore-db=b", "MYSQL, --binlog-do-db=a"})
-  @Tag("faults")
   void aDatabaseThatIsNotLoggedIsReportedAndReadAgainOnceItIs(Engine engine, String option)
       throws Exception {
     Path data = folder.resolve("data");

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tables that change without row events, or whose rows cannot be decoded, are read again. */
-@Tag("integration")
+@Tag("faults")
 class SuspectTablesTest {
   private static final String BYSTANDER =
       "CREATE TABLE bystander(id INT PRIMARY KEY);\nINSERT INTO bystander VALUES (1)";
@@ -82,7 +82,6 @@ class SuspectTablesTest {
           """);
 
   @Test
-  @Tag("faults")
   void definitionsAreFollowedWhileCaptureKeepsUp() throws Exception {
     try (var db = new Scenario(Servers.mariadb(), "ddl_live", TABLES, BYSTANDER)) {
       for (String step : STEPS) {
@@ -245,7 +244,6 @@ class SuspectTablesTest {
   }
 
   @Test
-  @Tag("faults")
   void aLockedTableHoldsUpNoOther() throws Exception {
     String tables = "CREATE TABLE a(id INT PRIMARY KEY);\nINSERT INTO a VALUES (1)";
     try (var db = new Scenario(Servers.mariadb(), "locked", tables, BYSTANDER)) {
