@@ -200,7 +200,9 @@ public final class ClusterHealth {
           return ready < cluster.getReplicationFactor()
               && shard.getReplicasList().stream().anyMatch(ClusterHealth::follows);
         },
-        "has fewer than " + cluster.getReplicationFactor() + " replicas that are caught up",
+        cluster.getReplicationFactor() == 1
+            ? "has no replica that is caught up"
+            : "has fewer than " + cluster.getReplicationFactor() + " replicas that are caught up",
         "wait for them to catch up ('byssus admin shards' shows the lag); start"
             + " servers that are down");
     shards(

@@ -186,7 +186,8 @@ public final class ClusterOperations {
       checks.require(
           another,
           "node_id",
-          "is the last server that is up in its pool, so no server can take its replicas");
+          "names %s, the last server that is up in its pool, so no server can take its replicas"
+              .formatted(server.getNodeId()));
       checks.done();
     }
     return server.getDraining() == draining
