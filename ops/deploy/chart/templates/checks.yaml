@@ -19,6 +19,12 @@
 {{- if and .Values.init.enabled .Values.init.fromBackup .Values.controlPlane.join }}
 {{- fail "init.fromBackup needs a new control plane; set controlPlane.join to false, or init.enabled to false if the restore is complete" }}
 {{- end }}
+{{- with .Values.controlPlane.forceNewGroup }}
+{{- $ordinal := trimPrefix (printf "%s-control-plane-" $.Release.Name) . }}
+{{- if not (and (regexMatch "^[0-9]$" $ordinal) (ne $ordinal .) (lt (int $ordinal) (int $.Values.controlPlane.replicas))) }}
+{{- fail (printf "controlPlane.forceNewGroup must name a control-plane pod, such as %s-control-plane-0, got '%s'" $.Release.Name .) }}
+{{- end }}
+{{- end }}
 {{- /* lookup finds nothing if the chart is only rendered. */}}
 {{- with lookup "apps/v1" "StatefulSet" .Release.Namespace (printf "%s-control-plane" .Release.Name) }}
 {{- if and (lt (int .spec.replicas) (int $.Values.controlPlane.replicas)) (not $.Values.controlPlane.join) (gt (int .spec.replicas) 0) }}

@@ -71,6 +71,8 @@ final class ReplaceCommandsTest {
 
     byssus(1, "the input has 0 records", "", command);
     byssus(1, "--min-records is 2", "b,2\n", command + " --min-records 2");
+    byssus(1, "the input has 1 record,", "b,2\nb,3\n", command + " --min-records 2");
+    byssus(1, "would not be replaced: the input has 0", "", command + " --dry-run");
     byssus(2, "fees was not replaced", "b,2\n,3\n", command);
     byssus(1, "1 row was rejected", "b,2\n,3\n", rejected);
     byssus(2, "require --replace", "b,2\n", "import --namespace fees --min-records 1");
@@ -81,7 +83,8 @@ final class ReplaceCommandsTest {
     Path saved = folder.resolve("resume");
     String resumable = rejected + " --resume " + saved;
     byssus(1, "was not replaced", "b,2\n,3\n", resumable);
-    byssus(2, "belongs to an import", "b,2\n", "import --namespace fees --resume " + saved);
+    byssus(
+        2, "with --replace; add that option", "b,2\n", "import --namespace fees --resume " + saved);
     Path copy = Files.copy(saved, folder.resolve("copy"));
     byssus(0, "resuming after 1 record", "b,2\n,3\n", resumable + " --max-rejected 1");
     byssus(6, "already replaced", "b,2\nc,3\n", command + " --resume " + copy);

@@ -122,8 +122,8 @@ public final class ClusterHealth {
     } else if (members > 0 && members % 2 == 0) {
       found(
           members == 2 ? Severity.RISK : Severity.NOTE,
-          "the control plane has %d members, which tolerate no more failures than %d"
-              .formatted(members, members - 1),
+          "the control plane has %d members, and stops if %d of them %s"
+              .formatted(members, members / 2, members == 2 ? "fails" : "fail"),
           "add a member with 'byssus admin members add'");
     }
   }

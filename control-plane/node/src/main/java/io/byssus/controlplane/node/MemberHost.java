@@ -126,14 +126,14 @@ final class MemberHost implements AutoCloseable {
     view.update(raft.leader().isPresent());
     Optional<String> reason = isPollDue() ? poll() : Optional.empty();
     if (view.isRemoved()) {
-      reason = Optional.of("this member was removed from the group");
+      reason = Optional.of("was removed from the group");
     }
     if (reason.isPresent()) {
       halt.halt(
           HaltReason.NOT_A_MEMBER,
-          reason.get()
-              + ". Stop it and delete its data directory; it can then join as a new member"
-              + " (docs/operations/members.md)",
+          ("member %1$s %2$s. Stop %1$s and delete its data directory; it can then join as a new"
+                  + " member (docs/operations/members.md)")
+              .formatted(view.self().getId(), reason.get()),
           null);
       raft.leave();
       watches.endStreams();
@@ -151,7 +151,7 @@ final class MemberHost implements AutoCloseable {
   private Optional<String> poll() throws IOException {
     for (DescribeMemberResponse other : probe.describeAll(view.others())) {
       if (view.self().getIndex() == 0 && knowsPredecessor(other.getFile())) {
-        return Optional.of("this member has voted with another data directory");
+        return Optional.of("has voted with another data directory");
       }
       view.update(other);
     }

@@ -103,7 +103,11 @@ final class MemberService extends MemberServiceGrpc.MemberServiceImplBase {
           "address",
           ("must be the gRPC address of a running control-plane process of this release, with this"
                   + " cluster's security settings. The leader's call to %s failed: %s")
-              .formatted(address, e.getMessage()));
+              .formatted(
+                  address,
+                  e instanceof ByssusException failure && failure.code() == ErrorCode.NOT_SUPPORTED
+                      ? "this is a Raft port, another role or an earlier release"
+                      : e.getMessage()));
     }
   }
 

@@ -148,7 +148,7 @@ public final class ImportCommand implements Callable<Integer> {
                     + TransferProgress.number(file.count())
                     + "; they are in "
                     + rejected);
-        return replace.replaces() && !dryRun ? exit : ExitCodes.FAILED;
+        return replace.replaces() ? exit : ExitCodes.FAILED;
       } catch (FileAlreadyExistsException e) {
         streams.err().println("byssus: " + rejected + " exists already; --force replaces it");
         return ExitCodes.CONFLICT;
@@ -161,10 +161,13 @@ public final class ImportCommand implements Callable<Integer> {
 
   private int run(ImportInput input, Optional<RejectedRows> bad, LongSupplier badCount)
       throws IOException, BadRowException {
-    return dryRun ? show(input.records(Optional.empty(), bad)) : write(input, bad, badCount);
+    return dryRun
+        ? show(input.records(Optional.empty(), bad), badCount)
+        : write(input, bad, badCount);
   }
 
-  private int show(RecordReader records) throws IOException, BadRowException {
+  private int show(RecordReader records, LongSupplier badCount)
+      throws IOException, BadRowException {
     long count = 0;
     for (Optional<ImportedRecord> next = records.next(); next.isPresent(); next = records.next()) {
       if (count++ < SHOWN) {
@@ -174,7 +177,16 @@ public final class ImportCommand implements Callable<Integer> {
     streams.err().println(TransferProgress.records(count) + "; nothing was written");
     ImportRun.reportUnseen(records, streams.err());
     ImportRun.reportRepeated(records, streams.err());
-    return ExitCodes.OK;
+    Optional<String> objection =
+        replace.replaces()
+            ? replace.objection(records, count, badCount.getAsLong())
+            : Optional.empty();
+    objection.ifPresent(
+        why ->
+            streams
+                .err()
+                .println("byssus: namespace " + namespace + " would not be replaced: " + why));
+    return objection.isPresent() ? ExitCodes.FAILED : ExitCodes.OK;
   }
 
   private int write(ImportInput input, Optional<RejectedRows> bad, LongSupplier badCount)

@@ -112,6 +112,11 @@ final class ImportRun {
     if (kept.isEmpty()) {
       return ImportPoint.START;
     }
+    if (kept.get().replaces() && !replaces) {
+      throw new ByssusException(
+          ErrorCode.INVALID_REQUEST,
+          "the --resume file belongs to an import with --replace; add that option");
+    }
     if (!kept.get().equals(content(kept.get().point()))) {
       throw new ByssusException(
           ErrorCode.INVALID_REQUEST,

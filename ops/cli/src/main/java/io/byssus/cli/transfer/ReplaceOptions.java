@@ -50,8 +50,13 @@ final class ReplaceOptions {
     }
   }
 
-  /** Why an input that has been read to its end must not replace a namespace. */
-  Optional<String> objection(RecordReader input, long records, long rejected) {
+  /**
+   * Why an input that has been read to its end must not replace a namespace.
+   *
+   * @param rows the valid rows, of which those with the same key form one record
+   */
+  Optional<String> objection(RecordReader input, long rows, long rejected) {
+    long records = rows - input.repeated().count();
     if (rejected > maxRejected()) {
       return Optional.of(
           "%s rejected, and --max-rejected is %d. Correct the input, or raise that limit"

@@ -124,6 +124,7 @@ final class ChartTest {
           server: {config: {node-id: a}}           | the chart sets the key 'node-id'
           server: {volume: {size: 100GB}}          | /server/volume/size
           controlPlane: {replicas: 2}              | /controlPlane/replicas
+          controlPlane: {forceNewGroup: shop-control-plane-4} | must name a control-plane pod
           security: {mode: off}                    | /security/mode
           pools: {default: {replicas: 1}}          | default
           pools: {green: {image: next}}            | replicas

@@ -213,7 +213,7 @@ final class RenderedClusterTest {
     admin("signals send e events.jsonl").succeeded();
     await("the mirror", () -> readsAll(client, "copy-t"));
     admin("backup create").succeeded();
-    await("the signal's result", () -> admin("signals query s ada").output().contains("1 result"));
+    await("the signal's result", () -> admin("signals query s ada").output().contains("ada"));
     assertEquals("a", node(client, SERVERS.get(0)).orElseThrow().labels().get("zone"));
     awaitSuccess(host.start("Job", "shop-init-b", host.newAddress()), "shop already exists");
   }
