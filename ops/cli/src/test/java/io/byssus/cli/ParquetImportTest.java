@@ -70,6 +70,21 @@ class ParquetImportTest {
   }
 
   @Test
+  void filesThatDatabricksHasNotCommittedOrHasRemovedAreSkipped() throws Exception {
+    for (String file : List.of("tid-1-old", "tid-2-new", "tid-2-failed", "tid-3-vacuumed")) {
+      duck.write(folder.resolve("part-" + file), "SELECT '" + file + "' AS key, 1 AS value");
+    }
+    String commit = "{\"added\":[\"part-%s\"],\"removed\":[%s]}";
+    Files.writeString(folder.resolve("_committed_1"), commit.formatted("tid-1-old", ""));
+    Files.createFile(folder.resolve("_started_2"));
+    refused("_started_2 belongs to a job that is running or has failed", folder);
+    Path second = Files.createFile(folder.resolve("_committed_2"));
+    refused("_committed_2 does not list the committed files", folder);
+    Files.writeString(second, commit.formatted("tid-2-new", "\"part-tid-1-old\""));
+    assertEquals(List.of("tid-2-new=1", "tid-3-vacuumed=1"), records(folder));
+  }
+
+  @Test
   void standardInputAndAFileWithoutRowsAreRead() throws Exception {
     Path file = duck.write(folder.resolve("t"), "SELECT 'a' AS key, 0.000000010 AS value");
     command.input(Files.readAllBytes(file));

@@ -117,8 +117,17 @@ final class LostMajorityTest {
     processes.start(SECOND);
     for (String member : List.of(FIRST, SECOND)) {
       awaitLog(member, "member has halted");
-      processes.destroy(member);
+      operator.kill(member);
     }
+    // A former member cannot found a second group while the survivor is down.
+    operator.kill(SURVIVOR);
+    processes.configure(FIRST, Map.of("force-new-group", FIRST));
+    processes.start(FIRST);
+    awaitLog(FIRST, "the group has continued without this data directory, with " + SURVIVOR);
+    processes.destroy(FIRST);
+    processes.destroy(SECOND);
+    processes.configure(FIRST, Map.of());
+    operator.start(SURVIVOR);
     // The first has no 'join', and finds out from the survivor.
     processes.configure(SECOND, Map.of("join", true));
     processes.start(FIRST);

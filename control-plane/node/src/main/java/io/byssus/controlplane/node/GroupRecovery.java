@@ -218,6 +218,14 @@ final class GroupRecovery {
     if (firstOfferNanos.isEmpty()) {
       return Optional.of("the cluster map of a server or dispatcher; start them if they are down");
     }
+    List<GroupMember> successors =
+        collected.get().successors(view.self().getId(), view.members(), view.group().getVersion());
+    if (!successors.isEmpty()) {
+      return Optional.of(
+          ("an operator, because the group has continued without this data directory, with %s."
+                  + " Stop this member; start or recover one of those, or restore a backup")
+              .formatted(String.join(", ", successors.stream().map(GroupMember::getId).toList())));
+    }
     Duration waited = Duration.ofNanos(nanos.getAsLong() - firstOfferNanos.getAsLong());
     List<String> missing = missing(collected.get().image());
     if (!missing.isEmpty() && waited.compareTo(MAX_WAIT) < 0) {

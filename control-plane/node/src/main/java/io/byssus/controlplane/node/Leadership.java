@@ -3,6 +3,7 @@ package io.byssus.controlplane.node;
 import io.byssus.controlplane.state.ControlPlaneState;
 import io.byssus.controlplane.state.ControlPlaneStateMachine;
 import io.byssus.controlplane.state.Decision;
+import io.byssus.controlplane.state.RecoveredState;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.proto.internal.v1.ChangeNodeCommand;
@@ -134,9 +135,14 @@ final class Leadership {
               + furthestKnown.getAsLong()
               + " of the cluster map, but the control plane only has revision "
               + caughtUp.image().revision()
-              + ": its members are running on old copies of their data. Stop the members and"
-              + " restore the most recent copies of their data directories, or recover one"
-              + " member with force-new-group (docs/operations/members.md)",
+              + (RecoveredState.followsRecovery(
+                      furthestKnown.getAsLong(), caughtUp.image().revision())
+                  ? ": the group was recovered from a lost majority without these members. Stop"
+                      + " them, and use the recovered member"
+                  : ": its members are running on old copies of their data. Stop the members and"
+                      + " restore the most recent copies of their data directories, or recover one"
+                      + " member with force-new-group")
+              + " (docs/operations/members.md)",
           null);
       group.leave();
     }

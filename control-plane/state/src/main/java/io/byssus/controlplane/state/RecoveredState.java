@@ -67,6 +67,29 @@ public final class RecoveredState {
     definitionsRevision = Math.max(definitionsRevision, revision);
   }
 
+  /**
+   * The members of a committed group that has continued without the survivor; otherwise none. A
+   * recovery of the survivor would run beside that group.
+   *
+   * @param known the members that the survivor last knew, with its identity before the recovery
+   * @param knownVersion the version of that group
+   */
+  public List<GroupMember> successors(String id, List<GroupMember> known, long knownVersion) {
+    MemberGroup group =
+        committedMap.orElse(ClusterMap.getDefaultInstance()).getCluster().getGroup();
+    Optional<GroupMember> before = known.stream().filter(each -> each.getId().equals(id)).findAny();
+    boolean listed =
+        group.getMembersList().stream()
+            .filter(member -> member.getId().equals(id))
+            .anyMatch(member -> before.isEmpty() || MemberRules.isSame(member, before.get()));
+    return listed || group.getVersion() < knownVersion ? List.of() : group.getMembersList();
+  }
+
+  /** Whether a revision is so far ahead of a member's own that a recovery lies between them. */
+  public static boolean followsRecovery(long revision, long own) {
+    return revision - own > SKIPPED_REVISIONS / 2;
+  }
+
   /** The survivor's map if it continues the newest committed one; otherwise that one. */
   public ClusterImage image() {
     ClusterImage own = survivor.image();

@@ -60,6 +60,21 @@ final class RecoveredStateTest {
   }
 
   @Test
+  void aGroupThatContinuedWithoutTheSurvivorIsNamed() {
+    RecoveredState recovered = from(cluster.state());
+    List<GroupMember> replaced = List.of(SELF.toBuilder().setIndex(0).build());
+    assertEquals(List.of(), recovered.successors("cp", replaced, 0));
+
+    recovered.offer(commit(from(cluster.state())).image().toMap(), Policy.getDefaultInstance());
+
+    assertEquals(List.of(SELF), recovered.successors("other", List.of(), 0));
+    assertEquals(List.of(SELF), recovered.successors("cp", replaced, 0));
+    assertEquals(List.of(), recovered.successors("cp", List.of(SELF), 0));
+    assertEquals(List.of(), recovered.successors("cp", List.of(), 0), "a joiner that lags");
+    assertEquals(List.of(), recovered.successors("other", List.of(), 20_000), "an older map");
+  }
+
+  @Test
   void theNewestPolicyOfThisClusterIsTaken() {
     RecoveredState recovered = from(cluster.state());
     ClusterMap map = cluster.state().image().toMap();

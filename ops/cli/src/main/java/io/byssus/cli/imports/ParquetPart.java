@@ -56,6 +56,7 @@ record ParquetPart(Path file, String name, Map<String, String> partition) {
     try (Stream<Path> listed = Files.list(directory)) {
       entries = listed.sorted().toList();
     }
+    DatabricksCommits commits = new DatabricksCommits(entries);
     for (Path entry : entries) {
       String name = entry.getFileName().toString();
       checkFinished(entry, name);
@@ -63,7 +64,8 @@ record ParquetPart(Path file, String name, Map<String, String> partition) {
       int equals = nested ? name.indexOf('=') : -1;
       if (name.startsWith(".")
           || (name.startsWith("_") && equals < 0)
-          || name.endsWith("_$folder$")) {
+          || name.endsWith("_$folder$")
+          || commits.excludes(name)) {
         continue;
       }
       if (!nested) {
