@@ -17,6 +17,7 @@ import io.byssus.tables.TableName;
 import io.byssus.tables.TableRecord;
 import io.byssus.tables.TableRecordReader;
 import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
@@ -283,7 +284,12 @@ final class ComparedCapture implements AutoCloseable {
     Collection<TopicMirror.Row> mirrored = mirrors.getOrDefault(name, new TopicMirror()).rows();
     Map<List<String>, Map<String, String>> expected = new HashMap<>();
     for (Map<String, String> row : ServerText.rows(connection, table, mysql)) {
-      expected.put(table.key().stream().map(c -> row.get(c.name())).toList(), row);
+      List<String> key = table.key().stream().map(c -> row.get(c.name())).toList();
+      if (expected.put(key, row) != null && hasMisplacedRows(name)) {
+        System.out.println(name + " is not compared: the server has two rows with the key " + key);
+        reported.add(name);
+        return;
+      }
     }
     findings.compared(expected.size(), table.columns().size());
     Set<String> keyNames = table.key().stream().map(Column::name).collect(Collectors.toSet());
@@ -329,6 +335,25 @@ final class ComparedCapture implements AutoCloseable {
                     aroundDifference(actual, expected),
                     aroundDifference(expected, actual)));
       }
+    }
+  }
+
+  /**
+   * When MariaDB adds a primary key to a partitioned table, it turns a null key into 0 and leaves
+   * the row in its partition, so that another partition can have the same key (seed 703187007).
+   */
+  private boolean hasMisplacedRows(TableName name) throws SQLException {
+    String check =
+        "CHECK TABLE `%s`.`%s` EXTENDED"
+            .formatted(name.database(), name.table().replace("`", "``"));
+    try (Statement statement = connection.createStatement();
+        ResultSet messages = statement.executeQuery(check)) {
+      while (messages.next()) {
+        if (messages.getString("Msg_text").contains("misplaced row")) {
+          return true;
+        }
+      }
+      return false;
     }
   }
 
