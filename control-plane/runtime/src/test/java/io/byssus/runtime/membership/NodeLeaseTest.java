@@ -17,9 +17,11 @@ import io.byssus.clustermap.PeerCredentials;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.model.GrpcErrors;
+import io.byssus.proto.internal.v1.ControlPlaneServiceGrpc;
 import io.byssus.proto.internal.v1.GenerationReport;
 import io.byssus.proto.internal.v1.HeartbeatResponse;
 import io.byssus.proto.internal.v1.Node;
+import io.byssus.proto.internal.v1.RegisterNodeRequest;
 import io.byssus.proto.internal.v1.RegisterNodeResponse;
 import io.byssus.proto.internal.v1.ReplicaReport;
 import io.grpc.StatusRuntimeException;
@@ -33,6 +35,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -48,6 +51,23 @@ final class NodeLeaseTest {
   private ControlPlaneClient client;
   private NodeLease lease;
   private final List<Appender<ILoggingEvent>> appenders = new ArrayList<>();
+
+  /**
+   * A JVM's first call can outlast a registration's time limit, and would then be counted twice.
+   */
+  @BeforeAll
+  static void loadGrpc() throws Exception {
+    FakeLeader other = new FakeLeader();
+    other.start();
+    try (var caller = new ControlPlaneClient(List.of(other.address()), PeerCredentials.PLAINTEXT)) {
+      var request = RegisterNodeRequest.newBuilder().setNode(node("s0")).build();
+      caller.call(
+          Duration.ofMinutes(1),
+          channel -> ControlPlaneServiceGrpc.newBlockingStub(channel).registerNode(request));
+    } finally {
+      other.stop();
+    }
+  }
 
   @BeforeEach
   void start() throws Exception {
@@ -75,12 +95,6 @@ final class NodeLeaseTest {
             () -> List.of(ReplicaReport.newBuilder().setShard(beat.incrementAndGet()).build()));
   }
 
-  /** Returns the number of registrations. The first call of a JVM can time out and be repeated. */
-  private int awaitFirstHeartbeat() {
-    await().atMost(LIMIT).until(() -> !member.heartbeats.isEmpty());
-    return member.registrations.size();
-  }
-
   private static Node node(String id) {
     return Node.newBuilder().setNodeId(id).setInstanceId("i-" + id).setUp(true).build();
   }
@@ -93,9 +107,8 @@ final class NodeLeaseTest {
   void theNodeIsRegisteredAndTheLeaseRenewedWithFreshReports() throws Exception {
     begin();
     assertTrue(lease.awaitHeld(LIMIT));
-    int registrations = awaitFirstHeartbeat();
     await().atMost(LIMIT).until(() -> member.heartbeats.size() >= 3);
-    assertEquals(registrations, member.registrations.size());
+    assertEquals(1, member.registrations.size());
     assertEquals("c", member.registrations.get(0).getClusterId());
     assertEquals(1, member.heartbeats.get(0).getReplicas(0).getShard());
     assertEquals(2, member.heartbeats.get(1).getReplicas(0).getShard());
@@ -145,14 +158,14 @@ final class NodeLeaseTest {
   @Test
   void aForgottenNodeRegistersAnew() throws Exception {
     begin();
-    int registrations = awaitFirstHeartbeat();
+    await().atMost(LIMIT).until(() -> member.heartbeats.size() >= 1);
     var usual = member.onHeartbeat;
     member.onHeartbeat =
         request -> {
           member.onHeartbeat = usual;
           throw refusal(ErrorCode.NOT_FOUND_IN_CLUSTER);
         };
-    await().atMost(LIMIT).until(() -> member.registrations.size() > registrations);
+    await().atMost(LIMIT).until(() -> member.registrations.size() == 2);
     assertTrue(lease.awaitHeld(LIMIT));
   }
 
@@ -255,12 +268,11 @@ final class NodeLeaseTest {
   void theLeaseRunsOutWhileTheControlPlaneIsAwayAndIsHeldAgainAfterwards() throws Exception {
     begin();
     assertTrue(lease.awaitHeld(LIMIT));
-    int registrations = awaitFirstHeartbeat();
     member.stop();
     await().atMost(LIMIT).until(() -> !lease.held());
     member.start();
     assertTrue(lease.awaitHeld(LIMIT));
-    assertEquals(registrations, member.registrations.size(), "the lease is only renewed");
+    assertEquals(1, member.registrations.size(), "the lease is renewed, not asked for anew");
   }
 
   @Test
@@ -278,7 +290,7 @@ final class NodeLeaseTest {
     CompletableFuture<RegisterNodeResponse> grant = new CompletableFuture<>();
     member.onRegister = request -> grant.join();
     begin();
-    await().atMost(LIMIT).until(() -> !member.registrations.isEmpty());
+    await().atMost(LIMIT).until(() -> member.registrations.size() == 1);
     lease.close();
     grant.complete(RegisterNodeResponse.newBuilder().setLeaseMs(300).build());
     assertEquals("i-s1", member.deregistrations.get(0).getInstanceId());
