@@ -75,6 +75,16 @@ final class RecoveredStateTest {
   }
 
   @Test
+  void aRecoveryIsDistinguishedFromAnOldCopyByItsRevision() {
+    long own = cluster.state().image().revision();
+    long recovered = commit(from(cluster.state())).image().revision();
+
+    assertTrue(RecoveredState.followsRecovery(recovered, own));
+    assertTrue(RecoveredState.followsRecovery(recovered, own + 100), "uncommitted changes");
+    assertFalse(RecoveredState.followsRecovery(own + 100, own));
+  }
+
+  @Test
   void theNewestPolicyOfThisClusterIsTaken() {
     RecoveredState recovered = from(cluster.state());
     ClusterMap map = cluster.state().image().toMap();
