@@ -20,9 +20,12 @@
 {{- fail "init.fromBackup needs a new control plane; set controlPlane.join to false, or init.enabled to false if the restore is complete" }}
 {{- end }}
 {{- with .Values.controlPlane.forceNewGroup }}
-{{- $ordinal := trimPrefix (printf "%s-control-plane-" $.Release.Name) . }}
-{{- if not (and (regexMatch "^[0-9]$" $ordinal) (ne $ordinal .) (lt (int $ordinal) (int $.Values.controlPlane.replicas))) }}
-{{- fail (printf "controlPlane.forceNewGroup must name a control-plane pod, such as %s-control-plane-0, got '%s'" $.Release.Name .) }}
+{{- $pods := list }}
+{{- range until (int $.Values.controlPlane.replicas) }}
+{{- $pods = append $pods (printf "%s-%d" (include "byssus.name" (dict "root" $ "role" "control-plane")) .) }}
+{{- end }}
+{{- if not (has . $pods) }}
+{{- fail (printf "controlPlane.forceNewGroup must name a control-plane pod, such as %s, got '%s'" (first $pods) .) }}
 {{- end }}
 {{- end }}
 {{- /* lookup finds nothing if the chart is only rendered. */}}
