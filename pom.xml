@@ -611,6 +611,11 @@
         <artifactId>jqwik</artifactId>
         <version>${jqwik.version}</version>
       </dependency>
+      <dependency>
+        <groupId>org.duckdb</groupId>
+        <artifactId>duckdb_jdbc</artifactId>
+        <version>1.5.6.0</version>
+      </dependency>
       <!-- Kafka Connect without its REST server; what it still needs of JAX-RS is jersey-common. -->
       <dependency>
         <groupId>org.apache.kafka</groupId>

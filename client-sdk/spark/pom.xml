@@ -95,7 +95,6 @@
       <!-- An independent reader of the tables, and the oracle of the differential test. -->
       <groupId>org.duckdb</groupId>
       <artifactId>duckdb_jdbc</artifactId>
-      <version>1.5.6.0</version>
       <scope>test</scope>
     </dependency>
   </dependencies>
