@@ -9,11 +9,12 @@ import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /**
- * What a throw-away cluster is made of.
+ * Configuration of a temporary cluster of local processes.
  *
- * @param directory where its configuration, data and logs go; made where it is missing
+ * @param directory holds its configuration, data and logs; created if it is missing
  * @param main the main class that runs a role: it is given {@code ROLE --config FILE
  *     --exit-with-stdin}. It must be on the class path of this JVM
  * @param controlPlaneMembers 1, 3 or 5
@@ -21,15 +22,15 @@ import java.util.Map;
  * @param dispatchers 1 or more
  * @param replayers 0 or more; they share the folders {@code plugins} and {@code secrets} in the
  *     directory
- * @param settings keys of the configuration file, by role, beside those that a node cannot do
- *     without: such as {@code lease: 2s} of the control plane
+ * @param settings keys of the configuration file, by role, in addition to the required ones, such
+ *     as {@code lease: 2s} of the control plane
  * @param properties system properties, by role
- * @param jvms the JVM, by role, where it is not to be the one for short lives
+ * @param jvms the JVM, by role, if it differs from the default for short-lived processes
  * @param brokers 1, or 3 with a controller that is a process of its own
- * @param advertisesOtherPorts whether nodes are told to others by ports on which they do not
- *     listen: something is to stand before each, see {@link ClusterProcesses#listenAddress}
- * @param classPath where the nodes' classes are; that of this JVM unless they begin with another
- *     build, see {@link ClusterProcesses#runFrom}
+ * @param advertisesOtherPorts whether nodes advertise ports on which they do not listen, so that a
+ *     proxy must forward to each; see {@link ClusterProcesses#listenAddress}
+ * @param classPath the nodes' initial class path, by default that of this JVM; see {@link
+ *     ClusterProcesses#runFrom}
  */
 public record ProcessesConfig(
     Path directory,
@@ -65,67 +66,36 @@ public record ProcessesConfig(
     jvms = Map.copyOf(jvms);
   }
 
-  /**
-   * 3 control-plane members, 3 servers, 1 dispatcher, no replayer, and nothing out of the ordinary.
-   */
+  /** Returns the defaults: 3 control-plane members, 3 servers, 1 dispatcher and 1 broker. */
   public static ProcessesConfig usual(Path directory, String main) {
+    String classPath = System.getProperty("java.class.path");
     return new ProcessesConfig(
-        directory,
-        main,
-        3,
-        3,
-        1,
-        0,
-        Map.of(),
-        Map.of(),
-        Map.of(),
-        1,
-        false,
-        System.getProperty("java.class.path"));
+        directory, main, 3, 3, 1, 0, Map.of(), Map.of(), Map.of(), 1, false, classPath);
   }
 
-  /** The same with other numbers. */
+  /** Returns a copy with the given numbers of nodes. */
   public ProcessesConfig withNodes(int controlPlaneMembers, int servers, int dispatchers) {
-    return new ProcessesConfig(
-        directory,
-        main,
-        controlPlaneMembers,
-        servers,
-        dispatchers,
-        replayers,
-        settings,
-        properties,
-        jvms,
-        brokers,
-        advertisesOtherPorts,
-        classPath);
+    return copy(
+        next -> {
+          next.controlPlaneMembers = controlPlaneMembers;
+          next.servers = servers;
+          next.dispatchers = dispatchers;
+        });
   }
 
-  /** The same with replayers. */
+  /** Returns a copy with the given number of replayers. */
   public ProcessesConfig withReplayers(int replayers) {
-    return new ProcessesConfig(
-        directory,
-        main,
-        controlPlaneMembers,
-        servers,
-        dispatchers,
-        replayers,
-        settings,
-        properties,
-        jvms,
-        brokers,
-        advertisesOtherPorts,
-        classPath);
+    return copy(next -> next.replayers = replayers);
   }
 
-  /** The same with one more key in the configuration of a role. */
+  /** Returns a copy with one more key in the configuration of a role. */
   public ProcessesConfig withSetting(NodeRole role, String key, Object value) {
-    return withRoles(with(settings, role, key, value), properties, jvms);
+    return copy(next -> next.settings = with(settings, role, key, value));
   }
 
   /**
-   * The same with an object store for the control plane and the servers. There is none by default,
-   * because earlier releases reject the setting.
+   * Returns a copy with an object store for the control plane and the servers. There is none by
+   * default, because earlier releases reject the setting.
    *
    * @param store the section {@code store} of their configuration, such as {@code url}
    */
@@ -134,18 +104,18 @@ public record ProcessesConfig(
         .withSetting(NodeRole.SERVER, "store", Map.copyOf(store));
   }
 
-  /** The same with a directory as the object store; creates the directory. */
+  /** Returns a copy with a directory as the object store; creates the directory. */
   public ProcessesConfig withStore(Path store) throws IOException {
     return withStore(Map.of("url", Files.createDirectories(store).toUri().toString()));
   }
 
-  /** The same with the control plane's {@code backup-every} and {@code log-history}. */
+  /** Returns a copy with the control plane's {@code backup-every} and {@code log-history}. */
   public ProcessesConfig withBackups(Duration every, Duration logHistory) {
     return withSetting(NodeRole.CONTROL_PLANE, "backup-every", NodeSettings.text(every))
         .withSetting(NodeRole.CONTROL_PLANE, "log-history", NodeSettings.text(logHistory));
   }
 
-  /** The same with a security mode other than {@code OFF} for every node except Kafka. */
+  /** Returns a copy with a security mode other than {@code OFF} for every node except Kafka. */
   public ProcessesConfig withSecurity(SecurityMode mode) {
     ProcessesConfig secured = this;
     for (NodeRole role : EnumSet.complementOf(EnumSet.of(NodeRole.KAFKA))) {
@@ -154,70 +124,34 @@ public record ProcessesConfig(
     return secured;
   }
 
-  /** The same with the HTTP port on every dispatcher. Earlier releases reject the setting. */
+  /** Returns a copy with the HTTP port on every dispatcher. Earlier releases reject the setting. */
   public ProcessesConfig withHttp() {
     return withSetting(NodeRole.DISPATCHER, NodeSettings.HTTP, NodeSettings.OWN_ADDRESS);
   }
 
-  /** The same with one more system property for the JVMs of a role. */
+  /** Returns a copy with one more system property for the JVMs of a role. */
   public ProcessesConfig withProperty(NodeRole role, String key, String value) {
-    return withRoles(settings, with(properties, role, key, value), jvms);
+    return copy(next -> next.properties = with(properties, role, key, value));
   }
 
-  /** The same with another JVM for a role. */
+  /** Returns a copy with other JVM options for a role. */
   public ProcessesConfig withJvm(NodeRole role, JvmShape jvm) {
-    return withRoles(settings, properties, with(jvms, role, jvm));
+    return copy(next -> next.jvms = with(jvms, role, jvm));
   }
 
-  /** The same with nodes that something stands before. */
+  /** Returns a copy whose nodes advertise the ports of proxies instead of their own. */
   public ProcessesConfig withOtherPortsAdvertised() {
-    return new ProcessesConfig(
-        directory,
-        main,
-        controlPlaneMembers,
-        servers,
-        dispatchers,
-        replayers,
-        settings,
-        properties,
-        jvms,
-        brokers,
-        true,
-        classPath);
+    return copy(next -> next.advertisesOtherPorts = true);
   }
 
-  /** The same with 3 Kafka brokers. */
+  /** Returns a copy with 3 Kafka brokers. */
   public ProcessesConfig withThreeBrokers() {
-    return new ProcessesConfig(
-        directory,
-        main,
-        controlPlaneMembers,
-        servers,
-        dispatchers,
-        replayers,
-        settings,
-        properties,
-        jvms,
-        3,
-        advertisesOtherPorts,
-        classPath);
+    return copy(next -> next.brokers = 3);
   }
 
-  /** The same with nodes that begin with another build of Byssus. */
+  /** Returns a copy whose nodes first start from another build of Byssus. */
   public ProcessesConfig withClassPath(String classPath) {
-    return new ProcessesConfig(
-        directory,
-        main,
-        controlPlaneMembers,
-        servers,
-        dispatchers,
-        replayers,
-        settings,
-        properties,
-        jvms,
-        brokers,
-        advertisesOtherPorts,
-        classPath);
+    return copy(next -> next.classPath = classPath);
   }
 
   int count(NodeRole role) {
@@ -230,23 +164,22 @@ public record ProcessesConfig(
     };
   }
 
-  private ProcessesConfig withRoles(
-      Map<NodeRole, Map<String, Object>> settings,
-      Map<NodeRole, Map<String, String>> properties,
-      Map<NodeRole, JvmShape> jvms) {
+  private ProcessesConfig copy(Consumer<Builder> change) {
+    Builder next = new Builder();
+    change.accept(next);
     return new ProcessesConfig(
         directory,
         main,
-        controlPlaneMembers,
-        servers,
-        dispatchers,
-        replayers,
-        settings,
-        properties,
-        jvms,
-        brokers,
-        advertisesOtherPorts,
-        classPath);
+        next.controlPlaneMembers,
+        next.servers,
+        next.dispatchers,
+        next.replayers,
+        next.settings,
+        next.properties,
+        next.jvms,
+        next.brokers,
+        next.advertisesOtherPorts,
+        next.classPath);
   }
 
   private static <V> Map<NodeRole, Map<String, V>> with(
@@ -261,5 +194,19 @@ public record ProcessesConfig(
     changed.putAll(all);
     changed.put(role, value);
     return changed;
+  }
+
+  /** The components that a copy may change, initially those of the enclosing configuration. */
+  private final class Builder {
+    int controlPlaneMembers = controlPlaneMembers();
+    int servers = servers();
+    int dispatchers = dispatchers();
+    int replayers = replayers();
+    Map<NodeRole, Map<String, Object>> settings = settings();
+    Map<NodeRole, Map<String, String>> properties = properties();
+    Map<NodeRole, JvmShape> jvms = jvms();
+    int brokers = brokers();
+    boolean advertisesOtherPorts = advertisesOtherPorts();
+    String classPath = classPath();
   }
 }
