@@ -3,7 +3,7 @@ package io.byssus.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.byssus.controlplane.node.ControlPlaneConfig;
+import io.byssus.controlplane.config.ControlPlaneConfig;
 import io.byssus.dispatcher.DispatcherConfig;
 import io.byssus.replayer.ReplayerConfig;
 import io.byssus.runtime.config.ConfigReader;

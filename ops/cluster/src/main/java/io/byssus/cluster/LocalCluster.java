@@ -3,7 +3,7 @@ package io.byssus.cluster;
 import io.byssus.clustermap.ClusterImage;
 import io.byssus.clustermap.ClusterMapWatcher;
 import io.byssus.clustermap.ControlPlaneClient;
-import io.byssus.controlplane.node.ControlPlaneConfig;
+import io.byssus.controlplane.config.ControlPlaneConfig;
 import io.byssus.controlplane.node.ControlPlaneNode;
 import io.byssus.dispatcher.DispatcherConfig;
 import io.byssus.dispatcher.DispatcherMain;

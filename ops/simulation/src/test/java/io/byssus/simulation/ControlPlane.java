@@ -1,7 +1,7 @@
 package io.byssus.simulation;
 
 import io.byssus.clustermap.ClusterImage;
-import io.byssus.controlplane.node.LeaseSeat;
+import io.byssus.controlplane.shards.LeaseSeat;
 import io.byssus.controlplane.state.ControlPlaneStateMachine;
 import io.byssus.controlplane.state.Decision;
 import io.byssus.controlplane.state.NamespaceDropPlanner;

@@ -166,6 +166,19 @@ final class SourceRules {
         sources, source -> source.lines() > MOST_LINES, "is longer than " + MOST_LINES + " lines");
   }
 
+  /** The packages with too many files. Main and test code are counted separately. */
+  static List<String> largePackages(List<JavaSource> sources, int maxFiles) {
+    Map<String, Integer> files = new TreeMap<>();
+    for (JavaSource source : sources) {
+      files.merge(source.path().substring(0, source.path().lastIndexOf('/')), 1, Integer::sum);
+    }
+    return files.entrySet().stream()
+        .filter(folder -> folder.getValue() > maxFiles)
+        .map(
+            folder -> folder.getKey() + " has " + folder.getValue() + " files; split it by feature")
+        .toList();
+  }
+
   /** A package belongs to one module. */
   static List<String> splitPackages(List<Module> modules) {
     Map<String, Set<String>> owners = new TreeMap<>();

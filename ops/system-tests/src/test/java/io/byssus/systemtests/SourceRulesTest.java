@@ -142,6 +142,14 @@ class SourceRulesTest {
   }
 
   @Test
+  void aPackageWithTooManyFilesIsFound() {
+    var sources = List.of(source("a/A.java", ""), source("a/B.java", ""), source("a/b/C.java", ""));
+    assertEquals(List.of(), SourceRules.largePackages(sources, 2));
+    assertEquals(
+        List.of("a has 2 files; split it by feature"), SourceRules.largePackages(sources, 1));
+  }
+
+  @Test
   void packagesThatImportOneAnotherInACircleAreFound() {
     var a = source("A.java", "package io.byssus.a;\nimport io.byssus.b.B;");
     var b = source("B.java", "package io.byssus.b;\nimport static io.byssus.b.c.C.x;");

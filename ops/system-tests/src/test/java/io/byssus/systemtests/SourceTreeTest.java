@@ -172,6 +172,14 @@ class SourceTreeTest {
   }
 
   @Test
+  void noPackageOfTheControlPlaneNodeHasMoreThan30Files() {
+    List<JavaSource> sources =
+        tree.sources().stream().filter(s -> s.path().startsWith("control-plane/node/")).toList();
+    assertTrue(sources.size() > 100);
+    none(SourceRules.largePackages(sources, 30));
+  }
+
+  @Test
   void typesAreNamedByWhatTheyAre() {
     none(SourceRules.badNames(tree.sources()));
   }

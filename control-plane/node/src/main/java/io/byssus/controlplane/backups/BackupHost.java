@@ -1,6 +1,7 @@
 package io.byssus.controlplane.backups;
 
 import com.google.common.collect.Lists;
+import io.byssus.controlplane.log.LogProvisioner;
 import io.byssus.controlplane.state.ControlPlaneState;
 import io.byssus.controlplane.state.LogSwitch;
 import io.byssus.controlplane.state.PoolReadiness;
@@ -45,7 +46,7 @@ public final class BackupHost implements AutoCloseable {
 
   private final Leader leader;
   private final BackupConfig config;
-  private final LogAccess kafka;
+  private final LogProvisioner kafka;
   private final Path buffer;
   private final Optional<ObjectStore> store;
   private final BackupMetrics metrics;
@@ -63,7 +64,11 @@ public final class BackupHost implements AutoCloseable {
    * @param buffer a local file for one object at a time
    */
   public BackupHost(
-      Leader leader, BackupConfig config, LogAccess kafka, Path buffer, MeterRegistry registry) {
+      Leader leader,
+      BackupConfig config,
+      LogProvisioner kafka,
+      Path buffer,
+      MeterRegistry registry) {
     this.leader = leader;
     this.config = config;
     this.kafka = kafka;

@@ -1,5 +1,6 @@
 package io.byssus.controlplane.backups;
 
+import io.byssus.controlplane.log.LogProvisioner;
 import io.byssus.model.Formats;
 import io.byssus.model.Limits;
 import io.byssus.proto.internal.v1.Cluster;
@@ -29,7 +30,7 @@ import org.apache.kafka.common.errors.RecordTooLargeException;
 final class ClusterLog implements AutoCloseable {
   private static final Duration MAX_SEGMENT_AGE = Duration.ofHours(6);
 
-  private final LogAccess kafka;
+  private final LogProvisioner kafka;
   private final Cluster cluster;
   private final String topic;
   private final Topics topics;
@@ -46,7 +47,7 @@ final class ClusterLog implements AutoCloseable {
   /** A partition holds the offsets from {@code start}, and before {@code end}. */
   record Range(long start, long end) {}
 
-  ClusterLog(LogAccess kafka, Cluster cluster) {
+  ClusterLog(LogProvisioner kafka, Cluster cluster) {
     this.kafka = kafka;
     this.cluster = cluster;
     this.topic = cluster.getLog().getTopic();

@@ -1,6 +1,7 @@
 package io.byssus.controlplane.backups;
 
 import io.byssus.clustermap.ClusterImage;
+import io.byssus.controlplane.log.LogProvisioner;
 import io.byssus.controlplane.state.ControlPlaneState;
 import io.byssus.controlplane.state.ControlPlaneStateMachine;
 import io.byssus.controlplane.state.Decision;
@@ -44,7 +45,7 @@ final class ClusterRestore {
   private final Leader leader;
   private final StoreConfig storeConfig;
   private final ObjectStore store;
-  private final LogAccess kafka;
+  private final LogProvisioner kafka;
   private final Path buffer;
   private volatile Optional<Job> job = Optional.empty();
 
@@ -67,7 +68,11 @@ final class ClusterRestore {
    * @param buffer a local file that holds one object at a time
    */
   ClusterRestore(
-      Leader leader, StoreConfig storeConfig, ObjectStore store, LogAccess kafka, Path buffer) {
+      Leader leader,
+      StoreConfig storeConfig,
+      ObjectStore store,
+      LogProvisioner kafka,
+      Path buffer) {
     this.leader = leader;
     this.storeConfig = storeConfig;
     this.store = store;

@@ -1,6 +1,7 @@
 package io.byssus.controlplane.backups;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.byssus.controlplane.log.LogProvisioner;
 import io.byssus.controlplane.state.Catalog;
 import io.byssus.model.StampTimes;
 import io.byssus.proto.internal.v1.ShardSnapshot;
@@ -48,7 +49,7 @@ final class LogReader implements AutoCloseable {
     DIVERGED
   }
 
-  LogReader(LogAccess kafka, String topic) {
+  LogReader(LogProvisioner kafka, String topic) {
     this.topic = topic;
     this.consumer =
         kafka.consumer(

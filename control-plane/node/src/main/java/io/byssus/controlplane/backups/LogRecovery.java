@@ -3,6 +3,7 @@ package io.byssus.controlplane.backups;
 import io.byssus.controlplane.backups.ClusterLog.Presence;
 import io.byssus.controlplane.backups.OriginPlanner.Choice;
 import io.byssus.controlplane.backups.OriginPlanner.Take;
+import io.byssus.controlplane.log.LogProvisioner;
 import io.byssus.controlplane.state.ControlPlaneState;
 import io.byssus.controlplane.state.DefinitionRecovery;
 import io.byssus.controlplane.state.LogSwitch;
@@ -51,7 +52,7 @@ final class LogRecovery {
 
   private final Leader leader;
   private final ObjectStore store;
-  private final LogAccess kafka;
+  private final LogProvisioner kafka;
   private final SnapshotTasks tasks;
   private volatile Attempt attempt = new Attempt(0);
   private long unsealNanos;
@@ -72,7 +73,7 @@ final class LogRecovery {
     }
   }
 
-  LogRecovery(Leader leader, ObjectStore store, LogAccess kafka, SnapshotTasks tasks) {
+  LogRecovery(Leader leader, ObjectStore store, LogProvisioner kafka, SnapshotTasks tasks) {
     this.leader = leader;
     this.store = store;
     this.kafka = kafka;

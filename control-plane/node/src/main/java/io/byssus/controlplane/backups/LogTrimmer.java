@@ -1,6 +1,7 @@
 package io.byssus.controlplane.backups;
 
 import io.byssus.controlplane.backups.LogReader.Head;
+import io.byssus.controlplane.log.LogProvisioner;
 import io.byssus.controlplane.state.Catalog;
 import io.byssus.controlplane.state.ControlPlaneState;
 import io.byssus.controlplane.state.FloorPlanner;
@@ -37,7 +38,7 @@ final class LogTrimmer {
 
   private final Leader leader;
   private final BackupConfig config;
-  private final LogAccess kafka;
+  private final LogProvisioner kafka;
   private final StoreHealth health;
   private final long periodNanos;
   // When a shard's candidates are examined again, after none of them could become its floor.
@@ -50,7 +51,7 @@ final class LogTrimmer {
   /** The records in the log, those trimmed from it, and its bytes (0 if unknown). */
   record Size(long records, long trimmed, long bytes) {}
 
-  LogTrimmer(Leader leader, BackupConfig config, LogAccess kafka, StoreHealth health) {
+  LogTrimmer(Leader leader, BackupConfig config, LogProvisioner kafka, StoreHealth health) {
     this.leader = leader;
     this.config = config;
     this.kafka = kafka;

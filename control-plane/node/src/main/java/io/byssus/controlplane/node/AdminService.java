@@ -1,6 +1,14 @@
 package io.byssus.controlplane.node;
 
 import io.byssus.clustermap.ClusterImage;
+import io.byssus.controlplane.leader.Leadership;
+import io.byssus.controlplane.log.LogProvisioning;
+import io.byssus.controlplane.log.TopicAdmin;
+import io.byssus.controlplane.members.UpgradeLoop;
+import io.byssus.controlplane.namespaces.NamespaceAdmin;
+import io.byssus.controlplane.namespaces.QuotaAdmin;
+import io.byssus.controlplane.raft.ReplicatedState;
+import io.byssus.controlplane.shards.PlacementAdmin;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.proto.admin.v1.AdminServiceGrpc;

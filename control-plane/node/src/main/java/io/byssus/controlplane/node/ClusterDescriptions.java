@@ -2,6 +2,10 @@ package io.byssus.controlplane.node;
 
 import io.byssus.clustermap.ClusterImage;
 import io.byssus.clustermap.Pools;
+import io.byssus.controlplane.leader.LeaseTable;
+import io.byssus.controlplane.members.GroupView;
+import io.byssus.controlplane.members.ReleaseSurvey;
+import io.byssus.controlplane.replayers.ListPage;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.model.Formats;

@@ -1,5 +1,6 @@
 package io.byssus.controlplane.node;
 
+import io.byssus.controlplane.config.ControlPlaneConfig;
 import io.byssus.runtime.config.ConfigFile;
 import io.byssus.runtime.node.NodeProcess;
 import java.util.function.UnaryOperator;

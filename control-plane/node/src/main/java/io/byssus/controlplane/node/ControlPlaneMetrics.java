@@ -1,6 +1,9 @@
 package io.byssus.controlplane.node;
 
 import io.byssus.controlplane.placement.PlacementPlanner;
+import io.byssus.controlplane.raft.HaltSwitch;
+import io.byssus.controlplane.raft.ReplicatedState;
+import io.byssus.controlplane.raft.VoteGate;
 import io.byssus.proto.admin.v1.NamespaceState;
 import io.byssus.proto.admin.v1.NodeRole;
 import io.byssus.proto.internal.v1.Node;

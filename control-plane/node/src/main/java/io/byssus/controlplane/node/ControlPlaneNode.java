@@ -3,9 +3,37 @@ package io.byssus.controlplane.node;
 import com.alipay.sofa.jraft.storage.RaftMetaStorage;
 import io.byssus.clustermap.ClusterIdHeader;
 import io.byssus.clustermap.ClusterImage;
+import io.byssus.controlplane.access.AccessService;
+import io.byssus.controlplane.access.OidcKeyLoop;
+import io.byssus.controlplane.access.PolicyService;
 import io.byssus.controlplane.backups.BackupHost;
 import io.byssus.controlplane.backups.Leader;
+import io.byssus.controlplane.config.ControlPlaneConfig;
+import io.byssus.controlplane.leader.Leadership;
+import io.byssus.controlplane.leader.LeaseTable;
+import io.byssus.controlplane.log.LogProvisioner;
+import io.byssus.controlplane.log.LogProvisioning;
+import io.byssus.controlplane.log.LogSettingsLoop;
+import io.byssus.controlplane.log.TopicAdmin;
+import io.byssus.controlplane.members.GroupView;
+import io.byssus.controlplane.members.MemberHost;
+import io.byssus.controlplane.members.ReleaseSurvey;
+import io.byssus.controlplane.members.UpgradeLoop;
+import io.byssus.controlplane.namespaces.NamespaceAdmin;
+import io.byssus.controlplane.namespaces.QuotaAdmin;
+import io.byssus.controlplane.namespaces.QuotaLedger;
+import io.byssus.controlplane.namespaces.ReplaceService;
 import io.byssus.controlplane.pools.PoolHost;
+import io.byssus.controlplane.raft.GuardedRaftServices;
+import io.byssus.controlplane.raft.HaltSwitch;
+import io.byssus.controlplane.raft.RaftGroup;
+import io.byssus.controlplane.raft.ReplicatedState;
+import io.byssus.controlplane.raft.VoteGate;
+import io.byssus.controlplane.replayers.DefinitionStoreService;
+import io.byssus.controlplane.replayers.OperationStoreService;
+import io.byssus.controlplane.replayers.ReplayerWork;
+import io.byssus.controlplane.shards.PlacementAdmin;
+import io.byssus.controlplane.shards.ShardPlacement;
 import io.byssus.model.Formats;
 import io.byssus.proto.internal.v1.Cluster;
 import io.byssus.proto.internal.v1.ControlCommand;
@@ -106,7 +134,9 @@ public final class ControlPlaneNode implements AutoCloseable {
         node.closeAtStop(
             "Raft",
             RaftGroup.join(
-                members.view(),
+                members.view().self(),
+                members.view().file().getFoundersList(),
+                members.view()::members,
                 config.raftListen(),
                 node.security(),
                 data.resolve(GroupView.RAFT_FOLDER),

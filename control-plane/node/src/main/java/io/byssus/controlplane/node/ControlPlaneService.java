@@ -2,7 +2,15 @@ package io.byssus.controlplane.node;
 
 import io.byssus.clustermap.ClusterImage;
 import io.byssus.controlplane.backups.BackupHost;
+import io.byssus.controlplane.leader.Leadership;
+import io.byssus.controlplane.leader.LeaseTable;
+import io.byssus.controlplane.leader.ReplayerReport;
+import io.byssus.controlplane.members.GroupRecovery;
+import io.byssus.controlplane.members.ReleaseSurvey;
+import io.byssus.controlplane.namespaces.QuotaLedger;
 import io.byssus.controlplane.pools.PoolHost;
+import io.byssus.controlplane.raft.HaltSwitch;
+import io.byssus.controlplane.shards.ShardPlacement;
 import io.byssus.controlplane.state.ControlPlaneState;
 import io.byssus.controlplane.state.Decision;
 import io.byssus.model.ByssusException;

@@ -3,7 +3,17 @@ package io.byssus.controlplane.node;
 import static io.byssus.controlplane.state.ControlPlaneStateMachine.MAX_PLANNED_SHARDS;
 
 import io.byssus.clustermap.ClusterImage;
+import io.byssus.controlplane.leader.Leadership;
+import io.byssus.controlplane.leader.LeaseTable;
+import io.byssus.controlplane.log.LogProvisioning;
+import io.byssus.controlplane.namespaces.SlowDrops;
 import io.byssus.controlplane.placement.NodeReports;
+import io.byssus.controlplane.raft.HaltReason;
+import io.byssus.controlplane.raft.HaltSwitch;
+import io.byssus.controlplane.raft.RaftGroup;
+import io.byssus.controlplane.raft.ReplicatedState;
+import io.byssus.controlplane.replayers.ReplayerWork;
+import io.byssus.controlplane.shards.ShardPlacement;
 import io.byssus.controlplane.state.ControlPlaneState;
 import io.byssus.controlplane.state.NamespaceDropPlanner;
 import io.byssus.controlplane.state.ReplacePlanner;

@@ -6,6 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.clustermap.ClusterImage;
+import io.byssus.controlplane.leader.Leadership;
+import io.byssus.controlplane.leader.LeaseTable;
+import io.byssus.controlplane.log.LogProvisioner;
+import io.byssus.controlplane.log.LogProvisioning;
+import io.byssus.controlplane.raft.HaltReason;
+import io.byssus.controlplane.replayers.ReplayerWork;
+import io.byssus.controlplane.shards.ShardPlacement;
 import io.byssus.proto.admin.v1.NodeRole;
 import io.byssus.proto.admin.v1.ReplicaState;
 import io.byssus.proto.internal.v1.ChangeNodeCommand;

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.clustermap.ClusterMapWatcher;
 import io.byssus.clustermap.ControlPlaneClient;
+import io.byssus.controlplane.raft.HaltReason;
+import io.byssus.controlplane.raft.HaltSwitch;
 import io.byssus.model.ByssusException;
 import io.byssus.proto.admin.v1.AdminServiceGrpc;
 import io.byssus.proto.admin.v1.CreateNamespaceRequest;

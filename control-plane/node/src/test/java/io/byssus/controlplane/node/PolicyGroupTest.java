@@ -8,6 +8,8 @@ import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.jwk.Curve;
 import com.nimbusds.jose.jwk.JWKSet;
 import com.nimbusds.jose.jwk.gen.ECKeyGenerator;
+import io.byssus.controlplane.access.OidcKeyLoop;
+import io.byssus.controlplane.leader.Leadership;
 import io.byssus.model.ApiTokens;
 import io.byssus.model.Formats;
 import io.byssus.proto.internal.v1.ControlCommand;

@@ -13,6 +13,8 @@ import io.byssus.clustermap.ControlPlaneClient;
 import io.byssus.clustermap.PeerCredentials;
 import io.byssus.clustermap.tls.CertificateRole;
 import io.byssus.clustermap.tls.TlsFiles;
+import io.byssus.controlplane.raft.RaftGroup;
+import io.byssus.controlplane.raft.VoteGatedRpcFactory;
 import io.byssus.model.Formats;
 import io.byssus.proto.internal.v1.ControlPlaneServiceGrpc;
 import io.byssus.proto.internal.v1.RegisterNodeRequest;

@@ -6,6 +6,8 @@ import com.alipay.sofa.jraft.storage.RaftMetaStorage;
 import io.byssus.clustermap.ControlPlaneClient;
 import io.byssus.clustermap.PeerCredentials;
 import io.byssus.controlplane.backups.BackupConfig;
+import io.byssus.controlplane.config.ControlPlaneConfig;
+import io.byssus.controlplane.config.Member;
 import io.byssus.runtime.ProcessConfig;
 import io.byssus.runtime.SecurityConfig;
 import io.byssus.runtime.SecurityMode;
@@ -27,7 +29,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.UnaryOperator;
 
 /** A control plane of some members in this JVM, each on ports and a directory that stay its own. */
-final class TestGroup implements AutoCloseable {
+public final class TestGroup implements AutoCloseable {
   static final Duration LIMIT = Duration.ofSeconds(20);
   static final Duration LEASE = Duration.ofSeconds(2);
   static final Duration REPLACE_AFTER = Duration.ofSeconds(2);
@@ -46,11 +48,11 @@ final class TestGroup implements AutoCloseable {
   private ControlPlaneNode[] nodes;
   private final ControlPlaneClient client;
 
-  TestGroup(Path directory, int size, String kafka) throws IOException {
+  public TestGroup(Path directory, int size, String kafka) throws IOException {
     this(directory, size, kafka, LEASE, REPLACE_AFTER);
   }
 
-  TestGroup(Path directory, int size, String kafka, Duration lease, Duration replaceAfter)
+  public TestGroup(Path directory, int size, String kafka, Duration lease, Duration replaceAfter)
       throws IOException {
     this.directory = directory;
     this.lease = lease;
@@ -120,7 +122,7 @@ final class TestGroup implements AutoCloseable {
     forced.add(i);
   }
 
-  ControlPlaneConfig config(int i) {
+  public ControlPlaneConfig config(int i) {
     Member member = member(i);
     boolean joins = i >= members.size();
     return new ControlPlaneConfig(

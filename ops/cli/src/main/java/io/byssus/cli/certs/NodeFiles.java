@@ -1,7 +1,7 @@
 package io.byssus.cli.certs;
 
 import io.byssus.clustermap.tls.CertificateRole;
-import io.byssus.controlplane.node.ControlPlaneConfig;
+import io.byssus.controlplane.config.ControlPlaneConfig;
 import io.byssus.dispatcher.DispatcherConfig;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;

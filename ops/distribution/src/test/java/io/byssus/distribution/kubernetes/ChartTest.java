@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.byssus.controlplane.node.ControlPlaneConfig;
+import io.byssus.controlplane.config.ControlPlaneConfig;
 import io.byssus.dispatcher.DispatcherConfig;
 import io.byssus.replayer.ReplayerConfig;
 import io.byssus.runtime.config.ConfigReader;

@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.byssus.cli.ByssusCommand;
 import io.byssus.cli.core.Streams;
-import io.byssus.controlplane.node.ControlPlaneConfig;
+import io.byssus.controlplane.config.ControlPlaneConfig;
 import io.byssus.dispatcher.DispatcherConfig;
 import io.byssus.replayer.ReplayerConfig;
 import io.byssus.runtime.config.ConfigReader;

@@ -1,0 +1,2 @@
+/** Stores the access policy, and distributes it to dispatchers and servers. */
+package io.byssus.controlplane.access;

@@ -1,0 +1,2 @@
+/** The configuration of a control-plane member. */
+package io.byssus.controlplane.config;

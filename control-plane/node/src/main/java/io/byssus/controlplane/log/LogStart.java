@@ -1,0 +1,215 @@
+package io.byssus.controlplane.log;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.byssus.controlplane.log.LogTopics.OffsetRange;
+import io.byssus.controlplane.state.LogSwitch;
+import io.byssus.model.ByssusException;
+import io.byssus.model.ErrorCode;
+import io.byssus.model.Formats;
+import io.byssus.proto.internal.v1.Cluster;
+import io.byssus.proto.log.v1.IncarnationStart;
+import io.byssus.proto.log.v1.LogRecord;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.function.LongSupplier;
+import org.apache.kafka.clients.consumer.Consumer;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.producer.Producer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * The first record of every partition of the log: it names the cluster, so that a log is never
+ * taken for another's. An empty partition is given one; a partition that begins otherwise is not
+ * ours.
+ *
+ * <p>An attempt that was cut short may have left a record that shows up later; then the next
+ * attempt adds a second one of the same incarnation, which readers take for a repeat.
+ */
+final class LogStart {
+  private static final Duration POLL = Duration.ofMillis(200);
+  private static final Duration READ_LIMIT = Duration.ofSeconds(20);
+
+  private final Cluster cluster;
+  private final Clock clock;
+  private final LongSupplier nanos;
+
+  LogStart(Cluster cluster, Clock clock, LongSupplier nanos) {
+    this.cluster = cluster;
+    this.clock = clock;
+    this.nanos = nanos;
+  }
+
+  /**
+   * Checks the partitions that hold something.
+   *
+   * @throws ByssusException {@link ErrorCode#LOG_REFUSED} where one does not begin with this
+   *     cluster's record; {@link ErrorCode#LOG_UNAVAILABLE} where it could not be read in time
+   */
+  void checkWritten(Map<TopicPartition, OffsetRange> ranges, Consumer<byte[], byte[]> consumer) {
+    Set<TopicPartition> unread = new HashSet<>();
+    ranges.forEach(
+        (partition, range) -> {
+          if (range.start() != 0) {
+            throw refused(partition, "begins at offset " + range.start() + ", not at 0");
+          }
+          if (!range.wasNeverWritten()) {
+            unread.add(partition);
+          }
+        });
+    if (unread.isEmpty()) {
+      return;
+    }
+    consumer.assign(unread);
+    consumer.seekToBeginning(unread);
+    long end = nanos.getAsLong() + READ_LIMIT.toNanos();
+    while (!unread.isEmpty()) {
+      for (ConsumerRecord<byte[], byte[]> record : consumer.poll(POLL)) {
+        TopicPartition partition = new TopicPartition(record.topic(), record.partition());
+        if (unread.remove(partition)) {
+          checkFirst(partition, record);
+          consumer.pause(List.of(partition));
+        }
+      }
+      if (nanos.getAsLong() - end > 0) {
+        throw new ByssusException(
+            ErrorCode.LOG_UNAVAILABLE,
+            "timed out reading the first record of these Kafka partitions of the log: " + unread);
+      }
+    }
+  }
+
+  /**
+   * Whether a log was begun for this cluster and holds no data: it can go without a loss. Servers
+   * may have left marks of time in it.
+   *
+   * @throws ByssusException {@link ErrorCode#LOG_UNAVAILABLE} where it could not be read in time
+   */
+  boolean isAllThereIs(Map<TopicPartition, OffsetRange> ranges, Consumer<byte[], byte[]> consumer) {
+    Map<TopicPartition, Long> unread = new HashMap<>();
+    for (Map.Entry<TopicPartition, OffsetRange> each : ranges.entrySet()) {
+      if (each.getValue().start() != 0) {
+        return false;
+      }
+      if (!each.getValue().wasNeverWritten()) {
+        unread.put(each.getKey(), each.getValue().end());
+      }
+    }
+    if (unread.isEmpty()) {
+      // Nothing says whose it is.
+      return false;
+    }
+    consumer.assign(unread.keySet());
+    consumer.seekToBeginning(unread.keySet());
+    long end = nanos.getAsLong() + READ_LIMIT.toNanos();
+    while (!unread.isEmpty()) {
+      for (ConsumerRecord<byte[], byte[]> record : consumer.poll(POLL)) {
+        if (!isStart(record) && (record.offset() == 0 || !isMark(record))) {
+          return false;
+        }
+        TopicPartition partition = new TopicPartition(record.topic(), record.partition());
+        if (record.offset() + 1 >= unread.getOrDefault(partition, 0L)) {
+          unread.remove(partition);
+        }
+      }
+      if (nanos.getAsLong() - end > 0) {
+        throw new ByssusException(
+            ErrorCode.LOG_UNAVAILABLE,
+            "timed out reading these Kafka partitions of the log: " + unread.keySet());
+      }
+    }
+    return true;
+  }
+
+  private boolean isStart(ConsumerRecord<byte[], byte[]> record) {
+    return read(record).map(LogRecord::getIncarnationStart).filter(this::isOurs).isPresent();
+  }
+
+  private static boolean isMark(ConsumerRecord<byte[], byte[]> record) {
+    return read(record).filter(r -> r.hasTick() || r.hasBarrier() || r.hasDigest()).isPresent();
+  }
+
+  private boolean isOurs(IncarnationStart start) {
+    return start.getClusterId().equals(cluster.getClusterId())
+        && start.getIncarnation() == LogSwitch.incarnation(cluster);
+  }
+
+  /** Empty where it is no record of Byssus. */
+  private static Optional<LogRecord> read(ConsumerRecord<byte[], byte[]> record) {
+    try {
+      byte[] value = record.value() == null ? new byte[0] : record.value();
+      return Optional.of(LogRecord.parseFrom(value));
+    } catch (InvalidProtocolBufferException e) {
+      return Optional.empty();
+    }
+  }
+
+  private void checkFirst(TopicPartition partition, ConsumerRecord<byte[], byte[]> first) {
+    IncarnationStart start =
+        read(first)
+            .orElseThrow(() -> refused(partition, "does not begin with a Byssus record"))
+            .getIncarnationStart();
+    if (first.offset() != 0 || start.getIncarnation() == 0) {
+      throw refused(partition, "does not begin with the record that identifies a Byssus log");
+    }
+    if (!isOurs(start)) {
+      throw refused(
+          partition,
+          "already holds a Byssus log (incarnation "
+              + start.getIncarnation()
+              + " of cluster "
+              + start.getClusterId()
+              + ")");
+    }
+  }
+
+  private ByssusException refused(TopicPartition partition, String why) {
+    return new ByssusException(
+        ErrorCode.LOG_REFUSED,
+        "partition "
+            + partition
+            + " exists and "
+            + why
+            + "; a new cluster needs an empty topic, so use another cluster name or another Kafka"
+            + " cluster");
+  }
+
+  /** Begins the partitions that were never written; returns when all records are durable. */
+  void beginEmpty(Map<TopicPartition, OffsetRange> ranges, Producer<byte[], byte[]> producer)
+      throws ExecutionException, InterruptedException {
+    boolean fromOrigin = LogSwitch.incarnation(cluster) > 1;
+    byte[] start =
+        LogRecord.newBuilder()
+            .setFormatVersion(fromOrigin ? Formats.SNAPSHOTS : Formats.FIRST)
+            .setWriterTimeMs(clock.millis())
+            .setIncarnationStart(
+                IncarnationStart.newBuilder()
+                    .setClusterId(cluster.getClusterId())
+                    .setIncarnation(LogSwitch.incarnation(cluster)))
+            .build()
+            .toByteArray();
+    List<Future<RecordMetadata>> sent = new ArrayList<>();
+    ranges.forEach(
+        (partition, range) -> {
+          if (range.wasNeverWritten()) {
+            sent.add(
+                producer.send(
+                    new ProducerRecord<>(partition.topic(), partition.partition(), null, start)));
+          }
+        });
+    producer.flush();
+    for (Future<RecordMetadata> record : sent) {
+      record.get();
+    }
+  }
+}

@@ -1,0 +1,233 @@
+package io.byssus.controlplane.members;
+
+import io.byssus.clustermap.PeerCredentials;
+import io.byssus.controlplane.config.ControlPlaneConfig;
+import io.byssus.controlplane.config.Member;
+import io.byssus.controlplane.leader.Leadership;
+import io.byssus.controlplane.raft.HaltReason;
+import io.byssus.controlplane.raft.HaltSwitch;
+import io.byssus.controlplane.raft.RaftGroup;
+import io.byssus.controlplane.raft.ReplicatedState;
+import io.byssus.model.Formats;
+import io.byssus.proto.internal.v1.DescribeMemberRequest;
+import io.byssus.proto.internal.v1.DescribeMemberResponse;
+import io.byssus.proto.internal.v1.GroupFile;
+import io.byssus.proto.internal.v1.GroupMember;
+import io.byssus.proto.internal.v1.GroupServiceGrpc;
+import io.byssus.proto.internal.v1.OfferStateRequest;
+import io.byssus.proto.internal.v1.OfferStateResponse;
+import io.byssus.runtime.DataDirectory;
+import io.byssus.runtime.ServiceLoop;
+import io.byssus.runtime.membership.WatchHub;
+import io.grpc.BindableService;
+import io.grpc.stub.StreamObserver;
+import java.io.IOException;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs this process's part in changes and recoveries of the group. Raft sends nothing to a member
+ * that was removed, so each member also polls the others, and halts if it no longer belongs.
+ */
+public final class MemberHost implements AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(MemberHost.class);
+  private static final Duration INTERVAL = Duration.ofSeconds(1);
+  private static final int TURNS_PER_POLL = 10;
+
+  private final ControlPlaneConfig config;
+  private final String instanceId;
+  private final ReplicatedState state;
+  private final HaltSwitch halt;
+  private final MemberProbe probe;
+  private final GroupView view;
+  private RaftGroup raft;
+  private Leadership leadership;
+  private MemberLoop changes;
+  private GroupRecovery recovery;
+  private ServiceLoop loop;
+  private long turns;
+
+  /** Determines this member's identity; call it before Raft starts. */
+  public MemberHost(
+      DataDirectory data,
+      ControlPlaneConfig config,
+      PeerCredentials credentials,
+      ReplicatedState state,
+      HaltSwitch halt)
+      throws IOException {
+    this.config = config;
+    this.instanceId = data.instanceId();
+    this.state = state;
+    this.halt = halt;
+    this.probe = new MemberProbe(credentials);
+    this.view = GroupView.open(data, config, this::groupExists, state::image);
+    if (view.file().getRecovering()) {
+      state.recovering("it applies its Raft log");
+    }
+  }
+
+  /** Protects against an empty directory whose configuration lacks {@code join}. */
+  private boolean groupExists() {
+    List<GroupMember> others =
+        config.members().stream()
+            .filter(member -> !member.equals(config.self()))
+            .map(Member::founder)
+            .toList();
+    boolean exists =
+        probe.describeAll(others).stream()
+            .map(DescribeMemberResponse::getFile)
+            .anyMatch(file -> file.hasGroup() || knowsPredecessor(file) || hasOtherFounders(file));
+    if (exists) {
+      log.warn("The data directory is empty, but the group already exists; waiting to join it");
+    }
+    return exists;
+  }
+
+  /** A longer list of members must not found a second group around a running one. */
+  private boolean hasOtherFounders(GroupFile other) {
+    return other.getStarted()
+        && !raftAddresses(other.getFoundersList())
+            .equals(raftAddresses(config.members().stream().map(Member::founder).toList()));
+  }
+
+  private static List<String> raftAddresses(List<GroupMember> members) {
+    return members.stream().map(GroupMember::getRaftAddress).sorted().toList();
+  }
+
+  private boolean knowsPredecessor(GroupFile other) {
+    return other.getFoundersList().contains(config.self().founder())
+        && !other.getFounderInstancesOrDefault(config.nodeId(), instanceId).equals(instanceId);
+  }
+
+  /**
+   * Starts the loops, and a forced recovery if one is due.
+   *
+   * @throws IOException if that recovery is refused
+   */
+  public void start(RaftGroup group, Leadership leader, WatchHub watches, Clock clock)
+      throws IOException {
+    raft = group;
+    leadership = leader;
+    changes = new MemberLoop(view, raft, state, leadership);
+    recovery =
+        new GroupRecovery(view, raft, state, config.backups().store(), clock, System::nanoTime);
+    if (view.file().getRecovering()) {
+      recovery.begin(describe(), probe);
+    }
+    changes.start();
+    loop = ServiceLoop.named("group-view").interval(INTERVAL).build(() -> turn(watches)).start();
+  }
+
+  private void turn(WatchHub watches) throws IOException, InterruptedException, ExecutionException {
+    if (halt.state().isPresent()) {
+      return;
+    }
+    if (view.file().getRecovering()) {
+      recovery.turn();
+      return;
+    }
+    view.update(raft.leader().isPresent());
+    Optional<String> reason = isPollDue() ? poll() : Optional.empty();
+    if (view.isRemoved()) {
+      reason = Optional.of("was removed from the group");
+    }
+    if (reason.isPresent()) {
+      halt.halt(
+          HaltReason.NOT_A_MEMBER,
+          ("member %1$s %2$s. Stop %1$s and delete its data directory; it can then join as a new"
+                  + " member (docs/operations/members.md)")
+              .formatted(view.self().getId(), reason.get()),
+          null);
+      raft.leave();
+      watches.endStreams();
+    }
+  }
+
+  private boolean isPollDue() {
+    GroupFile file = view.file();
+    boolean lacksInstances =
+        !file.hasGroup() && file.getFounderInstancesCount() < file.getFoundersCount() - 1;
+    return file.getAdmitted()
+        && (turns++ % TURNS_PER_POLL == 0 || lacksInstances || raft.leader().isEmpty());
+  }
+
+  private Optional<String> poll() throws IOException {
+    for (DescribeMemberResponse other : probe.describeAll(view.others())) {
+      if (view.self().getIndex() == 0 && knowsPredecessor(other.getFile())) {
+        return Optional.of("has voted with another data directory");
+      }
+      view.update(other);
+    }
+    return Optional.empty();
+  }
+
+  private DescribeMemberResponse describe() {
+    return raft.describeLog()
+        .setFile(view.file())
+        .setInstanceId(instanceId)
+        .setHighestFormat(Formats.HIGHEST)
+        .setHasLeader(raft.leader().isPresent())
+        .build();
+  }
+
+  /** What this member needs before it can serve; empty if nothing. */
+  public Optional<String> waitingFor() {
+    Optional<String> recovering = state.recovery();
+    if (recovering.isPresent()) {
+      return Optional.of("the end of a recovery; " + recovering.get());
+    }
+    if (!view.file().getAdmitted()) {
+      return Optional.of(
+          ("'byssus admin members add %s'; to found a new group instead, delete the data directory"
+                  + " and start without 'join'")
+              .formatted(view.self().getAddress()));
+    }
+    return raft.leader().isEmpty() ? Optional.of("a control-plane leader") : Optional.empty();
+  }
+
+  public GroupView view() {
+    return view;
+  }
+
+  public GroupRecovery recovery() {
+    return recovery;
+  }
+
+  /** The public API. */
+  public BindableService memberService() {
+    return new MemberService(view, leadership, changes, probe);
+  }
+
+  /** The calls of other members and of nodes. */
+  public BindableService groupService() {
+    return new GroupServiceGrpc.GroupServiceImplBase() {
+      @Override
+      public void describeMember(
+          DescribeMemberRequest request, StreamObserver<DescribeMemberResponse> out) {
+        halt.check();
+        out.onNext(describe());
+        out.onCompleted();
+      }
+
+      @Override
+      public void offerState(OfferStateRequest request, StreamObserver<OfferStateResponse> out) {
+        recovery.offer(request);
+        out.onNext(OfferStateResponse.getDefaultInstance());
+        out.onCompleted();
+      }
+    };
+  }
+
+  @Override
+  public void close() {
+    if (loop != null) {
+      loop.close();
+      changes.close();
+    }
+  }
+}

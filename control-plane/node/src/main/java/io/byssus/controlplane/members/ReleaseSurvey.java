@@ -1,0 +1,148 @@
+package io.byssus.controlplane.members;
+
+import io.byssus.clustermap.ClusterImage;
+import io.byssus.clustermap.ControlPlaneClient;
+import io.byssus.clustermap.PeerCredentials;
+import io.byssus.model.ByssusException;
+import io.byssus.model.Formats;
+import io.byssus.proto.internal.v1.ControlPlaneServiceGrpc;
+import io.byssus.proto.internal.v1.DescribeReleaseRequest;
+import io.byssus.proto.internal.v1.DescribeReleaseResponse;
+import io.byssus.proto.internal.v1.GroupMember;
+import io.byssus.proto.internal.v1.Node;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Which format each process of the cluster knows: the leader asks the other members, and nodes
+ * report theirs with their heartbeats. One that has not been heard counts as of the first release.
+ * The same messages report which processes have unprotected ports.
+ */
+public final class ReleaseSurvey implements AutoCloseable {
+  private static final Duration ASK_LIMIT = Duration.ofSeconds(1);
+
+  private final Map<String, ControlPlaneClient> clients = new ConcurrentHashMap<>();
+  private final Map<String, Report> reports = new ConcurrentHashMap<>();
+  private final Set<String> unprotectedNodes = ConcurrentHashMap.newKeySet();
+  private final Set<String> unprotectedMembers = ConcurrentHashMap.newKeySet();
+  private final GroupView view;
+  private final PeerCredentials credentials;
+
+  private record Report(String instanceId, int format) {}
+
+  /**
+   * What is known of a process.
+   *
+   * @param id its node id
+   * @param format the highest format that it knows; empty where it has not been heard
+   */
+  record Release(String id, Optional<Integer> format) {
+    int lowestFormat() {
+      return format.orElse(Formats.FIRST);
+    }
+  }
+
+  public ReleaseSurvey(GroupView view, PeerCredentials credentials, boolean unprotected) {
+    this.view = view;
+    this.credentials = credentials;
+    mark(unprotectedMembers, view.self().getId(), unprotected);
+  }
+
+  /** Keeps what a node reported. */
+  public void reported(String nodeId, String instanceId, int format) {
+    reports.put(nodeId, new Report(instanceId, Formats.reported(format)));
+  }
+
+  /** Records whether a node's heartbeat reported an unprotected port. */
+  public void reportedPorts(String nodeId, boolean unprotected) {
+    mark(unprotectedNodes, nodeId, unprotected);
+  }
+
+  public boolean isUnprotected(Node node) {
+    return unprotectedNodes.contains(node.getNodeId());
+  }
+
+  /** As of the last call of {@link #releases}. */
+  public boolean isUnprotected(GroupMember member) {
+    return unprotectedMembers.contains(member.getId());
+  }
+
+  /** This member's response to the others. */
+  public DescribeReleaseResponse describe() {
+    return DescribeReleaseResponse.newBuilder()
+        .setHighestFormat(Formats.HIGHEST)
+        .setUnprotected(isUnprotected(view.self()))
+        .build();
+  }
+
+  private static <T> void mark(Set<T> marked, T element, boolean mark) {
+    if (mark) {
+      marked.add(element);
+    } else {
+      marked.remove(element);
+    }
+  }
+
+  /** The highest format that a node knows, as last reported by this instance. */
+  Optional<Integer> format(Node node) {
+    return Optional.ofNullable(reports.get(node.getNodeId()))
+        .filter(report -> report.instanceId().equals(node.getInstanceId()))
+        .map(Report::format);
+  }
+
+  /**
+   * Asks the other members, for a second each at the most, and looks at the nodes. One that is down
+   * and holds no replica is left out: it has to register again, and is refused if it is too old.
+   */
+  List<Release> releases(ClusterImage image) {
+    List<Release> releases = new ArrayList<>();
+    List<GroupMember> others = view.others();
+    others.forEach(member -> releases.add(new Release(member.getId(), ask(member))));
+    clients.forEach(
+        (address, client) -> {
+          if (others.stream().noneMatch(member -> member.getAddress().equals(address))) {
+            clients.remove(address);
+            client.close();
+          }
+        });
+    reports.keySet().removeIf(nodeId -> image.node(nodeId).isEmpty());
+    unprotectedNodes.retainAll(reports.keySet());
+    for (Node node : image.nodes()) {
+      if (node.getUp()) {
+        releases.add(new Release(node.getNodeId(), format(node)));
+      } else if (image.holdsReplicas(node.getNodeId())) {
+        releases.add(new Release(node.getNodeId(), Optional.empty()));
+      }
+    }
+    return releases;
+  }
+
+  private Optional<Integer> ask(GroupMember member) {
+    try {
+      DescribeReleaseResponse release =
+          clients
+              .computeIfAbsent(
+                  member.getAddress(), to -> new ControlPlaneClient(List.of(to), credentials))
+              .call(
+                  ASK_LIMIT,
+                  channel ->
+                      ControlPlaneServiceGrpc.newBlockingStub(channel)
+                          .describeRelease(DescribeReleaseRequest.getDefaultInstance()));
+      mark(unprotectedMembers, member.getId(), release.getUnprotected());
+      return Optional.of(Formats.reported(release.getHighestFormat()));
+    } catch (ByssusException e) {
+      // It is away, or of the first release, which does not know the question.
+      return Optional.empty();
+    }
+  }
+
+  @Override
+  public void close() {
+    clients.values().forEach(ControlPlaneClient::close);
+  }
+}

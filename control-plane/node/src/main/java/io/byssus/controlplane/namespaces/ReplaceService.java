@@ -1,0 +1,193 @@
+package io.byssus.controlplane.namespaces;
+
+import io.byssus.clustermap.ClusterImage;
+import io.byssus.clustermap.Replacements;
+import io.byssus.controlplane.leader.Leadership;
+import io.byssus.controlplane.placement.NodeReports;
+import io.byssus.controlplane.state.ReplacePlanner;
+import io.byssus.controlplane.state.ReplaceRules;
+import io.byssus.model.ByssusException;
+import io.byssus.model.ErrorCode;
+import io.byssus.proto.admin.v1.AbortLoadRequest;
+import io.byssus.proto.admin.v1.AbortLoadResponse;
+import io.byssus.proto.admin.v1.CommitLoadRequest;
+import io.byssus.proto.admin.v1.CommitLoadResponse;
+import io.byssus.proto.admin.v1.RenewLoadRequest;
+import io.byssus.proto.admin.v1.RenewLoadResponse;
+import io.byssus.proto.admin.v1.ReplaceServiceGrpc;
+import io.byssus.proto.admin.v1.RollBackNamespaceRequest;
+import io.byssus.proto.admin.v1.RollBackNamespaceResponse;
+import io.byssus.proto.admin.v1.StartLoadRequest;
+import io.byssus.proto.admin.v1.StartLoadResponse;
+import io.byssus.proto.admin.v1.SwitchProgress;
+import io.byssus.proto.internal.v1.NamespaceEntry;
+import io.byssus.proto.internal.v1.ReplaceCommand;
+import io.byssus.proto.internal.v1.ReplaceCommand.Step;
+import io.byssus.runtime.Await;
+import io.grpc.Context;
+import io.grpc.Deadline;
+import io.grpc.stub.StreamObserver;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The leader's side of a bulk replace. It keeps no state of its own: a switch advances only while
+ * its caller repeats the call, on whichever member leads.
+ */
+public final class ReplaceService extends ReplaceServiceGrpc.ReplaceServiceImplBase {
+  private static final Logger log = LoggerFactory.getLogger(ReplaceService.class);
+  private static final Duration COMMIT_TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration MAX_WAIT = Duration.ofSeconds(4);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(25);
+
+  private final Leadership leadership;
+  private final Supplier<NodeReports> reports;
+  private final Duration keep;
+  private final Clock clock;
+
+  /**
+   * @param keep how long staging and previous namespaces are kept
+   */
+  public ReplaceService(
+      Leadership leadership, Supplier<NodeReports> reports, Duration keep, Clock clock) {
+    this.leadership = leadership;
+    this.reports = reports;
+    this.keep = keep;
+    this.clock = clock;
+  }
+
+  @Override
+  public void startLoad(StartLoadRequest request, StreamObserver<StartLoadResponse> caller) {
+    ClusterImage image = submit(Step.START, request.getNamespace(), 0);
+    NamespaceEntry staging = image.namespaces().stream().reduce((a, b) -> b).orElseThrow();
+    // A dispatcher needs the entry to find the name whose permissions apply to the load's writes.
+    await(() -> dispatcherBehind(staging));
+    respond(
+        caller,
+        StartLoadResponse.newBuilder()
+            .setStaging(NamespaceAdmin.described(staging))
+            .setKeepMs(keep.toMillis())
+            .build());
+  }
+
+  @Override
+  public void renewLoad(RenewLoadRequest request, StreamObserver<RenewLoadResponse> caller) {
+    int id = request.getStagingId();
+    ClusterImage image = submit(Step.RENEW, request.getNamespace(), id);
+    respond(
+        caller,
+        RenewLoadResponse.newBuilder()
+            .setStaging(NamespaceAdmin.described(image.namespace(id).orElseThrow()))
+            .setKeepMs(keep.toMillis())
+            .build());
+  }
+
+  @Override
+  public void commitLoad(CommitLoadRequest request, StreamObserver<CommitLoadResponse> caller) {
+    String name = request.getNamespace();
+    Optional<String> obstacle = await(() -> commit(name, request.getStagingId()));
+    respond(caller, CommitLoadResponse.newBuilder().setProgress(progress(name, obstacle)).build());
+  }
+
+  /** Takes the steps that are possible now, and returns what the next one waits for. */
+  private Optional<String> commit(String name, int id) {
+    ClusterImage image = submit(Step.SEAL, name, id);
+    NamespaceEntry loaded = image.namespace(id).orElseThrow();
+    if (Replacements.isStaging(loaded)) {
+      Optional<String> obstacle =
+          ReplacePlanner.obstacle(image, loaded, reports.get(), clock.millis());
+      if (obstacle.isPresent()) {
+        return obstacle;
+      }
+      loaded = submit(Step.SWITCH, name, id).namespace(id).orElseThrow();
+      log.info("Replaced a namespace: name={} id={}", name, id);
+    }
+    return dispatcherBehind(loaded);
+  }
+
+  @Override
+  public void abortLoad(AbortLoadRequest request, StreamObserver<AbortLoadResponse> caller) {
+    submit(Step.ABORT, request.getNamespace(), request.getStagingId());
+    respond(caller, AbortLoadResponse.getDefaultInstance());
+  }
+
+  @Override
+  public void rollBackNamespace(
+      RollBackNamespaceRequest request, StreamObserver<RollBackNamespaceResponse> caller) {
+    String name = request.getNamespace();
+    ClusterImage before = leadership.require().image();
+    ClusterImage after =
+        request.getWaitOnly() ? before : submit(Step.ROLL_BACK, name, request.getToId());
+    NamespaceEntry current = after.namespace(name).orElseThrow(() -> after.namespaceNotFound(name));
+    boolean changed = current.getReplacement().getRoleRevision() > before.revision();
+    if (changed) {
+      log.info("Rolled a namespace back: name={} id={}", name, current.getRules().getNamespaceId());
+    }
+    respond(
+        caller,
+        RollBackNamespaceResponse.newBuilder()
+            .setProgress(progress(name, await(() -> dispatcherBehind(current))))
+            .setChanged(changed)
+            .build());
+  }
+
+  private Optional<String> dispatcherBehind(NamespaceEntry entry) {
+    ClusterImage image = leadership.require().image();
+    return ReplacePlanner.dispatcherBehind(image, entry, reports.get(), clock.millis());
+  }
+
+  private SwitchProgress progress(String name, Optional<String> obstacle) {
+    ClusterImage image = leadership.require().image();
+    NamespaceEntry current = image.namespace(name).orElseThrow(() -> image.namespaceNotFound(name));
+    SwitchProgress.Builder progress =
+        SwitchProgress.newBuilder()
+            .setCurrent(NamespaceAdmin.described(current))
+            .setWaitingFor(obstacle.orElse(""));
+    ReplaceRules.previous(image, current)
+        .ifPresent(previous -> progress.setPrevious(NamespaceAdmin.described(previous)));
+    return progress.build();
+  }
+
+  private ClusterImage submit(Step step, String name, int id) {
+    var command =
+        ReplaceCommand.newBuilder()
+            .setStep(step)
+            .setName(name)
+            .setNamespaceId(id)
+            .setKeepMs(keep.toMillis());
+    return leadership
+        .submit(leadership.command().setReplace(command).build(), COMMIT_TIMEOUT)
+        .image();
+  }
+
+  /** Waits for at most half of the call's time, and returns the obstacle that remains. */
+  private static Optional<String> await(Supplier<Optional<String>> obstacle) {
+    Deadline deadline = Context.current().getDeadline();
+    long nanos = deadline == null ? Long.MAX_VALUE : deadline.timeRemaining(TimeUnit.NANOSECONDS);
+    Duration wait = Duration.ofNanos(Math.min(MAX_WAIT.toNanos(), nanos / 2));
+    try {
+      // A loader that was killed must not switch the name later.
+      return Await.value(
+          wait,
+          POLL_INTERVAL,
+          () ->
+              Context.current().isCancelled()
+                  ? Optional.of("the call was cancelled")
+                  : obstacle.get(),
+          left -> left.isEmpty() || Context.current().isCancelled());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new ByssusException(ErrorCode.SHUTTING_DOWN, "this member is stopping", e);
+    }
+  }
+
+  private static <T> void respond(StreamObserver<T> caller, T response) {
+    caller.onNext(response);
+    caller.onCompleted();
+  }
+}

@@ -1,0 +1,230 @@
+package io.byssus.controlplane.replayers;
+
+import io.byssus.controlplane.leader.Leadership;
+import io.byssus.controlplane.state.ControlPlaneState;
+import io.byssus.controlplane.state.ControlPlaneStateMachine;
+import io.byssus.controlplane.state.Decision;
+import io.byssus.controlplane.state.DefinitionKey;
+import io.byssus.controlplane.state.Definitions;
+import io.byssus.controlplane.state.GenerationPlanner;
+import io.byssus.controlplane.state.GenerationReports;
+import io.byssus.model.ByssusException;
+import io.byssus.model.Formats;
+import io.byssus.proto.definitions.v1.AppliedDefinition;
+import io.byssus.proto.definitions.v1.Definition;
+import io.byssus.proto.definitions.v1.DefinitionChange;
+import io.byssus.proto.definitions.v1.Generation;
+import io.byssus.proto.definitions.v1.GenerationStatus;
+import io.byssus.proto.definitions.v1.PartStatus;
+import io.byssus.proto.internal.v1.ControlCommand;
+import io.byssus.proto.internal.v1.DefinitionStoreServiceGrpc;
+import io.byssus.proto.internal.v1.DefinitionText;
+import io.byssus.proto.internal.v1.ListStoredDefinitionsRequest;
+import io.byssus.proto.internal.v1.ListStoredDefinitionsResponse;
+import io.byssus.proto.internal.v1.RemoveDefinitionCommand;
+import io.byssus.proto.internal.v1.RemoveDefinitionRequest;
+import io.byssus.proto.internal.v1.RemoveDefinitionResponse;
+import io.byssus.proto.internal.v1.RevertDefinitionCommand;
+import io.byssus.proto.internal.v1.RevertDefinitionRequest;
+import io.byssus.proto.internal.v1.RevertDefinitionResponse;
+import io.byssus.proto.internal.v1.StoreDefinitionsCommand;
+import io.byssus.proto.internal.v1.StoreDefinitionsRequest;
+import io.byssus.proto.internal.v1.StoreDefinitionsResponse;
+import io.byssus.proto.internal.v1.StoredDefinition;
+import io.grpc.stub.StreamObserver;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/** Keeps definitions for dispatchers and replayers. All of it is the leader's. */
+public final class DefinitionStoreService
+    extends DefinitionStoreServiceGrpc.DefinitionStoreServiceImplBase {
+  private static final Duration COMMIT_LIMIT = Duration.ofSeconds(5);
+  private static final int USUAL_PAGE = 1_000;
+
+  /** What a replayer says of a generation is cut short, so that a definition fits an answer. */
+  private static final int MOST_STATUS_BYTES = 64 * 1024;
+
+  private final Leadership leadership;
+  private final ReplayerWork replayers;
+
+  public DefinitionStoreService(Leadership leadership, ReplayerWork replayers) {
+    this.leadership = leadership;
+    this.replayers = replayers;
+  }
+
+  @Override
+  public void storeDefinitions(
+      StoreDefinitionsRequest request, StreamObserver<StoreDefinitionsResponse> answer) {
+    ControlPlaneState before = leadership.require();
+    List<DefinitionText> texts =
+        request.getDefinitionsList().stream()
+            .map(
+                text ->
+                    before.format() < Formats.ACCESS_CONTROL
+                        ? text.toBuilder().clearAuthor().build()
+                        : text)
+            .toList();
+    ControlCommand command =
+        leadership
+            .command()
+            .setStoreDefinitions(
+                StoreDefinitionsCommand.newBuilder()
+                    .addAllDefinitions(texts)
+                    .setKeepMs(replayers.keep().toMillis()))
+            .build();
+    ControlPlaneState after =
+        request.getValidateOnly() ? foreseen(before, command) : submit(command);
+    StoreDefinitionsResponse.Builder response = StoreDefinitionsResponse.newBuilder();
+    for (DefinitionText text : request.getDefinitionsList()) {
+      DefinitionKey key = new DefinitionKey(text.getKind(), text.getName());
+      response.addApplied(
+          AppliedDefinition.newBuilder()
+              .setDefinition(described(request.getValidateOnly() ? before : after, key))
+              .setChange(change(wanted(before, key), wanted(after, key))));
+    }
+    answer.onNext(response.build());
+    answer.onCompleted();
+  }
+
+  private ControlPlaneState foreseen(ControlPlaneState before, ControlCommand command) {
+    Decision decision = leadership.foresee(command);
+    if (decision instanceof Decision.Rejected rejected) {
+      throw rejected.reason();
+    }
+    return ControlPlaneStateMachine.replay(before, decision.changes());
+  }
+
+  private ControlPlaneState submit(ControlCommand command) {
+    return leadership.submit(command, COMMIT_LIMIT);
+  }
+
+  private static Optional<Integer> wanted(ControlPlaneState state, DefinitionKey key) {
+    return state.definitions().get(key).flatMap(Definitions::wanted).map(Generation::getNumber);
+  }
+
+  private static DefinitionChange change(Optional<Integer> before, Optional<Integer> after) {
+    if (before.isEmpty()) {
+      return DefinitionChange.CREATED;
+    }
+    return before.equals(after) ? DefinitionChange.UNCHANGED : DefinitionChange.CHANGED;
+  }
+
+  private static Definition described(ControlPlaneState state, DefinitionKey key) {
+    return Definition.newBuilder()
+        .setKind(key.kind())
+        .setName(key.name())
+        .addAllGenerations(
+            state
+                .definitions()
+                .get(key)
+                .map(StoredDefinition::getGenerationsList)
+                .orElse(List.of()))
+        .build();
+  }
+
+  @Override
+  public void removeDefinition(
+      RemoveDefinitionRequest request, StreamObserver<RemoveDefinitionResponse> answer) {
+    submit(
+        leadership
+            .command()
+            .setRemoveDefinition(
+                RemoveDefinitionCommand.newBuilder()
+                    .setKind(request.getKind())
+                    .setName(request.getName()))
+            .build());
+    answer.onNext(RemoveDefinitionResponse.getDefaultInstance());
+    answer.onCompleted();
+  }
+
+  @Override
+  public void revertDefinition(
+      RevertDefinitionRequest request, StreamObserver<RevertDefinitionResponse> answer) {
+    ControlPlaneState after =
+        submit(
+            leadership
+                .command()
+                .setRevertDefinition(
+                    RevertDefinitionCommand.newBuilder()
+                        .setKind(request.getKind())
+                        .setName(request.getName())
+                        .setGeneration(request.getGeneration())
+                        .setKeepMs(replayers.keep().toMillis()))
+                .build());
+    answer.onNext(
+        RevertDefinitionResponse.newBuilder()
+            .setDefinition(
+                after
+                    .definitions()
+                    .get(new DefinitionKey(request.getKind(), request.getName()))
+                    .orElseThrow())
+            .build());
+    answer.onCompleted();
+  }
+
+  @Override
+  public void listStoredDefinitions(
+      ListStoredDefinitionsRequest request, StreamObserver<ListStoredDefinitionsResponse> answer) {
+    ControlPlaneState state = leadership.require();
+    GenerationReports reports = replayers.generations(state);
+    ListPage<StoredDefinition> page =
+        ListPage.of(
+            state.definitions().after(last(request.getPageToken())).stream()
+                .filter(d -> request.getKind().isEmpty() || d.getKind().equals(request.getKind()))
+                .filter(d -> request.getName().isEmpty() || d.getName().equals(request.getName()))
+                .map(d -> request.getWithStatus() ? withStatus(state, d, reports) : d)
+                .iterator(),
+            request.getPageSize() == 0 ? USUAL_PAGE : request.getPageSize(),
+            definition -> definition.getKind() + "/" + definition.getName());
+    answer.onNext(
+        ListStoredDefinitionsResponse.newBuilder()
+            .addAllDefinitions(page.items())
+            .setNextPageToken(page.token())
+            .setRevision(state.definitions().revision())
+            .build());
+    answer.onCompleted();
+  }
+
+  private static DefinitionKey last(String token) {
+    int slash = token.indexOf('/');
+    if (slash < 0 && !token.isEmpty()) {
+      throw ByssusException.invalid(
+          "page_token",
+          "is not a token from a definition listing; omit it to start from the beginning");
+    }
+    return slash < 0
+        ? new DefinitionKey("", "")
+        : new DefinitionKey(token.substring(0, slash), token.substring(slash + 1));
+  }
+
+  private static StoredDefinition withStatus(
+      ControlPlaneState state, StoredDefinition definition, GenerationReports reports) {
+    StoredDefinition.Builder whole = definition.toBuilder();
+    for (Generation.Builder generation : whole.getGenerationsBuilderList()) {
+      List<String> obstacles =
+          GenerationPlanner.obstacles(
+              state,
+              new DefinitionKey(definition.getKind(), definition.getName()),
+              generation.build(),
+              reports);
+      if (!obstacles.isEmpty()) {
+        generation.addStatus(
+            GenerationStatus.newBuilder()
+                .addParts(
+                    PartStatus.newBuilder()
+                        .setPart("names")
+                        .setError(String.join("; ", obstacles))));
+      }
+      int bytes = 0;
+      for (GenerationStatus status : reports.status(generation.getNumber())) {
+        bytes += status.getSerializedSize();
+        if (bytes > MOST_STATUS_BYTES) {
+          break;
+        }
+        generation.addStatus(status);
+      }
+    }
+    return whole.build();
+  }
+}

@@ -1,0 +1,138 @@
+package io.byssus.controlplane.shards;
+
+import io.byssus.clustermap.ClusterImage;
+import io.byssus.controlplane.leader.Leadership;
+import io.byssus.controlplane.placement.PoolViews;
+import io.byssus.controlplane.placement.Rebalancer;
+import io.byssus.controlplane.state.ClusterOperations;
+import io.byssus.controlplane.state.ControlPlaneState;
+import io.byssus.proto.admin.v1.DrainNodeRequest;
+import io.byssus.proto.admin.v1.DrainNodeResponse;
+import io.byssus.proto.admin.v1.MoveShardRequest;
+import io.byssus.proto.admin.v1.MoveShardResponse;
+import io.byssus.proto.admin.v1.NodeRole;
+import io.byssus.proto.admin.v1.PlanRebalanceResponse;
+import io.byssus.proto.admin.v1.PlannedMove;
+import io.byssus.proto.admin.v1.RebalanceResponse;
+import io.byssus.proto.admin.v1.ServerLoad;
+import io.byssus.proto.admin.v1.SetReplicasRequest;
+import io.byssus.proto.admin.v1.SetReplicasResponse;
+import io.byssus.proto.internal.v1.ControlCommand;
+import io.byssus.proto.internal.v1.Node;
+import io.byssus.proto.internal.v1.ShardAssignment;
+import io.byssus.proto.internal.v1.StartOperationCommand;
+import io.byssus.proto.operations.v1.Operation;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** What administrators ask of the placement of shards: operations that the leader does itself. */
+public final class PlacementAdmin {
+  private static final Duration COMMIT_LIMIT = Duration.ofSeconds(5);
+  private static final int MOST_PLANNED = 10_000;
+
+  private final Leadership leadership;
+  private final ShardPlacement placement;
+
+  public PlacementAdmin(Leadership leadership, ShardPlacement placement) {
+    this.leadership = leadership;
+    this.placement = placement;
+  }
+
+  public MoveShardResponse move(MoveShardRequest request) {
+    Map<String, String> arguments =
+        Map.of(
+            "shard",
+            Integer.toUnsignedString(request.getShard()),
+            "from",
+            request.getFromNode(),
+            "to",
+            request.getToNode());
+    return MoveShardResponse.newBuilder()
+        .setOperation(start(ClusterOperations.MOVE_SHARD, arguments))
+        .build();
+  }
+
+  public DrainNodeResponse drain(DrainNodeRequest request) {
+    String kind = request.getUndo() ? ClusterOperations.UNDRAIN_NODE : ClusterOperations.DRAIN_NODE;
+    return DrainNodeResponse.newBuilder()
+        .setOperation(start(kind, Map.of("node", request.getNodeId())))
+        .build();
+  }
+
+  public RebalanceResponse rebalance() {
+    return RebalanceResponse.newBuilder()
+        .setOperation(start(ClusterOperations.REBALANCE, Map.of()))
+        .build();
+  }
+
+  public SetReplicasResponse setReplicas(SetReplicasRequest request) {
+    Map<String, String> arguments =
+        Map.of("replicas", Integer.toUnsignedString(request.getReplicas()));
+    return SetReplicasResponse.newBuilder()
+        .setOperation(start(ClusterOperations.SET_REPLICAS, arguments))
+        .build();
+  }
+
+  private synchronized Operation start(String kind, Map<String, String> arguments) {
+    Operation asked = Operation.newBuilder().setKind(kind).putAllArguments(arguments).build();
+    endIfOver(asked);
+    ControlCommand command =
+        leadership
+            .command()
+            .setStartOperation(StartOperationCommand.newBuilder().setOperation(asked))
+            .build();
+    // The state right after this command: nothing can have ended the operation yet.
+    return leadership.submit(command, COMMIT_LIMIT).operations().running(asked).orElseThrow();
+  }
+
+  /**
+   * A request equal to a running operation joins it and changes nothing. An operation that was
+   * undone or has finished is still running until the leader's next turn, so it is ended here.
+   */
+  private void endIfOver(Operation asked) {
+    ControlPlaneState state = leadership.require();
+    state
+        .operations()
+        .running(asked)
+        .flatMap(
+            earlier ->
+                placement
+                    .end(state.image(), earlier)
+                    .map(end -> end.toBuilder().setId(earlier.getId())))
+        .ifPresent(
+            end ->
+                leadership.submit(leadership.command().setEndOperation(end).build(), COMMIT_LIMIT));
+  }
+
+  public PlanRebalanceResponse planned() {
+    ClusterImage image = PoolViews.serving(leadership.require().image());
+    List<Rebalancer.Move> moves = placement.rebalancing(image, MOST_PLANNED);
+    Map<String, Integer> before = new HashMap<>();
+    for (ShardAssignment shard : image.shards()) {
+      shard.getReplicasList().forEach(id -> before.merge(id, 1, Integer::sum));
+    }
+    Map<String, Integer> after = new HashMap<>(before);
+    PlanRebalanceResponse.Builder answer = PlanRebalanceResponse.newBuilder();
+    for (Rebalancer.Move move : moves) {
+      after.merge(move.from(), -1, Integer::sum);
+      after.merge(move.to(), 1, Integer::sum);
+      answer.addMoves(
+          PlannedMove.newBuilder()
+              .setShard(move.shard())
+              .setFromNode(move.from())
+              .setToNode(move.to()));
+    }
+    for (Node node : image.nodes()) {
+      if (node.getRole() == NodeRole.SERVER) {
+        answer.addServers(
+            ServerLoad.newBuilder()
+                .setNodeId(node.getNodeId())
+                .setReplicas(before.getOrDefault(node.getNodeId(), 0))
+                .setReplicasAfter(after.getOrDefault(node.getNodeId(), 0)));
+      }
+    }
+    return answer.build();
+  }
+}

@@ -1,0 +1,129 @@
+package io.byssus.controlplane.shards;
+
+import io.byssus.clustermap.ClusterImage;
+import io.byssus.clustermap.Pools;
+import io.byssus.controlplane.leader.LeaseTable;
+import io.byssus.controlplane.placement.GivenUpBuilds;
+import io.byssus.controlplane.placement.MeasuredLoads;
+import io.byssus.controlplane.placement.NodeReports;
+import io.byssus.controlplane.placement.PlacementPlanner;
+import io.byssus.controlplane.placement.PoolViews;
+import io.byssus.controlplane.placement.Rebalancer;
+import io.byssus.controlplane.state.ClusterOperations;
+import io.byssus.controlplane.state.ClusterProgress;
+import io.byssus.controlplane.state.ControlPlaneState;
+import io.byssus.controlplane.state.PoolRules;
+import io.byssus.proto.internal.v1.EndOperationCommand;
+import io.byssus.proto.internal.v1.KeptCopy;
+import io.byssus.proto.internal.v1.PlannedShard;
+import io.byssus.proto.operations.v1.Operation;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+
+/**
+ * The leader's planner with all that it remembers: what servers reported, what they have to do, and
+ * which builds came to nothing. Thread-safe.
+ */
+public final class ShardPlacement {
+  private final LeaseTable leases;
+  private final PlacementPlanner planner;
+  private final Duration replaceAfter;
+  private final Duration balanceAfter;
+  private final LongSupplier nanos;
+  private final Map<String, GivenUpBuilds> givenUpByPool = new HashMap<>();
+  private final MeasuredLoads loads = new MeasuredLoads();
+
+  /**
+   * A placement that has seen nothing yet.
+   *
+   * @param replaceAfter how long a server may be down before its replicas are built elsewhere
+   * @param balanceAfter for how long loads are measured before replicas move by themselves
+   */
+  public ShardPlacement(
+      LeaseTable leases, Duration replaceAfter, Duration balanceAfter, LongSupplier nanos) {
+    this.leases = leases;
+    this.planner = new PlacementPlanner(replaceAfter);
+    this.replaceAfter = replaceAfter;
+    this.balanceAfter = balanceAfter;
+    this.nanos = nanos;
+  }
+
+  /** How long a node may be down before it counts as lost. */
+  public Duration replaceAfter() {
+    return replaceAfter;
+  }
+
+  /** Forgets everything: at the beginning of a leadership. */
+  public synchronized void begin() {
+    givenUpByPool.clear();
+    loads.begin();
+  }
+
+  /** The shards that must change now. */
+  public synchronized List<PlannedShard> plan(ControlPlaneState state, long nowMs) {
+    long now = nanos.getAsLong();
+    ClusterImage image = state.image();
+    NodeReports reports = leases.reports(now);
+    loads.look(image, reports, now);
+    Duration watched = leases.watched(now);
+    givenUpByPool.keySet().retainAll(PoolRules.names(image));
+    return PoolViews.plan(
+        image,
+        (pool, view) -> {
+          GivenUpBuilds givenUp = givenUp(pool);
+          givenUp.look(view, reports, now);
+          return planner.plan(
+              view,
+              new PlacementPlanner.View(
+                  nowMs, watched, reports, givenUp, loads, balancing(state, watched)));
+        });
+  }
+
+  private GivenUpBuilds givenUp(String pool) {
+    return givenUpByPool.computeIfAbsent(pool, name -> new GivenUpBuilds());
+  }
+
+  private PlacementPlanner.Balancing balancing(ControlPlaneState state, Duration watched) {
+    if (ClusterOperations.rebalances(state)) {
+      return PlacementPlanner.Balancing.ASKED;
+    }
+    return watched.compareTo(balanceAfter) >= 0
+        ? PlacementPlanner.Balancing.BY_ITSELF
+        : PlacementPlanner.Balancing.OFF;
+  }
+
+  /** What a rebalance would move. */
+  synchronized List<Rebalancer.Move> rebalancing(ClusterImage image, int atMost) {
+    return Rebalancer.plan(PoolViews.serving(image), loads, givenUp(Pools.serving(image)), atMost);
+  }
+
+  /** How an operation about the cluster has ended, if it has. */
+  public synchronized Optional<EndOperationCommand> end(ClusterImage image, Operation operation) {
+    return ClusterOperations.end(
+        image,
+        leases.reports(nanos.getAsLong()),
+        () ->
+            PlacementPlanner.isBalanced(
+                PoolViews.serving(image), loads, givenUp(Pools.serving(image))),
+        operation);
+  }
+
+  /** An operation with how far it is, where it is about the cluster. */
+  public Operation withProgress(ClusterImage image, Operation operation) {
+    return ClusterProgress.withProgress(image, leases.reports(nanos.getAsLong()), operation);
+  }
+
+  /** The shards of which a server may delete the copy that it has kept. */
+  public List<Integer> spare(ClusterImage image, String nodeId, List<KeptCopy> copies) {
+    NodeReports reports = leases.reports(nanos.getAsLong());
+    ClusterImage pool = copies.isEmpty() ? image : PoolViews.around(image, nodeId);
+    return copies.stream()
+        .filter(copy -> PlacementPlanner.isSpare(pool, reports, nodeId, copy))
+        .map(KeptCopy::getShard)
+        .toList();
+  }
+}
