@@ -9,17 +9,15 @@ import io.byssus.proto.access.v1.AccessServiceGrpc;
 import io.byssus.proto.access.v1.ApplyRolesRequest;
 import io.byssus.proto.access.v1.CreateTokenRequest;
 import io.byssus.proto.access.v1.DeleteRoleRequest;
-import io.byssus.proto.access.v1.DescribeAccessRequest;
-import io.byssus.proto.access.v1.DescribeAccessResponse;
 import io.byssus.proto.access.v1.PolicyChange;
 import io.byssus.proto.access.v1.RevokeTokenRequest;
 import io.byssus.proto.access.v1.Role;
-import io.byssus.proto.access.v1.SetOidcRequest;
-import io.byssus.proto.access.v1.WhoAmIRequest;
 import io.byssus.proto.access.v1.WhoAmIResponse;
+import io.byssus.runtime.Rpcs;
 import io.byssus.runtime.access.Caller;
 import io.byssus.runtime.access.Identity;
-import io.grpc.stub.StreamObserver;
+import io.grpc.BindableService;
+import io.grpc.ServerServiceDefinition;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -27,7 +25,7 @@ import java.util.stream.Stream;
  * Answers WhoAmI from this dispatcher's policy, and forwards the other calls to the leader of the
  * control plane.
  */
-final class AccessService extends AccessServiceGrpc.AccessServiceImplBase {
+final class AccessService implements BindableService {
   private static final int MAX_AUDITED_NAMES = 1_000;
 
   private final LeaderCalls leader;
@@ -37,28 +35,35 @@ final class AccessService extends AccessServiceGrpc.AccessServiceImplBase {
   }
 
   @Override
-  public void whoAmI(WhoAmIRequest request, StreamObserver<WhoAmIResponse> out) {
-    Caller caller = Caller.current();
-    Identity identity = caller.identity();
-    out.onNext(
-        WhoAmIResponse.newBuilder()
-            .setPrincipal(identity.principal())
-            .addAllGroups(identity.groups())
-            .addAllRoles(caller.roles())
-            .setAdmin(identity.is(CertificateRole.ADMIN))
-            .setMode(caller.mode().text())
-            .setExpiresMs(identity.expiresMs())
-            .build());
-    out.onCompleted();
+  public ServerServiceDefinition bindService() {
+    return Rpcs.of(AccessServiceGrpc.getServiceDescriptor())
+        .unary(AccessServiceGrpc.getWhoAmIMethod(), request -> whoAmI())
+        .unary(AccessServiceGrpc.getApplyRolesMethod(), this::applyRoles)
+        .unary(AccessServiceGrpc.getDeleteRoleMethod(), this::deleteRole)
+        .unary(AccessServiceGrpc.getCreateTokenMethod(), this::createToken)
+        .unary(AccessServiceGrpc.getRevokeTokenMethod(), this::revokeToken)
+        .forwardRest(leader);
   }
 
-  @Override
-  public void applyRoles(ApplyRolesRequest request, StreamObserver<PolicyChange> out) {
+  private static WhoAmIResponse whoAmI() {
+    Caller caller = Caller.current();
+    Identity identity = caller.identity();
+    return WhoAmIResponse.newBuilder()
+        .setPrincipal(identity.principal())
+        .addAllGroups(identity.groups())
+        .addAllRoles(caller.roles())
+        .setAdmin(identity.is(CertificateRole.ADMIN))
+        .setMode(caller.mode().text())
+        .setExpiresMs(identity.expiresMs())
+        .build();
+  }
+
+  private PolicyChange applyRoles(ApplyRolesRequest request) {
     audit("role", request.getRolesList().stream().map(Role::getName));
     for (int i = 0; i < request.getRolesCount(); i++) {
       requireKnownKinds(request.getRoles(i), "roles[" + i + "]");
     }
-    leader.forward(AccessServiceGrpc.getApplyRolesMethod(), request, out);
+    return leader.call(AccessServiceGrpc.getApplyRolesMethod(), request);
   }
 
   /** The control plane checks everything else, but has no list of the definition kinds. */
@@ -72,33 +77,19 @@ final class AccessService extends AccessServiceGrpc.AccessServiceImplBase {
     }
   }
 
-  @Override
-  public void deleteRole(DeleteRoleRequest request, StreamObserver<PolicyChange> out) {
+  private PolicyChange deleteRole(DeleteRoleRequest request) {
     audit("role", Stream.of(request.getName()));
-    leader.forward(AccessServiceGrpc.getDeleteRoleMethod(), request, out);
+    return leader.call(AccessServiceGrpc.getDeleteRoleMethod(), request);
   }
 
-  @Override
-  public void createToken(CreateTokenRequest request, StreamObserver<PolicyChange> out) {
+  private PolicyChange createToken(CreateTokenRequest request) {
     audit("token", Stream.of(request.getName()));
-    leader.forward(AccessServiceGrpc.getCreateTokenMethod(), request, out);
+    return leader.call(AccessServiceGrpc.getCreateTokenMethod(), request);
   }
 
-  @Override
-  public void revokeToken(RevokeTokenRequest request, StreamObserver<PolicyChange> out) {
+  private PolicyChange revokeToken(RevokeTokenRequest request) {
     audit("token", Stream.of(request.getName()));
-    leader.forward(AccessServiceGrpc.getRevokeTokenMethod(), request, out);
-  }
-
-  @Override
-  public void setOidc(SetOidcRequest request, StreamObserver<PolicyChange> out) {
-    leader.forward(AccessServiceGrpc.getSetOidcMethod(), request, out);
-  }
-
-  @Override
-  public void describeAccess(
-      DescribeAccessRequest request, StreamObserver<DescribeAccessResponse> out) {
-    leader.forward(AccessServiceGrpc.getDescribeAccessMethod(), request, out);
+    return leader.call(AccessServiceGrpc.getRevokeTokenMethod(), request);
   }
 
   /** Omits invalid names, because one of them could be a token's text. */

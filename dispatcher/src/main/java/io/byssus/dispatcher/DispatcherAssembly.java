@@ -43,6 +43,7 @@ import io.byssus.runtime.ForwardRequestId;
 import io.byssus.runtime.GrpcListener;
 import io.byssus.runtime.PaidCalls;
 import io.byssus.runtime.RequestId;
+import io.byssus.runtime.Rpcs;
 import io.byssus.runtime.ServiceLoop;
 import io.byssus.runtime.TrafficMeters;
 import io.byssus.runtime.access.NamespaceIds;
@@ -266,10 +267,10 @@ final class DispatcherAssembly implements NodeRuntime.Assembly {
             admin,
             new StatusService(leader, admin),
             tails,
-            leader.forwarding(BackupServiceGrpc.getServiceDescriptor()),
-            leader.forwarding(MemberServiceGrpc.getServiceDescriptor()),
-            leader.forwarding(PoolServiceGrpc.getServiceDescriptor()),
-            leader.forwarding(ReplaceServiceGrpc.getServiceDescriptor()),
+            () -> Rpcs.of(BackupServiceGrpc.getServiceDescriptor()).forwardRest(leader),
+            () -> Rpcs.of(MemberServiceGrpc.getServiceDescriptor()).forwardRest(leader),
+            () -> Rpcs.of(PoolServiceGrpc.getServiceDescriptor()).forwardRest(leader),
+            () -> Rpcs.of(ReplaceServiceGrpc.getServiceDescriptor()).forwardRest(leader),
             new AccessService(leader),
             new DefinitionService(leader, context::clusterName),
             operations));

@@ -5,7 +5,6 @@ import io.byssus.clustermap.reads.CallDeadline;
 import io.byssus.clustermap.replicas.Replica;
 import io.byssus.clustermap.replicas.ServerCalls;
 import io.byssus.clustermap.replicas.ShardRouter;
-import io.byssus.dispatcher.calls.UnaryAnswer;
 import io.byssus.model.Position;
 import io.byssus.proto.admin.v1.NamespaceSizes;
 import io.byssus.proto.internal.v1.Cluster;
@@ -13,6 +12,7 @@ import io.byssus.proto.internal.v1.NamespaceSize;
 import io.byssus.proto.internal.v1.NamespaceSizesRequest;
 import io.byssus.proto.internal.v1.NamespaceSizesResponse;
 import io.byssus.proto.internal.v1.ShardServiceGrpc;
+import io.byssus.runtime.Rpcs;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -169,7 +169,7 @@ final class NamespaceSizer {
     log.info(
         "Failed to get namespace sizes from a server: server={} reason={}",
         server.nodeId(),
-        UnaryAnswer.causeOf(failure).getMessage());
+        Rpcs.causeOf(failure).getMessage());
     return NamespaceSizesResponse.getDefaultInstance();
   }
 }

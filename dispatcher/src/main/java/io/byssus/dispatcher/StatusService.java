@@ -1,26 +1,23 @@
 package io.byssus.dispatcher;
 
-import io.byssus.clustermap.health.AdminCalls;
 import io.byssus.clustermap.health.ClusterHealth;
 import io.byssus.dispatcher.calls.LeaderCalls;
 import io.byssus.proto.admin.v1.BackupServiceGrpc;
-import io.byssus.proto.admin.v1.CheckHealthRequest;
 import io.byssus.proto.admin.v1.CheckHealthResponse;
 import io.byssus.proto.admin.v1.CheckTopicsRequest;
 import io.byssus.proto.admin.v1.GetBackupStatusRequest;
 import io.byssus.proto.admin.v1.GetBackupStatusResponse;
 import io.byssus.proto.admin.v1.StatusServiceGrpc;
+import io.byssus.runtime.Rpcs;
 import io.byssus.runtime.access.Caller;
-import io.grpc.CallOptions;
-import io.grpc.MethodDescriptor;
-import io.grpc.stub.ClientCalls;
-import io.grpc.stub.StreamObserver;
+import io.grpc.BindableService;
+import io.grpc.ServerServiceDefinition;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 
 /** Checks the cluster's health with calls to the control plane's leader. */
-final class StatusService extends StatusServiceGrpc.StatusServiceImplBase {
+final class StatusService implements BindableService {
   /** The response must arrive promptly while Kafka is down. */
   private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(5);
 
@@ -33,29 +30,23 @@ final class StatusService extends StatusServiceGrpc.StatusServiceImplBase {
   }
 
   @Override
-  public void checkHealth(CheckHealthRequest request, StreamObserver<CheckHealthResponse> caller) {
-    AdminCalls calls =
-        new AdminCalls() {
-          @Override
-          public <Q, R> R call(MethodDescriptor<Q, R> method, Q message) {
-            return leader.call(
-                to -> ClientCalls.blockingUnaryCall(to, method, CallOptions.DEFAULT, message));
-          }
-        };
-    caller.onNext(
-        ClusterHealth.check(
-            calls,
-            () -> admin.allTopics(CheckTopicsRequest.getDefaultInstance(), timeout()),
-            topic -> Caller.current().may(AdminService.toDescribeTopic(topic)),
-            this::backups));
-    caller.onCompleted();
+  public ServerServiceDefinition bindService() {
+    return Rpcs.of(StatusServiceGrpc.getServiceDescriptor())
+        .unary(StatusServiceGrpc.getCheckHealthMethod(), request -> checkHealth())
+        .build();
+  }
+
+  private CheckHealthResponse checkHealth() {
+    return ClusterHealth.check(
+        leader,
+        () -> admin.allTopics(CheckTopicsRequest.getDefaultInstance(), timeout()),
+        topic -> Caller.current().may(AdminService.toDescribeTopic(topic)),
+        this::backups);
   }
 
   private GetBackupStatusResponse backups() {
     var request = GetBackupStatusRequest.getDefaultInstance();
-    return leader
-        .controlPlane()
-        .call(timeout(), to -> BackupServiceGrpc.newBlockingStub(to).getBackupStatus(request));
+    return leader.call(BackupServiceGrpc.getGetBackupStatusMethod(), request, timeout());
   }
 
   /** Leaves time to return the other findings if a check times out. */

@@ -11,6 +11,7 @@ import io.byssus.proto.admin.v1.DeleteNamespaceRequest;
 import io.byssus.proto.admin.v1.DescribeNamespaceRequest;
 import io.byssus.proto.admin.v1.ListBackupsRequest;
 import io.byssus.proto.admin.v1.ListNamespacesRequest;
+import io.byssus.proto.admin.v1.ListShardsRequest;
 import io.byssus.proto.admin.v1.NamespaceSizes;
 import io.byssus.proto.admin.v1.NamespaceSpec;
 import io.byssus.proto.admin.v1.NamespaceState;
@@ -65,6 +66,12 @@ class AdminTest {
             .getNamespace()
             .getState());
     assertEquals(1, listed(false));
+  }
+
+  @Test
+  void anRpcThatTheDispatcherDoesNotNameIsForwarded() {
+    var request = ListShardsRequest.newBuilder().setPageToken("7").build();
+    assertEquals("after 7", admin(5_000).listShards(request).getNextPageToken());
   }
 
   @Test

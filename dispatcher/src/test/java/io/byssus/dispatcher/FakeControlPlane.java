@@ -14,6 +14,8 @@ import io.byssus.proto.admin.v1.ListNamespacesRequest;
 import io.byssus.proto.admin.v1.ListNamespacesResponse;
 import io.byssus.proto.admin.v1.ListNodesRequest;
 import io.byssus.proto.admin.v1.ListNodesResponse;
+import io.byssus.proto.admin.v1.ListShardsRequest;
+import io.byssus.proto.admin.v1.ListShardsResponse;
 import io.byssus.proto.admin.v1.Namespace;
 import io.byssus.proto.admin.v1.NamespaceSpec;
 import io.byssus.proto.admin.v1.NamespaceState;
@@ -304,6 +306,15 @@ final class FakeControlPlane implements AutoCloseable {
             .forEach(entry -> answer.addNamespaces(described(entry)));
       }
       answer(caller, answer.build());
+    }
+
+    @Override
+    public void listShards(ListShardsRequest request, StreamObserver<ListShardsResponse> caller) {
+      answer(
+          caller,
+          ListShardsResponse.newBuilder()
+              .setNextPageToken("after " + request.getPageToken())
+              .build());
     }
 
     @Override

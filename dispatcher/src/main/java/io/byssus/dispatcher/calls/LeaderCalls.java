@@ -1,18 +1,16 @@
 package io.byssus.dispatcher.calls;
 
+import com.google.protobuf.Message;
 import io.byssus.clustermap.ControlPlaneClient;
+import io.byssus.clustermap.health.AdminCalls;
 import io.byssus.clustermap.reads.CallDeadline;
-import io.grpc.BindableService;
+import io.byssus.runtime.Rpcs;
 import io.grpc.CallOptions;
 import io.grpc.Context;
 import io.grpc.MethodDescriptor;
-import io.grpc.ServerMethodDefinition;
-import io.grpc.ServerServiceDefinition;
-import io.grpc.ServiceDescriptor;
 import io.grpc.stub.ClientCalls;
-import io.grpc.stub.ServerCalls;
-import io.grpc.stub.StreamObserver;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 
 /**
@@ -22,37 +20,26 @@ import java.util.function.LongSupplier;
  * @param controlPlane finds the leader
  * @param nanoTime the machine's steady clock
  */
-public record LeaderCalls(ControlPlaneClient controlPlane, LongSupplier nanoTime) {
+public record LeaderCalls(ControlPlaneClient controlPlane, LongSupplier nanoTime)
+    implements Rpcs.Forwarder, AdminCalls {
   /** What a call gets whose caller gave no deadline. */
   public static final Duration LIMIT = Duration.ofSeconds(10);
 
-  /** Makes a call that takes moments. */
-  public <T> T call(ControlPlaneClient.Call<T> call) {
-    return call(LIMIT, call);
+  @Override
+  public <Q, R> R call(MethodDescriptor<Q, R> method, Q request) {
+    return call(method, request, limit(LIMIT));
   }
 
-  /** Makes a call; a caller's own deadline counts instead of the limit. */
-  public <T> T call(Duration whereNoneIsGiven, ControlPlaneClient.Call<T> call) {
-    return controlPlane.call(limit(whereNoneIsGiven), call);
+  /** Makes a unary call with a timeout, which the caller's deadline can only shorten. */
+  public <Q, R> R call(MethodDescriptor<Q, R> method, Q request, Duration timeout) {
+    return controlPlane.call(
+        timeout, to -> ClientCalls.blockingUnaryCall(to, method, CallOptions.DEFAULT, request));
   }
 
-  /** Returns a service that forwards all methods, which must be unary, to the leader. */
-  public BindableService forwarding(ServiceDescriptor service) {
-    ServerServiceDefinition.Builder definition = ServerServiceDefinition.builder(service);
-    service.getMethods().forEach(method -> definition.addMethod(forwarding(method)));
-    return definition::build;
-  }
-
-  private <Q, R> ServerMethodDefinition<Q, R> forwarding(MethodDescriptor<Q, R> method) {
-    return ServerMethodDefinition.create(
-        method, ServerCalls.asyncUnaryCall((request, caller) -> forward(method, request, caller)));
-  }
-
-  /** Forwards one unary call to the leader. */
-  public <Q, R> void forward(MethodDescriptor<Q, R> method, Q request, StreamObserver<R> caller) {
-    caller.onNext(
-        call(to -> ClientCalls.blockingUnaryCall(to, method, CallOptions.DEFAULT, request)));
-    caller.onCompleted();
+  @Override
+  public CompletableFuture<Message> forward(
+      MethodDescriptor<Message, Message> method, Message request) {
+    return CompletableFuture.completedFuture(call(method, request));
   }
 
   /** The caller's own deadline where it gave one, less what the answer needs to arrive. */

@@ -7,7 +7,7 @@ import io.byssus.model.ErrorCode;
 import io.byssus.proto.definitions.v1.ApplyDefinitionsRequest;
 import io.byssus.proto.definitions.v1.ApplyDefinitionsResponse;
 import io.byssus.proto.definitions.v1.Definition;
-import io.byssus.proto.definitions.v1.DefinitionServiceGrpc.DefinitionServiceImplBase;
+import io.byssus.proto.definitions.v1.DefinitionServiceGrpc;
 import io.byssus.proto.definitions.v1.DeleteDefinitionRequest;
 import io.byssus.proto.definitions.v1.DeleteDefinitionResponse;
 import io.byssus.proto.definitions.v1.Generation;
@@ -21,14 +21,16 @@ import io.byssus.proto.definitions.v1.RollbackDefinitionResponse;
 import io.byssus.proto.internal.v1.ListStoredDefinitionsRequest;
 import io.byssus.proto.internal.v1.ListStoredDefinitionsResponse;
 import io.byssus.proto.internal.v1.StoredDefinition;
+import io.byssus.runtime.Rpcs;
 import io.byssus.runtime.access.Caller;
-import io.grpc.stub.StreamObserver;
+import io.grpc.BindableService;
+import io.grpc.ServerServiceDefinition;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Supplier;
 
 /** The definitions API. */
-public final class DefinitionService extends DefinitionServiceImplBase {
+public final class DefinitionService implements BindableService {
   private final StoredDefinitions stored;
   private final Supplier<String> clusterName;
   private final DefinitionEndpoints endpoints = new DefinitionEndpoints();
@@ -40,28 +42,31 @@ public final class DefinitionService extends DefinitionServiceImplBase {
   }
 
   @Override
-  public void applyDefinitions(
-      ApplyDefinitionsRequest request, StreamObserver<ApplyDefinitionsResponse> caller) {
+  public ServerServiceDefinition bindService() {
+    return Rpcs.of(DefinitionServiceGrpc.getServiceDescriptor())
+        .unary(DefinitionServiceGrpc.getApplyDefinitionsMethod(), this::applyDefinitions)
+        .unary(DefinitionServiceGrpc.getGetDefinitionMethod(), this::getDefinition)
+        .unary(DefinitionServiceGrpc.getListDefinitionsMethod(), this::listDefinitions)
+        .unary(DefinitionServiceGrpc.getDeleteDefinitionMethod(), this::deleteDefinition)
+        .unary(DefinitionServiceGrpc.getRollbackDefinitionMethod(), this::rollbackDefinition)
+        .build();
+  }
+
+  private ApplyDefinitionsResponse applyDefinitions(ApplyDefinitionsRequest request) {
     DefinitionApplier text = new DefinitionApplier(stored, access(), request.getYaml());
     text.refuseUnsafeSettings(clusterName.get());
-    answer(
-        caller,
-        ApplyDefinitionsResponse.newBuilder()
-            .addAllApplied(text.apply(request.getValidateOnly()))
-            .build());
+    return ApplyDefinitionsResponse.newBuilder()
+        .addAllApplied(text.apply(request.getValidateOnly()))
+        .build();
   }
 
-  @Override
-  public void getDefinition(
-      GetDefinitionRequest request, StreamObserver<GetDefinitionResponse> caller) {
+  private GetDefinitionResponse getDefinition(GetDefinitionRequest request) {
     StoredDefinition found = find(new DefinitionName(request.getKind(), request.getName()));
     Definition.Builder shown = toResponse(found).toBuilder().mergeFrom(endpoints.of(found));
-    answer(caller, GetDefinitionResponse.newBuilder().setDefinition(shown).build());
+    return GetDefinitionResponse.newBuilder().setDefinition(shown).build();
   }
 
-  @Override
-  public void listDefinitions(
-      ListDefinitionsRequest request, StreamObserver<ListDefinitionsResponse> caller) {
+  private ListDefinitionsResponse listDefinitions(ListDefinitionsRequest request) {
     DefinitionAccess access = access();
     ListStoredDefinitionsRequest.Builder next =
         ListStoredDefinitionsRequest.newBuilder()
@@ -94,20 +99,16 @@ public final class DefinitionService extends DefinitionServiceImplBase {
       StoredDefinition last = listed.get(listed.size() - 1);
       response.setNextPageToken(last.getKind() + "/" + last.getName());
     }
-    answer(caller, response.build());
+    return response.build();
   }
 
-  @Override
-  public void deleteDefinition(
-      DeleteDefinitionRequest request, StreamObserver<DeleteDefinitionResponse> caller) {
+  private DeleteDefinitionResponse deleteDefinition(DeleteDefinitionRequest request) {
     DefinitionName name = new DefinitionName(request.getKind(), request.getName());
     access().hidingNames(() -> stored.remove(name));
-    answer(caller, DeleteDefinitionResponse.getDefaultInstance());
+    return DeleteDefinitionResponse.getDefaultInstance();
   }
 
-  @Override
-  public void rollbackDefinition(
-      RollbackDefinitionRequest request, StreamObserver<RollbackDefinitionResponse> caller) {
+  private RollbackDefinitionResponse rollbackDefinition(RollbackDefinitionRequest request) {
     DefinitionName name = new DefinitionName(request.getKind(), request.getName());
     DefinitionAccess access = access();
     access.requireManage(name);
@@ -117,12 +118,10 @@ public final class DefinitionService extends DefinitionServiceImplBase {
             ? previous(name, found)
             : numbered(name, found, request.getGeneration());
     access.requireToServe(name, generation);
-    answer(
-        caller,
-        RollbackDefinitionResponse.newBuilder()
-            .setDefinition(
-                toResponse(access.hidingNames(() -> stored.revert(name, generation.getNumber()))))
-            .build());
+    return RollbackDefinitionResponse.newBuilder()
+        .setDefinition(
+            toResponse(access.hidingNames(() -> stored.revert(name, generation.getNumber()))))
+        .build();
   }
 
   private DefinitionAccess access() {
@@ -178,10 +177,5 @@ public final class DefinitionService extends DefinitionServiceImplBase {
                 .setName(definition.getName())
                 .addAllGenerations(definition.getGenerationsList())
                 .build());
-  }
-
-  private static <T> void answer(StreamObserver<T> caller, T answer) {
-    caller.onNext(answer);
-    caller.onCompleted();
   }
 }

@@ -9,7 +9,6 @@ import io.byssus.proto.definitions.v1.AppliedDefinition;
 import io.byssus.proto.definitions.v1.Generation;
 import io.byssus.proto.definitions.v1.GenerationState;
 import io.byssus.proto.internal.v1.DefinitionStoreServiceGrpc;
-import io.byssus.proto.internal.v1.DefinitionStoreServiceGrpc.DefinitionStoreServiceBlockingStub;
 import io.byssus.proto.internal.v1.DefinitionText;
 import io.byssus.proto.internal.v1.ListStoredDefinitionsRequest;
 import io.byssus.proto.internal.v1.ListStoredDefinitionsResponse;
@@ -22,7 +21,6 @@ import io.byssus.runtime.config.ConfigException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
 
 /** The definitions as the control plane's leader keeps them. */
 final class StoredDefinitions {
@@ -46,7 +44,7 @@ final class StoredDefinitions {
   }
 
   ListStoredDefinitionsResponse page(ListStoredDefinitionsRequest request) {
-    return call(store -> store.listStoredDefinitions(request));
+    return leader.call(DefinitionStoreServiceGrpc.getListStoredDefinitionsMethod(), request);
   }
 
   /** All of a kind; of an empty one: all. */
@@ -68,13 +66,15 @@ final class StoredDefinitions {
             .addAllDefinitions(definitions)
             .setValidateOnly(validateOnly)
             .build();
-    return call(store -> store.storeDefinitions(request)).getAppliedList();
+    return leader
+        .call(DefinitionStoreServiceGrpc.getStoreDefinitionsMethod(), request)
+        .getAppliedList();
   }
 
   RemoveDefinitionResponse remove(DefinitionName name) {
     RemoveDefinitionRequest request =
         RemoveDefinitionRequest.newBuilder().setKind(name.kind()).setName(name.name()).build();
-    return call(store -> store.removeDefinition(request));
+    return leader.call(DefinitionStoreServiceGrpc.getRemoveDefinitionMethod(), request);
   }
 
   StoredDefinition revert(DefinitionName name, int generation) {
@@ -84,7 +84,9 @@ final class StoredDefinitions {
             .setName(name.name())
             .setGeneration(generation)
             .build();
-    return call(store -> store.revertDefinition(request)).getDefinition();
+    return leader
+        .call(DefinitionStoreServiceGrpc.getRevertDefinitionMethod(), request)
+        .getDefinition();
   }
 
   /**
@@ -109,9 +111,5 @@ final class StoredDefinitions {
     } catch (ConfigException e) {
       return Optional.empty();
     }
-  }
-
-  private <T> T call(Function<DefinitionStoreServiceBlockingStub, T> call) {
-    return leader.call(channel -> call.apply(DefinitionStoreServiceGrpc.newBlockingStub(channel)));
   }
 }

@@ -129,9 +129,7 @@ final class OperationAccess {
     ListStoredDefinitionsRequest request =
         ListStoredDefinitionsRequest.newBuilder().setKind(kind).setName(name).build();
     return leader
-        .call(
-            channel ->
-                DefinitionStoreServiceGrpc.newBlockingStub(channel).listStoredDefinitions(request))
+        .call(DefinitionStoreServiceGrpc.getListStoredDefinitionsMethod(), request)
         .getDefinitionsList()
         .stream()
         .filter(definition -> definition.getName().equals(name));

@@ -12,18 +12,20 @@ import io.byssus.proto.operations.v1.CancelOperationResponse;
 import io.byssus.proto.operations.v1.ListOperationsRequest;
 import io.byssus.proto.operations.v1.ListOperationsResponse;
 import io.byssus.proto.operations.v1.Operation;
-import io.byssus.proto.operations.v1.OperationServiceGrpc.OperationServiceImplBase;
+import io.byssus.proto.operations.v1.OperationServiceGrpc;
 import io.byssus.proto.operations.v1.StartOperationRequest;
 import io.byssus.proto.operations.v1.StartOperationResponse;
 import io.byssus.proto.operations.v1.WatchOperationRequest;
 import io.byssus.proto.operations.v1.WatchOperationResponse;
+import io.byssus.runtime.Rpcs;
+import io.grpc.BindableService;
+import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.ServerCallStreamObserver;
-import io.grpc.stub.StreamObserver;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /** The operations API. */
-public final class OperationService extends OperationServiceImplBase implements AutoCloseable {
+public final class OperationService implements BindableService, AutoCloseable {
   private final LeaderCalls leader;
   private final OperationWatches watches;
 
@@ -34,8 +36,16 @@ public final class OperationService extends OperationServiceImplBase implements 
   }
 
   @Override
-  public void startOperation(
-      StartOperationRequest request, StreamObserver<StartOperationResponse> caller) {
+  public ServerServiceDefinition bindService() {
+    return Rpcs.of(OperationServiceGrpc.getServiceDescriptor())
+        .unary(OperationServiceGrpc.getStartOperationMethod(), this::startOperation)
+        .unary(OperationServiceGrpc.getListOperationsMethod(), this::listOperations)
+        .serverStream(OperationServiceGrpc.getWatchOperationMethod(), this::watchOperation)
+        .unary(OperationServiceGrpc.getCancelOperationMethod(), this::cancelOperation)
+        .build();
+  }
+
+  private StartOperationResponse startOperation(StartOperationRequest request) {
     var question =
         io.byssus.proto.internal.v1.StartOperationRequest.newBuilder()
             .setOperation(
@@ -47,16 +57,11 @@ public final class OperationService extends OperationServiceImplBase implements 
             .build();
     OperationAccess access = new OperationAccess(leader);
     access.requireToStart(question.getOperation());
-    var answer =
-        leader.call(
-            channel -> OperationStoreServiceGrpc.newBlockingStub(channel).startOperation(question));
-    caller.onNext(StartOperationResponse.newBuilder().setOperation(answer.getOperation()).build());
-    caller.onCompleted();
+    var answer = leader.call(OperationStoreServiceGrpc.getStartOperationMethod(), question);
+    return StartOperationResponse.newBuilder().setOperation(answer.getOperation()).build();
   }
 
-  @Override
-  public void listOperations(
-      ListOperationsRequest request, StreamObserver<ListOperationsResponse> caller) {
+  private ListOperationsResponse listOperations(ListOperationsRequest request) {
     ListStoredOperationsRequest question =
         ListStoredOperationsRequest.newBuilder()
             .setPageSize(request.getPageSize())
@@ -64,32 +69,25 @@ public final class OperationService extends OperationServiceImplBase implements 
             .setRunningOnly(request.getRunningOnly())
             .build();
     ListStoredOperationsResponse page =
-        leader.call(
-            channel ->
-                OperationStoreServiceGrpc.newBlockingStub(channel).listStoredOperations(question));
-    caller.onNext(
-        ListOperationsResponse.newBuilder()
-            .addAllOperations(new OperationAccess(leader).visible(page.getOperationsList()))
-            .setNextPageToken(page.getNextPageToken())
-            .build());
-    caller.onCompleted();
+        leader.call(OperationStoreServiceGrpc.getListStoredOperationsMethod(), question);
+    return ListOperationsResponse.newBuilder()
+        .addAllOperations(new OperationAccess(leader).visible(page.getOperationsList()))
+        .setNextPageToken(page.getNextPageToken())
+        .build();
   }
 
-  @Override
-  public void watchOperation(
-      WatchOperationRequest request, StreamObserver<WatchOperationResponse> caller) {
+  private void watchOperation(
+      WatchOperationRequest request, ServerCallStreamObserver<WatchOperationResponse> caller) {
     OperationAccess access = new OperationAccess(leader);
     Optional<Operation> found = watches.find(request.getId());
     access.require(Level.DESCRIBE, request.getId(), found);
     watches.watch(
         request.getId(),
         access.view(found.orElseThrow(() -> OperationWatches.notFound(request.getId()))),
-        (ServerCallStreamObserver<WatchOperationResponse>) caller);
+        caller);
   }
 
-  @Override
-  public void cancelOperation(
-      CancelOperationRequest request, StreamObserver<CancelOperationResponse> caller) {
+  private CancelOperationResponse cancelOperation(CancelOperationRequest request) {
     OperationAccess access = new OperationAccess(leader);
     Optional<Operation> found = watches.find(request.getId());
     access.require(Level.MANAGE, request.getId(), found);
@@ -98,14 +96,10 @@ public final class OperationService extends OperationServiceImplBase implements 
     CancelStoredOperationRequest question =
         CancelStoredOperationRequest.newBuilder().setId(request.getId()).build();
     CancelStoredOperationResponse answer =
-        leader.call(
-            channel ->
-                OperationStoreServiceGrpc.newBlockingStub(channel).cancelStoredOperation(question));
-    caller.onNext(
-        CancelOperationResponse.newBuilder()
-            .setOperation(view.apply(answer.getOperation()))
-            .build());
-    caller.onCompleted();
+        leader.call(OperationStoreServiceGrpc.getCancelStoredOperationMethod(), question);
+    return CancelOperationResponse.newBuilder()
+        .setOperation(view.apply(answer.getOperation()))
+        .build();
   }
 
   /** Ends the streams; their callers go on elsewhere. */

@@ -143,10 +143,9 @@ final class OperationWatches implements AutoCloseable {
             ? List.of()
             : leader
                 .call(
-                    CALL_LIMIT,
-                    channel ->
-                        OperationStoreServiceGrpc.newBlockingStub(channel)
-                            .listStoredOperations(question))
+                    OperationStoreServiceGrpc.getListStoredOperationsMethod(),
+                    question,
+                    leader.limit(CALL_LIMIT))
                 .getOperationsList();
     return found.stream().findFirst();
   }

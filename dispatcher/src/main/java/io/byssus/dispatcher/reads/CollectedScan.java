@@ -1,7 +1,7 @@
 package io.byssus.dispatcher.reads;
 
 import io.byssus.clustermap.reads.ScanSink;
-import io.byssus.dispatcher.calls.UnaryAnswer;
+import io.byssus.runtime.Rpcs;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -36,7 +36,7 @@ final class CollectedScan<A> implements ScanSink<A> {
 
   @Override
   public void onError(Throwable failure) {
-    result.completeExceptionally(UnaryAnswer.toGrpc(failure));
+    result.completeExceptionally(Rpcs.toGrpc(failure));
   }
 
   @Override

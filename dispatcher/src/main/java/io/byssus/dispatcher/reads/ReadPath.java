@@ -17,7 +17,6 @@ import io.byssus.clustermap.replicas.ShardRouter;
 import io.byssus.dispatcher.calls.DispatcherMetrics;
 import io.byssus.dispatcher.calls.NamespaceResolver;
 import io.byssus.dispatcher.calls.TestHooks;
-import io.byssus.dispatcher.calls.UnaryAnswer;
 import io.byssus.proto.internal.v1.AwaitAppliedResponse;
 import io.byssus.proto.internal.v1.NamespaceEntry;
 import io.byssus.proto.kv.v1.Criticality;
@@ -42,6 +41,7 @@ import io.byssus.proto.kv.v1.ScanShardRequest;
 import io.byssus.proto.kv.v1.ScanShardResponse;
 import io.byssus.proto.log.v1.WriterStamp;
 import io.byssus.runtime.CallCriticality;
+import io.byssus.runtime.Rpcs;
 import io.byssus.runtime.quotas.QuotaGate;
 import io.grpc.Context;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -338,7 +338,7 @@ public final class ReadPath {
 
     @Override
     public void onError(Throwable failure) {
-      caller.onError(UnaryAnswer.toGrpc(failure));
+      caller.onError(Rpcs.toGrpc(failure));
     }
 
     @Override

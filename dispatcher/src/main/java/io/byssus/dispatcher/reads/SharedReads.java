@@ -5,13 +5,13 @@ import io.byssus.clustermap.reads.RecordQuestion;
 import io.byssus.clustermap.reads.ReplicaReader;
 import io.byssus.clustermap.replicas.ReadLevel;
 import io.byssus.dispatcher.calls.DispatcherMetrics;
-import io.byssus.dispatcher.calls.UnaryAnswer;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.proto.kv.v1.Consistency;
 import io.byssus.proto.kv.v1.Criticality;
 import io.byssus.proto.kv.v1.GetResponse;
 import io.byssus.runtime.CallCriticality;
+import io.byssus.runtime.Rpcs;
 import io.grpc.Context;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -173,7 +173,7 @@ final class SharedReads {
         } else if (failure == null) {
           waiter.take(response, first.atNanos);
         } else {
-          waiter.takeFailure(UnaryAnswer.causeOf(failure), first.deadline.passed());
+          waiter.takeFailure(Rpcs.causeOf(failure), first.deadline.passed());
         }
       }
     }
@@ -287,7 +287,7 @@ final class SharedReads {
       if (failure == null) {
         answer.complete(response);
       } else {
-        answer.completeExceptionally(UnaryAnswer.causeOf(failure));
+        answer.completeExceptionally(Rpcs.causeOf(failure));
       }
     }
   }

@@ -1,6 +1,5 @@
 package io.byssus.dispatcher.reads;
 
-import io.byssus.dispatcher.calls.UnaryAnswer;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.proto.kv.v1.DelayedShards;
@@ -10,6 +9,7 @@ import io.byssus.proto.kv.v1.RecordChange;
 import io.byssus.proto.kv.v1.ResolveResponse;
 import io.byssus.proto.kv.v1.TailChangesRequest;
 import io.byssus.proto.kv.v1.TailChangesResponse;
+import io.byssus.runtime.Rpcs;
 import io.grpc.stub.ServerCallStreamObserver;
 import java.util.ArrayList;
 import java.util.List;
@@ -179,7 +179,7 @@ final class Tail {
   /** After the stream has begun, an unavailable shard only delays its own changes. */
   private void retry(ReadChangesRequest read, int attempt, Throwable failure) {
     boolean temporary =
-        UnaryAnswer.causeOf(failure) instanceof ByssusException e
+        Rpcs.causeOf(failure) instanceof ByssusException e
             && (e.code().retryAfter().isPresent() || e.code() == ErrorCode.DEADLINE_PASSED);
     if (temporary && (shardsWithoutPosition == 0 || attempt < MAX_START_ATTEMPTS)) {
       if (shardsWithoutPosition == 0 && delayed.add(read.getShard())) {
@@ -194,7 +194,7 @@ final class Tail {
 
   private void fail(Throwable failure) {
     failed = true;
-    caller.onError(UnaryAnswer.toGrpc(failure));
+    caller.onError(Rpcs.toGrpc(failure));
   }
 
   /** Runs a step on the thread, unless the tail has ended by then. */

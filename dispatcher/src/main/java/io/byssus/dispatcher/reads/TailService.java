@@ -12,9 +12,11 @@ import io.byssus.proto.kv.v1.TailChangesRequest;
 import io.byssus.proto.kv.v1.TailChangesResponse;
 import io.byssus.proto.kv.v1.TailServiceGrpc;
 import io.byssus.runtime.CallCriticality;
+import io.byssus.runtime.Rpcs;
+import io.grpc.BindableService;
 import io.grpc.Context;
+import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.ServerCallStreamObserver;
-import io.grpc.stub.StreamObserver;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
@@ -23,8 +25,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.LongSupplier;
 
 /** Serves live tails of namespaces. One thread owns the state of all of them. */
-public final class TailService extends TailServiceGrpc.TailServiceImplBase
-    implements AutoCloseable {
+public final class TailService implements BindableService, AutoCloseable {
   /** Each tail keeps one waiting read open for every shard. */
   private static final int MAX_TAILS = 16;
 
@@ -42,10 +43,16 @@ public final class TailService extends TailServiceGrpc.TailServiceImplBase
   }
 
   @Override
-  public void tailChanges(TailChangesRequest request, StreamObserver<TailChangesResponse> caller) {
+  public ServerServiceDefinition bindService() {
+    return Rpcs.of(TailServiceGrpc.getServiceDescriptor())
+        .serverStream(TailServiceGrpc.getTailChangesMethod(), this::tailChanges)
+        .build();
+  }
+
+  private void tailChanges(
+      TailChangesRequest request, ServerCallStreamObserver<TailChangesResponse> stream) {
     var resolve = ResolveRequest.newBuilder().setNamespace(request.getNamespace()).build();
     ReadChecks.check(resolve);
-    var stream = (ServerCallStreamObserver<TailChangesResponse>) caller;
     // Waiting reads are numerous and can be repeated, so they must not displace other calls.
     Context context = CallCriticality.in(Criticality.SHEDDABLE);
     Tail tail = new Tail(request, stream, read -> read(context, read), thread, KEEP_ALIVE_MS);

@@ -6,6 +6,7 @@ import io.byssus.model.GrpcErrors;
 import io.byssus.proto.internal.v1.DumpReplicaResponse;
 import io.byssus.proto.internal.v1.DumpedRecord;
 import io.byssus.proto.kv.v1.Key;
+import io.byssus.runtime.Rpcs;
 import io.byssus.storage.RecordKey;
 import io.byssus.storage.ShardDump;
 import io.byssus.storage.StoredVersion;
@@ -65,7 +66,7 @@ final class DumpStream {
       }
     } catch (RuntimeException e) {
       end();
-      caller.onError(ReadService.toGrpc(e));
+      caller.onError(Rpcs.toGrpc(e));
     }
   }
 

@@ -11,6 +11,7 @@ import io.byssus.proto.kv.v1.GetResponse;
 import io.byssus.proto.kv.v1.KeyError;
 import io.byssus.runtime.InternalFaults;
 import io.byssus.runtime.RequestId;
+import io.byssus.runtime.Rpcs;
 import io.byssus.runtime.access.Caller;
 import io.byssus.runtime.access.NamespaceIds;
 import io.grpc.Context;
@@ -94,7 +95,7 @@ final class GetStream implements StreamObserver<ShardGetStreamRequest> {
     if (message.getQuestionsCount() > MOST_QUESTIONS) {
       end();
       caller.onError(
-          ReadService.toGrpc(
+          Rpcs.toGrpc(
               ByssusException.invalid(
                   "questions",
                   "has "

@@ -2,8 +2,6 @@ package io.byssus.server;
 
 import com.google.protobuf.MessageLite;
 import io.byssus.clustermap.ClusterImage;
-import io.byssus.model.ByssusException;
-import io.byssus.model.GrpcErrors;
 import io.byssus.proto.internal.v1.AwaitAppliedRequest;
 import io.byssus.proto.internal.v1.AwaitAppliedResponse;
 import io.byssus.proto.internal.v1.Cluster;
@@ -33,12 +31,14 @@ import io.byssus.proto.internal.v1.WatchReplicasResponse;
 import io.byssus.proto.kv.v1.GetResponse;
 import io.byssus.proto.kv.v1.ReadChangesResponse;
 import io.byssus.proto.kv.v1.ReadChunkResponse;
+import io.byssus.runtime.Rpcs;
 import io.byssus.runtime.access.NamespaceIds;
+import io.grpc.BindableService;
+import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
@@ -47,7 +47,7 @@ import java.util.function.Supplier;
  * Answers reads of this server's replicas: checks the call, waits until the replica is as the read
  * wants it, reads, tells what the answer is worth.
  */
-final class ReadService extends ShardServiceGrpc.ShardServiceImplBase {
+final class ReadService implements BindableService {
   private final Supplier<ClusterImage> map;
   private final ReplicaHost host;
   private final NamespaceGate namespaces;
@@ -87,57 +87,62 @@ final class ReadService extends ShardServiceGrpc.ShardServiceImplBase {
     this.streams = streams;
   }
 
-  /** Runs on gRPC's event loop. */
   @Override
-  public void get(ShardGetRequest request, StreamObserver<GetResponse> caller) {
-    answer(points.read(request, eventLoop.get()), caller);
+  public ServerServiceDefinition bindService() {
+    return Rpcs.of(ShardServiceGrpc.getServiceDescriptor())
+        .async(ShardServiceGrpc.getGetMethod(), this::get)
+        .bidiStream(ShardServiceGrpc.getGetStreamMethod(), this::getStream)
+        .async(ShardServiceGrpc.getMultiGetMethod(), this::multiGet)
+        .async(ShardServiceGrpc.getMultiScanMethod(), this::multiScan)
+        .async(ShardServiceGrpc.getListVersionsMethod(), this::listVersions)
+        .serverStream(ShardServiceGrpc.getScanMethod(), this::scan)
+        .serverStream(ShardServiceGrpc.getScanNamespaceMethod(), this::scanNamespace)
+        .async(ShardServiceGrpc.getReadChangesMethod(), this::readChanges)
+        .async(ShardServiceGrpc.getReadChunkMethod(), this::readChunk)
+        .unary(ShardServiceGrpc.getNamespaceSizesMethod(), this::namespaceSizes)
+        .async(ShardServiceGrpc.getAwaitAppliedMethod(), this::awaitApplied)
+        .serverStream(ShardServiceGrpc.getDumpReplicaMethod(), this::dumpReplica)
+        .serverStream(ShardServiceGrpc.getWatchReplicasMethod(), this::watchReplicas)
+        .build();
   }
 
   /** Runs on gRPC's event loop. */
-  @Override
-  public StreamObserver<ShardGetStreamRequest> getStream(
-      StreamObserver<ShardGetStreamResponse> caller) {
-    return new GetStream(
-        points,
-        new NamespaceIds(map),
-        gets,
-        eventLoop.get(),
-        (ServerCallStreamObserver<ShardGetStreamResponse>) caller);
+  private CompletableFuture<GetResponse> get(ShardGetRequest request) {
+    return points.read(request, eventLoop.get());
   }
 
-  @Override
-  public void multiGet(ShardMultiGetRequest request, StreamObserver<ShardMultiGetResponse> caller) {
+  /** Runs on gRPC's event loop. */
+  private StreamObserver<ShardGetStreamRequest> getStream(
+      ServerCallStreamObserver<ShardGetStreamResponse> caller) {
+    return new GetStream(points, new NamespaceIds(map), gets, eventLoop.get(), caller);
+  }
+
+  private CompletableFuture<ShardMultiGetResponse> multiGet(ShardMultiGetRequest request) {
     ShardChecks.check(request, shardCount());
     IntConsumer toll = namespaces.toll(request.getNamespaceId());
     List<KeysOfShard> shards =
         request.getShardsList().stream()
             .map(keys -> new KeysOfShard(request.getNamespaceId(), keys))
             .toList();
-    answer(
-        namespaces
-            .pass(request.getNamespaceId())
-            .thenCompose(known -> read(request.getNamespaceId(), request.getMaxBytes(), shards))
-            .thenApply(results -> ShardMultiGetResponse.newBuilder().addAllShards(results).build())
-            .whenComplete((answer, failure) -> pay(toll, answer)),
-        caller);
+    return namespaces
+        .pass(request.getNamespaceId())
+        .thenCompose(known -> read(request.getNamespaceId(), request.getMaxBytes(), shards))
+        .thenApply(results -> ShardMultiGetResponse.newBuilder().addAllShards(results).build())
+        .whenComplete((answer, failure) -> pay(toll, answer));
   }
 
-  @Override
-  public void multiScan(
-      ShardMultiScanRequest request, StreamObserver<ShardMultiScanResponse> caller) {
+  private CompletableFuture<ShardMultiScanResponse> multiScan(ShardMultiScanRequest request) {
     ShardChecks.check(request, shardCount());
     IntConsumer toll = namespaces.toll(request.getNamespaceId());
     List<ScansOfShard> shards =
         request.getShardsList().stream()
             .map(scans -> new ScansOfShard(request.getNamespaceId(), scans))
             .toList();
-    answer(
-        namespaces
-            .pass(request.getNamespaceId())
-            .thenCompose(known -> read(request.getNamespaceId(), request.getMaxBytes(), shards))
-            .thenApply(results -> ShardMultiScanResponse.newBuilder().addAllShards(results).build())
-            .whenComplete((answer, failure) -> pay(toll, answer)),
-        caller);
+    return namespaces
+        .pass(request.getNamespaceId())
+        .thenCompose(known -> read(request.getNamespaceId(), request.getMaxBytes(), shards))
+        .thenApply(results -> ShardMultiScanResponse.newBuilder().addAllShards(results).build())
+        .whenComplete((answer, failure) -> pay(toll, answer));
   }
 
   private <R, S> CompletableFuture<List<S>> read(
@@ -147,67 +152,56 @@ final class ReadService extends ShardServiceGrpc.ShardServiceImplBase {
         .run(shards);
   }
 
-  @Override
-  public void listVersions(
-      ShardListVersionsRequest request, StreamObserver<ShardListVersionsResponse> caller) {
+  private CompletableFuture<ShardListVersionsResponse> listVersions(
+      ShardListVersionsRequest request) {
     Replica replica = host.replica(request.getView().getShard());
     ShardChecks.check(request, shardCount());
     IntConsumer toll = namespaces.toll(request.getNamespaceId());
-    answer(
-        namespaces
-            .pass(replica, request.getNamespaceId())
-            .thenCompose(
-                known ->
-                    views.read(
-                        replica,
-                        request.getView(),
-                        readable -> RecordReads.versions(readable, request)))
-            .whenComplete((answer, failure) -> pay(toll, answer)),
-        caller);
+    return namespaces
+        .pass(replica, request.getNamespaceId())
+        .thenCompose(
+            known ->
+                views.read(
+                    replica,
+                    request.getView(),
+                    readable -> RecordReads.versions(readable, request)))
+        .whenComplete((answer, failure) -> pay(toll, answer));
   }
 
-  @Override
-  public void scan(ShardScanRequest request, StreamObserver<ShardScanResponse> caller) {
+  private void scan(ShardScanRequest request, ServerCallStreamObserver<ShardScanResponse> caller) {
     Replica replica = host.replica(request.getView().getShard());
     ShardChecks.check(request, shardCount());
     stream(replica, request.getView(), request.getNamespaceId(), new SortKeyWalk(request), caller);
   }
 
-  @Override
-  public void scanNamespace(
-      ShardScanNamespaceRequest request, StreamObserver<ShardScanNamespaceResponse> caller) {
+  private void scanNamespace(
+      ShardScanNamespaceRequest request,
+      ServerCallStreamObserver<ShardScanNamespaceResponse> caller) {
     Replica replica = host.replica(request.getView().getShard());
     ShardChecks.check(request, shardCount());
     stream(
         replica, request.getView(), request.getNamespaceId(), new NamespaceWalk(request), caller);
   }
 
-  @Override
-  public void readChanges(
-      ShardReadChangesRequest request, StreamObserver<ReadChangesResponse> caller) {
+  private CompletableFuture<ReadChangesResponse> readChanges(ShardReadChangesRequest request) {
     Replica replica = host.replica(request.getView().getShard());
     ShardChecks.check(request);
-    answer(
-        namespaces
-            .pass(replica, request.getRead().getNamespaceId())
-            .thenCompose(known -> changes.poll(replica, request)),
-        caller);
+    return namespaces
+        .pass(replica, request.getRead().getNamespaceId())
+        .thenCompose(known -> changes.poll(replica, request));
   }
 
-  @Override
-  public void readChunk(ShardReadChunkRequest request, StreamObserver<ReadChunkResponse> caller) {
+  private CompletableFuture<ReadChunkResponse> readChunk(ShardReadChunkRequest request) {
     Replica replica = host.replica(request.getView().getShard());
     ShardChecks.check(request);
-    answer(
-        namespaces
-            .pass(replica, request.getRead().getNamespaceId())
-            .thenCompose(
-                known ->
-                    views.read(
-                        replica,
-                        request.getView(),
-                        readable -> readable.shard().changes().chunk(request.getRead()))),
-        caller);
+    return namespaces
+        .pass(replica, request.getRead().getNamespaceId())
+        .thenCompose(
+            known ->
+                views.read(
+                    replica,
+                    request.getView(),
+                    readable -> readable.shard().changes().chunk(request.getRead())));
   }
 
   private static void pay(IntConsumer toll, MessageLite answer) {
@@ -221,52 +215,37 @@ final class ReadService extends ShardServiceGrpc.ShardServiceImplBase {
       ShardView view,
       int namespaceId,
       RecordWalk<T> walk,
-      StreamObserver<T> caller) {
+      ServerCallStreamObserver<T> caller) {
     IntConsumer toll = namespaces.toll(namespaceId);
     RecordStream<T> stream =
-        new RecordStream<>(
-            replica,
-            view,
-            views,
-            walk,
-            (ServerCallStreamObserver<T>) caller,
-            piece -> pay(toll, piece),
-            streams);
+        new RecordStream<>(replica, view, views, walk, caller, piece -> pay(toll, piece), streams);
     orError(namespaces.pass(replica, namespaceId).thenRun(stream::start), caller);
   }
 
-  @Override
-  public void namespaceSizes(
-      NamespaceSizesRequest request, StreamObserver<NamespaceSizesResponse> caller) {
+  private NamespaceSizesResponse namespaceSizes(NamespaceSizesRequest request) {
     ShardChecks.check(request);
-    answer(CompletableFuture.completedFuture(RecordReads.sizes(host, request)), caller);
+    return RecordReads.sizes(host, request);
   }
 
-  @Override
-  public void awaitApplied(
-      AwaitAppliedRequest request, StreamObserver<AwaitAppliedResponse> caller) {
+  private CompletableFuture<AwaitAppliedResponse> awaitApplied(AwaitAppliedRequest request) {
     Replica replica = host.replica(request.getView().getShard());
     ShardChecks.check(request);
-    answer(
-        views.readApplied(
-            replica, request.getView(), shard -> RecordReads.outcomes(shard, request)),
-        caller);
+    return views.readApplied(
+        replica, request.getView(), shard -> RecordReads.outcomes(shard, request));
   }
 
-  @Override
-  public void dumpReplica(DumpReplicaRequest request, StreamObserver<DumpReplicaResponse> caller) {
+  private void dumpReplica(
+      DumpReplicaRequest request, ServerCallStreamObserver<DumpReplicaResponse> caller) {
     Replica replica = host.replica(request.getView().getShard());
-    DumpStream stream =
-        new DumpStream(replica, (ServerCallStreamObserver<DumpReplicaResponse>) caller);
+    DumpStream stream = new DumpStream(replica, caller);
     // A dump shows this replica, not the shard, so a halted one is of interest too.
     ShardView view = request.getView().toBuilder().setAllowHalted(true).build();
     orError(views.await(replica, view).thenRun(stream::start), caller);
   }
 
-  @Override
-  public void watchReplicas(
-      WatchReplicasRequest request, StreamObserver<WatchReplicasResponse> caller) {
-    feed.add((ServerCallStreamObserver<WatchReplicasResponse>) caller, request.getIncludeStandby());
+  private void watchReplicas(
+      WatchReplicasRequest request, ServerCallStreamObserver<WatchReplicasResponse> caller) {
+    feed.add(caller, request.getIncludeStandby());
   }
 
   /** Replicas are held by a map that tells the count: where none does, none is held. */
@@ -274,30 +253,11 @@ final class ReadService extends ShardServiceGrpc.ShardServiceImplBase {
     return map.get().cluster().map(Cluster::getShardCount).orElse(1);
   }
 
-  private static <T> void answer(CompletableFuture<T> answer, StreamObserver<T> caller) {
-    orError(
-        answer.thenAccept(
-            whole -> {
-              caller.onNext(whole);
-              caller.onCompleted();
-            }),
-        caller);
-  }
-
   private static void orError(CompletableFuture<Void> done, StreamObserver<?> caller) {
     done.exceptionally(
         failure -> {
-          caller.onError(toGrpc(failure));
+          caller.onError(Rpcs.toGrpc(failure));
           return null;
         });
-  }
-
-  /**
-   * The gRPC form of a {@link ByssusException}; anything else as it is, for the process to log and
-   * translate.
-   */
-  static Throwable toGrpc(Throwable failure) {
-    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-    return cause instanceof ByssusException error ? GrpcErrors.toGrpc(error) : cause;
   }
 }

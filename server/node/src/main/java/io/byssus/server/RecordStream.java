@@ -1,6 +1,7 @@
 package io.byssus.server;
 
 import io.byssus.proto.internal.v1.ShardView;
+import io.byssus.runtime.Rpcs;
 import io.byssus.storage.ScanPlace;
 import io.byssus.storage.Shard;
 import io.byssus.storage.ShardScan;
@@ -205,7 +206,7 @@ final class RecordStream<T> {
   private synchronized void fail(Throwable failure) {
     if (!ended) {
       ended = true;
-      caller.onError(ReadService.toGrpc(failure));
+      caller.onError(Rpcs.toGrpc(failure));
     }
   }
 }

@@ -4,7 +4,7 @@ import io.byssus.definitions.family.DispatcherContext;
 import io.byssus.definitions.family.ServedGenerations;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
-import io.byssus.proto.changes.v1.ChangeServiceGrpc.ChangeServiceImplBase;
+import io.byssus.proto.changes.v1.ChangeServiceGrpc;
 import io.byssus.proto.changes.v1.ListDeadLettersRequest;
 import io.byssus.proto.changes.v1.ListDeadLettersResponse;
 import io.byssus.proto.changes.v1.ReplayDeadLettersRequest;
@@ -13,6 +13,7 @@ import io.byssus.proto.changes.v1.SubscribeRequest;
 import io.byssus.proto.changes.v1.SubscribeResponse;
 import io.byssus.proto.changes.v1.TakeSnapshotRequest;
 import io.byssus.proto.changes.v1.TakeSnapshotResponse;
+import io.byssus.runtime.Rpcs;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.sinks.SinkLetters;
 import io.byssus.sinks.SinkSpec;
@@ -22,6 +23,8 @@ import io.byssus.tables.SnapshotRequest;
 import io.byssus.tables.SnapshotRequests;
 import io.byssus.tables.TableName;
 import io.byssus.tables.subscriptions.SubscriptionHost;
+import io.grpc.BindableService;
+import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
 import java.util.Optional;
@@ -30,7 +33,7 @@ import java.util.function.ToIntFunction;
 import java.util.regex.Pattern;
 
 /** Serves subscriptions, snapshot requests and the dead letters of sinks. */
-public final class ChangeService extends ChangeServiceImplBase {
+public final class ChangeService implements BindableService {
   private static final int USUAL_PAGE = 100;
   private static final int MOST_LISTED = 1_000;
   private static final Pattern OFFSET = Pattern.compile("[0-9]{0,18}");
@@ -65,7 +68,16 @@ public final class ChangeService extends ChangeServiceImplBase {
   }
 
   @Override
-  public void subscribe(SubscribeRequest request, StreamObserver<SubscribeResponse> caller) {
+  public ServerServiceDefinition bindService() {
+    return Rpcs.of(ChangeServiceGrpc.getServiceDescriptor())
+        .serverStream(ChangeServiceGrpc.getSubscribeMethod(), this::subscribe)
+        .unary(ChangeServiceGrpc.getTakeSnapshotMethod(), this::takeSnapshot)
+        .unary(ChangeServiceGrpc.getListDeadLettersMethod(), this::listDeadLetters)
+        .unary(ChangeServiceGrpc.getReplayDeadLettersMethod(), this::replayDeadLetters)
+        .build();
+  }
+
+  private void subscribe(SubscribeRequest request, StreamObserver<SubscribeResponse> caller) {
     requireSource(request.getSource());
     subscriptions.subscribe(
         request,
@@ -74,9 +86,7 @@ public final class ChangeService extends ChangeServiceImplBase {
         generation -> ChangeTopics.of(cluster.get(), request.getSource(), generation));
   }
 
-  @Override
-  public void takeSnapshot(
-      TakeSnapshotRequest request, StreamObserver<TakeSnapshotResponse> caller) {
+  private TakeSnapshotResponse takeSnapshot(TakeSnapshotRequest request) {
     SnapshotRequest wanted = wanted(request);
     int generation = generations.running(request.getSource());
     try {
@@ -85,13 +95,10 @@ public final class ChangeService extends ChangeServiceImplBase {
     } catch (InterruptedException e) {
       throw interrupted(e);
     }
-    caller.onNext(TakeSnapshotResponse.getDefaultInstance());
-    caller.onCompleted();
+    return TakeSnapshotResponse.getDefaultInstance();
   }
 
-  @Override
-  public void listDeadLetters(
-      ListDeadLettersRequest request, StreamObserver<ListDeadLettersResponse> caller) {
+  private ListDeadLettersResponse listDeadLetters(ListDeadLettersRequest request) {
     int most = request.getPageSize() == 0 ? USUAL_PAGE : request.getPageSize();
     if (most < 1 || most > MOST_LISTED) {
       throw ByssusException.invalid("page_size", "must be 1 to " + MOST_LISTED);
@@ -102,20 +109,16 @@ public final class ChangeService extends ChangeServiceImplBase {
           "page_token", "must be the next_page_token of an earlier response");
     }
     long from = token.isEmpty() ? 0 : Long.parseLong(token);
-    caller.onNext(new SinkLetters(kafka).list(letters(request.getSink(), sinks::of), from, most));
-    caller.onCompleted();
+    return new SinkLetters(kafka).list(letters(request.getSink(), sinks::of), from, most);
   }
 
-  @Override
-  public void replayDeadLetters(
-      ReplayDeadLettersRequest request, StreamObserver<ReplayDeadLettersResponse> caller) {
+  private ReplayDeadLettersResponse replayDeadLetters(ReplayDeadLettersRequest request) {
     try {
       long letters = new SinkLetters(kafka).replay(letters(request.getSink(), sinks::running));
-      caller.onNext(ReplayDeadLettersResponse.newBuilder().setLetters(letters).build());
+      return ReplayDeadLettersResponse.newBuilder().setLetters(letters).build();
     } catch (InterruptedException e) {
       throw interrupted(e);
     }
-    caller.onCompleted();
   }
 
   private String letters(String sink, ToIntFunction<String> generation) {

@@ -15,7 +15,7 @@ import io.byssus.proto.mergequeue.v1.LeaseActionRequest;
 import io.byssus.proto.mergequeue.v1.LeaseActionResponse;
 import io.byssus.proto.mergequeue.v1.ListEventsRequest;
 import io.byssus.proto.mergequeue.v1.ListEventsResponse;
-import io.byssus.proto.mergequeue.v1.MergeQueueServiceGrpc.MergeQueueServiceImplBase;
+import io.byssus.proto.mergequeue.v1.MergeQueueServiceGrpc;
 import io.byssus.proto.mergequeue.v1.PauseQueueRequest;
 import io.byssus.proto.mergequeue.v1.PauseQueueResponse;
 import io.byssus.proto.mergequeue.v1.Paused;
@@ -26,22 +26,40 @@ import io.byssus.proto.mergequeue.v1.RenewLeaseRequest;
 import io.byssus.proto.mergequeue.v1.RenewLeaseResponse;
 import io.byssus.proto.mergequeue.v1.ReportRequest;
 import io.byssus.proto.mergequeue.v1.ReportResponse;
+import io.byssus.runtime.Rpcs;
 import io.byssus.runtime.access.Caller;
-import io.grpc.stub.StreamObserver;
+import io.grpc.BindableService;
+import io.grpc.ServerServiceDefinition;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/** Answers for the queues that this process runs. */
-public final class MergeQueueService extends MergeQueueServiceImplBase {
+/** Serves the merge queues that this process runs. */
+public final class MergeQueueService implements BindableService {
   private final Map<String, LiveQueue> live;
 
   public MergeQueueService(Map<String, LiveQueue> live) {
     this.live = live;
+  }
+
+  @Override
+  public ServerServiceDefinition bindService() {
+    UnaryOperator<Throwable> errors = cause -> GrpcErrors.fromGrpc(cause, ErrorCode.INTERNAL_FAULT);
+    return Rpcs.of(MergeQueueServiceGrpc.getServiceDescriptor())
+        .async(MergeQueueServiceGrpc.getEnqueueMethod(), this::enqueue, errors)
+        .async(MergeQueueServiceGrpc.getCancelChangeMethod(), this::cancelChange, errors)
+        .async(MergeQueueServiceGrpc.getPrioritiseChangeMethod(), this::prioritiseChange, errors)
+        .async(MergeQueueServiceGrpc.getPauseQueueMethod(), this::pauseQueue, errors)
+        .async(MergeQueueServiceGrpc.getGetQueueMethod(), this::getQueue, errors)
+        .async(MergeQueueServiceGrpc.getLeaseActionMethod(), this::leaseAction, errors)
+        .async(MergeQueueServiceGrpc.getReportMethod(), this::report, errors)
+        .unary(MergeQueueServiceGrpc.getRenewLeaseMethod(), this::renewLease)
+        .unary(MergeQueueServiceGrpc.getListEventsMethod(), this::listEvents)
+        .build();
   }
 
   private LiveQueue queue(String name) {
@@ -53,31 +71,13 @@ public final class MergeQueueService extends MergeQueueServiceImplBase {
     return queue;
   }
 
-  private static <T> void answer(CompletableFuture<T> result, StreamObserver<T> caller) {
-    var unused =
-        result.whenComplete(
-            (answer, failure) -> {
-              if (failure == null) {
-                caller.onNext(answer);
-                caller.onCompleted();
-              } else {
-                Throwable cause =
-                    failure instanceof CompletionException ? failure.getCause() : failure;
-                caller.onError(
-                    GrpcErrors.toGrpc(GrpcErrors.fromGrpc(cause, ErrorCode.INTERNAL_FAULT)));
-              }
-            });
-  }
-
-  @Override
-  public void enqueue(EnqueueRequest request, StreamObserver<ChangeResponse> caller) {
+  private CompletableFuture<ChangeResponse> enqueue(EnqueueRequest request) {
     LiveQueue queue = queue(request.getQueue());
     QueueEvent event = withPrincipal(QueueRequests.enqueued(request));
     QueueView view = queue.view();
     Change known = new QueueStateMachine(view.state()).find(request.getCommit());
     if (known != null) {
-      answer(CompletableFuture.completedFuture(response(known)), caller);
-      return;
+      return CompletableFuture.completedFuture(response(known));
     }
     if (view.state().waiting().size() >= QueueStateMachine.MOST_WAITING) {
       throw new ByssusException(
@@ -86,9 +86,7 @@ public final class MergeQueueService extends MergeQueueServiceImplBase {
               + " changes are waiting, which is the limit; try again later");
     }
     QueueRequests.requireNeeded(request, view.state());
-    answer(
-        queue.append(event).thenApply(after -> response(newest(after, request.getCommit()))),
-        caller);
+    return queue.append(event).thenApply(after -> response(newest(after, request.getCommit())));
   }
 
   private static QueueEvent withPrincipal(QueueEvent event) {
@@ -107,22 +105,18 @@ public final class MergeQueueService extends MergeQueueServiceImplBase {
     return ChangeResponse.newBuilder().setChange(change).build();
   }
 
-  @Override
-  public void cancelChange(CancelChangeRequest request, StreamObserver<ChangeResponse> caller) {
-    change(
+  private CompletableFuture<ChangeResponse> cancelChange(CancelChangeRequest request) {
+    return change(
         queue(request.getQueue()),
         request.getChange(),
         QueueEvent.newBuilder()
             .setCancelled(Cancelled.newBuilder().setChange(request.getChange()))
-            .build(),
-        caller);
+            .build());
   }
 
-  @Override
-  public void prioritiseChange(
-      PrioritiseChangeRequest request, StreamObserver<ChangeResponse> caller) {
+  private CompletableFuture<ChangeResponse> prioritiseChange(PrioritiseChangeRequest request) {
     QueueRequests.requirePriority(request.getPriority());
-    change(
+    return change(
         queue(request.getQueue()),
         request.getChange(),
         QueueEvent.newBuilder()
@@ -130,57 +124,46 @@ public final class MergeQueueService extends MergeQueueServiceImplBase {
                 Prioritised.newBuilder()
                     .setChange(request.getChange())
                     .setPriority(request.getPriority()))
-            .build(),
-        caller);
+            .build());
   }
 
-  private static void change(
-      LiveQueue queue, long number, QueueEvent event, StreamObserver<ChangeResponse> caller) {
+  private static CompletableFuture<ChangeResponse> change(
+      LiveQueue queue, long number, QueueEvent event) {
     Change known = queue.view().state().change(number);
     if (known == null) {
       throw ByssusException.invalid(
           "change", "#" + number + " is not in the queue; 'byssus mq status' lists the changes");
     }
-    answer(
-        queue
-            .append(withPrincipal(event))
-            .thenApply(
-                after -> {
-                  Change now = after.state().change(number);
-                  return response(now == null ? known : now);
-                }),
-        caller);
+    return queue
+        .append(withPrincipal(event))
+        .thenApply(
+            after -> {
+              Change now = after.state().change(number);
+              return response(now == null ? known : now);
+            });
   }
 
-  @Override
-  public void pauseQueue(PauseQueueRequest request, StreamObserver<PauseQueueResponse> caller) {
+  private CompletableFuture<PauseQueueResponse> pauseQueue(PauseQueueRequest request) {
     QueueRequests.requireText("reason", request.getReason());
-    answer(
-        queue(request.getQueue())
-            .append(
-                QueueEvent.newBuilder()
-                    .setPrincipal(Caller.current().forwardedFor())
-                    .setPaused(
-                        Paused.newBuilder()
-                            .setOn(request.getPaused())
-                            .setReason(request.getReason()))
-                    .build())
-            .thenApply(after -> PauseQueueResponse.getDefaultInstance()),
-        caller);
+    return queue(request.getQueue())
+        .append(
+            QueueEvent.newBuilder()
+                .setPrincipal(Caller.current().forwardedFor())
+                .setPaused(
+                    Paused.newBuilder().setOn(request.getPaused()).setReason(request.getReason()))
+                .build())
+        .thenApply(after -> PauseQueueResponse.getDefaultInstance());
   }
 
-  @Override
-  public void getQueue(GetQueueRequest request, StreamObserver<GetQueueResponse> caller) {
+  private CompletableFuture<GetQueueResponse> getQueue(GetQueueRequest request) {
     LiveQueue queue = queue(request.getQueue());
-    answer(
-        queue.await(
-            request.getSeenRevision() == 0 ? 0 : wait(request.getWaitMs()),
-            () ->
-                queue.revision() == request.getSeenRevision()
-                    ? Optional.empty()
-                    : Optional.of(describe(queue, request)),
-            () -> describe(queue, request)),
-        caller);
+    return queue.await(
+        request.getSeenRevision() == 0 ? 0 : wait(request.getWaitMs()),
+        () ->
+            queue.revision() == request.getSeenRevision()
+                ? Optional.empty()
+                : Optional.of(describe(queue, request)),
+        () -> describe(queue, request));
   }
 
   private static GetQueueResponse describe(LiveQueue queue, GetQueueRequest request) {
@@ -194,30 +177,26 @@ public final class MergeQueueService extends MergeQueueServiceImplBase {
     return TimeUnit.MILLISECONDS.toNanos(Math.min(Integer.toUnsignedLong(millis), 5_000));
   }
 
-  @Override
-  public void leaseAction(LeaseActionRequest request, StreamObserver<LeaseActionResponse> caller) {
+  private CompletableFuture<LeaseActionResponse> leaseAction(LeaseActionRequest request) {
     QueueRequests.requireWorker(request.getWorker());
     LiveQueue queue = queue(request.getQueue());
     queue.heard(request.getWorker(), QueueRequests.cut(request.getProblem()));
-    answer(
-        queue.await(
-            wait(request.getWaitMs()),
-            () ->
-                queue
-                    .lease(request.getWorker(), request.getChecks())
-                    .map(
-                        action ->
-                            LeaseActionResponse.newBuilder()
-                                .setAction(action)
-                                .setSettings(queue.view().state().queue().getSettings())
-                                .setLeaseMs((int) LeaseTable.LEASE.toMillis())
-                                .build()),
-            LeaseActionResponse::getDefaultInstance),
-        caller);
+    return queue.await(
+        wait(request.getWaitMs()),
+        () ->
+            queue
+                .lease(request.getWorker(), request.getChecks())
+                .map(
+                    action ->
+                        LeaseActionResponse.newBuilder()
+                            .setAction(action)
+                            .setSettings(queue.view().state().queue().getSettings())
+                            .setLeaseMs((int) LeaseTable.LEASE.toMillis())
+                            .build()),
+        LeaseActionResponse::getDefaultInstance);
   }
 
-  @Override
-  public void renewLease(RenewLeaseRequest request, StreamObserver<RenewLeaseResponse> caller) {
+  private RenewLeaseResponse renewLease(RenewLeaseRequest request) {
     QueueRequests.requireWorker(request.getWorker());
     QueueRequests.requireLine(request.getAction().getLineList());
     LiveQueue queue = queue(request.getQueue());
@@ -229,32 +208,22 @@ public final class MergeQueueService extends MergeQueueServiceImplBase {
       wanted =
           queue.renew(request.getWorker(), request.getAction(), request.getFinishedChecksList());
     }
-    answer(
-        CompletableFuture.completedFuture(
-            RenewLeaseResponse.newBuilder().setWanted(wanted).build()),
-        caller);
+    return RenewLeaseResponse.newBuilder().setWanted(wanted).build();
   }
 
-  @Override
-  public void report(ReportRequest request, StreamObserver<ReportResponse> caller) {
+  private CompletableFuture<ReportResponse> report(ReportRequest request) {
     QueueEvent event = withPrincipal(QueueRequests.reported(request));
-    answer(
-        queue(request.getQueue())
-            .append(event)
-            .thenApply(after -> ReportResponse.getDefaultInstance()),
-        caller);
+    return queue(request.getQueue())
+        .append(event)
+        .thenApply(after -> ReportResponse.getDefaultInstance());
   }
 
-  @Override
-  public void listEvents(ListEventsRequest request, StreamObserver<ListEventsResponse> caller) {
+  private ListEventsResponse listEvents(ListEventsRequest request) {
     if (request.getFromOffset() < 0) {
       throw ByssusException.invalid("from_offset", "must be 0 to " + Long.MAX_VALUE);
     }
-    answer(
-        CompletableFuture.completedFuture(
-            ListEventsResponse.newBuilder()
-                .addAllEvents(queue(request.getQueue()).history(request.getFromOffset()))
-                .build()),
-        caller);
+    return ListEventsResponse.newBuilder()
+        .addAllEvents(queue(request.getQueue()).history(request.getFromOffset()))
+        .build();
   }
 }

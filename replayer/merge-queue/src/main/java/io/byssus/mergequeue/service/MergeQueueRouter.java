@@ -23,6 +23,7 @@ import io.byssus.proto.mergequeue.v1.MergeQueueServiceGrpc;
 import io.byssus.proto.mergequeue.v1.QueueEvent;
 import io.byssus.proto.mergequeue.v1.QueueSettings;
 import io.byssus.proto.mergequeue.v1.RecordedEvent;
+import io.byssus.runtime.Rpcs;
 import io.byssus.runtime.access.Caller;
 import io.grpc.BindableService;
 import io.grpc.CallOptions;
@@ -32,13 +33,13 @@ import io.grpc.Context;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.ClientCalls;
-import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -70,23 +71,11 @@ public final class MergeQueueRouter implements BindableService, AutoCloseable {
 
   @Override
   public ServerServiceDefinition bindService() {
-    var service = ServerServiceDefinition.builder(MergeQueueServiceGrpc.getServiceDescriptor());
-    MergeQueueServiceGrpc.getServiceDescriptor()
-        .getMethods()
-        .forEach(method -> add(service, method));
-    return service.build();
+    return Rpcs.of(MergeQueueServiceGrpc.getServiceDescriptor()).forwardRest(this::route);
   }
 
-  @SuppressWarnings("unchecked")
-  private void add(ServerServiceDefinition.Builder service, MethodDescriptor<?, ?> method) {
-    // All messages of a generated service are such.
-    var typed = (MethodDescriptor<Message, Message>) method;
-    service.addMethod(
-        typed, ServerCalls.asyncUnaryCall((request, caller) -> route(typed, request, caller)));
-  }
-
-  private void route(
-      MethodDescriptor<Message, Message> method, Message request, StreamObserver<Message> caller) {
+  private CompletableFuture<Message> route(
+      MethodDescriptor<Message, Message> method, Message request) {
     String queue =
         (String) request.getField(request.getDescriptorForType().findFieldByName("queue"));
     if (queue.isEmpty()) {
@@ -104,7 +93,9 @@ public final class MergeQueueRouter implements BindableService, AutoCloseable {
     if (replayers.remove(owner)) {
       replayers.add(0, owner);
     }
-    new Attempt(method, request, queue, replayers.iterator(), caller, Context.current()).next();
+    Attempt attempt = new Attempt(method, request, queue, replayers.iterator());
+    attempt.next();
+    return attempt.result;
   }
 
   /** A stored definition can have credentials in its repository, which only workers need. */
@@ -135,37 +126,33 @@ public final class MergeQueueRouter implements BindableService, AutoCloseable {
     private final Message request;
     private final String queue;
     private final Iterator<String> left;
-    private final StreamObserver<Message> caller;
-    private final Context context;
+    private final CompletableFuture<Message> result = new CompletableFuture<>();
+    private final Context context = Context.current();
     private final Caller principal = Caller.current();
     private String asked = "";
+    private Message response;
 
     Attempt(
         MethodDescriptor<Message, Message> method,
         Message request,
         String queue,
-        Iterator<String> left,
-        StreamObserver<Message> caller,
-        Context context) {
+        Iterator<String> left) {
       this.method = method;
       this.request = request;
       this.queue = queue;
       this.left = left;
-      this.caller = caller;
-      this.context = context;
     }
 
     void next() {
       if (!left.hasNext()) {
-        caller.onError(
-            GrpcErrors.toGrpc(
-                new ByssusException(
-                    ErrorCode.NOT_LEADER,
-                    "no replayer is running the merge queue "
-                        + queue
-                        + "; see 'byssus describe MergeQueue "
-                        + queue
-                        + "'")));
+        result.completeExceptionally(
+            new ByssusException(
+                ErrorCode.NOT_LEADER,
+                "no replayer is running the merge queue "
+                    + queue
+                    + "; see 'byssus describe MergeQueue "
+                    + queue
+                    + "'"));
         return;
       }
       asked = left.next();
@@ -190,7 +177,7 @@ public final class MergeQueueRouter implements BindableService, AutoCloseable {
     public void onNext(Message answer) {
       owners.put(queue, asked);
       boolean worker = principal.may(new Permission(Level.WRITE, "worker", queue));
-      caller.onNext(worker ? answer : withoutCredentials(answer));
+      response = worker ? answer : withoutCredentials(answer);
     }
 
     @Override
@@ -200,13 +187,13 @@ public final class MergeQueueRouter implements BindableService, AutoCloseable {
         // Whatever it may have done: every call can be repeated.
         next();
       } else {
-        caller.onError(GrpcErrors.toGrpc(reason));
+        result.completeExceptionally(reason);
       }
     }
 
     @Override
     public void onCompleted() {
-      caller.onCompleted();
+      result.complete(response);
     }
   }
 

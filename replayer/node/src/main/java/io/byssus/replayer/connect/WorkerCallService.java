@@ -6,20 +6,22 @@ import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.proto.internal.v1.FenceTasksRequest;
 import io.byssus.proto.internal.v1.FenceTasksResponse;
-import io.byssus.proto.internal.v1.ReplayerServiceGrpc.ReplayerServiceImplBase;
+import io.byssus.proto.internal.v1.ReplayerServiceGrpc;
 import io.byssus.proto.internal.v1.StoreTaskConfigsRequest;
 import io.byssus.proto.internal.v1.StoreTaskConfigsResponse;
-import io.grpc.stub.StreamObserver;
+import io.byssus.runtime.Rpcs;
+import io.grpc.BindableService;
+import io.grpc.ServerServiceDefinition;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Supplier;
+import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.connect.runtime.rest.errors.BadRequestException;
 import org.apache.kafka.connect.runtime.rest.errors.ConnectRestException;
 import org.apache.kafka.connect.util.Callback;
 
 /** What the other workers ask of this one where it leads their group. Connect checks who asks. */
-public final class WorkerCallService extends ReplayerServiceImplBase {
+public final class WorkerCallService implements BindableService {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final TypeReference<List<Map<String, String>>> TASKS = new TypeReference<>() {};
 
@@ -31,30 +33,40 @@ public final class WorkerCallService extends ReplayerServiceImplBase {
   }
 
   @Override
-  public void fenceTasks(FenceTasksRequest request, StreamObserver<FenceTasksResponse> caller) {
+  public ServerServiceDefinition bindService() {
+    return Rpcs.of(ReplayerServiceGrpc.getServiceDescriptor())
+        .async(ReplayerServiceGrpc.getFenceTasksMethod(), this::fenceTasks)
+        .async(ReplayerServiceGrpc.getStoreTaskConfigsMethod(), this::storeTaskConfigs)
+        .build();
+  }
+
+  private CompletableFuture<FenceTasksResponse> fenceTasks(FenceTasksRequest request) {
+    var result = new CompletableFuture<FenceTasksResponse>();
     worker()
         .fenceTasks(
             request.getConnector(),
-            answer(caller, FenceTasksResponse::getDefaultInstance),
+            completing(result, FenceTasksResponse.getDefaultInstance()),
             SignedCall.fence(request.getConnector()).signedBy(request.getSignature()));
+    return result;
   }
 
-  @Override
-  public void storeTaskConfigs(
-      StoreTaskConfigsRequest request, StreamObserver<StoreTaskConfigsResponse> caller) {
+  private CompletableFuture<StoreTaskConfigsResponse> storeTaskConfigs(
+      StoreTaskConfigsRequest request) {
     List<Map<String, String>> tasks;
     try {
       tasks = JSON.readValue(request.getConfigurations().toByteArray(), TASKS);
     } catch (IOException e) {
       throw new ByssusException(ErrorCode.INVALID_REQUEST, "configurations: " + e.getMessage(), e);
     }
+    var result = new CompletableFuture<StoreTaskConfigsResponse>();
     worker()
         .storeTaskConfigs(
             request.getConnector(),
             tasks,
-            answer(caller, StoreTaskConfigsResponse::getDefaultInstance),
+            completing(result, StoreTaskConfigsResponse.getDefaultInstance()),
             SignedCall.tasks(request.getConnector(), request.getConfigurations())
                 .signedBy(request.getSignature()));
+    return result;
   }
 
   private ConnectWorker worker() {
@@ -66,13 +78,12 @@ public final class WorkerCallService extends ReplayerServiceImplBase {
                     ErrorCode.NOT_LEADER, "no Kafka Connect worker runs in this replayer"));
   }
 
-  private static <T> Callback<Void> answer(StreamObserver<T> caller, Supplier<T> done) {
+  private static <T> Callback<Void> completing(CompletableFuture<T> result, T response) {
     return (error, nothing) -> {
       if (error == null) {
-        caller.onNext(done.get());
-        caller.onCompleted();
+        result.complete(response);
       } else {
-        caller.onError(failure(error));
+        result.completeExceptionally(failure(error));
       }
     };
   }

@@ -19,20 +19,21 @@ import io.byssus.proto.signals.v1.QueryRequest;
 import io.byssus.proto.signals.v1.QueryResponse;
 import io.byssus.proto.signals.v1.SendEventsRequest;
 import io.byssus.proto.signals.v1.SendEventsResponse;
-import io.byssus.proto.signals.v1.SignalServiceGrpc.SignalServiceImplBase;
+import io.byssus.proto.signals.v1.SignalServiceGrpc;
+import io.byssus.runtime.Rpcs;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.signals.forget.ForgetRequestWriter;
 import io.byssus.signals.spec.SignalKey;
-import io.grpc.stub.StreamObserver;
+import io.grpc.BindableService;
+import io.grpc.ServerServiceDefinition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
 
 /** Reads what was computed from the events of users. */
-public final class SignalService extends SignalServiceImplBase implements AutoCloseable {
+public final class SignalService implements BindableService, AutoCloseable {
   static final int MAX_RESULTS = 1_000;
   static final int MOST_EVENT_BYTES = 1 << 20;
 
@@ -60,24 +61,31 @@ public final class SignalService extends SignalServiceImplBase implements AutoCl
   }
 
   @Override
-  public void query(QueryRequest request, StreamObserver<QueryResponse> caller) {
-    Optional<CelExpression> filter = check(request);
-    answer(new ResultQuery(reads, request, filter).run(), caller);
+  public ServerServiceDefinition bindService() {
+    return Rpcs.of(SignalServiceGrpc.getServiceDescriptor())
+        .async(SignalServiceGrpc.getQueryMethod(), this::query, SignalService::readable)
+        .async(SignalServiceGrpc.getListMembersMethod(), this::listMembers, SignalService::readable)
+        .unary(SignalServiceGrpc.getSendEventsMethod(), this::sendEvents)
+        .unary(SignalServiceGrpc.getForgetUsersMethod(), this::forgetUsers)
+        .build();
   }
 
-  @Override
-  public void listMembers(ListMembersRequest request, StreamObserver<ListMembersResponse> caller) {
+  CompletableFuture<QueryResponse> query(QueryRequest request) {
+    Optional<CelExpression> filter = check(request);
+    return new ResultQuery(reads, request, filter).run();
+  }
+
+  CompletableFuture<ListMembersResponse> listMembers(ListMembersRequest request) {
     FieldChecks fields = new FieldChecks();
     NamespaceNames.problem(request.getSegment()).ifPresent(p -> fields.problem("segment", p));
     fields.atMost(
         "page_size", Integer.toUnsignedLong(request.getPageSize()), MAX_RESULTS, "members");
     fields.finish();
     MemberList.requireReadable(map.get(), request.getSegment());
-    answer(new MemberList(reads, request).run(), caller);
+    return new MemberList(reads, request).run();
   }
 
-  @Override
-  public void sendEvents(SendEventsRequest request, StreamObserver<SendEventsResponse> caller) {
+  private SendEventsResponse sendEvents(SendEventsRequest request) {
     FieldChecks fields = new FieldChecks();
     if (request.getTopic().isEmpty()) {
       fields.problem("topic", "is missing");
@@ -101,12 +109,10 @@ public final class SignalService extends SignalServiceImplBase implements AutoCl
       Thread.currentThread().interrupt();
       throw new ByssusException(ErrorCode.SHUTTING_DOWN, "this dispatcher is stopping", e);
     }
-    caller.onNext(SendEventsResponse.getDefaultInstance());
-    caller.onCompleted();
+    return SendEventsResponse.getDefaultInstance();
   }
 
-  @Override
-  public void forgetUsers(ForgetUsersRequest request, StreamObserver<ForgetUsersResponse> caller) {
+  ForgetUsersResponse forgetUsers(ForgetUsersRequest request) {
     FieldChecks fields = new FieldChecks();
     count(fields, "users", request.getUsersCount(), MOST_USERS);
     for (int i = 0; i < request.getUsersCount(); i++) {
@@ -118,26 +124,12 @@ public final class SignalService extends SignalServiceImplBase implements AutoCl
     }
     fields.finish();
     long untilMs = forgetRequests.forget(request.getUsersList());
-    caller.onNext(ForgetUsersResponse.newBuilder().setUntilMs(untilMs).build());
-    caller.onCompleted();
+    return ForgetUsersResponse.newBuilder().setUntilMs(untilMs).build();
   }
 
   @Override
   public void close() {
     sender.close();
-  }
-
-  private static <T> void answer(CompletableFuture<T> result, StreamObserver<T> caller) {
-    var unused =
-        result.whenComplete(
-            (answer, failure) -> {
-              if (failure != null) {
-                caller.onError(readable(failure));
-              } else {
-                caller.onNext(answer);
-                caller.onCompleted();
-              }
-            });
   }
 
   private static Optional<CelExpression> check(QueryRequest request) {
@@ -194,18 +186,13 @@ public final class SignalService extends SignalServiceImplBase implements AutoCl
     }
   }
 
-  private static Throwable readable(Throwable failure) {
-    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-    ByssusException known =
-        cause instanceof ByssusException e
-            ? e
-            : GrpcErrors.fromGrpc(cause, ErrorCode.INTERNAL_FAULT);
-    return GrpcErrors.toGrpc(
-        known.code() == ErrorCode.NAMESPACE_NOT_FOUND
-            ? new ByssusException(
-                known.code(),
-                known.getMessage() + "; 'byssus get' lists definitions and their status",
-                known)
-            : known);
+  private static ByssusException readable(Throwable failure) {
+    ByssusException known = GrpcErrors.fromGrpc(failure, ErrorCode.INTERNAL_FAULT);
+    return known.code() == ErrorCode.NAMESPACE_NOT_FOUND
+        ? new ByssusException(
+            known.code(),
+            known.getMessage() + "; 'byssus get' lists definitions and their status",
+            known)
+        : known;
   }
 }

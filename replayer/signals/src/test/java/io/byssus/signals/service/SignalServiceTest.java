@@ -32,7 +32,6 @@ import io.byssus.proto.signals.v1.UserResults;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.signals.forget.ForgetRequestWriter;
 import io.byssus.signals.spec.SignalKey;
-import io.grpc.stub.StreamObserver;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
@@ -108,23 +107,6 @@ final class SignalServiceTest {
     }
   }
 
-  private static final class Answer<T> implements StreamObserver<T> {
-    private final CompletableFuture<T> result = new CompletableFuture<>();
-
-    @Override
-    public void onNext(T value) {
-      result.complete(value);
-    }
-
-    @Override
-    public void onError(Throwable failure) {
-      result.completeExceptionally(failure);
-    }
-
-    @Override
-    public void onCompleted() {}
-  }
-
   private final FakeReads reads = new FakeReads();
   private final ControlPlaneClient unreachable =
       new ControlPlaneClient(List.of("127.0.0.1:1"), PeerCredentials.PLAINTEXT);
@@ -145,9 +127,9 @@ final class SignalServiceTest {
   }
 
   private List<String> query(QueryRequest.Builder request) {
-    Answer<QueryResponse> answer = new Answer<>();
-    service.query(request.addNames("pages").addUsers("ada").build(), answer);
-    return answer.result.join().getResults(0).getResultsList().stream().map(Result::getId).toList();
+    CompletableFuture<QueryResponse> answer =
+        service.query(request.addNames("pages").addUsers("ada").build());
+    return answer.join().getResults(0).getResultsList().stream().map(Result::getId).toList();
   }
 
   private void add(String user, int... numbers) {
@@ -188,7 +170,7 @@ final class SignalServiceTest {
   void usersAreNotForgottenWhileAnOlderReplayerMayRun() {
     ForgetUsersRequest request = ForgetUsersRequest.newBuilder().addUsers("ada").build();
     ByssusException refusal =
-        assertThrows(ByssusException.class, () -> service.forgetUsers(request, new Answer<>()));
+        assertThrows(ByssusException.class, () -> service.forgetUsers(request));
     assertEquals(ErrorCode.FORMAT_NOT_RAISED, refusal.code());
   }
 
@@ -199,11 +181,10 @@ final class SignalServiceTest {
       reads.records.put("ada " + SignalKey.at(second * 1_000L, "a"), large);
       reads.records.put("bob " + SignalKey.at(second * 1_000L, "b"), large);
     }
-    Answer<QueryResponse> answer = new Answer<>();
-    service.query(
-        QueryRequest.newBuilder().addNames("pages").addUsers("ada").addUsers("bob").build(),
-        answer);
-    List<UserResults> results = answer.result.join().getResultsList();
+    CompletableFuture<QueryResponse> answer =
+        service.query(
+            QueryRequest.newBuilder().addNames("pages").addUsers("ada").addUsers("bob").build());
+    List<UserResults> results = answer.join().getResultsList();
     assertEquals(List.of(3, 0), results.stream().map(UserResults::getResultsCount).toList());
     assertEquals(List.of(false, true), results.stream().map(UserResults::getMore).toList());
   }
@@ -219,8 +200,7 @@ final class SignalServiceTest {
                         .addNames("Pages")
                         .setFilter("event.")
                         .setLatest(2_000)
-                        .build(),
-                    new Answer<>()));
+                        .build()));
     for (String field : List.of("names[0]", "users", "latest", "filter")) {
       assertTrue(refused.getMessage().contains(field), refused::getMessage);
     }
@@ -232,15 +212,14 @@ final class SignalServiceTest {
     ByteString token = ByteString.EMPTY;
     int pages = 0;
     do {
-      Answer<ListMembersResponse> answer = new Answer<>();
-      service.listMembers(
-          ListMembersRequest.newBuilder()
-              .setSegment("fans")
-              .setPageSize(3)
-              .setPageToken(token)
-              .build(),
-          answer);
-      ListMembersResponse page = answer.result.join();
+      CompletableFuture<ListMembersResponse> answer =
+          service.listMembers(
+              ListMembersRequest.newBuilder()
+                  .setSegment("fans")
+                  .setPageSize(3)
+                  .setPageToken(token)
+                  .build());
+      ListMembersResponse page = answer.join();
       page.getMembersList().forEach(member -> assertTrue(users.add(member.getUser())));
       token = page.getNextPageToken();
       pages++;

@@ -13,8 +13,9 @@ import io.byssus.proto.views.v1.AwaitChangesRequest;
 import io.byssus.proto.views.v1.AwaitChangesResponse;
 import io.byssus.proto.views.v1.GetFreshnessRequest;
 import io.byssus.proto.views.v1.GetFreshnessResponse;
-import io.byssus.proto.views.v1.ViewServiceGrpc.ViewServiceImplBase;
+import io.byssus.proto.views.v1.ViewServiceGrpc;
 import io.byssus.proto.views.v1.WatchDocumentsRequest;
+import io.byssus.runtime.Rpcs;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.tables.TableName;
@@ -22,10 +23,13 @@ import io.byssus.tables.ViewNames;
 import io.byssus.tables.subscriptions.SubscriptionHost;
 import io.byssus.views.spec.ViewSource;
 import io.byssus.views.spec.ViewSpec;
+import io.grpc.BindableService;
 import io.grpc.Context;
 import io.grpc.Deadline;
+import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.StreamObserver;
 import java.time.Clock;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -35,7 +39,7 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.InterruptException;
 
 /** Tells how far views are, and streams their documents. */
-public final class ViewService extends ViewServiceImplBase implements AutoCloseable {
+public final class ViewService implements BindableService, AutoCloseable {
   private static final int MAX_CHANGES = 1_000;
 
   /** Each waits on a thread of its own. */
@@ -62,15 +66,22 @@ public final class ViewService extends ViewServiceImplBase implements AutoClosea
     this.subscriptions = SubscriptionHost.of(context);
   }
 
+  @Override
+  public ServerServiceDefinition bindService() {
+    return Rpcs.of(ViewServiceGrpc.getServiceDescriptor())
+        .async(ViewServiceGrpc.getAwaitChangesMethod(), this::awaitChanges)
+        .async(ViewServiceGrpc.getGetFreshnessMethod(), this::getFreshness)
+        .serverStream(ViewServiceGrpc.getWatchDocumentsMethod(), this::watchDocuments)
+        .build();
+  }
+
   /** What is done for a call, on a thread of its own. */
   @FunctionalInterface
   private interface Answer<T> {
     T of(ViewProgress view, BooleanSupplier waits) throws InterruptedException;
   }
 
-  @Override
-  public void awaitChanges(
-      AwaitChangesRequest request, StreamObserver<AwaitChangesResponse> caller) {
+  private CompletableFuture<AwaitChangesResponse> awaitChanges(AwaitChangesRequest request) {
     FieldChecks fields = new FieldChecks();
     if (request.getChangesCount() == 0) {
       fields.problem("changes", "is empty; 1 to " + MAX_CHANGES + " entries are required");
@@ -84,9 +95,8 @@ public final class ViewService extends ViewServiceImplBase implements AutoClosea
       }
     }
     fields.finish();
-    answer(
+    return answer(
         request.getView(),
-        caller,
         USUAL_WAIT_SECONDS,
         (view, waits) -> {
           if (!view.await(request.getChangesList(), waits)) {
@@ -98,12 +108,9 @@ public final class ViewService extends ViewServiceImplBase implements AutoClosea
         });
   }
 
-  @Override
-  public void getFreshness(
-      GetFreshnessRequest request, StreamObserver<GetFreshnessResponse> caller) {
-    answer(
+  private CompletableFuture<GetFreshnessResponse> getFreshness(GetFreshnessRequest request) {
+    return answer(
         request.getView(),
-        caller,
         FRESHNESS_WAIT_SECONDS,
         (view, waits) -> {
           GetFreshnessResponse.Builder answer = GetFreshnessResponse.newBuilder();
@@ -114,8 +121,7 @@ public final class ViewService extends ViewServiceImplBase implements AutoClosea
         });
   }
 
-  @Override
-  public void watchDocuments(
+  private void watchDocuments(
       WatchDocumentsRequest request, StreamObserver<SubscribeResponse> caller) {
     if (request.getView().isEmpty()) {
       throw ByssusException.invalid("view", "is missing; set it to the name of a view");
@@ -135,7 +141,7 @@ public final class ViewService extends ViewServiceImplBase implements AutoClosea
         generation -> new ViewNames(cluster.get(), request.getView(), generation).topics());
   }
 
-  private <T> void answer(String view, StreamObserver<T> caller, long seconds, Answer<T> answer) {
+  private <T> CompletableFuture<T> answer(String view, long seconds, Answer<T> answer) {
     if (view.isEmpty()) {
       throw ByssusException.invalid("view", "is missing; set it to the name of a view");
     }
@@ -146,7 +152,7 @@ public final class ViewService extends ViewServiceImplBase implements AutoClosea
     Context context = Context.current();
     BooleanSupplier waits = () -> !closed && !context.isCancelled() && !until.isExpired();
     try {
-      threads.execute(() -> run(view, caller, waits, answer));
+      return CompletableFuture.supplyAsync(() -> run(view, waits, answer), threads);
     } catch (RejectedExecutionException e) {
       throw new ByssusException(
           closed ? ErrorCode.SHUTTING_DOWN : ErrorCode.OVERLOADED,
@@ -157,26 +163,18 @@ public final class ViewService extends ViewServiceImplBase implements AutoClosea
     }
   }
 
-  private <T> void run(
-      String view, StreamObserver<T> caller, BooleanSupplier waits, Answer<T> answer) {
+  private <T> T run(String view, BooleanSupplier waits, Answer<T> answer) {
     try {
       String name = cluster.get();
       var progress = new ViewProgress(topics(name), kafka, Clock.systemUTC(), name, views, view);
-      caller.onNext(answer.of(progress, waits));
-      caller.onCompleted();
+      return answer.of(progress, waits);
     } catch (InterruptedException | InterruptException e) {
-      caller.onError(
-          GrpcErrors.toGrpc(
-              new ByssusException(ErrorCode.SHUTTING_DOWN, "this dispatcher is stopping", e)));
+      throw new ByssusException(ErrorCode.SHUTTING_DOWN, "this dispatcher is stopping", e);
     } catch (KafkaException e) {
-      caller.onError(
-          GrpcErrors.toGrpc(
-              new ByssusException(
-                  ErrorCode.LOG_UNAVAILABLE,
-                  "failed to query the view's topics: " + e.getMessage(),
-                  e)));
+      throw new ByssusException(
+          ErrorCode.LOG_UNAVAILABLE, "failed to query the view's topics: " + e.getMessage(), e);
     } catch (RuntimeException e) {
-      caller.onError(GrpcErrors.toGrpc(GrpcErrors.fromGrpc(e, ErrorCode.INTERNAL_FAULT)));
+      throw GrpcErrors.fromGrpc(e, ErrorCode.INTERNAL_FAULT);
     }
   }
 
