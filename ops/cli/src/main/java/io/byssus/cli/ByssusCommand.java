@@ -12,6 +12,7 @@ import io.byssus.cli.core.CommandPlugin;
 import io.byssus.cli.core.ExitCodes;
 import io.byssus.cli.core.Failures;
 import io.byssus.cli.core.Streams;
+import io.byssus.cli.core.Subcommand;
 import io.byssus.cli.definitions.ApplyCommand;
 import io.byssus.cli.definitions.DeleteCommand;
 import io.byssus.cli.definitions.DescribeCommand;
@@ -37,7 +38,6 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.ServiceLoader;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -67,58 +67,56 @@ public final class ByssusCommand {
   /** The command line with all its commands, on these streams. */
   public static CommandLine on(Streams streams) {
     CommandLine byssus = new CommandLine(new ByssusCommand());
-    clientCommands(streams).forEach((name, command) -> byssus.addSubcommand(name, command.get()));
+    clientCommands().forEach(byssus::addSubcommand);
     ServiceLoader.load(CommandPlugin.class).stream()
         .sorted(Comparator.comparing(provider -> provider.type().getName()))
-        .forEach(provider -> byssus.addSubcommand(provider.get().command(streams)));
+        .forEach(provider -> byssus.addSubcommand(provider.get().command()));
     byssus
         .addSubcommand("control-plane", role("a control-plane member", ControlPlaneMain::run))
         .addSubcommand("server", role("a server", ServerMain::run))
         .addSubcommand("dispatcher", role("a dispatcher", DispatcherMain::run))
         .addSubcommand(
             "replayer", role("a replayer, which computes derived data,", ReplayerMain::run))
-        .addSubcommand(new CompletionCommand(streams))
+        .addSubcommand(new CompletionCommand())
         .addSubcommand(new HelpCommand());
     return configure(byssus, streams);
   }
 
   /** Runs a command line. Builds only the command that it names, since building all is slow. */
   static int execute(Streams streams, String... arguments) {
-    Supplier<Object> named =
-        arguments.length == 0 ? null : clientCommands(streams).get(arguments[0]);
+    Class<?> named = arguments.length == 0 ? null : clientCommands().get(arguments[0]);
     if (named == null) {
       return on(streams).execute(arguments);
     }
-    CommandLine byssus =
-        new CommandLine(new ByssusCommand()).addSubcommand(arguments[0], named.get());
+    CommandLine byssus = new CommandLine(new ByssusCommand()).addSubcommand(arguments[0], named);
     return configure(byssus, streams).execute(arguments);
   }
 
-  private static Map<String, Supplier<Object>> clientCommands(Streams streams) {
-    Map<String, Supplier<Object>> commands = new LinkedHashMap<>();
-    commands.put("local", () -> new LocalCommand(streams));
-    commands.put("kv", () -> KvCommand.create(streams));
-    commands.put("changes", () -> ChangesCommand.create(streams));
-    commands.put("signals", () -> SignalsCommand.create(streams));
-    commands.put("mq", () -> MqCommand.create(streams));
-    commands.put("views", () -> ViewsCommand.create(streams));
-    commands.put("export", () -> new ExportCommand(streams));
-    commands.put("import", () -> new ImportCommand(streams));
-    commands.put("apply", () -> new ApplyCommand(streams));
-    commands.put("get", () -> new GetCommand(streams));
-    commands.put("describe", () -> new DescribeCommand(streams));
-    commands.put("diff", () -> new DiffCommand(streams));
-    commands.put("delete", () -> new DeleteCommand(streams));
-    commands.put("rollback", () -> new RollbackCommand(streams));
-    commands.put("schema", () -> new SchemaCommand(streams));
-    commands.put("backup", () -> BackupCommand.create(streams));
-    commands.put("operations", () -> OperationsCommand.create(streams));
-    commands.put("access", () -> AccessCommand.create(streams));
-    commands.put("token", () -> TokenCommand.create(streams));
-    commands.put("whoami", () -> new WhoAmICommand(streams));
-    commands.put("admin", () -> AdminCommand.create(streams));
-    commands.put("certs", () -> CertsCommand.create(streams));
-    commands.put("context", () -> ContextCommand.create(streams));
+  private static Map<String, Class<?>> clientCommands() {
+    Map<String, Class<?>> commands = new LinkedHashMap<>();
+    commands.put("local", LocalCommand.class);
+    commands.put("kv", KvCommand.class);
+    commands.put("changes", ChangesCommand.class);
+    commands.put("signals", SignalsCommand.class);
+    commands.put("mq", MqCommand.class);
+    commands.put("views", ViewsCommand.class);
+    commands.put("export", ExportCommand.class);
+    commands.put("import", ImportCommand.class);
+    commands.put("apply", ApplyCommand.class);
+    commands.put("get", GetCommand.class);
+    commands.put("describe", DescribeCommand.class);
+    commands.put("diff", DiffCommand.class);
+    commands.put("delete", DeleteCommand.class);
+    commands.put("rollback", RollbackCommand.class);
+    commands.put("schema", SchemaCommand.class);
+    commands.put("backup", BackupCommand.class);
+    commands.put("operations", OperationsCommand.class);
+    commands.put("access", AccessCommand.class);
+    commands.put("token", TokenCommand.class);
+    commands.put("whoami", WhoAmICommand.class);
+    commands.put("admin", AdminCommand.class);
+    commands.put("certs", CertsCommand.class);
+    commands.put("context", ContextCommand.class);
     return commands;
   }
 
@@ -129,6 +127,7 @@ public final class ByssusCommand {
     return byssus
         .setOut(new PrintWriter(streams.out(), true))
         .setErr(new PrintWriter(streams.err(), true))
+        .setExecutionStrategy(Subcommand.executionOn(streams))
         .setExecutionExceptionHandler(new Failures(streams))
         .setParameterExceptionHandler(new UsageErrors())
         .setExpandAtFiles(false)

@@ -1,13 +1,10 @@
 package io.byssus.cli;
 
 import io.byssus.cli.core.ExitCodes;
-import io.byssus.cli.core.Streams;
-import java.util.concurrent.Callable;
+import io.byssus.cli.core.Subcommand;
 import picocli.AutoComplete;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code byssus completion}: has the shell complete commands and options. */
 @Command(
@@ -20,17 +17,10 @@ import picocli.CommandLine.Spec;
       "To enable it permanently, add that line to ~/.bashrc, or to ~/.zshrc with"
           + " zsh instead of bash."
     })
-final class CompletionCommand implements Callable<Integer> {
-  private final Streams streams;
-
-  @Spec private CommandSpec spec;
+final class CompletionCommand extends Subcommand {
 
   @Parameters(paramLabel = "SHELL", description = "bash or zsh.")
   private Shell shell;
-
-  CompletionCommand(Streams streams) {
-    this.streams = streams;
-  }
 
   /** The shells that can be helped. */
   enum Shell {

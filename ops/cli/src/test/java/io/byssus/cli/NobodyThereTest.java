@@ -64,6 +64,19 @@ class NobodyThereTest {
   }
 
   @Test
+  void argumentsAreValidatedBeforeTheCommandConnects() throws IOException {
+    String nobody = nobody();
+    command.expect(2, nobody, "kv", "mget", "t");
+    command.expect(2, nobody, "kv", "scan", "t", "p", "--limit", "-1");
+    command.expect(2, nobody, "access", "apply", "-f", "no-such-file.yaml");
+    command.expect(2, nobody, "backup", "restore-namespace", "t", "--into", "u");
+    command.expect(2, nobody, "mq", "report", "q", "abc", "build", "passed");
+
+    command.expect(4, nobody, "mq", "report", "q", "a".repeat(40), "build", "passed");
+    assertTrue(command.errors().startsWith("byssus: not written: cannot reach"), command.errors());
+  }
+
+  @Test
   void oneOfSeveralEndpointsIsEnough() throws IOException {
     String nobody = nobody();
     try (FakeDispatcher dispatcher = new FakeDispatcher()) {

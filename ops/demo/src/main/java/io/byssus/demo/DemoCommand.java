@@ -2,11 +2,10 @@ package io.byssus.demo;
 
 import io.byssus.cli.ByssusMain;
 import io.byssus.cli.core.ExitCodes;
-import io.byssus.cli.core.Streams;
+import io.byssus.cli.core.Subcommand;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Locale;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -54,8 +53,7 @@ import picocli.CommandLine.Parameters;
           + " signals and a merge queue, and prints the address of its web console. It runs until"
           + " Ctrl-C."
     })
-final class DemoCommand implements Callable<Integer> {
-  private final Streams streams;
+final class DemoCommand extends Subcommand {
 
   @Parameters(
       index = "0",
@@ -79,10 +77,6 @@ final class DemoCommand implements Callable<Integer> {
     public String toString() {
       return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
-  }
-
-  DemoCommand(Streams streams) {
-    this.streams = streams;
   }
 
   @Override

@@ -9,21 +9,17 @@ import io.byssus.bench.stage.Extent;
 import io.byssus.cli.ByssusMain;
 import io.byssus.cli.core.EndpointText;
 import io.byssus.cli.core.Output;
-import io.byssus.cli.core.Streams;
+import io.byssus.cli.core.Subcommand;
 import io.byssus.runtime.config.HostPort;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** {@code byssus bench}: ratios to what Byssus stands on, measured in one run. */
 @Command(
@@ -57,7 +53,7 @@ import picocli.CommandLine.Spec;
           + " compare a cluster with TLS and an API token with one in plaintext, in about four"
           + " minutes."
     })
-final class BenchCommand implements Callable<Integer> {
+final class BenchCommand extends Subcommand {
   private static final int MOST_WARM_UPS = 1;
   private static final int ROUNDS = 5;
   private static final int QUICK_ROUNDS = 2;
@@ -68,9 +64,6 @@ final class BenchCommand implements Callable<Integer> {
   private static final int GROWTH_ROUNDS = 3;
   private static final int QUICK_BACKLOG = 1_000_000;
 
-  private final Streams streams;
-
-  @Spec private CommandSpec spec;
   @Mixin private Output output;
 
   @Option(
@@ -145,10 +138,6 @@ final class BenchCommand implements Callable<Integer> {
               + " JSON output.")
   private boolean inner;
 
-  BenchCommand(Streams streams) {
-    this.streams = streams;
-  }
-
   /** For the help. */
   static final class CaseNames extends ArrayList<String> {
     private static final long serialVersionUID = 1L;
@@ -173,8 +162,7 @@ final class BenchCommand implements Callable<Integer> {
   private InnerLoops.Effort effort() {
     for (String other : List.of("--growth", "--endpoint", "--records", "--report")) {
       if (spec.commandLine().getParseResult().hasMatchedOption(other)) {
-        throw new ParameterException(
-            spec.commandLine(), other + " cannot be combined with --inner");
+        throw usage(other + " cannot be combined with --inner");
       }
     }
     return InnerReport.effort(
@@ -183,7 +171,7 @@ final class BenchCommand implements Callable<Integer> {
 
   private int checkedSeconds(int length) {
     if (length < 1 || length > 600) {
-      throw new ParameterException(spec.commandLine(), "--seconds must be 1 to 600, got " + length);
+      throw usage("--seconds must be 1 to 600, got " + length);
     }
     return length;
   }
@@ -204,9 +192,7 @@ final class BenchCommand implements Callable<Integer> {
 
   private GrowthConfig growthConfig() {
     if (endpoint != null) {
-      throw new ParameterException(
-          spec.commandLine(),
-          "--growth starts its own clusters and cannot be combined with --endpoint");
+      throw usage("--growth starts its own clusters and cannot be combined with --endpoint");
     }
     Rounds rounds = quick ? quickRounds(1) : rounds(GROWTH_MOST_WARM_UPS, GROWTH_ROUNDS);
     return checked(
@@ -233,7 +219,7 @@ final class BenchCommand implements Callable<Integer> {
     try {
       return config.get();
     } catch (IllegalArgumentException e) {
-      throw new ParameterException(spec.commandLine(), e.getMessage());
+      throw usage(e.getMessage());
     }
   }
 

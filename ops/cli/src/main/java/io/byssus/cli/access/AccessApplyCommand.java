@@ -2,10 +2,9 @@ package io.byssus.cli.access;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.byssus.cli.core.Connection;
+import io.byssus.cli.core.ClientCommand;
 import io.byssus.cli.core.DefinitionFiles;
 import io.byssus.cli.core.Output;
-import io.byssus.cli.core.Streams;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.access.PolicyChange;
 import io.byssus.client.access.Role;
@@ -13,7 +12,6 @@ import io.byssus.runtime.config.ConfigException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -36,10 +34,8 @@ import picocli.CommandLine.Option;
       "    read: [ChangeSource/shop, topic/clicks]",
       "    write: [namespace/cart-*]"
     })
-final class AccessApplyCommand implements Callable<Integer> {
-  private final Streams streams;
+final class AccessApplyCommand extends ClientCommand {
 
-  @Mixin private Connection connection;
   @Mixin private Output output;
 
   @Option(
@@ -51,31 +47,30 @@ final class AccessApplyCommand implements Callable<Integer> {
               + " input. May be repeated.")
   private List<String> named;
 
-  AccessApplyCommand(Streams streams) {
-    this.streams = streams;
-  }
+  private List<Role> roles;
 
   @Override
-  public Integer call() throws IOException {
+  protected void prepare() throws IOException {
     DefinitionFiles files = new DefinitionFiles(named);
-    List<Role> roles;
     try {
       roles = RoleFiles.read(files.read(streams.in()));
     } catch (ConfigException e) {
       throw files.refusal(e.problems());
     }
-    try (ByssusClient client = connection.open()) {
-      List<Role> before = client.access().describe().roles();
-      PolicyChange change = client.access().applyRoles(roles);
-      ObjectNode json = AccessText.object();
-      ArrayNode applied = json.putArray("roles");
-      List<String> lines = new ArrayList<>();
-      for (Role role : roles) {
-        applied.addObject().put("name", role.name()).put("change", outcome(role, before));
-        lines.add("role " + role.name() + " is " + outcome(role, before));
-      }
-      return AccessText.printChange(streams, output, change, json, lines);
+  }
+
+  @Override
+  protected int run(ByssusClient client) throws IOException {
+    List<Role> before = client.access().describe().roles();
+    PolicyChange change = client.access().applyRoles(roles);
+    ObjectNode json = AccessText.object();
+    ArrayNode applied = json.putArray("roles");
+    List<String> lines = new ArrayList<>();
+    for (Role role : roles) {
+      applied.addObject().put("name", role.name()).put("change", outcome(role, before));
+      lines.add("role " + role.name() + " is " + outcome(role, before));
     }
+    return AccessText.printChange(streams, output, change, json, lines);
   }
 
   private static String outcome(Role role, List<Role> before) {

@@ -1,7 +1,5 @@
 package io.byssus.cli.access;
 
-import io.byssus.cli.core.Streams;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
 /** {@code byssus access}: roles and the OIDC provider. */
@@ -18,16 +16,11 @@ import picocli.CommandLine.Command;
       "  byssus token create shop-app > shop-app.token",
       "  byssus access apply -f roles.yaml",
       "  byssus whoami --token-file shop-app.token"
+    },
+    subcommands = {
+      AccessApplyCommand.class,
+      AccessListCommand.class,
+      AccessDeleteCommand.class,
+      AccessOidcCommand.class
     })
-public final class AccessCommand {
-  private AccessCommand() {}
-
-  /** Creates the command with its subcommands. */
-  public static CommandLine create(Streams streams) {
-    return new CommandLine(new AccessCommand())
-        .addSubcommand(new AccessApplyCommand(streams))
-        .addSubcommand(new AccessListCommand(streams))
-        .addSubcommand(new AccessDeleteCommand(streams))
-        .addSubcommand(new AccessOidcCommand(streams));
-  }
-}
+public final class AccessCommand {}

@@ -1,11 +1,9 @@
 package io.byssus.cli.access;
 
-import io.byssus.cli.core.Connection;
+import io.byssus.cli.core.ClientCommand;
 import io.byssus.cli.core.Output;
-import io.byssus.cli.core.Streams;
 import io.byssus.client.ByssusClient;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -17,28 +15,20 @@ import picocli.CommandLine.Parameters;
       "Deletes a role.",
       "Its members lose its permissions within seconds, also on open streams."
     })
-final class AccessDeleteCommand implements Callable<Integer> {
-  private final Streams streams;
+final class AccessDeleteCommand extends ClientCommand {
 
-  @Mixin private Connection connection;
   @Mixin private Output output;
 
   @Parameters(index = "0", paramLabel = "ROLE", description = "The role's name.")
   private String name;
 
-  AccessDeleteCommand(Streams streams) {
-    this.streams = streams;
-  }
-
   @Override
-  public Integer call() {
-    try (ByssusClient client = connection.open()) {
-      return AccessText.printChange(
-          streams,
-          output,
-          client.access().deleteRole(name),
-          AccessText.object().put("name", name).put("deleted", true),
-          List.of("role " + name + " is deleted"));
-    }
+  protected int run(ByssusClient client) {
+    return AccessText.printChange(
+        streams,
+        output,
+        client.access().deleteRole(name),
+        AccessText.object().put("name", name).put("deleted", true),
+        List.of("role " + name + " is deleted"));
   }
 }

@@ -1,35 +1,24 @@
 package io.byssus.cli.access;
 
-import io.byssus.cli.core.Connection;
+import io.byssus.cli.core.ClientCommand;
 import io.byssus.cli.core.ExitCodes;
 import io.byssus.cli.core.Output;
-import io.byssus.cli.core.Streams;
 import io.byssus.cli.text.Table;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.access.Role;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /** {@code byssus access list}: the roles. */
 @Command(name = "list", description = "Lists the roles with their members and permissions.")
-final class AccessListCommand implements Callable<Integer> {
-  private final Streams streams;
+final class AccessListCommand extends ClientCommand {
 
-  @Mixin private Connection connection;
   @Mixin private Output output;
 
-  AccessListCommand(Streams streams) {
-    this.streams = streams;
-  }
-
   @Override
-  public Integer call() {
-    List<Role> roles;
-    try (ByssusClient client = connection.open()) {
-      roles = client.access().describe().roles();
-    }
+  protected int run(ByssusClient client) {
+    List<Role> roles = client.access().describe().roles();
     Table table = new Table("ROLE", "MEMBERS", "PERMISSIONS");
     for (Role role : roles) {
       List<String> members = role.members();

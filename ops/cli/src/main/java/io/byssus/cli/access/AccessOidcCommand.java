@@ -1,9 +1,8 @@
 package io.byssus.cli.access;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.byssus.cli.core.Connection;
+import io.byssus.cli.core.ClientCommand;
 import io.byssus.cli.core.Output;
-import io.byssus.cli.core.Streams;
 import io.byssus.cli.imports.SmallText;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.access.AccessDescription;
@@ -16,14 +15,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** {@code byssus access oidc}: shows, sets or removes the OIDC provider. */
 @Command(
@@ -39,12 +34,9 @@ import picocli.CommandLine.Spec;
       "  byssus access oidc --issuer https://login.example.org --audience byssus \\",
       "    --keys-url https://login.example.org/keys --groups-claim groups"
     })
-final class AccessOidcCommand implements Callable<Integer> {
-  private final Streams streams;
+final class AccessOidcCommand extends ClientCommand {
 
-  @Mixin private Connection connection;
   @Mixin private Output output;
-  @Spec private CommandSpec spec;
 
   @ArgGroup(exclusive = false)
   private ProviderOptions provider;
@@ -107,27 +99,24 @@ final class AccessOidcCommand implements Callable<Integer> {
     }
   }
 
-  AccessOidcCommand(Streams streams) {
-    this.streams = streams;
+  @Override
+  protected void prepare() {
+    if (remove && provider != null) {
+      throw usage("--remove cannot be combined with a provider's options");
+    }
   }
 
   @Override
-  public Integer call() throws IOException {
-    if (remove && provider != null) {
-      throw new ParameterException(
-          spec.commandLine(), "--remove cannot be combined with a provider's options");
+  protected int run(ByssusClient client) throws IOException {
+    if (remove) {
+      return print(client.access().removeOidc(), Optional.empty());
     }
-    try (ByssusClient client = connection.open()) {
-      if (remove) {
-        return print(client.access().removeOidc(), Optional.empty());
-      }
-      if (provider != null) {
-        OidcProvider wanted = provider.read();
-        return print(client.access().setOidc(wanted), Optional.of(wanted));
-      }
-      AccessDescription access = client.access().describe();
-      return print(new PolicyChange(access.revision(), List.of()), access.oidc());
+    if (provider != null) {
+      OidcProvider wanted = provider.read();
+      return print(client.access().setOidc(wanted), Optional.of(wanted));
     }
+    AccessDescription access = client.access().describe();
+    return print(new PolicyChange(access.revision(), List.of()), access.oidc());
   }
 
   private int print(PolicyChange change, Optional<OidcProvider> oidc) {

@@ -1,7 +1,5 @@
 package io.byssus.cli.access;
 
-import io.byssus.cli.core.Streams;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
 /** {@code byssus token}: API tokens. */
@@ -11,15 +9,6 @@ import picocli.CommandLine.Command;
       "Creates, lists and revokes API tokens.",
       "A token identifies its holder as token:NAME. It has only the permissions of the roles that"
           + " list this name as a member; see 'byssus access'."
-    })
-public final class TokenCommand {
-  private TokenCommand() {}
-
-  /** Creates the command with its subcommands. */
-  public static CommandLine create(Streams streams) {
-    return new CommandLine(new TokenCommand())
-        .addSubcommand(new TokenCreateCommand(streams))
-        .addSubcommand(new TokenListCommand(streams))
-        .addSubcommand(new TokenRevokeCommand(streams));
-  }
-}
+    },
+    subcommands = {TokenCreateCommand.class, TokenListCommand.class, TokenRevokeCommand.class})
+public final class TokenCommand {}

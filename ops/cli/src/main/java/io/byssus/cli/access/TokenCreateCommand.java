@@ -1,17 +1,15 @@
 package io.byssus.cli.access;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.byssus.cli.core.Connection;
+import io.byssus.cli.core.ClientCommand;
 import io.byssus.cli.core.DurationText;
 import io.byssus.cli.core.ExitCodes;
 import io.byssus.cli.core.Output;
-import io.byssus.cli.core.Streams;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.access.CreatedToken;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -27,10 +25,8 @@ import picocli.CommandLine.Parameters;
           + " or are revoked."
     },
     footer = {"", "Example:", "  (umask 077; byssus token create shop-app > shop-app.token)"})
-final class TokenCreateCommand implements Callable<Integer> {
-  private final Streams streams;
+final class TokenCreateCommand extends ClientCommand {
 
-  @Mixin private Connection connection;
   @Mixin private Output output;
 
   @Parameters(index = "0", paramLabel = "NAME", description = "Roles list the token as token:NAME.")
@@ -44,16 +40,9 @@ final class TokenCreateCommand implements Callable<Integer> {
       description = "How long the token is valid: 1s to 3650d. Default: ${DEFAULT-VALUE}.")
   private Duration lifetime;
 
-  TokenCreateCommand(Streams streams) {
-    this.streams = streams;
-  }
-
   @Override
-  public Integer call() throws IOException {
-    CreatedToken token;
-    try (ByssusClient client = connection.open()) {
-      token = client.access().createToken(name, lifetime);
-    }
+  protected int run(ByssusClient client) throws IOException {
+    CreatedToken token = client.access().createToken(name, lifetime);
     ObjectNode json =
         AccessText.object().put("name", name).put("id", token.id()).put("token", token.text());
     AccessText.printChange(streams, output, token.change(), json, List.of(token.text()));

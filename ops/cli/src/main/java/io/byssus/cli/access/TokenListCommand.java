@@ -1,10 +1,9 @@
 package io.byssus.cli.access;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.byssus.cli.core.Connection;
+import io.byssus.cli.core.ClientCommand;
 import io.byssus.cli.core.ExitCodes;
 import io.byssus.cli.core.Output;
-import io.byssus.cli.core.Streams;
 import io.byssus.cli.text.Table;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.access.AccessDescription;
@@ -13,7 +12,6 @@ import io.byssus.client.access.TokenDescription;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -24,22 +22,13 @@ import picocli.CommandLine.Mixin;
       "Lists the API tokens with their roles, without their secrets.",
       "An expired token stays in the list for at least 30 days."
     })
-final class TokenListCommand implements Callable<Integer> {
-  private final Streams streams;
+final class TokenListCommand extends ClientCommand {
 
-  @Mixin private Connection connection;
   @Mixin private Output output;
 
-  TokenListCommand(Streams streams) {
-    this.streams = streams;
-  }
-
   @Override
-  public Integer call() {
-    AccessDescription access;
-    try (ByssusClient client = connection.open()) {
-      access = client.access().describe();
-    }
+  protected int run(ByssusClient client) {
+    AccessDescription access = client.access().describe();
     Instant now = Clock.systemUTC().instant();
     Table table = new Table("NAME", "ID", "CREATED", "EXPIRES", "ROLES");
     for (TokenDescription token : access.tokens()) {

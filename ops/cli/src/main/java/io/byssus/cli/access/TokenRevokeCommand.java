@@ -1,13 +1,11 @@
 package io.byssus.cli.access;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.byssus.cli.core.Connection;
+import io.byssus.cli.core.ClientCommand;
 import io.byssus.cli.core.Output;
-import io.byssus.cli.core.Streams;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.access.PolicyChange;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -21,10 +19,8 @@ import picocli.CommandLine.Parameters;
       "They stop working within seconds, also on open streams. Roles keep the member token:NAME,"
           + " so a new token of that name has the same permissions."
     })
-final class TokenRevokeCommand implements Callable<Integer> {
-  private final Streams streams;
+final class TokenRevokeCommand extends ClientCommand {
 
-  @Mixin private Connection connection;
   @Mixin private Output output;
 
   @Parameters(index = "0", paramLabel = "NAME", description = "The token's name.")
@@ -36,25 +32,19 @@ final class TokenRevokeCommand implements Callable<Integer> {
       description = "Revoke only the token with this id, as listed by 'byssus token list'.")
   private String id;
 
-  TokenRevokeCommand(Streams streams) {
-    this.streams = streams;
-  }
-
   @Override
-  public Integer call() {
-    try (ByssusClient client = connection.open()) {
-      ObjectNode json = AccessText.object().put("name", name).put("revoked", true);
-      if (id == null) {
-        PolicyChange change = client.access().revokeToken(name);
-        return AccessText.printChange(
-            streams, output, change, json, List.of("token " + name + " is revoked"));
-      }
+  protected int run(ByssusClient client) {
+    ObjectNode json = AccessText.object().put("name", name).put("revoked", true);
+    if (id == null) {
+      PolicyChange change = client.access().revokeToken(name);
       return AccessText.printChange(
-          streams,
-          output,
-          client.access().revokeToken(name, id),
-          json.put("id", id),
-          List.of("token " + name + " with the id " + id + " is revoked"));
+          streams, output, change, json, List.of("token " + name + " is revoked"));
     }
+    return AccessText.printChange(
+        streams,
+        output,
+        client.access().revokeToken(name, id),
+        json.put("id", id),
+        List.of("token " + name + " with the id " + id + " is revoked"));
   }
 }

@@ -2,15 +2,13 @@ package io.byssus.cli.access;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.byssus.cli.core.Connection;
+import io.byssus.cli.core.ClientCommand;
 import io.byssus.cli.core.ExitCodes;
 import io.byssus.cli.core.Output;
-import io.byssus.cli.core.Streams;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.access.CallerDescription;
 import io.byssus.client.access.Role;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -18,22 +16,13 @@ import picocli.CommandLine.Mixin;
 @Command(
     name = "whoami",
     description = "Shows the identity and permissions that the cluster grants to your credentials.")
-public final class WhoAmICommand implements Callable<Integer> {
-  private final Streams streams;
+public final class WhoAmICommand extends ClientCommand {
 
-  @Mixin private Connection connection;
   @Mixin private Output output;
 
-  public WhoAmICommand(Streams streams) {
-    this.streams = streams;
-  }
-
   @Override
-  public Integer call() {
-    CallerDescription caller;
-    try (ByssusClient client = connection.open()) {
-      caller = client.access().whoAmI();
-    }
+  protected int run(ByssusClient client) {
+    CallerDescription caller = client.access().whoAmI();
     if (output.json()) {
       Output.print(streams, json(caller));
     } else {

@@ -2,14 +2,12 @@ package io.byssus.cli.admin;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.byssus.cli.core.Connection;
+import io.byssus.cli.core.ClientCommand;
 import io.byssus.cli.core.ExitCodes;
 import io.byssus.cli.core.Output;
-import io.byssus.cli.core.Streams;
 import io.byssus.cli.text.Table;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.admin.ClusterDescription;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -21,36 +19,28 @@ import picocli.CommandLine.Mixin;
       "In the output, 'format' is the version of the cluster's storage format, and 'revision' is"
           + " the version of the cluster map."
     })
-final class AdminClusterCommand implements Callable<Integer> {
-  private final Streams streams;
+final class AdminClusterCommand extends ClientCommand {
 
-  @Mixin private Connection connection;
   @Mixin private Output output;
 
-  AdminClusterCommand(Streams streams) {
-    this.streams = streams;
-  }
-
   @Override
-  public Integer call() {
-    try (ByssusClient client = connection.open()) {
-      ClusterDescription cluster = client.admin().describeCluster();
-      if (output.json()) {
-        Output.print(streams, json(cluster));
-      } else {
-        new Table("CLUSTER", cluster.name())
-            .row("id", cluster.id())
-            .row("shards", cluster.shardCount())
-            .row("replication factor", cluster.replicationFactor())
-            .row("expected servers", cluster.expectedServers())
-            .row("log", cluster.logReady() ? "ready" : "not ready")
-            .row("copies of the log", copies(cluster.logReplicationFactor()))
-            .row("shards placed", cluster.placed() ? "yes" : "waiting for servers")
-            .row("format", format(cluster))
-            .row("revision", cluster.revision())
-            .lines()
-            .forEach(streams.out()::println);
-      }
+  protected int run(ByssusClient client) {
+    ClusterDescription cluster = client.admin().describeCluster();
+    if (output.json()) {
+      Output.print(streams, json(cluster));
+    } else {
+      new Table("CLUSTER", cluster.name())
+          .row("id", cluster.id())
+          .row("shards", cluster.shardCount())
+          .row("replication factor", cluster.replicationFactor())
+          .row("expected servers", cluster.expectedServers())
+          .row("log", cluster.logReady() ? "ready" : "not ready")
+          .row("copies of the log", copies(cluster.logReplicationFactor()))
+          .row("shards placed", cluster.placed() ? "yes" : "waiting for servers")
+          .row("format", format(cluster))
+          .row("revision", cluster.revision())
+          .lines()
+          .forEach(streams.out()::println);
     }
     return ExitCodes.OK;
   }

@@ -1,8 +1,6 @@
 package io.byssus.cli.admin;
 
-import io.byssus.cli.core.Streams;
 import io.byssus.cli.namespaces.NamespacesCommand;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
 /** {@code byssus admin}: administers a cluster. */
@@ -18,33 +16,28 @@ import picocli.CommandLine.Command;
       "",
       "Drain a server before you remove it:",
       "  byssus admin drain server-3"
+    },
+    subcommands = {
+      AdminInitCommand.class,
+      AdminStatusCommand.class,
+      AdminTrafficCommand.class,
+      AdminMoveShardCommand.class,
+      AdminDrainCommand.class,
+      AdminRebalanceCommand.class,
+      AdminRebalanceCommand.Plan.class,
+      AdminReplicasCommand.class,
+      AdminPoolsCommand.class,
+      AdminCompareCommand.class,
+      AdminCutOverCommand.class,
+      AdminRebuildReplicaCommand.class,
+      AdminRepairTopicsCommand.class,
+      AdminRecoverLogCommand.class,
+      AdminRebuildDefinitionsCommand.class,
+      AdminFinishUpgradeCommand.class,
+      AdminClusterCommand.class,
+      NamespacesCommand.class,
+      AdminMembersCommand.class,
+      AdminNodesCommand.class,
+      AdminShardsCommand.class
     })
-public final class AdminCommand {
-  private AdminCommand() {}
-
-  /** Creates the command with its subcommands. */
-  public static CommandLine create(Streams streams) {
-    return new CommandLine(new AdminCommand())
-        .addSubcommand(new AdminInitCommand(streams))
-        .addSubcommand(new AdminStatusCommand(streams))
-        .addSubcommand(new AdminTrafficCommand(streams))
-        .addSubcommand(new AdminMoveShardCommand(streams))
-        .addSubcommand(new AdminDrainCommand(streams))
-        .addSubcommand(new AdminRebalanceCommand(streams))
-        .addSubcommand(new AdminRebalanceCommand.Plan(streams))
-        .addSubcommand(new AdminReplicasCommand(streams))
-        .addSubcommand(AdminPoolsCommand.create(streams))
-        .addSubcommand(new AdminCompareCommand(streams))
-        .addSubcommand(new AdminCutOverCommand(streams))
-        .addSubcommand(new AdminRebuildReplicaCommand(streams))
-        .addSubcommand(new AdminRepairTopicsCommand(streams))
-        .addSubcommand(new AdminRecoverLogCommand(streams))
-        .addSubcommand(new AdminRebuildDefinitionsCommand(streams))
-        .addSubcommand(new AdminFinishUpgradeCommand(streams))
-        .addSubcommand(new AdminClusterCommand(streams))
-        .addSubcommand(NamespacesCommand.create(streams))
-        .addSubcommand(AdminMembersCommand.create(streams))
-        .addSubcommand(new AdminNodesCommand(streams))
-        .addSubcommand(new AdminShardsCommand(streams));
-  }
-}
+public final class AdminCommand {}

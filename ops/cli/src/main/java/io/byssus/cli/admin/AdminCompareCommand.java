@@ -1,9 +1,8 @@
 package io.byssus.cli.admin;
 
-import io.byssus.cli.core.Streams;
-import java.util.concurrent.Callable;
+import io.byssus.client.ByssusClient;
+import io.byssus.client.operations.OperationDescription;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code byssus admin compare}: compares replicas by their digests. */
@@ -16,22 +15,13 @@ import picocli.CommandLine.Option;
           + " but does not cancel the comparison."
     },
     footer = {"", "Examples:", "  byssus admin compare", "  byssus admin compare --shard 17"})
-final class AdminCompareCommand implements Callable<Integer> {
-  private final Streams streams;
-
-  @Mixin private ClusterOperation operation;
+final class AdminCompareCommand extends ClusterOperationCommand {
 
   @Option(names = "--shard", paramLabel = "SHARD", description = "Compare only this shard.")
   private Integer shard;
 
-  AdminCompareCommand(Streams streams) {
-    this.streams = streams;
-  }
-
   @Override
-  public Integer call() {
-    return operation.run(
-        streams,
-        client -> shard == null ? client.pools().compare() : client.pools().compare(shard));
+  protected OperationDescription start(ByssusClient client) {
+    return shard == null ? client.pools().compare() : client.pools().compare(shard);
   }
 }

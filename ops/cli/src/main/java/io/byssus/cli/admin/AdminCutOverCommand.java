@@ -1,12 +1,9 @@
 package io.byssus.cli.admin;
 
-import io.byssus.cli.core.Connection;
+import io.byssus.cli.core.ClientCommand;
 import io.byssus.cli.core.ExitCodes;
-import io.byssus.cli.core.Streams;
 import io.byssus.client.ByssusClient;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -20,10 +17,7 @@ import picocli.CommandLine.Parameters;
           + " pool."
     },
     footer = {"", "Examples:", "  byssus admin cut-over green", "  byssus admin cut-over default"})
-final class AdminCutOverCommand implements Callable<Integer> {
-  private final Streams streams;
-
-  @Mixin private Connection connection;
+final class AdminCutOverCommand extends ClientCommand {
 
   @Parameters(index = "0", paramLabel = "POOL", description = "The pool that is to serve.")
   private String pool;
@@ -35,21 +29,15 @@ final class AdminCutOverCommand implements Callable<Integer> {
               + " others without a majority.")
   private boolean force;
 
-  AdminCutOverCommand(Streams streams) {
-    this.streams = streams;
-  }
-
   @Override
-  public Integer call() {
-    try (ByssusClient client = connection.open()) {
-      String undo =
-          client
-              .pools()
-              .cutOver(pool, force)
-              .map(standby -> "; to undo this, run 'byssus admin cut-over " + standby + "'")
-              .orElse("");
-      streams.out().println("pool " + pool + " is serving" + undo);
-    }
+  protected int run(ByssusClient client) {
+    String undo =
+        client
+            .pools()
+            .cutOver(pool, force)
+            .map(standby -> "; to undo this, run 'byssus admin cut-over " + standby + "'")
+            .orElse("");
+    streams.out().println("pool " + pool + " is serving" + undo);
     return ExitCodes.OK;
   }
 }

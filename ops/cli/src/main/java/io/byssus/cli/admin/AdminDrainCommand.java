@@ -1,9 +1,8 @@
 package io.byssus.cli.admin;
 
-import io.byssus.cli.core.Streams;
-import java.util.concurrent.Callable;
+import io.byssus.client.ByssusClient;
+import io.byssus.client.operations.OperationDescription;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -17,10 +16,7 @@ import picocli.CommandLine.Parameters;
           + " Ctrl-C stops waiting but does not cancel the moves."
     },
     footer = {"", "Example:", "  byssus admin drain server-3"})
-final class AdminDrainCommand implements Callable<Integer> {
-  private final Streams streams;
-
-  @Mixin private ClusterOperation operation;
+final class AdminDrainCommand extends ClusterOperationCommand {
 
   @Parameters(
       index = "0",
@@ -35,14 +31,8 @@ final class AdminDrainCommand implements Callable<Integer> {
               + " moved back.")
   private boolean undo;
 
-  AdminDrainCommand(Streams streams) {
-    this.streams = streams;
-  }
-
   @Override
-  public Integer call() {
-    return operation.run(
-        streams,
-        client -> undo ? client.admin().undrainNode(server) : client.admin().drainNode(server));
+  protected OperationDescription start(ByssusClient client) {
+    return undo ? client.admin().undrainNode(server) : client.admin().drainNode(server);
   }
 }

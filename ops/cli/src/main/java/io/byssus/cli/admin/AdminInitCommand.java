@@ -5,7 +5,7 @@ import io.byssus.cli.core.Connection;
 import io.byssus.cli.core.ExitCodes;
 import io.byssus.cli.core.Output;
 import io.byssus.cli.core.StoreUrlText;
-import io.byssus.cli.core.Streams;
+import io.byssus.cli.core.Subcommand;
 import io.byssus.cli.operations.OperationProgressLine;
 import io.byssus.client.AdminClient;
 import io.byssus.client.ByssusClient;
@@ -15,13 +15,9 @@ import io.byssus.client.admin.ClusterSettings;
 import io.byssus.client.backups.RestoreSettings;
 import io.byssus.model.ErrorCode;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** {@code byssus admin init}: fixes what a cluster is. */
 @Command(
@@ -41,15 +37,12 @@ import picocli.CommandLine.Spec;
       "  byssus admin init --name shop --shards 256 --replace",
       "  byssus admin init --from-backup s3://backups/shop --expected-servers 6"
     })
-final class AdminInitCommand implements Callable<Integer> {
+final class AdminInitCommand extends Subcommand {
   /** With three copies on three brokers, one may be away and one may be lost. */
   private static final int SAFE_LOG_REPLICAS = 3;
 
   private static final int DEFAULT_REPLICAS = 3;
 
-  private final Streams streams;
-
-  @Spec private CommandSpec spec;
   @Mixin private Connection connection;
   @Mixin private Output output;
 
@@ -116,10 +109,6 @@ final class AdminInitCommand implements Callable<Integer> {
               + " settings differ.")
   private boolean ifAbsent;
 
-  AdminInitCommand(Streams streams) {
-    this.streams = streams;
-  }
-
   @Override
   public Integer call() {
     if (ifAbsent && reportExisting()) {
@@ -129,7 +118,7 @@ final class AdminInitCommand implements Callable<Integer> {
       return restore();
     }
     if (name == null) {
-      throw new ParameterException(spec.commandLine(), "missing required option: '--name=NAME'");
+      throw usage("missing required option: '--name=NAME'");
     }
     ClusterSettings settings =
         new ClusterSettings(
@@ -153,8 +142,7 @@ final class AdminInitCommand implements Callable<Integer> {
 
   private boolean reportExisting() {
     if (name == null || replace) {
-      throw new ParameterException(
-          spec.commandLine(), "--if-absent needs --name, and cannot be combined with --replace");
+      throw usage("--if-absent needs --name, and cannot be combined with --replace");
     }
     try (ByssusClient client = connection.open()) {
       if (!name(client.admin()).equals(Optional.of(name))) {
@@ -168,13 +156,11 @@ final class AdminInitCommand implements Callable<Integer> {
 
   private int restore() {
     if (spec.commandLine().getParseResult().hasMatchedOption("--shards")) {
-      throw new ParameterException(
-          spec.commandLine(),
+      throw usage(
           "--shards cannot be combined with --from-backup: the number of shards is the backup's");
     }
     if (replace) {
-      throw new ParameterException(
-          spec.commandLine(),
+      throw usage(
           "--replace cannot be combined with --from-backup: a restore needs a control plane that"
               + " was never initialised");
     }

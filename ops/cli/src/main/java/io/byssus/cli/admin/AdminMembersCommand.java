@@ -2,7 +2,7 @@ package io.byssus.cli.admin;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.byssus.cli.core.Connection;
+import io.byssus.cli.core.ClientCommand;
 import io.byssus.cli.core.DurationText;
 import io.byssus.cli.core.ExitCodes;
 import io.byssus.cli.core.Output;
@@ -15,8 +15,6 @@ import io.byssus.runtime.Await;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.Callable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -31,37 +29,27 @@ import picocli.CommandLine.Parameters;
       "Replace a member by a process that was started with 'join: true':",
       "  byssus admin members remove cp-2",
       "  byssus admin members add cp-4.example.com:7402"
+    },
+    subcommands = {
+      AdminMembersCommand.ListCommand.class,
+      AdminMembersCommand.AddCommand.class,
+      AdminMembersCommand.RemoveCommand.class
     })
 final class AdminMembersCommand {
   private AdminMembersCommand() {}
 
-  static CommandLine create(Streams streams) {
-    return new CommandLine(new AdminMembersCommand())
-        .addSubcommand(new ListCommand(streams))
-        .addSubcommand(new AddCommand(streams))
-        .addSubcommand(new RemoveCommand(streams));
-  }
-
   @Command(name = "list", description = "Lists the members of the control plane.")
-  static final class ListCommand implements Callable<Integer> {
-    private final Streams streams;
+  static final class ListCommand extends ClientCommand {
 
-    @Mixin private Connection connection;
     @Mixin private Output output;
 
-    ListCommand(Streams streams) {
-      this.streams = streams;
-    }
-
     @Override
-    public Integer call() {
-      try (ByssusClient client = connection.open()) {
-        List<MemberDescription> members = client.members().list();
-        Table table = new Table("MEMBER", "ADDRESS", "RAFT ADDRESS", "STATE");
-        members.forEach(
-            each -> table.row(each.id(), each.address(), each.raftAddress(), state(each)));
-        output.print(streams, members, AdminMembersCommand::json, table, "no members");
-      }
+    protected int run(ByssusClient client) {
+      List<MemberDescription> members = client.members().list();
+      Table table = new Table("MEMBER", "ADDRESS", "RAFT ADDRESS", "STATE");
+      members.forEach(
+          each -> table.row(each.id(), each.address(), each.raftAddress(), state(each)));
+      output.print(streams, members, AdminMembersCommand::json, table, "no members");
       return ExitCodes.OK;
     }
   }
@@ -74,26 +62,18 @@ final class AdminMembersCommand {
             + " must be up, so remove a failed member before you add its replacement."
       },
       footer = {"", "Example:", "  byssus admin members add cp-4.example.com:7402"})
-  static final class AddCommand implements Callable<Integer> {
-    private final Streams streams;
+  static final class AddCommand extends ClientCommand {
 
-    @Mixin private Connection connection;
     @Mixin private Change change;
 
     @Parameters(paramLabel = "ADDRESS", description = "The gRPC address of the process, host:port.")
     private String address;
 
-    AddCommand(Streams streams) {
-      this.streams = streams;
-    }
-
     @Override
-    public Integer call() throws InterruptedException {
-      try (ByssusClient client = connection.open()) {
-        MemberDescription added = client.members().add(address);
-        String done = added.state() == State.VOTING ? "is already a member" : "was added";
-        return change.await(streams, client, added.id(), State.JOINING, done);
-      }
+    protected int run(ByssusClient client) throws InterruptedException {
+      MemberDescription added = client.members().add(address);
+      String done = added.state() == State.VOTING ? "is already a member" : "was added";
+      return change.await(streams, client, added.id(), State.JOINING, done);
     }
   }
 
@@ -105,10 +85,8 @@ final class AdminMembersCommand {
             + " members must be up. Afterwards, stop the process and delete its data directory."
       },
       footer = {"", "Example:", "  byssus admin members remove cp-2"})
-  static final class RemoveCommand implements Callable<Integer> {
-    private final Streams streams;
+  static final class RemoveCommand extends ClientCommand {
 
-    @Mixin private Connection connection;
     @Mixin private Change change;
 
     @Parameters(
@@ -116,16 +94,10 @@ final class AdminMembersCommand {
         description = "The id that 'byssus admin members list' shows.")
     private String id;
 
-    RemoveCommand(Streams streams) {
-      this.streams = streams;
-    }
-
     @Override
-    public Integer call() throws InterruptedException {
-      try (ByssusClient client = connection.open()) {
-        String done = client.members().remove(id) ? "was removed" : "was already removed";
-        return change.await(streams, client, id, State.LEAVING, done);
-      }
+    protected int run(ByssusClient client) throws InterruptedException {
+      String done = client.members().remove(id) ? "was removed" : "was already removed";
+      return change.await(streams, client, id, State.LEAVING, done);
     }
   }
 

@@ -1,9 +1,8 @@
 package io.byssus.cli.admin;
 
-import io.byssus.cli.core.Streams;
-import java.util.concurrent.Callable;
+import io.byssus.client.ByssusClient;
+import io.byssus.client.operations.OperationDescription;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -17,10 +16,7 @@ import picocli.CommandLine.Parameters;
           + " interrupted. Ctrl-C stops waiting but does not cancel the move."
     },
     footer = {"", "Example:", "  byssus admin move-shard 17 --from server-1 --to server-4"})
-final class AdminMoveShardCommand implements Callable<Integer> {
-  private final Streams streams;
-
-  @Mixin private ClusterOperation operation;
+final class AdminMoveShardCommand extends ClusterOperationCommand {
 
   @Parameters(
       index = "0",
@@ -42,12 +38,8 @@ final class AdminMoveShardCommand implements Callable<Integer> {
       description = "The destination server.")
   private String to;
 
-  AdminMoveShardCommand(Streams streams) {
-    this.streams = streams;
-  }
-
   @Override
-  public Integer call() {
-    return operation.run(streams, client -> client.admin().moveShard(shard, from, to));
+  protected OperationDescription start(ByssusClient client) {
+    return client.admin().moveShard(shard, from, to);
   }
 }

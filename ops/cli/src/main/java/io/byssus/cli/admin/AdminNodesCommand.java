@@ -2,17 +2,15 @@ package io.byssus.cli.admin;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.byssus.cli.core.Connection;
+import io.byssus.cli.core.ClientCommand;
 import io.byssus.cli.core.ExitCodes;
 import io.byssus.cli.core.Output;
-import io.byssus.cli.core.Streams;
 import io.byssus.cli.text.Table;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.admin.NodeDescription;
 import java.util.List;
 import java.util.Locale;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -21,27 +19,18 @@ import picocli.CommandLine.Mixin;
 @Command(
     name = "nodes",
     description = {"Lists control-plane members, servers, dispatchers and replayers."})
-final class AdminNodesCommand implements Callable<Integer> {
-  private final Streams streams;
+final class AdminNodesCommand extends ClientCommand {
 
-  @Mixin private Connection connection;
   @Mixin private Output output;
 
-  AdminNodesCommand(Streams streams) {
-    this.streams = streams;
-  }
-
   @Override
-  public Integer call() {
-    try (ByssusClient client = connection.open()) {
-      List<NodeDescription> nodes = client.admin().listNodes();
-      Table table = new Table("NODE", "ROLE", "ADDRESS", "STATE", ">REPLICAS", "LABELS");
-      for (NodeDescription node : nodes) {
-        table.row(
-            node.id(), role(node), node.address(), state(node), node.replicas(), labels(node));
-      }
-      output.print(streams, nodes, AdminNodesCommand::json, table, "no nodes");
+  protected int run(ByssusClient client) {
+    List<NodeDescription> nodes = client.admin().listNodes();
+    Table table = new Table("NODE", "ROLE", "ADDRESS", "STATE", ">REPLICAS", "LABELS");
+    for (NodeDescription node : nodes) {
+      table.row(node.id(), role(node), node.address(), state(node), node.replicas(), labels(node));
     }
+    output.print(streams, nodes, AdminNodesCommand::json, table, "no nodes");
     return ExitCodes.OK;
   }
 

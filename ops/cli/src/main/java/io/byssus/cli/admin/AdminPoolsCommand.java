@@ -1,7 +1,5 @@
 package io.byssus.cli.admin;
 
-import io.byssus.cli.core.Streams;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
 /** {@code byssus admin pools}: runs a second pool of servers on the same log. */
@@ -16,14 +14,10 @@ import picocli.CommandLine.Command;
       "  byssus admin compare",
       "  byssus admin cut-over green",
       "  byssus admin pools retire default"
+    },
+    subcommands = {
+      AdminPoolsListCommand.class,
+      AdminPoolsAddCommand.class,
+      AdminPoolsRetireCommand.class
     })
-final class AdminPoolsCommand {
-  private AdminPoolsCommand() {}
-
-  static CommandLine create(Streams streams) {
-    return new CommandLine(new AdminPoolsCommand())
-        .addSubcommand(new AdminPoolsListCommand(streams))
-        .addSubcommand(new AdminPoolsAddCommand(streams))
-        .addSubcommand(new AdminPoolsRetireCommand(streams));
-  }
-}
+final class AdminPoolsCommand {}

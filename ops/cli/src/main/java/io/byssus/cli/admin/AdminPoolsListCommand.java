@@ -2,16 +2,14 @@ package io.byssus.cli.admin;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.byssus.cli.core.Connection;
+import io.byssus.cli.core.ClientCommand;
 import io.byssus.cli.core.ExitCodes;
 import io.byssus.cli.core.Output;
-import io.byssus.cli.core.Streams;
 import io.byssus.cli.text.Table;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.admin.PoolDescription;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -22,31 +20,23 @@ import picocli.CommandLine.Mixin;
       "Lists the pools of servers, and how many shards are ready in each.",
       "A shard is ready if the pool has as many caught-up replicas of it as the replication factor."
     })
-final class AdminPoolsListCommand implements Callable<Integer> {
-  private final Streams streams;
+final class AdminPoolsListCommand extends ClientCommand {
 
-  @Mixin private Connection connection;
   @Mixin private Output output;
 
-  AdminPoolsListCommand(Streams streams) {
-    this.streams = streams;
-  }
-
   @Override
-  public Integer call() {
-    try (ByssusClient client = connection.open()) {
-      List<PoolDescription> pools = client.pools().list();
-      Table table = new Table("POOL", "ROLE", ">READY", ">UP", "SERVERS");
-      for (PoolDescription pool : pools) {
-        table.row(
-            pool.name(),
-            role(pool),
-            pool.readyShards() + "/" + pool.shardCount(),
-            pool.serversUp() + "/" + pool.servers().size(),
-            String.join(",", pool.servers()));
-      }
-      output.print(streams, pools, AdminPoolsListCommand::json, table, "no pools");
+  protected int run(ByssusClient client) {
+    List<PoolDescription> pools = client.pools().list();
+    Table table = new Table("POOL", "ROLE", ">READY", ">UP", "SERVERS");
+    for (PoolDescription pool : pools) {
+      table.row(
+          pool.name(),
+          role(pool),
+          pool.readyShards() + "/" + pool.shardCount(),
+          pool.serversUp() + "/" + pool.servers().size(),
+          String.join(",", pool.servers()));
     }
+    output.print(streams, pools, AdminPoolsListCommand::json, table, "no pools");
     return ExitCodes.OK;
   }
 

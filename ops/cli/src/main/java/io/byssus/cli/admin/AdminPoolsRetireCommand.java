@@ -1,12 +1,9 @@
 package io.byssus.cli.admin;
 
-import io.byssus.cli.core.Connection;
+import io.byssus.cli.core.ClientCommand;
 import io.byssus.cli.core.ExitCodes;
-import io.byssus.cli.core.Streams;
 import io.byssus.client.ByssusClient;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -19,10 +16,7 @@ import picocli.CommandLine.Parameters;
           + " leave the cluster at once, and the others when they stop."
     },
     footer = {"", "Example:", "  byssus admin pools retire default"})
-final class AdminPoolsRetireCommand implements Callable<Integer> {
-  private final Streams streams;
-
-  @Mixin private Connection connection;
+final class AdminPoolsRetireCommand extends ClientCommand {
 
   @Parameters(index = "0", paramLabel = "POOL", description = "The standby pool.")
   private String pool;
@@ -32,15 +26,9 @@ final class AdminPoolsRetireCommand implements Callable<Integer> {
       description = "Proceed although the pool's replicas differ from others without a majority.")
   private boolean force;
 
-  AdminPoolsRetireCommand(Streams streams) {
-    this.streams = streams;
-  }
-
   @Override
-  public Integer call() {
-    try (ByssusClient client = connection.open()) {
-      client.pools().retire(pool, force);
-    }
+  protected int run(ByssusClient client) {
+    client.pools().retire(pool, force);
     streams.out().println("pool " + pool + " holds no replicas; its servers can be stopped");
     return ExitCodes.OK;
   }

@@ -3,14 +3,13 @@ package io.byssus.cli.admin;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.byssus.cli.core.Connection;
+import io.byssus.cli.core.ClientCommand;
 import io.byssus.cli.core.ExitCodes;
 import io.byssus.cli.core.Output;
-import io.byssus.cli.core.Streams;
 import io.byssus.cli.text.Table;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.admin.RebalancePlan;
-import java.util.concurrent.Callable;
+import io.byssus.client.operations.OperationDescription;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -24,48 +23,33 @@ import picocli.CommandLine.Mixin;
           + " the average. 'byssus admin plan-rebalance' shows the moves without making them."
     },
     footer = {"", "Example:", "  byssus admin rebalance"})
-final class AdminRebalanceCommand implements Callable<Integer> {
-  private final Streams streams;
-
-  @Mixin private ClusterOperation operation;
-
-  AdminRebalanceCommand(Streams streams) {
-    this.streams = streams;
-  }
+final class AdminRebalanceCommand extends ClusterOperationCommand {
 
   @Override
-  public Integer call() {
-    return operation.run(streams, client -> client.admin().rebalance());
+  protected OperationDescription start(ByssusClient client) {
+    return client.admin().rebalance();
   }
 
   /** {@code byssus admin plan-rebalance}: what a rebalance would do. */
   @Command(
       name = "plan-rebalance",
       description = "Shows how many replicas each server would gain or lose by a rebalance.")
-  static final class Plan implements Callable<Integer> {
-    private final Streams streams;
+  static final class Plan extends ClientCommand {
 
-    @Mixin private Connection connection;
     @Mixin private Output output;
 
-    Plan(Streams streams) {
-      this.streams = streams;
-    }
-
     @Override
-    public Integer call() {
-      try (ByssusClient client = connection.open()) {
-        RebalancePlan plan = client.admin().planRebalance();
-        if (output.json()) {
-          Output.print(streams, json(plan));
-        } else if (plan.moves().isEmpty()) {
-          streams.out().println("the servers are balanced: nothing would move");
-        } else {
-          Table table = new Table("SERVER", ">REPLICAS", ">AFTER");
-          plan.servers().forEach(s -> table.row(s.nodeId(), s.replicas(), s.replicasAfter()));
-          table.lines().forEach(streams.out()::println);
-          streams.out().println(plan.moves().size() + " replicas would move");
-        }
+    protected int run(ByssusClient client) {
+      RebalancePlan plan = client.admin().planRebalance();
+      if (output.json()) {
+        Output.print(streams, json(plan));
+      } else if (plan.moves().isEmpty()) {
+        streams.out().println("the servers are balanced: nothing would move");
+      } else {
+        Table table = new Table("SERVER", ">REPLICAS", ">AFTER");
+        plan.servers().forEach(s -> table.row(s.nodeId(), s.replicas(), s.replicasAfter()));
+        table.lines().forEach(streams.out()::println);
+        streams.out().println(plan.moves().size() + " replicas would move");
       }
       return ExitCodes.OK;
     }

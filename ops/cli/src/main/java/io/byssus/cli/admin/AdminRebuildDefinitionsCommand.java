@@ -2,11 +2,10 @@ package io.byssus.cli.admin;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.byssus.cli.core.Connection;
+import io.byssus.cli.core.ClientCommand;
 import io.byssus.cli.core.DurationText;
 import io.byssus.cli.core.ExitCodes;
 import io.byssus.cli.core.Output;
-import io.byssus.cli.core.Streams;
 import io.byssus.cli.definitions.GenerationWait;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.definitions.DefinitionDescription;
@@ -14,7 +13,6 @@ import io.byssus.client.definitions.GenerationDescription;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -32,10 +30,8 @@ import picocli.CommandLine.Option;
           + " delete those whose targets are in production."
     },
     footer = {"", "Example:", "  byssus admin rebuild-definitions --wait 10m"})
-final class AdminRebuildDefinitionsCommand implements Callable<Integer> {
-  private final Streams streams;
+final class AdminRebuildDefinitionsCommand extends ClientCommand {
 
-  @Mixin private Connection connection;
   @Mixin private Output output;
 
   @Option(
@@ -52,32 +48,26 @@ final class AdminRebuildDefinitionsCommand implements Callable<Integer> {
   @Option(names = "--no-wait", description = "Return as soon as the builds have started.")
   private boolean noWait;
 
-  AdminRebuildDefinitionsCommand(Streams streams) {
-    this.streams = streams;
-  }
-
   @Override
-  public Integer call() throws InterruptedException {
-    try (ByssusClient client = connection.open()) {
-      List<String> started = client.backups().rebuildDefinitions();
-      List<DefinitionDescription> rebuilt =
-          client.definitions().list().stream()
-              .filter(definition -> definition.current().isPresent())
-              .filter(definition -> isRebuilt(definition, started))
-              .sorted(Comparator.comparingInt(AdminRebuildDefinitionsCommand::generation))
-              .toList();
-      if (output.json()) {
-        Output.printAll(streams, rebuilt, AdminRebuildDefinitionsCommand::json);
-      } else if (rebuilt.isEmpty()) {
-        streams.out().println("no definition is frozen");
-      } else {
-        rebuilt.forEach(definition -> streams.out().println(sentence(definition)));
-      }
-      return noWait
-          ? ExitCodes.OK
-          : new GenerationWait(client.definitions(), streams.err(), System::nanoTime)
-              .await(rebuilt, timeout);
+  protected int run(ByssusClient client) throws InterruptedException {
+    List<String> started = client.backups().rebuildDefinitions();
+    List<DefinitionDescription> rebuilt =
+        client.definitions().list().stream()
+            .filter(definition -> definition.current().isPresent())
+            .filter(definition -> isRebuilt(definition, started))
+            .sorted(Comparator.comparingInt(AdminRebuildDefinitionsCommand::generation))
+            .toList();
+    if (output.json()) {
+      Output.printAll(streams, rebuilt, AdminRebuildDefinitionsCommand::json);
+    } else if (rebuilt.isEmpty()) {
+      streams.out().println("no definition is frozen");
+    } else {
+      rebuilt.forEach(definition -> streams.out().println(sentence(definition)));
     }
+    return noWait
+        ? ExitCodes.OK
+        : new GenerationWait(client.definitions(), streams.err(), System::nanoTime)
+            .await(rebuilt, timeout);
   }
 
   /** Includes the builds of an earlier call, so that a repeated command waits for them. */

@@ -1,9 +1,8 @@
 package io.byssus.cli.admin;
 
-import io.byssus.cli.core.Streams;
-import java.util.concurrent.Callable;
+import io.byssus.client.ByssusClient;
+import io.byssus.client.operations.OperationDescription;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** {@code byssus admin rebuild-replica}: replaces a replica's data. */
@@ -16,10 +15,7 @@ import picocli.CommandLine.Parameters;
           + " stops waiting but does not cancel the rebuild."
     },
     footer = {"", "Example:", "  byssus admin rebuild-replica 17 server-2"})
-final class AdminRebuildReplicaCommand implements Callable<Integer> {
-  private final Streams streams;
-
-  @Mixin private ClusterOperation operation;
+final class AdminRebuildReplicaCommand extends ClusterOperationCommand {
 
   @Parameters(index = "0", paramLabel = "SHARD", description = "The shard number.")
   private int shard;
@@ -30,12 +26,8 @@ final class AdminRebuildReplicaCommand implements Callable<Integer> {
       description = "The server that holds the replica.")
   private String server;
 
-  AdminRebuildReplicaCommand(Streams streams) {
-    this.streams = streams;
-  }
-
   @Override
-  public Integer call() {
-    return operation.run(streams, client -> client.pools().rebuildReplica(shard, server));
+  protected OperationDescription start(ByssusClient client) {
+    return client.pools().rebuildReplica(shard, server);
   }
 }

@@ -1,11 +1,10 @@
 package io.byssus.cli.admin;
 
-import io.byssus.cli.core.Streams;
+import io.byssus.client.ByssusClient;
 import io.byssus.client.backups.RecoveryPreference;
-import java.util.concurrent.Callable;
+import io.byssus.client.operations.OperationDescription;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
 
@@ -25,10 +24,7 @@ import picocli.CommandLine.TypeConversionException;
       "  byssus admin recover-log",
       "  byssus admin recover-log --log-is-gone"
     })
-final class AdminRecoverLogCommand implements Callable<Integer> {
-  private final Streams streams;
-
-  @Mixin private ClusterOperation operation;
+final class AdminRecoverLogCommand extends ClusterOperationCommand {
 
   @Option(
       names = "--prefer",
@@ -46,13 +42,9 @@ final class AdminRecoverLogCommand implements Callable<Integer> {
               + " Kafka cluster, in which case the old log cannot be sealed.")
   private boolean logIsGone;
 
-  AdminRecoverLogCommand(Streams streams) {
-    this.streams = streams;
-  }
-
   @Override
-  public Integer call() {
-    return operation.run(streams, client -> client.backups().recoverLog(prefer, logIsGone));
+  protected OperationDescription start(ByssusClient client) {
+    return client.backups().recoverLog(prefer, logIsGone);
   }
 
   static final class PreferenceText implements ITypeConverter<RecoveryPreference> {

@@ -3,10 +3,9 @@ package io.byssus.cli.admin;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.byssus.cli.core.Connection;
+import io.byssus.cli.core.ClientCommand;
 import io.byssus.cli.core.ExitCodes;
 import io.byssus.cli.core.Output;
-import io.byssus.cli.core.Streams;
 import io.byssus.cli.text.Table;
 import io.byssus.client.AdminClient;
 import io.byssus.client.ByssusClient;
@@ -16,7 +15,6 @@ import io.byssus.runtime.Await;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -37,12 +35,9 @@ import picocli.CommandLine.Parameters;
       "  byssus admin repair-topics --dry-run",
       "  byssus admin repair-topics"
     })
-final class AdminRepairTopicsCommand implements Callable<Integer> {
+final class AdminRepairTopicsCommand extends ClientCommand {
   private static final Duration STEP_INTERVAL = Duration.ofSeconds(1);
 
-  private final Streams streams;
-
-  @Mixin private Connection connection;
   @Mixin private Output output;
 
   @Option(
@@ -58,22 +53,16 @@ final class AdminRepairTopicsCommand implements Callable<Integer> {
 
   private int remaining;
 
-  AdminRepairTopicsCommand(Streams streams) {
-    this.streams = streams;
-  }
-
   @Override
-  public Integer call() throws InterruptedException {
-    try (ByssusClient client = connection.open()) {
-      TopicReport found = client.admin().checkTopics(others);
-      if (!dryRun && !found.topics().isEmpty()) {
-        Await.until(Await.FOREVER, STEP_INTERVAL, () -> step(client.admin()));
-      }
-      if (output.json()) {
-        Output.print(streams, json(found));
-      } else {
-        print(found);
-      }
+  protected int run(ByssusClient client) throws InterruptedException {
+    TopicReport found = client.admin().checkTopics(others);
+    if (!dryRun && !found.topics().isEmpty()) {
+      Await.until(Await.FOREVER, STEP_INTERVAL, () -> step(client.admin()));
+    }
+    if (output.json()) {
+      Output.print(streams, json(found));
+    } else {
+      print(found);
     }
     return ExitCodes.OK;
   }

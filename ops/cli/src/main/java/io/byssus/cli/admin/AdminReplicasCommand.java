@@ -1,9 +1,8 @@
 package io.byssus.cli.admin;
 
-import io.byssus.cli.core.Streams;
-import java.util.concurrent.Callable;
+import io.byssus.client.ByssusClient;
+import io.byssus.client.operations.OperationDescription;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** {@code byssus admin replicas}: changes how many servers hold each shard. */
@@ -15,20 +14,13 @@ import picocli.CommandLine.Parameters;
           + " enough others have caught up."
     },
     footer = {"", "Example:", "  byssus admin replicas 3"})
-final class AdminReplicasCommand implements Callable<Integer> {
-  private final Streams streams;
-
-  @Mixin private ClusterOperation operation;
+final class AdminReplicasCommand extends ClusterOperationCommand {
 
   @Parameters(index = "0", paramLabel = "NUMBER", description = "The new replication factor.")
   private int replicas;
 
-  AdminReplicasCommand(Streams streams) {
-    this.streams = streams;
-  }
-
   @Override
-  public Integer call() {
-    return operation.run(streams, client -> client.admin().setReplicas(replicas));
+  protected OperationDescription start(ByssusClient client) {
+    return client.admin().setReplicas(replicas);
   }
 }

@@ -4,10 +4,9 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Iterables;
-import io.byssus.cli.core.Connection;
+import io.byssus.cli.core.ClientCommand;
 import io.byssus.cli.core.ExitCodes;
 import io.byssus.cli.core.Output;
-import io.byssus.cli.core.Streams;
 import io.byssus.cli.text.Table;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.admin.ReplicaDescription;
@@ -15,7 +14,6 @@ import io.byssus.client.admin.ShardDescription;
 import io.byssus.model.Position;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -31,27 +29,19 @@ import picocli.CommandLine.Mixin;
           + " that copies undecodable log records to the dead-letter topic. A replica that is"
           + " moving off its server is removed once all others have caught up."
     })
-final class AdminShardsCommand implements Callable<Integer> {
-  private final Streams streams;
+final class AdminShardsCommand extends ClientCommand {
 
-  @Mixin private Connection connection;
   @Mixin private Output output;
 
-  AdminShardsCommand(Streams streams) {
-    this.streams = streams;
-  }
-
   @Override
-  public Integer call() {
-    try (ByssusClient client = connection.open()) {
-      List<ShardDescription> shards = client.admin().listShards();
-      output.print(
-          streams,
-          shards,
-          AdminShardsCommand::json,
-          table(shards),
-          "no shard is assigned to a server yet");
-    }
+  protected int run(ByssusClient client) {
+    List<ShardDescription> shards = client.admin().listShards();
+    output.print(
+        streams,
+        shards,
+        AdminShardsCommand::json,
+        table(shards),
+        "no shard is assigned to a server yet");
     return ExitCodes.OK;
   }
 

@@ -2,15 +2,13 @@ package io.byssus.cli.admin;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.byssus.cli.core.Connection;
+import io.byssus.cli.core.ClientCommand;
 import io.byssus.cli.core.ExitCodes;
 import io.byssus.cli.core.Output;
-import io.byssus.cli.core.Streams;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.status.HealthReport;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -24,22 +22,13 @@ import picocli.CommandLine.Mixin;
           + " Also shows the last backup and the size of the log."
     },
     footer = {"", "Example:", "  byssus admin status"})
-final class AdminStatusCommand implements Callable<Integer> {
-  private final Streams streams;
+final class AdminStatusCommand extends ClientCommand {
 
-  @Mixin private Connection connection;
   @Mixin private Output output;
 
-  AdminStatusCommand(Streams streams) {
-    this.streams = streams;
-  }
-
   @Override
-  public Integer call() {
-    HealthReport health;
-    try (ByssusClient client = connection.open()) {
-      health = client.status().health();
-    }
+  protected int run(ByssusClient client) {
+    HealthReport health = client.status().health();
     List<HealthReport.Finding> findings = health.findings();
     boolean well = health.healthy();
     if (output.json()) {

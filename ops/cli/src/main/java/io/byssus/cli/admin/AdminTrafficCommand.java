@@ -2,10 +2,9 @@ package io.byssus.cli.admin;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.byssus.cli.core.Connection;
+import io.byssus.cli.core.ClientCommand;
 import io.byssus.cli.core.ExitCodes;
 import io.byssus.cli.core.Output;
-import io.byssus.cli.core.Streams;
 import io.byssus.cli.text.Table;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.status.TrafficSample;
@@ -13,7 +12,6 @@ import io.byssus.client.status.TrafficSample.Traffic;
 import java.util.List;
 import java.util.Locale;
 import java.util.OptionalDouble;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -27,51 +25,41 @@ import picocli.CommandLine.Mixin;
           + " minutes."
     },
     footer = {"", "Example:", "  byssus admin traffic"})
-final class AdminTrafficCommand implements Callable<Integer> {
+final class AdminTrafficCommand extends ClientCommand {
   private static final int ROWS = 12;
 
-  private final Streams streams;
-
-  @Mixin private Connection connection;
   @Mixin private Output output;
 
-  AdminTrafficCommand(Streams streams) {
-    this.streams = streams;
-  }
-
   @Override
-  public Integer call() {
-    try (ByssusClient client = connection.open()) {
-      List<TrafficSample> samples = client.status().traffic();
-      Table table =
-          new Table(
-              "UNTIL",
-              ">READS/S",
-              ">P50 MS",
-              ">P99 MS",
-              ">WRITES/S",
-              ">P50 MS",
-              ">P99 MS",
-              ">FAILED/S");
-      for (TrafficSample each :
-          samples.subList(Math.max(0, samples.size() - ROWS), samples.size())) {
-        table.row(
-            each.end(),
-            number(each.reads().perSecond()),
-            millis(each.reads().p50Millis()),
-            millis(each.reads().p99Millis()),
-            number(each.writes().perSecond()),
-            millis(each.writes().p50Millis()),
-            millis(each.writes().p99Millis()),
-            number(each.reads().failedPerSecond() + each.writes().failedPerSecond()));
-      }
-      output.print(
-          streams,
-          samples,
-          AdminTrafficCommand::json,
-          table,
-          "no samples yet; try again in 15 seconds");
+  protected int run(ByssusClient client) {
+    List<TrafficSample> samples = client.status().traffic();
+    Table table =
+        new Table(
+            "UNTIL",
+            ">READS/S",
+            ">P50 MS",
+            ">P99 MS",
+            ">WRITES/S",
+            ">P50 MS",
+            ">P99 MS",
+            ">FAILED/S");
+    for (TrafficSample each : samples.subList(Math.max(0, samples.size() - ROWS), samples.size())) {
+      table.row(
+          each.end(),
+          number(each.reads().perSecond()),
+          millis(each.reads().p50Millis()),
+          millis(each.reads().p99Millis()),
+          number(each.writes().perSecond()),
+          millis(each.writes().p50Millis()),
+          millis(each.writes().p99Millis()),
+          number(each.reads().failedPerSecond() + each.writes().failedPerSecond()));
     }
+    output.print(
+        streams,
+        samples,
+        AdminTrafficCommand::json,
+        table,
+        "no samples yet; try again in 15 seconds");
     return ExitCodes.OK;
   }
 

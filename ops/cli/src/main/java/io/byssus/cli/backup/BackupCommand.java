@@ -1,7 +1,5 @@
 package io.byssus.cli.backup;
 
-import io.byssus.cli.core.Streams;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
 /** {@code byssus backup}: the backups in a cluster's object store. */
@@ -23,17 +21,12 @@ import picocli.CommandLine.Command;
       "Rebuild a whole cluster:",
       "  byssus backup list --store s3://backups/shop",
       "  byssus admin init --from-backup URL"
+    },
+    subcommands = {
+      BackupListCommand.class,
+      BackupCreateCommand.class,
+      BackupVerifyCommand.class,
+      BackupDeleteCommand.class,
+      BackupRestoreNamespaceCommand.class
     })
-public final class BackupCommand {
-  private BackupCommand() {}
-
-  /** Creates the command with its subcommands. */
-  public static CommandLine create(Streams streams) {
-    return new CommandLine(new BackupCommand())
-        .addSubcommand(new BackupListCommand(streams))
-        .addSubcommand(new BackupCreateCommand(streams))
-        .addSubcommand(new BackupVerifyCommand(streams))
-        .addSubcommand(new BackupDeleteCommand(streams))
-        .addSubcommand(new BackupRestoreNamespaceCommand(streams));
-  }
-}
+public final class BackupCommand {}

@@ -1,12 +1,11 @@
 package io.byssus.cli.backup;
 
-import io.byssus.cli.admin.ClusterOperation;
+import io.byssus.cli.admin.ClusterOperationCommand;
 import io.byssus.cli.core.DurationText;
-import io.byssus.cli.core.Streams;
+import io.byssus.client.ByssusClient;
+import io.byssus.client.operations.OperationDescription;
 import java.time.Duration;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code byssus backup create}: takes a backup now. */
@@ -19,10 +18,7 @@ import picocli.CommandLine.Option;
           + " cancel the backup."
     },
     footer = {"", "Example:", "  byssus backup create --keep 90d"})
-final class BackupCreateCommand implements Callable<Integer> {
-  private final Streams streams;
-
-  @Mixin private ClusterOperation operation;
+final class BackupCreateCommand extends ClusterOperationCommand {
 
   @Option(
       names = "--keep",
@@ -33,14 +29,8 @@ final class BackupCreateCommand implements Callable<Integer> {
               + " backup-keep")
   private Duration keep;
 
-  BackupCreateCommand(Streams streams) {
-    this.streams = streams;
-  }
-
   @Override
-  public Integer call() {
-    return operation.run(
-        streams,
-        client -> keep == null ? client.backups().create() : client.backups().create(keep));
+  protected OperationDescription start(ByssusClient client) {
+    return keep == null ? client.backups().create() : client.backups().create(keep);
   }
 }

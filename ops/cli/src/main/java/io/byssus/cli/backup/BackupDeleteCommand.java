@@ -1,12 +1,10 @@
 package io.byssus.cli.backup;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import io.byssus.cli.core.Connection;
+import io.byssus.cli.core.ClientCommand;
 import io.byssus.cli.core.ExitCodes;
 import io.byssus.cli.core.Output;
-import io.byssus.cli.core.Streams;
 import io.byssus.client.ByssusClient;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -19,10 +17,8 @@ import picocli.CommandLine.Parameters;
       "Files that other backups share are kept. The only complete backup cannot be deleted."
     },
     footer = {"", "Example:", "  byssus backup delete 12"})
-final class BackupDeleteCommand implements Callable<Integer> {
-  private final Streams streams;
+final class BackupDeleteCommand extends ClientCommand {
 
-  @Mixin private Connection connection;
   @Mixin private Output output;
 
   @Parameters(
@@ -32,15 +28,9 @@ final class BackupDeleteCommand implements Callable<Integer> {
       description = "The backup's number, as listed by 'byssus backup list'.")
   private long number;
 
-  BackupDeleteCommand(Streams streams) {
-    this.streams = streams;
-  }
-
   @Override
-  public Integer call() {
-    try (ByssusClient client = connection.open()) {
-      client.backups().delete(number);
-    }
+  protected int run(ByssusClient client) {
+    client.backups().delete(number);
     if (output.json()) {
       Output.print(
           streams,

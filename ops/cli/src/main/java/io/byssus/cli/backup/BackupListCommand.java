@@ -2,10 +2,9 @@ package io.byssus.cli.backup;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.byssus.cli.core.Connection;
+import io.byssus.cli.core.ClientCommand;
 import io.byssus.cli.core.ExitCodes;
 import io.byssus.cli.core.Output;
-import io.byssus.cli.core.Streams;
 import io.byssus.cli.text.ByteCount;
 import io.byssus.cli.text.Table;
 import io.byssus.client.ByssusClient;
@@ -23,7 +22,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -43,28 +41,25 @@ import picocli.CommandLine.Mixin;
       "  byssus backup list",
       "  byssus backup list --store s3://backups/shop"
     })
-final class BackupListCommand implements Callable<Integer> {
-  private final Streams streams;
+final class BackupListCommand extends ClientCommand {
 
-  @Mixin private Connection connection;
   @Mixin private Output output;
   @Mixin private StoreOption store;
 
-  BackupListCommand(Streams streams) {
-    this.streams = streams;
-  }
-
   @Override
-  public Integer call() throws IOException {
+  public Integer call() throws Exception {
     Optional<StoreConfig> direct = store.config();
     if (direct.isPresent()) {
       try (ObjectStore opened = direct.get().open()) {
         return list(opened, store.url());
       }
     }
-    try (ByssusClient client = connection.open()) {
-      print(client.backups().list(), false, "no backups");
-    }
+    return super.call();
+  }
+
+  @Override
+  protected int run(ByssusClient client) {
+    print(client.backups().list(), false, "no backups");
     return ExitCodes.OK;
   }
 

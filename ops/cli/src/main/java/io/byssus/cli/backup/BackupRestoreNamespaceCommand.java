@@ -1,17 +1,13 @@
 package io.byssus.cli.backup;
 
-import io.byssus.cli.admin.ClusterOperation;
+import io.byssus.cli.admin.ClusterOperationCommand;
 import io.byssus.cli.core.PastInstantText;
-import io.byssus.cli.core.Streams;
+import io.byssus.client.ByssusClient;
+import io.byssus.client.operations.OperationDescription;
 import java.time.Instant;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code byssus backup restore-namespace}: loads a new namespace with an earlier state. */
 @Command(
@@ -29,11 +25,7 @@ import picocli.CommandLine.Spec;
       "  byssus backup restore-namespace places --at 2026-11-22T10:00:00Z --into places-restored",
       "  byssus backup restore-namespace places --backup 12 --into places-restored"
     })
-final class BackupRestoreNamespaceCommand implements Callable<Integer> {
-  private final Streams streams;
-
-  @Spec private CommandSpec spec;
-  @Mixin private ClusterOperation operation;
+final class BackupRestoreNamespaceCommand extends ClusterOperationCommand {
 
   @Parameters(
       index = "0",
@@ -64,21 +56,17 @@ final class BackupRestoreNamespaceCommand implements Callable<Integer> {
       description = "The name of the new namespace.")
   private String into;
 
-  BackupRestoreNamespaceCommand(Streams streams) {
-    this.streams = streams;
+  @Override
+  protected void prepare() {
+    if ((at == null) == (backup == null)) {
+      throw usage("give exactly one of --at TIME and --backup NUMBER");
+    }
   }
 
   @Override
-  public Integer call() {
-    if ((at == null) == (backup == null)) {
-      throw new ParameterException(
-          spec.commandLine(), "give exactly one of --at TIME and --backup NUMBER");
-    }
-    return operation.run(
-        streams,
-        client ->
-            at == null
-                ? client.backups().restoreNamespace(namespace, backup, into)
-                : client.backups().restoreNamespace(namespace, at, into));
+  protected OperationDescription start(ByssusClient client) {
+    return at == null
+        ? client.backups().restoreNamespace(namespace, backup, into)
+        : client.backups().restoreNamespace(namespace, at, into);
   }
 }

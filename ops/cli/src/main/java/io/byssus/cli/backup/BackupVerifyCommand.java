@@ -1,12 +1,13 @@
 package io.byssus.cli.backup;
 
-import io.byssus.cli.admin.ClusterOperation;
+import io.byssus.cli.admin.ClusterOperationCommand;
 import io.byssus.cli.core.ExitCodes;
 import io.byssus.cli.core.Output;
-import io.byssus.cli.core.Streams;
 import io.byssus.cli.operations.OperationJson;
 import io.byssus.cli.operations.OperationProgressLine;
+import io.byssus.client.ByssusClient;
 import io.byssus.client.internal.admin.OperationCodec;
+import io.byssus.client.operations.OperationDescription;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.proto.operations.v1.Operation;
@@ -23,14 +24,10 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code byssus backup verify}: checks that a backup can be restored. */
 @Command(
@@ -46,14 +43,11 @@ import picocli.CommandLine.Spec;
       "  byssus backup verify",
       "  byssus backup verify 12 --deep --store s3://backups/shop"
     })
-final class BackupVerifyCommand implements Callable<Integer> {
+final class BackupVerifyCommand extends ClusterOperationCommand {
   private static final Duration PROGRESS_INTERVAL = Duration.ofMillis(200);
 
-  private final Streams streams;
   private final Clock clock = Clock.systemUTC();
 
-  @Spec private CommandSpec spec;
-  @Mixin private ClusterOperation operation;
   @Mixin private StoreOption store;
 
   @Parameters(
@@ -67,25 +61,24 @@ final class BackupVerifyCommand implements Callable<Integer> {
   @Option(names = "--deep", description = "Also read every object, and check its hash.")
   private boolean deep;
 
-  BackupVerifyCommand(Streams streams) {
-    this.streams = streams;
+  @Override
+  protected OperationDescription start(ByssusClient client) {
+    return client.backups().verify(number, deep);
   }
 
   @Override
-  public Integer call() throws IOException {
+  public Integer call() throws Exception {
     Optional<StoreConfig> direct = store.config();
     if (direct.isEmpty()) {
-      return operation.run(streams, client -> client.backups().verify(number, deep));
+      return super.call();
     }
-    if (!operation.waits()) {
-      throw new ParameterException(
-          spec.commandLine(),
+    if (!waits()) {
+      throw usage(
           "--no-wait cannot be combined with --store, because this command runs the check itself");
     }
     BackupUrl url = store.url();
     if (number != 0 && url.number().orElse(number) != number) {
-      throw new ParameterException(
-          spec.commandLine(),
+      throw usage(
           "--store names backup %d, but NUMBER is %d".formatted(url.number().getAsLong(), number));
     }
     try (ObjectStore opened = direct.get().open()) {
@@ -111,8 +104,8 @@ final class BackupVerifyCommand implements Callable<Integer> {
             .putArguments("deep", Boolean.toString(deep))
             .setStartedMs(clock.millis());
     BackupVerification check = new BackupVerification(backups, wanted, deep);
-    boolean intact = operation.json() ? check.run(Progress.NONE) : runWithProgress(check);
-    if (operation.json()) {
+    boolean intact = json() ? check.run(Progress.NONE) : runWithProgress(check);
+    if (json()) {
       ended
           .setState(intact ? OperationState.SUCCEEDED : OperationState.FAILED)
           .setResult(intact ? check.summary() : "")

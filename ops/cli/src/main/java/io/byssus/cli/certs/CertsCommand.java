@@ -1,7 +1,5 @@
 package io.byssus.cli.certs;
 
-import io.byssus.cli.core.Streams;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
 /** {@code byssus certs}. */
@@ -19,17 +17,12 @@ import picocli.CommandLine.Command;
       "  byssus certs issue user alice",
       "  byssus certs issue node server-4.yaml",
       "  byssus certs renew"
+    },
+    subcommands = {
+      CertsCreateCommand.class,
+      CertsIssueCommand.class,
+      CertsRenewCommand.class,
+      CertsListCommand.class,
+      CertsRotateCommand.class
     })
-public final class CertsCommand {
-  private CertsCommand() {}
-
-  /** Creates the command with its subcommands. */
-  public static CommandLine create(Streams streams) {
-    return new CommandLine(new CertsCommand())
-        .addSubcommand(new CertsCreateCommand(streams))
-        .addSubcommand(new CertsIssueCommand(streams))
-        .addSubcommand(new CertsRenewCommand(streams))
-        .addSubcommand(new CertsListCommand(streams))
-        .addSubcommand(new CertsRotateCommand(streams));
-  }
-}
+public final class CertsCommand {}

@@ -1,7 +1,7 @@
 package io.byssus.cli.certs;
 
 import io.byssus.cli.core.ExitCodes;
-import io.byssus.cli.core.Streams;
+import io.byssus.cli.core.Subcommand;
 import io.byssus.clustermap.tls.CertificateRole;
 import io.byssus.runtime.certs.CertificateTree;
 import io.byssus.runtime.certs.CertificateTree.Holder;
@@ -10,7 +10,6 @@ import java.nio.file.FileAlreadyExistsException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -25,8 +24,7 @@ import picocli.CommandLine.Parameters;
           + " loopback. DIR/admin has every permission. DIR/client has only ca.crt, for clients"
           + " with a token. An existing authority is never overwritten."
     })
-final class CertsCreateCommand implements Callable<Integer> {
-  private final Streams streams;
+final class CertsCreateCommand extends Subcommand {
 
   @Parameters(
       paramLabel = "FILE",
@@ -46,10 +44,6 @@ final class CertsCreateCommand implements Callable<Integer> {
   @Mixin private TreeOption directory;
   @Mixin private NodeFiles nodeFiles;
   @Mixin private ValidityOption validity;
-
-  CertsCreateCommand(Streams streams) {
-    this.streams = streams;
-  }
 
   @Override
   public Integer call() throws IOException {

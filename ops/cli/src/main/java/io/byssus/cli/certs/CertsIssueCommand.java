@@ -1,7 +1,7 @@
 package io.byssus.cli.certs;
 
 import io.byssus.cli.core.ExitCodes;
-import io.byssus.cli.core.Streams;
+import io.byssus.cli.core.Subcommand;
 import io.byssus.clustermap.tls.CertificateRole;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
@@ -10,7 +10,6 @@ import io.byssus.runtime.certs.CertificateTree.Holder;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -30,8 +29,7 @@ import picocli.CommandLine.Parameters;
       "  byssus certs issue admin on-call --valid-for 12h",
       "  byssus certs issue node dispatcher-1.yaml --host db.example.org"
     })
-final class CertsIssueCommand implements Callable<Integer> {
-  private final Streams streams;
+final class CertsIssueCommand extends Subcommand {
 
   @Parameters(index = "0", paramLabel = "KIND", description = "user, admin or node.")
   private String kind;
@@ -46,10 +44,6 @@ final class CertsIssueCommand implements Callable<Integer> {
   @Mixin private TreeOption directory;
   @Mixin private NodeFiles nodeFiles;
   @Mixin private ValidityOption validity;
-
-  CertsIssueCommand(Streams streams) {
-    this.streams = streams;
-  }
 
   @Override
   public Integer call() throws IOException {

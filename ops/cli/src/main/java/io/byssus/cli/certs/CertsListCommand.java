@@ -1,22 +1,16 @@
 package io.byssus.cli.certs;
 
 import io.byssus.cli.core.ExitCodes;
-import io.byssus.cli.core.Streams;
+import io.byssus.cli.core.Subcommand;
 import java.io.IOException;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /** {@code byssus certs list}. */
 @Command(name = "list", description = "Lists the certificates in the directory.")
-final class CertsListCommand implements Callable<Integer> {
-  private final Streams streams;
+final class CertsListCommand extends Subcommand {
 
   @Mixin private TreeOption directory;
-
-  CertsListCommand(Streams streams) {
-    this.streams = streams;
-  }
 
   @Override
   public Integer call() throws IOException {

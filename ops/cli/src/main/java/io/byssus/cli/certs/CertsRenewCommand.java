@@ -1,7 +1,7 @@
 package io.byssus.cli.certs;
 
 import io.byssus.cli.core.ExitCodes;
-import io.byssus.cli.core.Streams;
+import io.byssus.cli.core.Subcommand;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.runtime.certs.CertificateTree;
@@ -9,7 +9,6 @@ import io.byssus.runtime.certs.CertificateTree.Holder;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -22,18 +21,13 @@ import picocli.CommandLine.Parameters;
       "The earlier certificates stay valid until they expire, unless the 'denied' files list their"
           + " serial numbers."
     })
-final class CertsRenewCommand implements Callable<Integer> {
-  private final Streams streams;
+final class CertsRenewCommand extends Subcommand {
 
   @Parameters(paramLabel = "NAME", description = "The folders to renew. Default: all")
   private List<String> names = new ArrayList<>();
 
   @Mixin private TreeOption directory;
   @Mixin private ValidityOption validity;
-
-  CertsRenewCommand(Streams streams) {
-    this.streams = streams;
-  }
 
   @Override
   public Integer call() throws IOException {

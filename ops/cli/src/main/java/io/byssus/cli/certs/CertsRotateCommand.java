@@ -1,12 +1,11 @@
 package io.byssus.cli.certs;
 
 import io.byssus.cli.core.ExitCodes;
-import io.byssus.cli.core.Streams;
+import io.byssus.cli.core.Subcommand;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.runtime.certs.CertificateTree;
 import java.io.IOException;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -21,18 +20,13 @@ import picocli.CommandLine.Parameters;
           + " every ca.crt. After each step, copy the folders to all nodes and clients before you"
           + " continue."
     })
-final class CertsRotateCommand implements Callable<Integer> {
-  private final Streams streams;
+final class CertsRotateCommand extends Subcommand {
 
   @Parameters(paramLabel = "STEP", description = "trust, switch or finish.")
   private String step;
 
   @Mixin private TreeOption directory;
   @Mixin private ValidityOption validity;
-
-  CertsRotateCommand(Streams streams) {
-    this.streams = streams;
-  }
 
   @Override
   public Integer call() throws IOException {

@@ -2,15 +2,13 @@ package io.byssus.cli.changes;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.byssus.cli.core.Connection;
+import io.byssus.cli.core.ClientCommand;
 import io.byssus.cli.core.ExitCodes;
 import io.byssus.cli.core.Output;
-import io.byssus.cli.core.Streams;
 import io.byssus.cli.text.Table;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.changes.DeadLetter;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -32,10 +30,8 @@ import picocli.CommandLine.Parameters;
       "  byssus changes dead-letters shop",
       "  byssus changes dead-letters shop --replay"
     })
-final class ChangesDeadLettersCommand implements Callable<Integer> {
-  private final Streams streams;
+final class ChangesDeadLettersCommand extends ClientCommand {
 
-  @Mixin private Connection connection;
   @Mixin private Output output;
 
   @Option(
@@ -54,18 +50,12 @@ final class ChangesDeadLettersCommand implements Callable<Integer> {
   @Parameters(index = "0", paramLabel = "NAME", description = "The name of the Sink.")
   private String sink;
 
-  ChangesDeadLettersCommand(Streams streams) {
-    this.streams = streams;
-  }
-
   @Override
-  public Integer call() {
-    try (ByssusClient client = connection.open()) {
-      if (replay) {
-        replay(client);
-      } else {
-        list(client.sink(sink).deadLetters(limit));
-      }
+  protected int run(ByssusClient client) {
+    if (replay) {
+      replay(client);
+    } else {
+      list(client.sink(sink).deadLetters(limit));
     }
     return ExitCodes.OK;
   }

@@ -1,18 +1,12 @@
 package io.byssus.cli.changes;
 
-import io.byssus.cli.core.Connection;
+import io.byssus.cli.core.ClientCommand;
 import io.byssus.cli.core.ExitCodes;
-import io.byssus.cli.core.Streams;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.Changes;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code byssus changes snapshot}: has rows read anew from the database. */
 @Command(
@@ -30,11 +24,7 @@ import picocli.CommandLine.Spec;
       "  byssus changes snapshot shop --table shop.orders",
       "  byssus changes snapshot shop --table shop.orders --key 17 --key 18"
     })
-final class ChangesSnapshotCommand implements Callable<Integer> {
-  private final Streams streams;
-
-  @Spec private CommandSpec spec;
-  @Mixin private Connection connection;
+final class ChangesSnapshotCommand extends ClientCommand {
 
   @Option(
       names = "--table",
@@ -53,22 +43,20 @@ final class ChangesSnapshotCommand implements Callable<Integer> {
   @Parameters(index = "0", paramLabel = "NAME", description = "The name of the ChangeSource.")
   private String source;
 
-  ChangesSnapshotCommand(Streams streams) {
-    this.streams = streams;
+  @Override
+  protected void prepare() {
+    if (table == null && keys.length > 0) {
+      throw usage("--key requires --table");
+    }
   }
 
   @Override
-  public Integer call() {
-    if (table == null && keys.length > 0) {
-      throw new ParameterException(spec.commandLine(), "--key requires --table");
-    }
-    try (ByssusClient client = connection.open()) {
-      Changes changes = client.changes(source);
-      if (table == null) {
-        changes.takeSnapshot();
-      } else {
-        changes.takeSnapshot(table, keys);
-      }
+  protected int run(ByssusClient client) {
+    Changes changes = client.changes(source);
+    if (table == null) {
+      changes.takeSnapshot();
+    } else {
+      changes.takeSnapshot(table, keys);
     }
     streams
         .out()

@@ -3,17 +3,15 @@ package io.byssus.cli.changes;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.util.RawValue;
-import io.byssus.cli.core.Connection;
+import io.byssus.cli.core.ClientCommand;
 import io.byssus.cli.core.ExitCodes;
 import io.byssus.cli.core.Output;
 import io.byssus.cli.core.PlaceOptions;
-import io.byssus.cli.core.Streams;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.ChangeSubscription;
 import io.byssus.client.changes.ChangeBatch;
 import io.byssus.client.changes.ChangeKind;
 import io.byssus.client.changes.DatabaseChange;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -37,10 +35,8 @@ import picocli.CommandLine.Parameters;
       "  byssus changes tail shop --from beginning --table 'shop.order*' --json",
       "  byssus changes tail shop --table shop.orders --prefix 17"
     })
-final class ChangesTailCommand implements Callable<Integer> {
-  private final Streams streams;
+final class ChangesTailCommand extends ClientCommand {
 
-  @Mixin private Connection connection;
   @Mixin private Output output;
   @Mixin private PlaceOptions place;
 
@@ -53,15 +49,10 @@ final class ChangesTailCommand implements Callable<Integer> {
   @Parameters(index = "0", paramLabel = "NAME", description = "The name of the ChangeSource.")
   private String source;
 
-  ChangesTailCommand(Streams streams) {
-    this.streams = streams;
-  }
-
   @Override
-  public Integer call() {
-    try (ByssusClient client = connection.open();
-        ChangeSubscription changes =
-            client.changes(source).subscribe(place.options().tables(tables))) {
+  protected int run(ByssusClient client) {
+    try (ChangeSubscription changes =
+        client.changes(source).subscribe(place.options().tables(tables))) {
       long printed = 0;
       while (changes.hasNext()) {
         ChangeBatch batch = changes.next();

@@ -1,13 +1,11 @@
 package io.byssus.cli.changes;
 
-import io.byssus.cli.core.Connection;
+import io.byssus.cli.core.ClientCommand;
 import io.byssus.cli.core.Output;
-import io.byssus.cli.core.Streams;
 import io.byssus.cli.operations.OperationsWatchCommand;
 import io.byssus.client.ByssusClient;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -28,10 +26,8 @@ import picocli.CommandLine.Parameters;
       "  byssus changes verify shop",
       "  byssus changes verify shop --tables 'shop.order*' --repair"
     })
-final class ChangesVerifyCommand implements Callable<Integer> {
-  private final Streams streams;
+final class ChangesVerifyCommand extends ClientCommand {
 
-  @Mixin private Connection connection;
   @Mixin private Output output;
 
   @Option(
@@ -51,12 +47,8 @@ final class ChangesVerifyCommand implements Callable<Integer> {
   @Parameters(index = "0", paramLabel = "NAME", description = "The name of the Sink.")
   private String sink;
 
-  ChangesVerifyCommand(Streams streams) {
-    this.streams = streams;
-  }
-
   @Override
-  public Integer call() {
+  protected int run(ByssusClient client) {
     Map<String, String> arguments = new TreeMap<>();
     if (tables.length > 0) {
       arguments.put("tables", String.join(",", tables));
@@ -64,9 +56,7 @@ final class ChangesVerifyCommand implements Callable<Integer> {
     if (repair) {
       arguments.put("repair", "true");
     }
-    try (ByssusClient client = connection.open()) {
-      long id = client.operations().start("verify", "Sink", sink, arguments).id();
-      return OperationsWatchCommand.await(client, id, streams, output);
-    }
+    long id = client.operations().start("verify", "Sink", sink, arguments).id();
+    return OperationsWatchCommand.await(client, id, streams, output);
   }
 }

@@ -4,12 +4,11 @@ import io.byssus.cli.core.ClusterContext;
 import io.byssus.cli.core.ContextFile;
 import io.byssus.cli.core.EndpointText;
 import io.byssus.cli.core.ExitCodes;
-import io.byssus.cli.core.Streams;
+import io.byssus.cli.core.Subcommand;
 import io.byssus.runtime.config.HostPort;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -21,8 +20,7 @@ import picocli.CommandLine.Parameters;
       "Adds or replaces a context.",
       "It becomes the current context if there is none. Only the names of the files are stored."
     })
-final class ContextAddCommand implements Callable<Integer> {
-  private final Streams streams;
+final class ContextAddCommand extends Subcommand {
 
   @Parameters(paramLabel = "NAME", description = "The context's name.")
   private String name;
@@ -49,10 +47,6 @@ final class ContextAddCommand implements Callable<Integer> {
       paramLabel = "FILE",
       description = "The file that contains the token. Requires --tls.")
   private Path tokenFile;
-
-  ContextAddCommand(Streams streams) {
-    this.streams = streams;
-  }
 
   @Override
   public Integer call() {

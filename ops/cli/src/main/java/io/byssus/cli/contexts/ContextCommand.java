@@ -1,7 +1,5 @@
 package io.byssus.cli.contexts;
 
-import io.byssus.cli.core.Streams;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
 /** {@code byssus context}. */
@@ -18,16 +16,11 @@ import picocli.CommandLine.Command;
       "  byssus context add prod --endpoint db.example.org:7400 --tls tls/admin",
       "  byssus context use prod",
       "  byssus admin status --context prod"
+    },
+    subcommands = {
+      ContextAddCommand.class,
+      ContextUseCommand.class,
+      ContextListCommand.class,
+      ContextRemoveCommand.class
     })
-public final class ContextCommand {
-  private ContextCommand() {}
-
-  /** Creates the command with its subcommands. */
-  public static CommandLine create(Streams streams) {
-    return new CommandLine(new ContextCommand())
-        .addSubcommand(new ContextAddCommand(streams))
-        .addSubcommand(new ContextUseCommand(streams))
-        .addSubcommand(new ContextListCommand(streams))
-        .addSubcommand(new ContextRemoveCommand(streams));
-  }
-}
+public final class ContextCommand {}

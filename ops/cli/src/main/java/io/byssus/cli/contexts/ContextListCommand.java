@@ -5,26 +5,20 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.byssus.cli.core.ContextFile;
 import io.byssus.cli.core.ExitCodes;
 import io.byssus.cli.core.Output;
-import io.byssus.cli.core.Streams;
+import io.byssus.cli.core.Subcommand;
 import io.byssus.cli.text.Table;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /** {@code byssus context list}. */
 @Command(name = "list", description = "Lists the contexts, and marks the current one.")
-final class ContextListCommand implements Callable<Integer> {
-  private final Streams streams;
+final class ContextListCommand extends Subcommand {
 
   @Mixin private Output output;
-
-  ContextListCommand(Streams streams) {
-    this.streams = streams;
-  }
 
   @Override
   public Integer call() {

@@ -2,8 +2,7 @@ package io.byssus.cli.contexts;
 
 import io.byssus.cli.core.ContextFile;
 import io.byssus.cli.core.ExitCodes;
-import io.byssus.cli.core.Streams;
-import java.util.concurrent.Callable;
+import io.byssus.cli.core.Subcommand;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -11,15 +10,10 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "remove",
     description = "Removes a context, but not its certificates or token file.")
-final class ContextRemoveCommand implements Callable<Integer> {
-  private final Streams streams;
+final class ContextRemoveCommand extends Subcommand {
 
   @Parameters(paramLabel = "NAME", description = "The context's name.")
   private String name;
-
-  ContextRemoveCommand(Streams streams) {
-    this.streams = streams;
-  }
 
   @Override
   public Integer call() {

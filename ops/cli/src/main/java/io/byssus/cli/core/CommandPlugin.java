@@ -6,5 +6,5 @@ package io.byssus.cli.core;
  */
 public interface CommandPlugin {
   /** Creates the picocli command. */
-  Object command(Streams streams);
+  Object command();
 }

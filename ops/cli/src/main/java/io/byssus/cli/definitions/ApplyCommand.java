@@ -5,7 +5,7 @@ import io.byssus.cli.core.DefinitionFiles;
 import io.byssus.cli.core.DurationText;
 import io.byssus.cli.core.ExitCodes;
 import io.byssus.cli.core.Output;
-import io.byssus.cli.core.Streams;
+import io.byssus.cli.core.Subcommand;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.DefinitionsClient;
 import io.byssus.client.InvalidRequestException;
@@ -15,13 +15,9 @@ import io.byssus.client.definitions.GenerationDescription;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** {@code byssus apply}: declares what the cluster derives from other systems' data. */
 @Command(
@@ -42,10 +38,8 @@ import picocli.CommandLine.Spec;
       "'byssus schema' prints a JSON Schema that editors can use to complete and"
           + " validate the files."
     })
-public final class ApplyCommand implements Callable<Integer> {
-  private final Streams streams;
+public final class ApplyCommand extends Subcommand {
 
-  @Spec private CommandSpec spec;
   @Mixin private DefinitionFiles files;
   @Mixin private Connection connection;
   @Mixin private Output output;
@@ -66,14 +60,10 @@ public final class ApplyCommand implements Callable<Integer> {
               + " schema of its tables. Exit code 6 if a frozen definition was changed.")
   private Duration patience;
 
-  public ApplyCommand(Streams streams) {
-    this.streams = streams;
-  }
-
   @Override
   public Integer call() throws IOException, InterruptedException {
     if (!files.given()) {
-      throw new ParameterException(spec.commandLine(), "no definition file was given; use -f FILE");
+      throw usage("no definition file was given; use -f FILE");
     }
     String yaml = files.read(streams.in());
     try (ByssusClient client = connection.open()) {

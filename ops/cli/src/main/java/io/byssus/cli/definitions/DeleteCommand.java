@@ -3,7 +3,7 @@ package io.byssus.cli.definitions;
 import io.byssus.cli.core.Connection;
 import io.byssus.cli.core.DefinitionFiles;
 import io.byssus.cli.core.ExitCodes;
-import io.byssus.cli.core.Streams;
+import io.byssus.cli.core.Subcommand;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.RefusedException;
 import io.byssus.definitions.DefinitionName;
@@ -14,13 +14,9 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code byssus delete}: deletes definitions. */
 @Command(
@@ -31,10 +27,8 @@ import picocli.CommandLine.Spec;
           + " if a definition does not exist, 6 if other definitions read from it."
     },
     footer = {"", "Examples:", "  byssus delete sink orders", "  byssus delete -f shop.yaml"})
-public final class DeleteCommand implements Callable<Integer> {
-  private final Streams streams;
+public final class DeleteCommand extends Subcommand {
 
-  @Spec private CommandSpec spec;
   @Mixin private DefinitionFiles files;
   @Mixin private Connection connection;
 
@@ -56,14 +50,10 @@ public final class DeleteCommand implements Callable<Integer> {
       description = "The definition's name.")
   private String name;
 
-  public DeleteCommand(Streams streams) {
-    this.streams = streams;
-  }
-
   @Override
   public Integer call() throws IOException {
     if (files.given() == (name != null)) {
-      throw new ParameterException(spec.commandLine(), "give either KIND and NAME, or -f FILE");
+      throw usage("give either KIND and NAME, or -f FILE");
     }
     List<DefinitionName> names =
         files.given() ? inFiles() : List.of(new DefinitionName(kind, name));

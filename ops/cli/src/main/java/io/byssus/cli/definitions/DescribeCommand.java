@@ -1,9 +1,8 @@
 package io.byssus.cli.definitions;
 
-import io.byssus.cli.core.Connection;
+import io.byssus.cli.core.ClientCommand;
 import io.byssus.cli.core.ExitCodes;
 import io.byssus.cli.core.Output;
-import io.byssus.cli.core.Streams;
 import io.byssus.cli.core.TransferProgress;
 import io.byssus.cli.text.Table;
 import io.byssus.cli.text.TextDiff;
@@ -16,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -39,11 +37,9 @@ import picocli.CommandLine.Option;
       "  byssus describe changesource shop",
       "  byssus describe sink orders --compare   # while a rollback is still possible"
     })
-public final class DescribeCommand implements Callable<Integer> {
-  private final Streams streams;
+public final class DescribeCommand extends ClientCommand {
 
   @Mixin private DefinitionNameArguments definition;
-  @Mixin private Connection connection;
   @Mixin private Output output;
 
   @Option(
@@ -53,23 +49,17 @@ public final class DescribeCommand implements Callable<Integer> {
               + " definition's results) with those of the generation it replaced.")
   private boolean compare;
 
-  public DescribeCommand(Streams streams) {
-    this.streams = streams;
-  }
-
   @Override
-  public Integer call() {
-    try (ByssusClient client = connection.open()) {
-      DefinitionDescription found = client.definitions().get(definition.kind(), definition.name());
-      if (output.json()) {
-        Output.print(streams, DefinitionJson.of(found));
-      } else {
-        print(found);
-        if (compare) {
-          section(
-              "comparison with the previous generation:",
-              new GenerationComparison(client).lines(found));
-        }
+  protected int run(ByssusClient client) {
+    DefinitionDescription found = client.definitions().get(definition.kind(), definition.name());
+    if (output.json()) {
+      Output.print(streams, DefinitionJson.of(found));
+    } else {
+      print(found);
+      if (compare) {
+        section(
+            "comparison with the previous generation:",
+            new GenerationComparison(client).lines(found));
       }
     }
     return ExitCodes.OK;

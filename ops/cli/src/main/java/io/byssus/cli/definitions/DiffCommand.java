@@ -3,7 +3,7 @@ package io.byssus.cli.definitions;
 import io.byssus.cli.core.Connection;
 import io.byssus.cli.core.DefinitionFiles;
 import io.byssus.cli.core.ExitCodes;
-import io.byssus.cli.core.Streams;
+import io.byssus.cli.core.Subcommand;
 import io.byssus.cli.text.TextDiff;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.InvalidRequestException;
@@ -14,12 +14,8 @@ import io.byssus.client.definitions.GenerationDescription;
 import io.byssus.runtime.config.YamlDocument;
 import java.io.IOException;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** {@code byssus diff}: compares files with what is applied. */
 @Command(
@@ -29,23 +25,16 @@ import picocli.CommandLine.Spec;
       "Exit code 0 if nothing would change, 1 if something would, and above 1 on an error."
     },
     footer = {"", "Example:", "  byssus diff -f shop.yaml"})
-public final class DiffCommand implements Callable<Integer> {
+public final class DiffCommand extends Subcommand {
   private static final int DIFFERENT = 1;
 
-  private final Streams streams;
-
-  @Spec private CommandSpec spec;
   @Mixin private DefinitionFiles files;
   @Mixin private Connection connection;
-
-  public DiffCommand(Streams streams) {
-    this.streams = streams;
-  }
 
   @Override
   public Integer call() throws IOException {
     if (!files.given()) {
-      throw new ParameterException(spec.commandLine(), "no definition file was given; use -f FILE");
+      throw usage("no definition file was given; use -f FILE");
     }
     String yaml = files.read(streams.in());
     // The cluster answers document by document, in their order.

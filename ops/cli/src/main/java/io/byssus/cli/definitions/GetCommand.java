@@ -1,16 +1,14 @@
 package io.byssus.cli.definitions;
 
-import io.byssus.cli.core.Connection;
+import io.byssus.cli.core.ClientCommand;
 import io.byssus.cli.core.ExitCodes;
 import io.byssus.cli.core.Output;
-import io.byssus.cli.core.Streams;
 import io.byssus.cli.text.Table;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.DefinitionsClient;
 import io.byssus.client.definitions.DefinitionDescription;
 import io.byssus.client.definitions.GenerationDescription;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -30,10 +28,8 @@ import picocli.CommandLine.Parameters;
       "  byssus get sinks",
       "  byssus get changesource shop -o yaml > shop.yaml"
     })
-public final class GetCommand implements Callable<Integer> {
-  private final Streams streams;
+public final class GetCommand extends ClientCommand {
 
-  @Mixin private Connection connection;
   @Mixin private Output output;
 
   @Option(
@@ -62,10 +58,6 @@ public final class GetCommand implements Callable<Integer> {
       description = "The definition's name.")
   private String name;
 
-  public GetCommand(Streams streams) {
-    this.streams = streams;
-  }
-
   /** What can be printed beside a table. */
   enum Form {
     yaml,
@@ -73,18 +65,16 @@ public final class GetCommand implements Callable<Integer> {
   }
 
   @Override
-  public Integer call() {
-    try (ByssusClient client = connection.open()) {
-      List<DefinitionDescription> found = found(client.definitions());
-      if (form == Form.yaml) {
-        found.forEach(this::printText);
-      } else if (form == Form.json && !output.json()) {
-        Output.printAll(streams, found, DefinitionJson::of);
-      } else {
-        output.print(streams, found, DefinitionJson::of, table(found), "no definitions");
-        if (!output.json() && found.stream().anyMatch(FrozenText::isFrozen)) {
-          streams.err().println(FrozenText.NOTICE);
-        }
+  protected int run(ByssusClient client) {
+    List<DefinitionDescription> found = found(client.definitions());
+    if (form == Form.yaml) {
+      found.forEach(this::printText);
+    } else if (form == Form.json && !output.json()) {
+      Output.printAll(streams, found, DefinitionJson::of);
+    } else {
+      output.print(streams, found, DefinitionJson::of, table(found), "no definitions");
+      if (!output.json() && found.stream().anyMatch(FrozenText::isFrozen)) {
+        streams.err().println(FrozenText.NOTICE);
       }
     }
     return ExitCodes.OK;

@@ -1,13 +1,11 @@
 package io.byssus.cli.definitions;
 
-import io.byssus.cli.core.Connection;
+import io.byssus.cli.core.ClientCommand;
 import io.byssus.cli.core.ExitCodes;
 import io.byssus.cli.core.Output;
-import io.byssus.cli.core.Streams;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.DefinitionsClient;
 import io.byssus.client.definitions.DefinitionDescription;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -22,11 +20,9 @@ import picocli.CommandLine.Option;
           + " current one is not."
     },
     footer = {"", "Example:", "  byssus rollback sink orders"})
-public final class RollbackCommand implements Callable<Integer> {
-  private final Streams streams;
+public final class RollbackCommand extends ClientCommand {
 
   @Mixin private DefinitionNameArguments definition;
-  @Mixin private Connection connection;
   @Mixin private Output output;
 
   @Option(
@@ -35,28 +31,22 @@ public final class RollbackCommand implements Callable<Integer> {
       description = "The generation, as listed by 'byssus describe'. Default: the previous one")
   private Integer generation;
 
-  public RollbackCommand(Streams streams) {
-    this.streams = streams;
-  }
-
   @Override
-  public Integer call() {
-    try (ByssusClient client = connection.open()) {
-      DefinitionsClient definitions = client.definitions();
-      String kind = definition.kind();
-      String name = definition.name();
-      DefinitionDescription after =
-          generation == null
-              ? definitions.rollback(kind, name)
-              : definitions.rollback(kind, name, generation);
-      if (output.json()) {
-        Output.print(streams, DefinitionJson.of(after));
-      } else {
-        String serving = after.serving().map(s -> "generation " + s.number()).orElse("nothing");
-        streams.out().println(kind + " " + name + " is rolled back to " + serving);
-        if (FrozenText.isFrozen(after)) {
-          streams.err().println(FrozenText.NOTICE);
-        }
+  protected int run(ByssusClient client) {
+    DefinitionsClient definitions = client.definitions();
+    String kind = definition.kind();
+    String name = definition.name();
+    DefinitionDescription after =
+        generation == null
+            ? definitions.rollback(kind, name)
+            : definitions.rollback(kind, name, generation);
+    if (output.json()) {
+      Output.print(streams, DefinitionJson.of(after));
+    } else {
+      String serving = after.serving().map(s -> "generation " + s.number()).orElse("nothing");
+      streams.out().println(kind + " " + name + " is rolled back to " + serving);
+      if (FrozenText.isFrozen(after)) {
+        streams.err().println(FrozenText.NOTICE);
       }
     }
     return ExitCodes.OK;

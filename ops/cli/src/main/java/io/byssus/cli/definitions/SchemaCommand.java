@@ -2,11 +2,10 @@ package io.byssus.cli.definitions;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.byssus.cli.core.ExitCodes;
-import io.byssus.cli.core.Streams;
+import io.byssus.cli.core.Subcommand;
 import io.byssus.definitions.yaml.DefinitionKinds;
 import io.byssus.definitions.yaml.DefinitionSchema;
 import java.io.IOException;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -26,10 +25,8 @@ import picocli.CommandLine.Parameters;
       "In most YAML editors, select the schema with this first line in a file:",
       "  # yaml-language-server: $schema=byssus.schema.json"
     })
-public final class SchemaCommand implements Callable<Integer> {
+public final class SchemaCommand extends Subcommand {
   private static final ObjectMapper JSON = new ObjectMapper();
-
-  private final Streams streams;
 
   @Parameters(
       arity = "0..1",
@@ -38,10 +35,6 @@ public final class SchemaCommand implements Callable<Integer> {
       completionCandidates = KindText.Names.class,
       description = "Only this kind, such as ChangeSource. Default: one schema for all kinds")
   private String kind;
-
-  public SchemaCommand(Streams streams) {
-    this.streams = streams;
-  }
 
   @Override
   public Integer call() throws IOException {

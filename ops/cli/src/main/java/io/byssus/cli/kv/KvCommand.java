@@ -1,7 +1,5 @@
 package io.byssus.cli.kv;
 
-import io.byssus.cli.core.Streams;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
 /** {@code byssus kv}: reads and writes records. */
@@ -32,20 +30,15 @@ import picocli.CommandLine.Command;
       "  byssus kv put places 'NL/Amsterdam\\00002759794' '{\"population\": 741636}'",
       "  byssus kv get places 'NL/Amsterdam\\00002759794'",
       "  byssus kv scan places NL --prefix Amst"
+    },
+    subcommands = {
+      KvPutCommand.class,
+      KvGetCommand.class,
+      KvMgetCommand.class,
+      KvScanCommand.class,
+      KvVersionsCommand.class,
+      KvTailCommand.class,
+      KvIncrCommand.class,
+      KvDeleteCommand.class
     })
-public final class KvCommand {
-  private KvCommand() {}
-
-  /** Creates the command with its subcommands. */
-  public static CommandLine create(Streams streams) {
-    return new CommandLine(new KvCommand())
-        .addSubcommand(new KvPutCommand(streams))
-        .addSubcommand(new KvGetCommand(streams))
-        .addSubcommand(new KvMgetCommand(streams))
-        .addSubcommand(new KvScanCommand(streams))
-        .addSubcommand(new KvVersionsCommand(streams))
-        .addSubcommand(new KvTailCommand(streams))
-        .addSubcommand(new KvIncrCommand(streams))
-        .addSubcommand(new KvDeleteCommand(streams));
-  }
-}
+public final class KvCommand {}

@@ -1,10 +1,9 @@
 package io.byssus.cli.kv;
 
 import io.byssus.cli.core.Output;
-import io.byssus.cli.core.Streams;
+import io.byssus.cli.core.Subcommand;
 import io.byssus.client.WriteResult;
 import java.io.IOException;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -22,16 +21,11 @@ import picocli.CommandLine.Mixin;
       "  byssus kv delete places 'NL/Amsterdam\\00002759794'",
       "  byssus kv delete locks printer --if-value mine"
     })
-final class KvDeleteCommand implements Callable<Integer> {
-  private final Streams streams;
+final class KvDeleteCommand extends Subcommand {
 
   @Mixin private RecordCall call;
   @Mixin private ConditionOptions condition;
   @Mixin private Output output;
-
-  KvDeleteCommand(Streams streams) {
-    this.streams = streams;
-  }
 
   @Override
   public Integer call() throws IOException {

@@ -2,12 +2,11 @@ package io.byssus.cli.kv;
 
 import io.byssus.cli.core.ExitCodes;
 import io.byssus.cli.core.Output;
-import io.byssus.cli.core.Streams;
+import io.byssus.cli.core.Subcommand;
 import io.byssus.client.ReadOptions;
 import io.byssus.client.StoredRecord;
 import java.io.IOException;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -28,8 +27,7 @@ import picocli.CommandLine.Option;
       "  byssus kv get pictures cat > cat.png",
       "  byssus kv get places NL/… --json | jq -r .version"
     })
-final class KvGetCommand implements Callable<Integer> {
-  private final Streams streams;
+final class KvGetCommand extends Subcommand {
 
   @Mixin private RecordCall call;
   @Mixin private ReadLevel level;
@@ -43,10 +41,6 @@ final class KvGetCommand implements Callable<Integer> {
           "Read the record as of version V: the newest retained version that is not higher than V."
               + " See 'byssus kv versions'.")
   private Long atVersion;
-
-  KvGetCommand(Streams streams) {
-    this.streams = streams;
-  }
 
   @Override
   public Integer call() throws IOException {

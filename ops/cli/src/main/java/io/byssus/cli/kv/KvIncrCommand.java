@@ -1,10 +1,9 @@
 package io.byssus.cli.kv;
 
 import io.byssus.cli.core.Output;
-import io.byssus.cli.core.Streams;
+import io.byssus.cli.core.Subcommand;
 import io.byssus.client.IncrementResult;
 import java.io.IOException;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -24,8 +23,7 @@ import picocli.CommandLine.Option;
       "  byssus kv incr counters visits",
       "  byssus kv incr counters 'stock/chair' --by -2 --if-present"
     })
-final class KvIncrCommand implements Callable<Integer> {
-  private final Streams streams;
+final class KvIncrCommand extends Subcommand {
 
   @Mixin private RecordCall call;
   @Mixin private ConditionOptions condition;
@@ -38,10 +36,6 @@ final class KvIncrCommand implements Callable<Integer> {
       defaultValue = "1",
       description = "The amount to add; may be negative. Default: ${DEFAULT-VALUE}")
   private long delta;
-
-  KvIncrCommand(Streams streams) {
-    this.streams = streams;
-  }
 
   @Override
   public Integer call() throws IOException {

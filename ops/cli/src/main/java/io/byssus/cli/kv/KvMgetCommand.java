@@ -1,11 +1,10 @@
 package io.byssus.cli.kv;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.byssus.cli.core.Connection;
+import io.byssus.cli.core.ClientCommand;
 import io.byssus.cli.core.ExitCodes;
 import io.byssus.cli.core.Failures;
 import io.byssus.cli.core.Output;
-import io.byssus.cli.core.Streams;
 import io.byssus.cli.text.DisplayWidth;
 import io.byssus.cli.text.Table;
 import io.byssus.client.ByssusClient;
@@ -23,14 +22,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code byssus kv mget}: reads several records. */
 @Command(
@@ -46,13 +41,9 @@ import picocli.CommandLine.Spec;
       "  byssus kv mget places 'NL/Amsterdam\\00002759794' 'JP/Tokyo\\00001850147'",
       "  byssus kv mget places --stdin < keys.txt"
     })
-final class KvMgetCommand implements Callable<Integer> {
+final class KvMgetCommand extends ClientCommand {
   private static final int VALUE_COLUMNS = 80;
 
-  private final Streams streams;
-
-  @Spec private CommandSpec spec;
-  @Mixin private Connection connection;
   @Mixin private SessionFile sessionFile;
   @Mixin private ReadLevel level;
   @Mixin private Output output;
@@ -71,47 +62,45 @@ final class KvMgetCommand implements Callable<Integer> {
       description = "PARTITION or PARTITION/SORT; see 'byssus kv --help'.")
   private List<Key> keys = new ArrayList<>();
 
-  KvMgetCommand(Streams streams) {
-    this.streams = streams;
+  private Session session;
+
+  @Override
+  protected void prepare() throws IOException {
+    if (stdin) {
+      readKeys();
+    }
+    if (keys.isEmpty()) {
+      throw usage("at least one KEY is required");
+    }
+    session = sessionFile.load();
   }
 
   @Override
-  public Integer call() throws IOException {
-    List<Key> all = new ArrayList<>(keys);
-    if (stdin) {
-      readKeys(all);
-    }
-    if (all.isEmpty()) {
-      throw new ParameterException(spec.commandLine(), "at least one KEY is required");
-    }
-    Session session = sessionFile.load();
+  protected int run(ByssusClient client) throws IOException {
     List<KeyResult> results = new ArrayList<>();
-    try (ByssusClient client = connection.open()) {
-      Namespace records = client.namespace(namespace);
-      for (int from = 0; from < all.size(); from += Limits.MAX_MULTI_GET_KEYS) {
-        int to = Math.min(from + Limits.MAX_MULTI_GET_KEYS, all.size());
-        results.addAll(
-            records
-                .multiGet(all.subList(from, to), level.applied(sessionFile.reads(session)))
-                .results());
-      }
-      sessionFile.save(session);
+    Namespace records = client.namespace(namespace);
+    for (int from = 0; from < keys.size(); from += Limits.MAX_MULTI_GET_KEYS) {
+      int to = Math.min(from + Limits.MAX_MULTI_GET_KEYS, keys.size());
+      results.addAll(
+          records
+              .multiGet(keys.subList(from, to), level.applied(sessionFile.reads(session)))
+              .results());
     }
+    sessionFile.save(session);
     print(results);
     return exitCode(results);
   }
 
-  private void readKeys(List<Key> all) throws IOException {
+  private void readKeys() throws IOException {
     BufferedReader lines =
         new BufferedReader(new InputStreamReader(streams.in(), StandardCharsets.UTF_8));
     int number = 0;
     for (String line = lines.readLine(); line != null; line = lines.readLine()) {
       number++;
       try {
-        all.add(KeyText.parse(line));
+        keys.add(KeyText.parse(line));
       } catch (IllegalArgumentException e) {
-        throw new ParameterException(
-            spec.commandLine(), "line " + number + " of standard input: " + e.getMessage());
+        throw usage("line " + number + " of standard input: " + e.getMessage());
       }
     }
   }

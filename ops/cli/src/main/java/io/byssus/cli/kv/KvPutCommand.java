@@ -1,7 +1,7 @@
 package io.byssus.cli.kv;
 
 import io.byssus.cli.core.Output;
-import io.byssus.cli.core.Streams;
+import io.byssus.cli.core.Subcommand;
 import io.byssus.client.Acknowledgement;
 import io.byssus.client.WriteResult;
 import java.io.IOException;
@@ -9,14 +9,10 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code byssus kv put}: sets the value of a record. */
 @Command(
@@ -39,10 +35,8 @@ import picocli.CommandLine.Spec;
       "The output shows the write's shard and log position. A position such as 1/42 means",
       "Kafka offset 42 in log number 1. The log number increases only if the log is recreated."
     })
-final class KvPutCommand implements Callable<Integer> {
-  private final Streams streams;
+final class KvPutCommand extends Subcommand {
 
-  @Spec private CommandSpec spec;
   @Mixin private RecordCall call;
   @Mixin private ConditionOptions condition;
   @Mixin private LifetimeOptions lifetime;
@@ -68,15 +62,10 @@ final class KvPutCommand implements Callable<Integer> {
       description = "The value, in UTF-8.")
   private String value;
 
-  KvPutCommand(Streams streams) {
-    this.streams = streams;
-  }
-
   @Override
   public Integer call() throws IOException {
     if ((value == null) == (file == null)) {
-      throw new ParameterException(
-          spec.commandLine(), "give either a VALUE or --file, and not both");
+      throw usage("give either a VALUE or --file, and not both");
     }
     byte[] bytes = value == null ? read() : value.getBytes(StandardCharsets.UTF_8);
     WriteResult result =

@@ -1,10 +1,9 @@
 package io.byssus.cli.kv;
 
 import com.google.protobuf.ByteString;
-import io.byssus.cli.core.Connection;
+import io.byssus.cli.core.ClientCommand;
 import io.byssus.cli.core.ExitCodes;
 import io.byssus.cli.core.Output;
-import io.byssus.cli.core.Streams;
 import io.byssus.cli.text.DisplayWidth;
 import io.byssus.cli.text.Table;
 import io.byssus.client.ByssusClient;
@@ -15,14 +14,10 @@ import io.byssus.client.Session;
 import io.byssus.client.StoredRecord;
 import java.io.IOException;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code byssus kv scan}: reads the records of a partition key in order. */
 @Command(
@@ -41,13 +36,9 @@ import picocli.CommandLine.Spec;
       "  byssus kv scan readings sensor-7 --reverse --limit 1",
       "  byssus kv scan places US --json --limit 0 | jq -r .value"
     })
-final class KvScanCommand implements Callable<Integer> {
+final class KvScanCommand extends ClientCommand {
   private static final int VALUE_COLUMNS = 80;
 
-  private final Streams streams;
-
-  @Spec private CommandSpec spec;
-  @Mixin private Connection connection;
   @Mixin private SessionFile sessionFile;
   @Mixin private ReadLevel level;
   @Mixin private Output output;
@@ -100,17 +91,19 @@ final class KvScanCommand implements Callable<Integer> {
       description = "The partition key; see 'byssus kv --help'.")
   private ByteString partition;
 
-  KvScanCommand(Streams streams) {
-    this.streams = streams;
+  private Scan scan;
+  private Session session;
+
+  @Override
+  protected void prepare() throws IOException {
+    scan = scan();
+    session = sessionFile.load();
   }
 
   @Override
-  public Integer call() throws IOException {
-    Scan scan = scan();
-    Session session = sessionFile.load();
-    try (ByssusClient client = connection.open();
-        ScanCursor cursor =
-            client.namespace(namespace).scan(scan, level.applied(sessionFile.reads(session)))) {
+  protected int run(ByssusClient client) throws IOException {
+    try (ScanCursor cursor =
+        client.namespace(namespace).scan(scan, level.applied(sessionFile.reads(session)))) {
       if (output.json()) {
         printJson(cursor);
       } else {
@@ -123,11 +116,10 @@ final class KvScanCommand implements Callable<Integer> {
 
   private Scan scan() {
     if (prefix != null && (from != null || to != null)) {
-      throw new ParameterException(
-          spec.commandLine(), "--prefix cannot be combined with --from or --to");
+      throw usage("--prefix cannot be combined with --from or --to");
     }
     if (limit < 0) {
-      throw new ParameterException(spec.commandLine(), "--limit must be at least 0, got " + limit);
+      throw usage("--limit must be at least 0, got " + limit);
     }
     Scan scan = Scan.of(partition.toByteArray()).limit(limit);
     if (prefix != null) {

@@ -2,16 +2,14 @@ package io.byssus.cli.kv;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
-import io.byssus.cli.core.Connection;
+import io.byssus.cli.core.ClientCommand;
 import io.byssus.cli.core.ExitCodes;
 import io.byssus.cli.core.Output;
-import io.byssus.cli.core.Streams;
 import io.byssus.cli.text.BytesJson;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.RecordChange;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -31,11 +29,9 @@ import picocli.CommandLine.Parameters;
       "  byssus kv tail carts",
       "  byssus kv tail carts --prefix user-17 --limit 1"
     })
-final class KvTailCommand implements Callable<Integer> {
-  private final Streams streams;
+final class KvTailCommand extends ClientCommand {
   private long printed;
 
-  @Mixin private Connection connection;
   @Mixin private Output output;
 
   @Parameters(index = "0", paramLabel = "NAMESPACE", description = "The namespace's name.")
@@ -54,15 +50,9 @@ final class KvTailCommand implements Callable<Integer> {
       description = "Stop after this many changes. Default: no limit")
   private long limit = Long.MAX_VALUE;
 
-  KvTailCommand(Streams streams) {
-    this.streams = streams;
-  }
-
   @Override
-  public Integer call() {
-    try (ByssusClient client = connection.open()) {
-      client.namespace(namespace).changes().tail(prefix.toByteArray(), this::print);
-    }
+  protected int run(ByssusClient client) {
+    client.namespace(namespace).changes().tail(prefix.toByteArray(), this::print);
     return ExitCodes.OK;
   }
 

@@ -2,7 +2,7 @@ package io.byssus.cli.kv;
 
 import io.byssus.cli.core.ExitCodes;
 import io.byssus.cli.core.Output;
-import io.byssus.cli.core.Streams;
+import io.byssus.cli.core.Subcommand;
 import io.byssus.cli.text.DisplayWidth;
 import io.byssus.cli.text.Table;
 import io.byssus.client.PageToken;
@@ -10,7 +10,6 @@ import io.byssus.client.RecordVersion;
 import io.byssus.client.VersionPage;
 import io.byssus.client.VersionQuery;
 import java.io.IOException;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -30,10 +29,8 @@ import picocli.CommandLine.Option;
       "  byssus kv versions readings sensor-7/2026-11-21T10:00",
       "  byssus kv get readings sensor-7/2026-11-21T10:00 --at-version 281474976710658"
     })
-final class KvVersionsCommand implements Callable<Integer> {
+final class KvVersionsCommand extends Subcommand {
   private static final int VALUE_COLUMNS = 80;
-
-  private final Streams streams;
 
   @Mixin private RecordCall call;
   @Mixin private ReadLevel level;
@@ -69,10 +66,6 @@ final class KvVersionsCommand implements Callable<Integer> {
       converter = PageTokenText.class,
       description = "Continue an earlier listing of the same versions.")
   private PageToken pageToken;
-
-  KvVersionsCommand(Streams streams) {
-    this.streams = streams;
-  }
 
   @Override
   public Integer call() throws IOException {

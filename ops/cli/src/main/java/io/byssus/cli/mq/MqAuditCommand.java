@@ -2,7 +2,7 @@ package io.byssus.cli.mq;
 
 import io.byssus.cli.core.Connection;
 import io.byssus.cli.core.ExitCodes;
-import io.byssus.cli.core.Streams;
+import io.byssus.cli.core.Subcommand;
 import io.byssus.client.ByssusClient;
 import io.byssus.cluster.ThrowAwayFolder;
 import io.byssus.mergequeue.history.BranchAudit;
@@ -14,7 +14,6 @@ import io.byssus.mergequeue.worker.GitException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -31,8 +30,7 @@ import picocli.CommandLine.Parameters;
           + " requires git and access to the repository. Exit code 8 if it finds a problem."
     },
     footer = {"", "Examples:", "  byssus mq audit shop", "  byssus mq audit shop --problems"})
-final class MqAuditCommand implements Callable<Integer> {
-  private final Streams streams;
+final class MqAuditCommand extends Subcommand {
 
   @Mixin private Connection connection;
 
@@ -41,10 +39,6 @@ final class MqAuditCommand implements Callable<Integer> {
 
   @Option(names = "--problems", description = "Show only problems.")
   private boolean problems;
-
-  MqAuditCommand(Streams streams) {
-    this.streams = streams;
-  }
 
   @Override
   public Integer call() throws IOException, GitException, InterruptedException {

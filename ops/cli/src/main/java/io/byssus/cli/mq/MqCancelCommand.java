@@ -1,13 +1,10 @@
 package io.byssus.cli.mq;
 
-import io.byssus.cli.core.Connection;
+import io.byssus.cli.core.ClientCommand;
 import io.byssus.cli.core.ExitCodes;
-import io.byssus.cli.core.Streams;
 import io.byssus.cli.text.MergeQueueText;
 import io.byssus.client.ByssusClient;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** {@code byssus mq cancel}: takes a change out of a queue. */
@@ -19,10 +16,7 @@ import picocli.CommandLine.Parameters;
           + " of the change after the request."
     },
     footer = {"", "Examples:", "  byssus mq cancel shop 17"})
-final class MqCancelCommand implements Callable<Integer> {
-  private final Streams streams;
-
-  @Mixin private Connection connection;
+final class MqCancelCommand extends ClientCommand {
 
   @Parameters(index = "0", paramLabel = "QUEUE", description = "The name of the MergeQueue.")
   private String queue;
@@ -30,15 +24,9 @@ final class MqCancelCommand implements Callable<Integer> {
   @Parameters(index = "1", paramLabel = "CHANGE", description = "The change number, as in 17.")
   private long change;
 
-  MqCancelCommand(Streams streams) {
-    this.streams = streams;
-  }
-
   @Override
-  public Integer call() {
-    try (ByssusClient client = connection.open()) {
-      streams.out().println(MergeQueueText.line(client.mergeQueue(queue).cancel(change)));
-    }
+  protected int run(ByssusClient client) {
+    streams.out().println(MergeQueueText.line(client.mergeQueue(queue).cancel(change)));
     return ExitCodes.OK;
   }
 }

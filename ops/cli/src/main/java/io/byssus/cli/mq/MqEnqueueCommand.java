@@ -1,11 +1,10 @@
 package io.byssus.cli.mq;
 
 import com.google.common.base.Ascii;
-import io.byssus.cli.core.Connection;
+import io.byssus.cli.core.ClientCommand;
 import io.byssus.cli.core.DurationText;
 import io.byssus.cli.core.ExitCodes;
 import io.byssus.cli.core.Output;
-import io.byssus.cli.core.Streams;
 import io.byssus.cli.text.MergeQueueText;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.ByssusClientException;
@@ -24,7 +23,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -49,14 +47,11 @@ import picocli.CommandLine.Parameters;
       "  git push origin HEAD:my-change && byssus mq enqueue shop",
       "  byssus mq enqueue shop my-change --priority 2 --wait 2h"
     })
-final class MqEnqueueCommand implements Callable<Integer> {
+final class MqEnqueueCommand extends ClientCommand {
   private static final String BRANCH = "branch ";
   private static final int TAIL_LINES = 40;
   private static final int TAIL_COLUMNS = 500;
 
-  private final Streams streams;
-
-  @Mixin private Connection connection;
   @Mixin private Output output;
 
   @Parameters(index = "0", paramLabel = "QUEUE", description = "The name of the MergeQueue.")
@@ -110,47 +105,47 @@ final class MqEnqueueCommand implements Callable<Integer> {
       description = "Wait for the outcome, for at most TIME. Default TIME: one day.")
   private Duration wait;
 
-  MqEnqueueCommand(Streams streams) {
-    this.streams = streams;
+  private Path here;
+  private LocalCommit commit;
+
+  @Override
+  protected void prepare() throws GitException, InterruptedException {
+    here = Path.of("").toAbsolutePath();
+    commit = LocalCommit.of(here, revision);
   }
 
   @Override
-  public Integer call() throws GitException, InterruptedException {
-    Path here = Path.of("").toAbsolutePath();
-    LocalCommit commit = LocalCommit.of(here, revision);
-    try (ByssusClient client = connection.open()) {
-      MergeQueueClient target = client.mergeQueue(queue);
-      QueueStatus status = target.status();
-      List<String> ancestors = commit.ancestors(here);
-      QueuedChange change =
-          target.enqueue(
-              new NewChange(
-                  commit.id(),
-                  ChangeFields.cut(
-                      title == null ? defaultTitle(commit, status, ancestors, here) : title),
-                  ChangeFields.cut(author == null ? commit.author() : author),
-                  needs == null ? needed(status, ancestors) : needs,
-                  priority,
-                  source(commit, status, here)));
-      if (change.state() == ChangeState.WAITING) {
-        replaceEarlierVersions(target, change, ancestors);
-        boolean mayStandOnAnother =
-            needs == null
-                && change.needs() == 0
-                && status.waiting().stream().anyMatch(other -> !other.commit().equals(commit.id()));
-        if (mayStandOnAnother && !commit.hasHistory(here)) {
-          warnOfUnknownStack(change);
-        }
+  protected int run(ByssusClient client) throws GitException, InterruptedException {
+    MergeQueueClient target = client.mergeQueue(queue);
+    QueueStatus status = target.status();
+    List<String> ancestors = commit.ancestors(here);
+    QueuedChange change =
+        target.enqueue(
+            new NewChange(
+                commit.id(),
+                ChangeFields.cut(title == null ? defaultTitle(status, ancestors) : title),
+                ChangeFields.cut(author == null ? commit.author() : author),
+                needs == null ? needed(status, ancestors) : needs,
+                priority,
+                source(status)));
+    if (change.state() == ChangeState.WAITING) {
+      replaceEarlierVersions(target, change, ancestors);
+      boolean mayStandOnAnother =
+          needs == null
+              && change.needs() == 0
+              && status.waiting().stream().anyMatch(other -> !other.commit().equals(commit.id()));
+      if (mayStandOnAnother && !commit.hasHistory(here)) {
+        warnOfUnknownStack(change);
       }
-      if (wait != null && change.state() == ChangeState.WAITING) {
-        streams.err().println("#" + change.number() + " is waiting in " + queue);
-        change = target.awaitEnd(change.number(), wait);
-      }
-      if (wait != null && change.state() == ChangeState.EVICTED) {
-        printFailure(new CheckLogs(client, queue), change);
-      }
-      return print(change, wait != null);
     }
+    if (wait != null && change.state() == ChangeState.WAITING) {
+      streams.err().println("#" + change.number() + " is waiting in " + queue);
+      change = target.awaitEnd(change.number(), wait);
+    }
+    if (wait != null && change.state() == ChangeState.EVICTED) {
+      printFailure(new CheckLogs(client, queue), change);
+    }
+    return print(change, wait != null);
   }
 
   private void warnOfUnknownStack(QueuedChange change) {
@@ -165,8 +160,7 @@ final class MqEnqueueCommand implements Callable<Integer> {
             change.number());
   }
 
-  private static String defaultTitle(
-      LocalCommit commit, QueueStatus status, List<String> ancestors, Path here)
+  private String defaultTitle(QueueStatus status, List<String> ancestors)
       throws GitException, InterruptedException {
     List<String> others =
         Stream.concat(
@@ -185,8 +179,7 @@ final class MqEnqueueCommand implements Callable<Integer> {
   }
 
   /** Identifies the branch of a change across its versions; empty if it is on no branch. */
-  private String source(LocalCommit commit, QueueStatus status, Path here)
-      throws GitException, InterruptedException {
+  private String source(QueueStatus status) throws GitException, InterruptedException {
     Optional<String> pushed = commit.pushedBranch(here, revision, status.branch());
     String source =
         pushed.isPresent()

@@ -3,7 +3,7 @@ package io.byssus.cli.mq;
 import io.byssus.cli.core.ClusterOptions;
 import io.byssus.cli.core.EndpointText;
 import io.byssus.cli.core.ExitCodes;
-import io.byssus.cli.core.Streams;
+import io.byssus.cli.core.Subcommand;
 import io.byssus.client.ByssusClient;
 import io.byssus.mergequeue.github.PullRequestBridge;
 import io.byssus.runtime.ProcessLifecycle;
@@ -16,14 +16,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code byssus mq github}: lands pull requests through a queue. */
 @Command(
@@ -45,10 +41,8 @@ import picocli.CommandLine.Spec;
       "  byssus mq github shop --repository acme/shop --listen 0.0.0.0:7480 \\",
       "      --token-file token --secret-file secret"
     })
-final class MqGithubCommand implements Callable<Integer> {
-  private final Streams streams;
+final class MqGithubCommand extends Subcommand {
 
-  @Spec private CommandSpec spec;
   @Mixin private Cluster connection;
 
   @Parameters(index = "0", paramLabel = "QUEUE", description = "The name of the MergeQueue.")
@@ -117,18 +111,14 @@ final class MqGithubCommand implements Callable<Integer> {
     }
   }
 
-  MqGithubCommand(Streams streams) {
-    this.streams = streams;
-  }
-
   @Override
   public Integer call() throws IOException, InterruptedException {
     if (!repository.matches("[A-Za-z0-9._-]+/[A-Za-z0-9._-]+")) {
-      throw new ParameterException(spec.commandLine(), "--repository must be OWNER/NAME");
+      throw usage("--repository must be OWNER/NAME");
     }
     if (api.getHost() == null
         || !List.of("http", "https").contains(String.valueOf(api.getScheme()))) {
-      throw new ParameterException(spec.commandLine(), "--api must be an http or https URL");
+      throw usage("--api must be an http or https URL");
     }
     read("--token-file", token);
     ProcessLifecycle lifecycle = new ProcessLifecycle(new Readiness());
@@ -167,7 +157,7 @@ final class MqGithubCommand implements Callable<Integer> {
   private String read(String option, Path file) throws IOException {
     String text = Files.readString(file).strip();
     if (text.isEmpty()) {
-      throw new ParameterException(spec.commandLine(), option + ": " + file + " is empty");
+      throw usage(option + ": " + file + " is empty");
     }
     return text;
   }

@@ -1,8 +1,7 @@
 package io.byssus.cli.mq;
 
-import io.byssus.cli.core.Connection;
+import io.byssus.cli.core.ClientCommand;
 import io.byssus.cli.core.ExitCodes;
-import io.byssus.cli.core.Streams;
 import io.byssus.cli.text.MergeQueueText;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.mergequeue.ChangeState;
@@ -12,10 +11,8 @@ import io.byssus.mergequeue.worker.CheckLogs;
 import io.byssus.mergequeue.worker.CheckLogs.Log;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -29,10 +26,7 @@ import picocli.CommandLine.Parameters;
           + " 480 KiB of a run are kept for 7 days. Exit code 3 if there is no log."
     },
     footer = {"", "Examples:", "  byssus mq log shop 17", "  byssus mq log shop 17 --all"})
-final class MqLogCommand implements Callable<Integer> {
-  private final Streams streams;
-
-  @Mixin private Connection connection;
+final class MqLogCommand extends ClientCommand {
 
   @Parameters(index = "0", paramLabel = "QUEUE", description = "The name of the MergeQueue.")
   private String queue;
@@ -50,35 +44,29 @@ final class MqLogCommand implements Callable<Integer> {
       description = "Print the last passed run and the last failed run of every check.")
   private boolean all;
 
-  MqLogCommand(Streams streams) {
-    this.streams = streams;
-  }
-
   @Override
-  public Integer call() {
-    try (ByssusClient client = connection.open()) {
-      QueueStatus status = client.mergeQueue(queue).status();
-      Optional<QueuedChange> change =
-          Stream.concat(status.waiting().stream(), status.ended().stream())
-              .filter(each -> each.number() == number)
-              .findFirst();
-      CheckLogs stored = new CheckLogs(client, queue);
-      List<Log> logs =
-          change
-              .filter(each -> !all && each.state() == ChangeState.EVICTED)
-              .flatMap(each -> stored.failure(number, each.reason()))
-              .map(List::of)
-              .orElseGet(() -> all ? stored.all(number) : stored.latest(number));
-      if (logs.isEmpty()) {
-        streams.err().println(missing(change));
-        return ExitCodes.NOT_FOUND;
-      }
-      for (Log log : logs) {
-        streams.out().println("== " + log.heading());
-        log.output().lines().forEach(streams.out()::println);
-      }
-      return ExitCodes.OK;
+  protected int run(ByssusClient client) {
+    QueueStatus status = client.mergeQueue(queue).status();
+    Optional<QueuedChange> change =
+        Stream.concat(status.waiting().stream(), status.ended().stream())
+            .filter(each -> each.number() == number)
+            .findFirst();
+    CheckLogs stored = new CheckLogs(client, queue);
+    List<Log> logs =
+        change
+            .filter(each -> !all && each.state() == ChangeState.EVICTED)
+            .flatMap(each -> stored.failure(number, each.reason()))
+            .map(List::of)
+            .orElseGet(() -> all ? stored.all(number) : stored.latest(number));
+    if (logs.isEmpty()) {
+      streams.err().println(missing(change));
+      return ExitCodes.NOT_FOUND;
     }
+    for (Log log : logs) {
+      streams.out().println("== " + log.heading());
+      log.output().lines().forEach(streams.out()::println);
+    }
+    return ExitCodes.OK;
   }
 
   private String missing(Optional<QueuedChange> change) {

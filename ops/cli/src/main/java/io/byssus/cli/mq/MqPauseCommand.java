@@ -1,12 +1,9 @@
 package io.byssus.cli.mq;
 
-import io.byssus.cli.core.Connection;
+import io.byssus.cli.core.ClientCommand;
 import io.byssus.cli.core.ExitCodes;
-import io.byssus.cli.core.Streams;
 import io.byssus.client.ByssusClient;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -18,10 +15,7 @@ import picocli.CommandLine.Parameters;
       "Checks continue to run."
     },
     footer = {"", "Examples:", "  byssus mq pause shop --reason 'release of 2.4'"})
-final class MqPauseCommand implements Callable<Integer> {
-  private final Streams streams;
-
-  @Mixin private Connection connection;
+final class MqPauseCommand extends ClientCommand {
 
   @Parameters(index = "0", paramLabel = "QUEUE", description = "The name of the MergeQueue.")
   private String queue;
@@ -33,16 +27,10 @@ final class MqPauseCommand implements Callable<Integer> {
       description = "The reason, shown to users with waiting changes.")
   private String reason;
 
-  MqPauseCommand(Streams streams) {
-    this.streams = streams;
-  }
-
   @Override
-  public Integer call() {
-    try (ByssusClient client = connection.open()) {
-      client.mergeQueue(queue).pause(reason);
-      streams.err().println(queue + " is paused");
-    }
+  protected int run(ByssusClient client) {
+    client.mergeQueue(queue).pause(reason);
+    streams.err().println(queue + " is paused");
     return ExitCodes.OK;
   }
 }

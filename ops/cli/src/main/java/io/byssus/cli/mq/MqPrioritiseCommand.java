@@ -1,13 +1,10 @@
 package io.byssus.cli.mq;
 
-import io.byssus.cli.core.Connection;
+import io.byssus.cli.core.ClientCommand;
 import io.byssus.cli.core.ExitCodes;
-import io.byssus.cli.core.Streams;
 import io.byssus.cli.text.MergeQueueText;
 import io.byssus.client.ByssusClient;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** {@code byssus mq prioritise}: gives a change another priority. */
@@ -20,10 +17,7 @@ import picocli.CommandLine.Parameters;
           + " indefinitely."
     },
     footer = {"", "Examples:", "  byssus mq prioritise shop 17 3"})
-final class MqPrioritiseCommand implements Callable<Integer> {
-  private final Streams streams;
-
-  @Mixin private Connection connection;
+final class MqPrioritiseCommand extends ClientCommand {
 
   @Parameters(index = "0", paramLabel = "QUEUE", description = "The name of the MergeQueue.")
   private String queue;
@@ -34,17 +28,9 @@ final class MqPrioritiseCommand implements Callable<Integer> {
   @Parameters(index = "2", paramLabel = "STEPS", description = "The priority, -100 to 100.")
   private int steps;
 
-  MqPrioritiseCommand(Streams streams) {
-    this.streams = streams;
-  }
-
   @Override
-  public Integer call() {
-    try (ByssusClient client = connection.open()) {
-      streams
-          .out()
-          .println(MergeQueueText.line(client.mergeQueue(queue).prioritise(change, steps)));
-    }
+  protected int run(ByssusClient client) {
+    streams.out().println(MergeQueueText.line(client.mergeQueue(queue).prioritise(change, steps)));
     return ExitCodes.OK;
   }
 }

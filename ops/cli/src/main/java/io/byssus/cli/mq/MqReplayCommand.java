@@ -2,7 +2,7 @@ package io.byssus.cli.mq;
 
 import io.byssus.cli.core.Connection;
 import io.byssus.cli.core.ExitCodes;
-import io.byssus.cli.core.Streams;
+import io.byssus.cli.core.Subcommand;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.MergeQueueClient;
 import io.byssus.mergequeue.history.EventText;
@@ -20,7 +20,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.HexFormat;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -41,8 +40,7 @@ import picocli.CommandLine.Parameters;
       "  byssus mq replay shop --export shop.events",
       "  byssus mq replay shop --file shop.events --state"
     })
-final class MqReplayCommand implements Callable<Integer> {
-  private final Streams streams;
+final class MqReplayCommand extends Subcommand {
 
   @Mixin private Connection connection;
 
@@ -65,10 +63,6 @@ final class MqReplayCommand implements Callable<Integer> {
       names = "--state",
       description = "After the history, print the queue's complete internal state.")
   private boolean rows;
-
-  MqReplayCommand(Streams streams) {
-    this.streams = streams;
-  }
 
   @Override
   public Integer call() throws IOException {

@@ -1,8 +1,7 @@
 package io.byssus.cli.mq;
 
-import io.byssus.cli.core.Connection;
+import io.byssus.cli.core.ClientCommand;
 import io.byssus.cli.core.ExitCodes;
-import io.byssus.cli.core.Streams;
 import io.byssus.client.ByssusClient;
 import io.byssus.mergequeue.state.ChangeFields;
 import io.byssus.mergequeue.worker.CheckMemory;
@@ -12,14 +11,9 @@ import io.byssus.proto.mergequeue.v1.GetQueueResponse;
 import io.byssus.proto.mergequeue.v1.MergeQueueServiceGrpc;
 import io.byssus.proto.mergequeue.v1.WaitingChange;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code byssus mq report}: reports the result of a check from outside. */
 @Command(
@@ -37,11 +31,7 @@ import picocli.CommandLine.Spec;
       "Examples:",
       "  byssus mq report shop 3f786850e387550fdab836ed7e6dc881de23001b ci passed --by jenkins"
     })
-final class MqReportCommand implements Callable<Integer> {
-  private final Streams streams;
-
-  @Spec private CommandSpec spec;
-  @Mixin private Connection connection;
+final class MqReportCommand extends ClientCommand {
 
   @Parameters(index = "0", paramLabel = "QUEUE", description = "The name of the MergeQueue.")
   private String queue;
@@ -70,28 +60,30 @@ final class MqReportCommand implements Callable<Integer> {
     failed
   }
 
-  MqReportCommand(Streams streams) {
-    this.streams = streams;
+  @Override
+  protected void prepare() {
+    if (!ChangeFields.isCommit(commit)) {
+      throw usage("the commit must be a full id: 40 or 64 characters of 0-9 and a-f");
+    }
   }
 
   @Override
-  public Integer call() {
-    if (!ChangeFields.isCommit(commit)) {
-      throw new ParameterException(
-          spec.commandLine(), "the commit must be a full id: 40 or 64 characters of 0-9 and a-f");
-    }
-    try (ByssusClient client = connection.openToWrite()) {
-      GetQueueResponse state =
-          client
-              .mergeQueue(queue)
-              .call(
-                  MergeQueueServiceGrpc.getGetQueueMethod(),
-                  GetQueueRequest.newBuilder().setQueue(queue).build());
-      requireCheck(state);
-      warnIfNoCandidate(state);
-      new CheckMemory(client, queue)
-          .report(commit, check, new CheckMemory.Outside(result == Result.passed, reporter));
-    }
+  protected boolean writesRecords() {
+    return true;
+  }
+
+  @Override
+  protected int run(ByssusClient client) {
+    GetQueueResponse state =
+        client
+            .mergeQueue(queue)
+            .call(
+                MergeQueueServiceGrpc.getGetQueueMethod(),
+                GetQueueRequest.newBuilder().setQueue(queue).build());
+    requireCheck(state);
+    warnIfNoCandidate(state);
+    new CheckMemory(client, queue)
+        .report(commit, check, new CheckMemory.Outside(result == Result.passed, reporter));
     return ExitCodes.OK;
   }
 
@@ -118,8 +110,7 @@ final class MqReportCommand implements Callable<Integer> {
             .map(CheckSettings::getName)
             .toList();
     if (!outside.contains(check)) {
-      throw new ParameterException(
-          spec.commandLine(),
+      throw usage(
           queue + " has no external check '" + check + "'; its external checks: " + outside);
     }
   }

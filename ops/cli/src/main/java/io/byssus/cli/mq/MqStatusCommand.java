@@ -3,15 +3,13 @@ package io.byssus.cli.mq;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.byssus.cli.core.Connection;
+import io.byssus.cli.core.ClientCommand;
 import io.byssus.cli.core.ExitCodes;
 import io.byssus.cli.core.Output;
-import io.byssus.cli.core.Streams;
 import io.byssus.cli.text.MergeQueueText;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.MergeQueueClient;
 import io.byssus.client.mergequeue.QueueStatus;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -30,10 +28,7 @@ import picocli.CommandLine.Parameters;
       "  byssus mq status shop --watch",
       "  byssus mq status shop --json"
     })
-final class MqStatusCommand implements Callable<Integer> {
-  private final Streams streams;
-
-  @Mixin private Connection connection;
+final class MqStatusCommand extends ClientCommand {
 
   @Parameters(index = "0", paramLabel = "QUEUE", description = "The name of the MergeQueue.")
   private String queue;
@@ -53,28 +48,21 @@ final class MqStatusCommand implements Callable<Integer> {
       description = "Print the status again whenever it changes, until Ctrl-C.")
   private boolean watch;
 
-  MqStatusCommand(Streams streams) {
-    this.streams = streams;
-  }
-
   @Override
-  public Integer call() {
-    try (ByssusClient client = connection.open()) {
-      MergeQueueClient target = client.mergeQueue(queue);
-      QueueStatus status = target.status();
-      print(status);
-      while (watch) {
-        QueueStatus next = target.await(status);
-        // Only the JSON shows the progress of checks, which also raises the revision.
-        if (next.revision() != status.revision()
-            && (output.json()
-                || !MergeQueueText.lines(next, ended)
-                    .equals(MergeQueueText.lines(status, ended)))) {
-          streams.out().println();
-          print(next);
-        }
-        status = next;
+  protected int run(ByssusClient client) {
+    MergeQueueClient target = client.mergeQueue(queue);
+    QueueStatus status = target.status();
+    print(status);
+    while (watch) {
+      QueueStatus next = target.await(status);
+      // Only the JSON shows the progress of checks, which also raises the revision.
+      if (next.revision() != status.revision()
+          && (output.json()
+              || !MergeQueueText.lines(next, ended).equals(MergeQueueText.lines(status, ended)))) {
+        streams.out().println();
+        print(next);
       }
+      status = next;
     }
     return ExitCodes.OK;
   }

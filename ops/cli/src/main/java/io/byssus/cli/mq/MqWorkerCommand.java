@@ -2,7 +2,7 @@ package io.byssus.cli.mq;
 
 import io.byssus.cli.core.Connection;
 import io.byssus.cli.core.ExitCodes;
-import io.byssus.cli.core.Streams;
+import io.byssus.cli.core.Subcommand;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.DeadlineExceededException;
 import io.byssus.cluster.ThrowAwayFolder;
@@ -19,15 +19,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code byssus mq worker}: works for a queue. */
 @Command(
@@ -47,12 +44,9 @@ import picocli.CommandLine.Spec;
       "  byssus mq worker shop --checks 4 --data /var/lib/mq-worker",
       "  byssus mq worker shop --check-prefix 'runuser -u checks --' --check-env LANG,JAVA_HOME"
     })
-final class MqWorkerCommand implements Callable<Integer> {
+final class MqWorkerCommand extends Subcommand {
   private static final int MOST_CHECKS = 100;
 
-  private final Streams streams;
-
-  @Spec private CommandSpec spec;
   @Mixin private Connection connection;
 
   @Parameters(index = "0", paramLabel = "QUEUE", description = "The name of the MergeQueue.")
@@ -115,19 +109,14 @@ final class MqWorkerCommand implements Callable<Integer> {
           "Exit when standard input is closed, for example because the parent process exited.")
   private boolean exitWithStdin;
 
-  MqWorkerCommand(Streams streams) {
-    this.streams = streams;
-  }
-
   @Override
   public Integer call() throws IOException, GitException, InterruptedException {
     if (checks < 1 || checks > MOST_CHECKS) {
-      throw new ParameterException(spec.commandLine(), "--checks must be 1 to " + MOST_CHECKS);
+      throw usage("--checks must be 1 to " + MOST_CHECKS);
     }
     if (connection.usesTls()) {
       if (repository == null) {
-        throw new ParameterException(
-            spec.commandLine(),
+        throw usage(
             "a worker that connects with TLS needs --repository, so that a changed definition"
                 + " cannot use its git credentials for another repository");
       }

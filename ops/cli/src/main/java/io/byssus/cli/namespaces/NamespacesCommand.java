@@ -9,7 +9,6 @@ import io.byssus.client.admin.NamespaceDescription;
 import io.byssus.client.admin.NamespaceState;
 import io.byssus.model.ByssusException;
 import java.util.List;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
 /** {@code byssus admin namespaces}: the cluster's namespaces. */
@@ -24,22 +23,19 @@ import picocli.CommandLine.Command;
       "  byssus admin namespaces create places",
       "  byssus admin namespaces update places --max-versions 5",
       "  byssus admin namespaces list --json"
+    },
+    subcommands = {
+      NamespacesCreateCommand.class,
+      NamespacesUpdateCommand.class,
+      NamespacesDeleteCommand.class,
+      NamespacesUndeleteCommand.class,
+      NamespacesRollbackCommand.class,
+      NamespacesQuotaCommand.class,
+      NamespacesListCommand.class,
+      NamespacesDescribeCommand.class
     })
 public final class NamespacesCommand {
   private NamespacesCommand() {}
-
-  /** Creates the command with its subcommands. */
-  public static CommandLine create(Streams streams) {
-    return new CommandLine(new NamespacesCommand())
-        .addSubcommand(new NamespacesCreateCommand(streams))
-        .addSubcommand(new NamespacesUpdateCommand(streams))
-        .addSubcommand(new NamespacesDeleteCommand(streams))
-        .addSubcommand(new NamespacesUndeleteCommand(streams))
-        .addSubcommand(new NamespacesRollbackCommand(streams))
-        .addSubcommand(new NamespacesQuotaCommand(streams))
-        .addSubcommand(new NamespacesListCommand(streams))
-        .addSubcommand(new NamespacesDescribeCommand(streams));
-  }
 
   /** Namespaces for people. */
   static Table table(List<NamespaceDescription> namespaces) {

@@ -1,14 +1,12 @@
 package io.byssus.cli.namespaces;
 
-import io.byssus.cli.core.Connection;
+import io.byssus.cli.core.ClientCommand;
 import io.byssus.cli.core.ExitCodes;
 import io.byssus.cli.core.Output;
-import io.byssus.cli.core.Streams;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.admin.ConflictRule;
 import io.byssus.client.admin.NamespaceDescription;
 import io.byssus.client.admin.NamespaceSettings;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -28,10 +26,8 @@ import picocli.CommandLine.Parameters;
       "  byssus admin namespaces create sessions --default-ttl 30m",
       "  byssus admin namespaces create signals --conflict-rule version"
     })
-final class NamespacesCreateCommand implements Callable<Integer> {
-  private final Streams streams;
+final class NamespacesCreateCommand extends ClientCommand {
 
-  @Mixin private Connection connection;
   @Mixin private NamespaceOptions options;
   @Mixin private Output output;
 
@@ -51,19 +47,19 @@ final class NamespacesCreateCommand implements Callable<Integer> {
       description = "The name: a letter a-z, followed by up to 61 characters of a-z, 0-9 and -.")
   private String name;
 
-  NamespacesCreateCommand(Streams streams) {
-    this.streams = streams;
+  private NamespaceSettings settings;
+
+  @Override
+  protected void prepare() {
+    settings = options.created(NamespaceSettings.of(name).withConflictRule(rule));
   }
 
   @Override
-  public Integer call() {
-    NamespaceSettings settings = options.created(NamespaceSettings.of(name).withConflictRule(rule));
-    try (ByssusClient client = connection.open()) {
-      NamespaceDescription namespace = client.admin().createNamespace(settings);
-      NamespacesCommand.print(
-          streams, output, namespace, "namespace " + name + " is created, id " + namespace.id());
-      NamespacesCommand.noteDeleted(streams, client, name);
-    }
+  protected int run(ByssusClient client) {
+    NamespaceDescription namespace = client.admin().createNamespace(settings);
+    NamespacesCommand.print(
+        streams, output, namespace, "namespace " + name + " is created, id " + namespace.id());
+    NamespacesCommand.noteDeleted(streams, client, name);
     return ExitCodes.OK;
   }
 }

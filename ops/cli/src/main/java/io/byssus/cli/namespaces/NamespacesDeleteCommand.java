@@ -1,13 +1,11 @@
 package io.byssus.cli.namespaces;
 
-import io.byssus.cli.core.Connection;
+import io.byssus.cli.core.ClientCommand;
 import io.byssus.cli.core.ExitCodes;
 import io.byssus.cli.core.Output;
-import io.byssus.cli.core.Streams;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.admin.NamespaceDescription;
 import io.byssus.clustermap.Replacements;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -21,36 +19,28 @@ import picocli.CommandLine.Parameters;
           + " it can be undeleted; after that its records are removed permanently. Exit"
           + " code 3 if it does not exist."
     })
-final class NamespacesDeleteCommand implements Callable<Integer> {
-  private final Streams streams;
+final class NamespacesDeleteCommand extends ClientCommand {
 
-  @Mixin private Connection connection;
   @Mixin private Output output;
 
   @Parameters(paramLabel = "NAME", description = "The namespace.")
   private String name;
 
-  NamespacesDeleteCommand(Streams streams) {
-    this.streams = streams;
-  }
-
   @Override
-  public Integer call() {
-    try (ByssusClient client = connection.open()) {
-      NamespaceDescription namespace = client.admin().deleteNamespace(name);
-      NamespacesCommand.print(
-          streams,
-          output,
-          namespace,
-          "namespace "
-              + name
-              + " is deleted"
-              + namespace
-                  .undeleteUntil()
-                  .filter(until -> !Replacements.isGeneratedName(name))
-                  .map(until -> "; it can be undeleted until " + until)
-                  .orElse(""));
-    }
+  protected int run(ByssusClient client) {
+    NamespaceDescription namespace = client.admin().deleteNamespace(name);
+    NamespacesCommand.print(
+        streams,
+        output,
+        namespace,
+        "namespace "
+            + name
+            + " is deleted"
+            + namespace
+                .undeleteUntil()
+                .filter(until -> !Replacements.isGeneratedName(name))
+                .map(until -> "; it can be undeleted until " + until)
+                .orElse(""));
     return ExitCodes.OK;
   }
 }

@@ -1,10 +1,9 @@
 package io.byssus.cli.namespaces;
 
-import io.byssus.cli.core.Connection;
+import io.byssus.cli.core.ClientCommand;
 import io.byssus.cli.core.DurationText;
 import io.byssus.cli.core.ExitCodes;
 import io.byssus.cli.core.Output;
-import io.byssus.cli.core.Streams;
 import io.byssus.cli.text.Table;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.admin.NamespaceDescription;
@@ -13,7 +12,6 @@ import io.byssus.client.admin.NamespaceSizes;
 import io.byssus.client.admin.ReadDefaults;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -27,28 +25,20 @@ import picocli.CommandLine.Parameters;
           + " the name under which clients read a namespace that a definition has built.",
       "Exit code 3 if the namespace does not exist."
     })
-final class NamespacesDescribeCommand implements Callable<Integer> {
-  private final Streams streams;
+final class NamespacesDescribeCommand extends ClientCommand {
 
-  @Mixin private Connection connection;
   @Mixin private Output output;
 
   @Parameters(paramLabel = "NAME", description = "The namespace.")
   private String name;
 
-  NamespacesDescribeCommand(Streams streams) {
-    this.streams = streams;
-  }
-
   @Override
-  public Integer call() {
-    try (ByssusClient client = connection.open()) {
-      NamespaceDescription namespace = client.admin().describeNamespace(name);
-      if (output.json()) {
-        Output.print(streams, NamespaceJson.of(namespace));
-      } else {
-        table(namespace).lines().forEach(streams.out()::println);
-      }
+  protected int run(ByssusClient client) {
+    NamespaceDescription namespace = client.admin().describeNamespace(name);
+    if (output.json()) {
+      Output.print(streams, NamespaceJson.of(namespace));
+    } else {
+      table(namespace).lines().forEach(streams.out()::println);
     }
     return ExitCodes.OK;
   }

@@ -1,9 +1,8 @@
 package io.byssus.cli.namespaces;
 
-import io.byssus.cli.core.Connection;
+import io.byssus.cli.core.ClientCommand;
 import io.byssus.cli.core.ExitCodes;
 import io.byssus.cli.core.Output;
-import io.byssus.cli.core.Streams;
 import io.byssus.cli.core.TransferProgress;
 import io.byssus.cli.text.ByteCount;
 import io.byssus.cli.text.Table;
@@ -12,17 +11,14 @@ import io.byssus.client.admin.NamespaceDescription;
 import io.byssus.client.admin.NamespaceSizes;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code byssus admin namespaces list}. */
 @Command(name = "list", description = "Lists the namespaces by name.")
-final class NamespacesListCommand implements Callable<Integer> {
-  private final Streams streams;
+final class NamespacesListCommand extends ClientCommand {
 
-  @Mixin private Connection connection;
   @Mixin private Output output;
 
   @Option(
@@ -35,22 +31,16 @@ final class NamespacesListCommand implements Callable<Integer> {
       description = "Show the estimated size of each active namespace instead of its settings.")
   private boolean sizes;
 
-  NamespacesListCommand(Streams streams) {
-    this.streams = streams;
-  }
-
   @Override
-  public Integer call() {
-    try (ByssusClient client = connection.open()) {
-      List<NamespaceDescription> namespaces =
-          sizes ? client.status().namespaceSizes() : client.admin().listNamespaces(deleted);
-      output.print(
-          streams,
-          namespaces,
-          NamespaceJson::of,
-          sizes ? sizeTable(namespaces) : NamespacesCommand.table(namespaces),
-          "no namespaces");
-    }
+  protected int run(ByssusClient client) {
+    List<NamespaceDescription> namespaces =
+        sizes ? client.status().namespaceSizes() : client.admin().listNamespaces(deleted);
+    output.print(
+        streams,
+        namespaces,
+        NamespaceJson::of,
+        sizes ? sizeTable(namespaces) : NamespacesCommand.table(namespaces),
+        "no namespaces");
     return ExitCodes.OK;
   }
 

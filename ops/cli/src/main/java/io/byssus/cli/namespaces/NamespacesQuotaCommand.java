@@ -2,24 +2,19 @@ package io.byssus.cli.namespaces;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.byssus.cli.core.Connection;
+import io.byssus.cli.core.ClientCommand;
 import io.byssus.cli.core.ExitCodes;
 import io.byssus.cli.core.Output;
-import io.byssus.cli.core.Streams;
 import io.byssus.cli.text.Table;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.admin.NamespaceSizes;
 import io.byssus.client.admin.Quota;
 import io.byssus.client.admin.QuotaUsage;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code byssus admin namespaces quota}: limits how much may be done with a namespace. */
 @Command(
@@ -40,15 +35,11 @@ import picocli.CommandLine.Spec;
       "  byssus admin namespaces quota places --units 5000",
       "  byssus admin namespaces quota places --units 0 --bytes 0"
     })
-final class NamespacesQuotaCommand implements Callable<Integer> {
+final class NamespacesQuotaCommand extends ClientCommand {
   /** The highest limit that a cluster takes. */
   private static final long MOST_UNITS = 1_000_000_000;
 
-  private final Streams streams;
-
-  @Mixin private Connection connection;
   @Mixin private Output output;
-  @Spec private CommandSpec spec;
 
   @Parameters(index = "0", paramLabel = "NAMESPACE", description = "The namespace.")
   private String namespace;
@@ -75,41 +66,36 @@ final class NamespacesQuotaCommand implements Callable<Integer> {
       description = "Measure usage without throttling, to help choose a quota.")
   private boolean countOnly;
 
-  NamespacesQuotaCommand(Streams streams) {
-    this.streams = streams;
+  @Override
+  protected void prepare() {
+    if (units != null && units < 0) {
+      throw usage("--units must be at least 0; 0 removes the limit");
+    }
   }
 
   @Override
-  public Integer call() {
-    if (units != null && units < 0) {
-      throw new ParameterException(
-          spec.commandLine(), "--units must be at least 0; 0 removes the limit");
+  protected int run(ByssusClient client) {
+    QuotaUsage usage = client.admin().quotaUsage(namespace);
+    if (units != null || bytes != null || countOnly) {
+      client.admin().setQuota(namespace, changed(usage.quota()));
+      usage = client.admin().quotaUsage(namespace);
     }
-    try (ByssusClient client = connection.open()) {
-      QuotaUsage usage = client.admin().quotaUsage(namespace);
-      if (units != null || bytes != null || countOnly) {
-        client.admin().setQuota(namespace, changed(usage.quota()));
-        usage = client.admin().quotaUsage(namespace);
-      }
-      Optional<NamespaceSizes> sizes = client.admin().describeNamespace(namespace).sizes();
-      if (output.json()) {
-        ObjectNode object = json(usage);
-        sizes
-            .filter(NamespacesQuotaCommand::isComplete)
-            .ifPresent(s -> object.put("used_bytes", s.diskBytes()));
-        Output.print(streams, object);
-      } else {
-        new Table("NAMESPACE", namespace)
-            .row("units per second", quota(usage.quota()))
-            .row(
-                "bytes",
-                usage.quota().storedBytes() == 0 ? "no limit" : usage.quota().storedBytes())
-            .row("bytes in use", sizes.map(NamespacesQuotaCommand::used).orElse("unknown"))
-            .row("requested", usage.askedPerSecond())
-            .row("admitted", usage.takenPerSecond())
-            .lines()
-            .forEach(streams.out()::println);
-      }
+    Optional<NamespaceSizes> sizes = client.admin().describeNamespace(namespace).sizes();
+    if (output.json()) {
+      ObjectNode object = json(usage);
+      sizes
+          .filter(NamespacesQuotaCommand::isComplete)
+          .ifPresent(s -> object.put("used_bytes", s.diskBytes()));
+      Output.print(streams, object);
+    } else {
+      new Table("NAMESPACE", namespace)
+          .row("units per second", quota(usage.quota()))
+          .row("bytes", usage.quota().storedBytes() == 0 ? "no limit" : usage.quota().storedBytes())
+          .row("bytes in use", sizes.map(NamespacesQuotaCommand::used).orElse("unknown"))
+          .row("requested", usage.askedPerSecond())
+          .row("admitted", usage.takenPerSecond())
+          .lines()
+          .forEach(streams.out()::println);
     }
     return ExitCodes.OK;
   }

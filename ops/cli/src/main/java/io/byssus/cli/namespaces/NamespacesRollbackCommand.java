@@ -1,14 +1,12 @@
 package io.byssus.cli.namespaces;
 
-import io.byssus.cli.core.Connection;
+import io.byssus.cli.core.ClientCommand;
 import io.byssus.cli.core.ExitCodes;
 import io.byssus.cli.core.Output;
-import io.byssus.cli.core.Streams;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.admin.NamespaceDescription;
 import io.byssus.client.admin.NamespaceSwitch;
 import java.time.temporal.ChronoUnit;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -29,10 +27,8 @@ import picocli.CommandLine.Parameters;
       "  byssus admin namespaces rollback prices",
       "  byssus admin namespaces rollback prices --to 12"
     })
-final class NamespacesRollbackCommand implements Callable<Integer> {
-  private final Streams streams;
+final class NamespacesRollbackCommand extends ClientCommand {
 
-  @Mixin private Connection connection;
   @Mixin private Output output;
 
   @Parameters(paramLabel = "NAME", description = "The namespace.")
@@ -44,23 +40,17 @@ final class NamespacesRollbackCommand implements Callable<Integer> {
       description = "The id of the table to switch to. Use it to undo a rollback.")
   private int to;
 
-  NamespacesRollbackCommand(Streams streams) {
-    this.streams = streams;
-  }
-
   @Override
-  public Integer call() {
-    try (ByssusClient client = connection.open()) {
-      NamespaceSwitch result = client.loads().rollBack(name, to);
-      String sentence =
-          "namespace %s %s table %d%s"
-              .formatted(
-                  name,
-                  result.changed() ? "now serves" : "already serves",
-                  result.current().id(),
-                  result.previous().map(this::wayBack).orElse(""));
-      NamespacesCommand.print(streams, output, result.current(), sentence);
-    }
+  protected int run(ByssusClient client) {
+    NamespaceSwitch result = client.loads().rollBack(name, to);
+    String sentence =
+        "namespace %s %s table %d%s"
+            .formatted(
+                name,
+                result.changed() ? "now serves" : "already serves",
+                result.current().id(),
+                result.previous().map(this::wayBack).orElse(""));
+    NamespacesCommand.print(streams, output, result.current(), sentence);
     return ExitCodes.OK;
   }
 

@@ -1,19 +1,14 @@
 package io.byssus.cli.namespaces;
 
-import io.byssus.cli.core.Connection;
+import io.byssus.cli.core.ClientCommand;
 import io.byssus.cli.core.ExitCodes;
 import io.byssus.cli.core.Output;
-import io.byssus.cli.core.Streams;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.admin.NamespaceDescription;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code byssus admin namespaces undelete}. */
 @Command(
@@ -30,10 +25,8 @@ import picocli.CommandLine.Spec;
       "  byssus admin namespaces list --deleted",
       "  byssus admin namespaces undelete orders --id 12"
     })
-final class NamespacesUndeleteCommand implements Callable<Integer> {
-  private final Streams streams;
+final class NamespacesUndeleteCommand extends ClientCommand {
 
-  @Mixin private Connection connection;
   @Mixin private Output output;
 
   @Parameters(paramLabel = "NAME", description = "The namespace.")
@@ -45,22 +38,14 @@ final class NamespacesUndeleteCommand implements Callable<Integer> {
       description = "The id of the namespace, if several deleted namespaces have this name.")
   private Integer id;
 
-  @Spec private CommandSpec spec;
-
-  NamespacesUndeleteCommand(Streams streams) {
-    this.streams = streams;
-  }
-
   @Override
-  public Integer call() {
-    try (ByssusClient client = connection.open()) {
-      NamespaceDescription namespace =
-          id == null
-              ? client.admin().undeleteNamespace(name)
-              : client.admin().undeleteNamespace(ofThisName(client));
-      NamespacesCommand.print(streams, output, namespace, "namespace " + name + " is restored");
-      NamespacesCommand.noteDeleted(streams, client, name);
-    }
+  protected int run(ByssusClient client) {
+    NamespaceDescription namespace =
+        id == null
+            ? client.admin().undeleteNamespace(name)
+            : client.admin().undeleteNamespace(ofThisName(client));
+    NamespacesCommand.print(streams, output, namespace, "namespace " + name + " is restored");
+    NamespacesCommand.noteDeleted(streams, client, name);
     return ExitCodes.OK;
   }
 
@@ -70,8 +55,7 @@ final class NamespacesUndeleteCommand implements Callable<Integer> {
         .findFirst()
         .ifPresent(
             other -> {
-              throw new ParameterException(
-                  spec.commandLine(),
+              throw usage(
                   "the namespace with id " + id + " is '" + other.name() + "', not '" + name + "'");
             });
     return id;

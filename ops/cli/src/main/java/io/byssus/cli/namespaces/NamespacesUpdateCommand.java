@@ -1,13 +1,11 @@
 package io.byssus.cli.namespaces;
 
-import io.byssus.cli.core.Connection;
+import io.byssus.cli.core.ClientCommand;
 import io.byssus.cli.core.ExitCodes;
 import io.byssus.cli.core.Output;
-import io.byssus.cli.core.Streams;
 import io.byssus.client.AdminClient;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.admin.NamespaceDescription;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -27,33 +25,25 @@ import picocli.CommandLine.Parameters;
       "  byssus admin namespaces update readings --max-versions 10",
       "  byssus admin namespaces update sessions --default-ttl none --read-level bounded:2s"
     })
-final class NamespacesUpdateCommand implements Callable<Integer> {
-  private final Streams streams;
+final class NamespacesUpdateCommand extends ClientCommand {
 
-  @Mixin private Connection connection;
   @Mixin private NamespaceOptions options;
   @Mixin private Output output;
 
   @Parameters(paramLabel = "NAME", description = "The namespace.")
   private String name;
 
-  NamespacesUpdateCommand(Streams streams) {
-    this.streams = streams;
-  }
-
   @Override
-  public Integer call() {
-    try (ByssusClient client = connection.open()) {
-      AdminClient admin = client.admin();
-      NamespaceDescription present = admin.describeNamespace(name);
-      NamespaceDescription namespace =
-          admin.updateNamespace(options.applied(present.settings()), present.rulesVersion());
-      NamespacesCommand.print(
-          streams,
-          output,
-          namespace,
-          "namespace " + name + " is updated, rules version " + namespace.rulesVersion());
-    }
+  protected int run(ByssusClient client) {
+    AdminClient admin = client.admin();
+    NamespaceDescription present = admin.describeNamespace(name);
+    NamespaceDescription namespace =
+        admin.updateNamespace(options.applied(present.settings()), present.rulesVersion());
+    NamespacesCommand.print(
+        streams,
+        output,
+        namespace,
+        "namespace " + name + " is updated, rules version " + namespace.rulesVersion());
     return ExitCodes.OK;
   }
 }

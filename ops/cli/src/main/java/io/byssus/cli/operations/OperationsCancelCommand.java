@@ -1,13 +1,11 @@
 package io.byssus.cli.operations;
 
-import io.byssus.cli.core.Connection;
+import io.byssus.cli.core.ClientCommand;
 import io.byssus.cli.core.ExitCodes;
 import io.byssus.cli.core.Output;
-import io.byssus.cli.core.Streams;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.operations.OperationDescription;
 import java.util.Locale;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -22,30 +20,22 @@ import picocli.CommandLine.Parameters;
           + " not restore the old value; set it with 'byssus admin replicas'."
     },
     footer = {"", "Example:", "  byssus operations cancel 17"})
-final class OperationsCancelCommand implements Callable<Integer> {
-  private final Streams streams;
+final class OperationsCancelCommand extends ClientCommand {
 
-  @Mixin private Connection connection;
   @Mixin private Output output;
 
   @Parameters(index = "0", paramLabel = "ID", description = "The operation's number.")
   private long id;
 
-  OperationsCancelCommand(Streams streams) {
-    this.streams = streams;
-  }
-
   @Override
-  public Integer call() {
-    try (ByssusClient client = connection.open()) {
-      OperationDescription operation = client.operations().cancel(id);
-      if (output.json()) {
-        Output.print(streams, OperationJson.of(operation));
-      } else {
-        streams
-            .out()
-            .println("operation " + id + ": " + operation.state().name().toLowerCase(Locale.ROOT));
-      }
+  protected int run(ByssusClient client) {
+    OperationDescription operation = client.operations().cancel(id);
+    if (output.json()) {
+      Output.print(streams, OperationJson.of(operation));
+    } else {
+      streams
+          .out()
+          .println("operation " + id + ": " + operation.state().name().toLowerCase(Locale.ROOT));
     }
     return ExitCodes.OK;
   }

@@ -1,15 +1,13 @@
 package io.byssus.cli.operations;
 
-import io.byssus.cli.core.Connection;
+import io.byssus.cli.core.ClientCommand;
 import io.byssus.cli.core.ExitCodes;
 import io.byssus.cli.core.Output;
-import io.byssus.cli.core.Streams;
 import io.byssus.cli.text.Table;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.operations.OperationDescription;
 import io.byssus.client.operations.OperationState;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -19,37 +17,28 @@ import picocli.CommandLine.Option;
     name = "list",
     description = "Lists the operations of the last week, the newest first.",
     footer = {"", "Example:", "  byssus operations list --running"})
-final class OperationsListCommand implements Callable<Integer> {
+final class OperationsListCommand extends ClientCommand {
   private static final int MOST_CHARACTERS = 60;
 
-  private final Streams streams;
-
-  @Mixin private Connection connection;
   @Mixin private Output output;
 
   @Option(names = "--running", description = "Only running operations.")
   private boolean running;
 
-  OperationsListCommand(Streams streams) {
-    this.streams = streams;
-  }
-
   @Override
-  public Integer call() {
-    try (ByssusClient client = connection.open()) {
-      List<OperationDescription> operations = client.operations().list(running);
-      Table table = new Table(">ID", "OPERATION", "ABOUT", "STATE", "STARTED", "");
-      for (OperationDescription operation : operations) {
-        table.row(
-            operation.id(),
-            operation.kind(),
-            OperationSubject.of(operation),
-            operation.state(),
-            operation.started(),
-            shortened(says(operation)));
-      }
-      output.print(streams, operations, OperationJson::of, table, "no operations");
+  protected int run(ByssusClient client) {
+    List<OperationDescription> operations = client.operations().list(running);
+    Table table = new Table(">ID", "OPERATION", "ABOUT", "STATE", "STARTED", "");
+    for (OperationDescription operation : operations) {
+      table.row(
+          operation.id(),
+          operation.kind(),
+          OperationSubject.of(operation),
+          operation.state(),
+          operation.started(),
+          shortened(says(operation)));
     }
+    output.print(streams, operations, OperationJson::of, table, "no operations");
     return ExitCodes.OK;
   }
 

@@ -1,13 +1,12 @@
 package io.byssus.cli.operations;
 
-import io.byssus.cli.core.Connection;
+import io.byssus.cli.core.ClientCommand;
 import io.byssus.cli.core.ExitCodes;
 import io.byssus.cli.core.Output;
 import io.byssus.cli.core.Streams;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.operations.OperationDescription;
 import io.byssus.client.operations.OperationState;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -21,24 +20,16 @@ import picocli.CommandLine.Parameters;
           + " line per update."
     },
     footer = {"", "Example:", "  byssus operations watch 17"})
-public final class OperationsWatchCommand implements Callable<Integer> {
-  private final Streams streams;
+public final class OperationsWatchCommand extends ClientCommand {
 
-  @Mixin private Connection connection;
   @Mixin private Output output;
 
   @Parameters(index = "0", paramLabel = "ID", description = "The operation's number.")
   private long id;
 
-  OperationsWatchCommand(Streams streams) {
-    this.streams = streams;
-  }
-
   @Override
-  public Integer call() {
-    try (ByssusClient client = connection.open()) {
-      return await(client, id, streams, output);
-    }
+  protected int run(ByssusClient client) {
+    return await(client, id, streams, output);
   }
 
   /**

@@ -4,7 +4,7 @@ import io.byssus.cli.core.ClusterContext;
 import io.byssus.cli.core.ContextFile;
 import io.byssus.cli.core.ExitCodes;
 import io.byssus.cli.core.Logging;
-import io.byssus.cli.core.Streams;
+import io.byssus.cli.core.Subcommand;
 import io.byssus.cluster.ClusterSecurity;
 import io.byssus.cluster.LocalBackupConfig;
 import io.byssus.cluster.LocalCluster;
@@ -25,7 +25,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -53,11 +52,9 @@ import picocli.CommandLine.Option;
       "  byssus local --store /mnt/backups/byssus --backup-every 1h",
       "  byssus local --data /tmp/restored --from-backup /mnt/backups/byssus"
     })
-public final class LocalCommand implements Callable<Integer> {
+public final class LocalCommand extends Subcommand {
   private static final int MAX_HALTED_SHOWN = 5;
   private static final String CONTEXT = "local";
-
-  private final Streams streams;
 
   @Option(
       names = "--servers",
@@ -124,10 +121,6 @@ public final class LocalCommand implements Callable<Integer> {
       description =
           "Exit when standard input is closed, for example because the parent process exited.")
   private boolean exitWithStdin;
-
-  public LocalCommand(Streams streams) {
-    this.streams = streams;
-  }
 
   @Override
   public Integer call() throws IOException, InterruptedException {

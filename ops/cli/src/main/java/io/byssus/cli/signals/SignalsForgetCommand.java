@@ -1,9 +1,8 @@
 package io.byssus.cli.signals;
 
-import io.byssus.cli.core.Connection;
+import io.byssus.cli.core.ClientCommand;
 import io.byssus.cli.core.DurationText;
 import io.byssus.cli.core.ExitCodes;
-import io.byssus.cli.core.Streams;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.NamespaceNotFoundException;
 import io.byssus.client.definitions.DefinitionDescription;
@@ -17,9 +16,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -33,12 +30,8 @@ import picocli.CommandLine.Parameters;
           + " cannot be undone."
     },
     footer = {"", "Example:", "  byssus signals forget visitor-7"})
-final class SignalsForgetCommand implements Callable<Integer> {
+final class SignalsForgetCommand extends ClientCommand {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
-
-  private final Streams streams;
-
-  @Mixin private Connection connection;
 
   @Parameters(arity = "1..*", paramLabel = "USER", description = "The users, at most 1,000.")
   private List<String> users;
@@ -53,43 +46,37 @@ final class SignalsForgetCommand implements Callable<Integer> {
               + " ${DEFAULT-VALUE}.")
   private Duration wait;
 
-  SignalsForgetCommand(Streams streams) {
-    this.streams = streams;
-  }
-
   @Override
-  public Integer call() throws InterruptedException {
-    try (ByssusClient client = connection.open()) {
-      Instant until = client.signals().forget(users);
-      Duration ahead = Duration.between(Instant.now(), until);
-      Await.pause(ahead.compareTo(wait) < 0 ? ahead : wait);
-      List<SignalQuery> remaining = new ArrayList<>();
-      client.definitions().list().forEach(one -> remaining.addAll(queries(one, until)));
-      Await.until(
-          wait,
-          POLL_INTERVAL,
-          () -> {
-            remaining.removeIf(query -> findsNothing(client, query));
-            return remaining.isEmpty();
-          });
-      if (!remaining.isEmpty()) {
-        streams
-            .err()
-            .println(
-                "The request is stored, but the users' results can still be read from "
-                    + String.join(", ", remaining.stream().map(q -> q.names().get(0)).toList())
-                    + ". The results are deleted once these definitions have caught up; see 'byssus"
-                    + " describe'.");
-        return ExitCodes.UNAVAILABLE;
-      }
+  protected int run(ByssusClient client) throws InterruptedException {
+    Instant until = client.signals().forget(users);
+    Duration ahead = Duration.between(Instant.now(), until);
+    Await.pause(ahead.compareTo(wait) < 0 ? ahead : wait);
+    List<SignalQuery> remaining = new ArrayList<>();
+    client.definitions().list().forEach(one -> remaining.addAll(queries(one, until)));
+    Await.until(
+        wait,
+        POLL_INTERVAL,
+        () -> {
+          remaining.removeIf(query -> findsNothing(client, query));
+          return remaining.isEmpty();
+        });
+    if (!remaining.isEmpty()) {
       streams
-          .out()
+          .err()
           .println(
-              "forgotten: the events up to "
-                  + until
-                  + " are ignored for these users, and the results computed from them are deleted");
-      return ExitCodes.OK;
+              "The request is stored, but the users' results can still be read from "
+                  + String.join(", ", remaining.stream().map(q -> q.names().get(0)).toList())
+                  + ". The results are deleted once these definitions have caught up; see 'byssus"
+                  + " describe'.");
+      return ExitCodes.UNAVAILABLE;
     }
+    streams
+        .out()
+        .println(
+            "forgotten: the events up to "
+                + until
+                + " are ignored for these users, and the results computed from them are deleted");
+    return ExitCodes.OK;
   }
 
   /** Queries for results that only events up to a time can have produced. */

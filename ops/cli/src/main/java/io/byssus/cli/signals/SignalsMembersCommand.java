@@ -1,11 +1,10 @@
 package io.byssus.cli.signals;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import io.byssus.cli.core.Connection;
+import io.byssus.cli.core.ClientCommand;
 import io.byssus.cli.core.ExitCodes;
 import io.byssus.cli.core.Output;
 import io.byssus.cli.core.PastInstantText;
-import io.byssus.cli.core.Streams;
 import io.byssus.cli.text.Table;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.signals.Member;
@@ -13,14 +12,10 @@ import io.byssus.client.signals.MemberPage;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code byssus signals members}: who is a member of a segment. */
 @Command(
@@ -36,11 +31,8 @@ import picocli.CommandLine.Spec;
       "  byssus signals members film-fans",
       "  byssus signals members film-fans visitor-7 --at 2026-11-22T10:00:00Z"
     })
-final class SignalsMembersCommand implements Callable<Integer> {
-  private final Streams streams;
+final class SignalsMembersCommand extends ClientCommand {
 
-  @Spec private CommandSpec spec;
-  @Mixin private Connection connection;
   @Mixin private Output output;
 
   @Option(
@@ -65,31 +57,28 @@ final class SignalsMembersCommand implements Callable<Integer> {
   @Parameters(index = "1", arity = "0..1", paramLabel = "USER", description = "A user.")
   private String user;
 
-  SignalsMembersCommand(Streams streams) {
-    this.streams = streams;
+  @Override
+  protected void prepare() {
+    if (limit < 0) {
+      throw usage("--limit must be at least 0, got " + limit);
+    }
+    if (user == null && at != null) {
+      throw usage("--at needs a USER; only current members can be listed");
+    }
   }
 
   @Override
-  public Integer call() {
-    if (limit < 0) {
-      throw new ParameterException(spec.commandLine(), "--limit must be at least 0, got " + limit);
+  protected int run(ByssusClient client) {
+    if (user == null) {
+      list(client);
+      return ExitCodes.OK;
     }
-    if (user == null && at != null) {
-      throw new ParameterException(
-          spec.commandLine(), "--at needs a USER; only current members can be listed");
-    }
-    try (ByssusClient client = connection.open()) {
-      if (user == null) {
-        list(client);
-        return ExitCodes.OK;
-      }
-      boolean member =
-          at == null
-              ? client.signals().isMember(segment, user)
-              : client.signals().isMember(segment, user, at);
-      streams.out().println(member ? "member" : "no member");
-      return member ? ExitCodes.OK : ExitCodes.NOT_FOUND;
-    }
+    boolean member =
+        at == null
+            ? client.signals().isMember(segment, user)
+            : client.signals().isMember(segment, user, at);
+    streams.out().println(member ? "member" : "no member");
+    return member ? ExitCodes.OK : ExitCodes.NOT_FOUND;
   }
 
   private void list(ByssusClient client) {

@@ -3,11 +3,10 @@ package io.byssus.cli.signals;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.util.RawValue;
-import io.byssus.cli.core.Connection;
+import io.byssus.cli.core.ClientCommand;
 import io.byssus.cli.core.ExitCodes;
 import io.byssus.cli.core.Output;
 import io.byssus.cli.core.PastInstantText;
-import io.byssus.cli.core.Streams;
 import io.byssus.cli.text.DisplayWidth;
 import io.byssus.cli.text.Table;
 import io.byssus.client.ByssusClient;
@@ -16,7 +15,6 @@ import io.byssus.client.signals.SignalQuery;
 import io.byssus.client.signals.UserSignals;
 import java.time.Instant;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -36,12 +34,9 @@ import picocli.CommandLine.Parameters;
       "  byssus signals query pages,visits visitor-7 visitor-8 --from 2026-11-22T00:00:00Z",
       "  byssus signals query pages visitor-7 --filter \"event.value.startsWith('/shop')\""
     })
-final class SignalsQueryCommand implements Callable<Integer> {
+final class SignalsQueryCommand extends ClientCommand {
   private static final int VALUE_COLUMNS = 80;
 
-  private final Streams streams;
-
-  @Mixin private Connection connection;
   @Mixin private Output output;
 
   @Option(
@@ -85,18 +80,18 @@ final class SignalsQueryCommand implements Callable<Integer> {
   @Parameters(index = "1..*", arity = "1..*", paramLabel = "USER", description = "The users.")
   private List<String> users;
 
-  SignalsQueryCommand(Streams streams) {
-    this.streams = streams;
+  private SignalQuery query;
+
+  @Override
+  protected void prepare() {
+    query = SignalQuery.of(names, users).latest(latest).where(filter);
+    query = from == null ? query : query.from(from);
+    query = to == null ? query : query.to(to);
   }
 
   @Override
-  public Integer call() {
-    SignalQuery query = SignalQuery.of(names, users).latest(latest).where(filter);
-    query = from == null ? query : query.from(from);
-    query = to == null ? query : query.to(to);
-    try (ByssusClient client = connection.open()) {
-      print(client.signals().query(query));
-    }
+  protected int run(ByssusClient client) {
+    print(client.signals().query(query));
     return ExitCodes.OK;
   }
 

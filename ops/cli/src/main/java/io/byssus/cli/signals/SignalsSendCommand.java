@@ -1,8 +1,7 @@
 package io.byssus.cli.signals;
 
-import io.byssus.cli.core.Connection;
+import io.byssus.cli.core.ClientCommand;
 import io.byssus.cli.core.ExitCodes;
-import io.byssus.cli.core.Streams;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.ByssusClientException;
 import io.byssus.client.InvalidRequestException;
@@ -16,14 +15,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code byssus signals send}: writes events into a topic. */
 @Command(
@@ -40,15 +34,11 @@ import picocli.CommandLine.Spec;
       "  byssus signals send requests requests.jsonl",
       "  echo '{\"user\":\"ada\",\"time\":\"2026-11-22T10:00:00Z\"}' | byssus signals send visits -"
     })
-final class SignalsSendCommand implements Callable<Integer> {
+final class SignalsSendCommand extends ClientCommand {
   private static final int MOST_EVENTS = 1_000;
   private static final int MAX_BATCH_BYTES = 1 << 20;
 
-  private final Streams streams;
   private long stored;
-
-  @Spec private CommandSpec spec;
-  @Mixin private Connection connection;
 
   @Parameters(index = "0", paramLabel = "TOPIC", description = "The topic.")
   private String topic;
@@ -59,19 +49,22 @@ final class SignalsSendCommand implements Callable<Integer> {
       description = "A file with an event on each line, as JSON; -: standard input.")
   private String file;
 
-  SignalsSendCommand(Streams streams) {
-    this.streams = streams;
-  }
-
   @Override
-  public Integer call() throws IOException {
+  protected void prepare() throws IOException {
     // After a bad line, the user sends the whole file again, which would repeat events before it.
     if (!file.equals("-") && Files.isRegularFile(Path.of(file))) {
       read(batch -> {});
     }
-    try (ByssusClient client = connection.openToWrite()) {
-      read(batch -> send(client, batch));
-    }
+  }
+
+  @Override
+  protected boolean writesRecords() {
+    return true;
+  }
+
+  @Override
+  protected int run(ByssusClient client) throws IOException {
+    read(batch -> send(client, batch));
     streams.out().println(stored + (stored == 1 ? " event is stored" : " events are stored"));
     return ExitCodes.OK;
   }
@@ -127,8 +120,7 @@ final class SignalsSendCommand implements Callable<Integer> {
     } catch (IllegalArgumentException e) {
       problem = e.getMessage();
     }
-    throw new ParameterException(
-        spec.commandLine(),
+    throw usage(
         "line %d cannot be read: %s (%d events before it are stored)"
             .formatted(
                 line,

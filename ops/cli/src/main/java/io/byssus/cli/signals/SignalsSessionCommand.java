@@ -1,14 +1,11 @@
 package io.byssus.cli.signals;
 
-import io.byssus.cli.core.Connection;
+import io.byssus.cli.core.ClientCommand;
 import io.byssus.cli.core.ExitCodes;
-import io.byssus.cli.core.Streams;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.signals.Signal;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** {@code byssus signals session}: the latest session of a user. */
@@ -16,10 +13,7 @@ import picocli.CommandLine.Parameters;
     name = "session",
     description = "Prints the latest session of a user as JSON. The session may still be open.",
     footer = {"", "Example:", "  byssus signals session visits visitor-7"})
-final class SignalsSessionCommand implements Callable<Integer> {
-  private final Streams streams;
-
-  @Mixin private Connection connection;
+final class SignalsSessionCommand extends ClientCommand {
 
   @Parameters(index = "0", paramLabel = "NAME", description = "The name of the Session.")
   private String name;
@@ -27,21 +21,15 @@ final class SignalsSessionCommand implements Callable<Integer> {
   @Parameters(index = "1", paramLabel = "USER", description = "The user.")
   private String user;
 
-  SignalsSessionCommand(Streams streams) {
-    this.streams = streams;
-  }
-
   @Override
-  public Integer call() {
-    try (ByssusClient client = connection.open()) {
-      Optional<Signal> session = client.signals().session(name, user);
-      session.ifPresentOrElse(
-          found ->
-              streams
-                  .out()
-                  .println("{\"start\":\"" + found.time() + "\"," + found.value().substring(1)),
-          () -> streams.err().println(user + " had no session"));
-      return session.isPresent() ? ExitCodes.OK : ExitCodes.NOT_FOUND;
-    }
+  protected int run(ByssusClient client) {
+    Optional<Signal> session = client.signals().session(name, user);
+    session.ifPresentOrElse(
+        found ->
+            streams
+                .out()
+                .println("{\"start\":\"" + found.time() + "\"," + found.value().substring(1)),
+        () -> streams.err().println(user + " had no session"));
+    return session.isPresent() ? ExitCodes.OK : ExitCodes.NOT_FOUND;
   }
 }

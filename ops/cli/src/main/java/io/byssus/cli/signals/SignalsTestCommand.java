@@ -6,7 +6,7 @@ import io.byssus.cli.core.DefinitionFiles;
 import io.byssus.cli.core.ExitCodes;
 import io.byssus.cli.core.InstantText;
 import io.byssus.cli.core.Output;
-import io.byssus.cli.core.Streams;
+import io.byssus.cli.core.Subcommand;
 import io.byssus.cli.text.DisplayWidth;
 import io.byssus.cli.text.Table;
 import io.byssus.cluster.ThrowAwayFolder;
@@ -28,13 +28,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** {@code byssus signals test}: runs definitions on sample events, without a cluster. */
 @Command(
@@ -51,13 +47,10 @@ import picocli.CommandLine.Spec;
       "  byssus signals test -f orders.yaml --events orders=orders.jsonl --events"
           + " payments=payments.jsonl --json"
     })
-final class SignalsTestCommand implements Callable<Integer> {
+final class SignalsTestCommand extends Subcommand {
   private static final int VALUE_COLUMNS = 80;
   private static final long MOST_BYTES = 64L << 20;
 
-  private final Streams streams;
-
-  @Spec private CommandSpec spec;
   @Mixin private DefinitionFiles files;
   @Mixin private Output output;
 
@@ -89,10 +82,6 @@ final class SignalsTestCommand implements Callable<Integer> {
               + " Protobuf events as JSON with the same field names.")
   private Path plugins;
 
-  SignalsTestCommand(Streams streams) {
-    this.streams = streams;
-  }
-
   @Override
   public Integer call() throws IOException {
     List<CheckedDefinition> definitions = definitions();
@@ -118,7 +107,7 @@ final class SignalsTestCommand implements Callable<Integer> {
 
   private List<CheckedDefinition> definitions() throws IOException {
     if (!files.given()) {
-      throw new ParameterException(spec.commandLine(), "no definition file was given; use -f FILE");
+      throw usage("no definition file was given; use -f FILE");
     }
     try {
       return Definitions.read(files.read(streams.in())).stream()
@@ -144,8 +133,7 @@ final class SignalsTestCommand implements Callable<Integer> {
           && equals >= 0
           && !Files.exists(Path.of(named))
           && Files.exists(Path.of(named.substring(equals + 1)))) {
-        throw new ParameterException(
-            spec.commandLine(), "no definition reads the topic " + topic + "; they read " + topics);
+        throw usage("no definition reads the topic " + topic + "; they read " + topics);
       }
       List<byte[]> lines = lines(Path.of(one ? named.substring(equals + 1) : named));
       for (String each : one ? List.of(topic) : topics) {
@@ -157,8 +145,7 @@ final class SignalsTestCommand implements Callable<Integer> {
 
   private List<byte[]> lines(Path file) throws IOException {
     if (Files.size(file) > MOST_BYTES) {
-      throw new ParameterException(
-          spec.commandLine(), file + " exceeds 64 MiB; use a smaller sample");
+      throw usage(file + " exceeds 64 MiB; use a smaller sample");
     }
     List<byte[]> lines = new ArrayList<>();
     try (HistoryFile read = HistoryFile.open(file)) {

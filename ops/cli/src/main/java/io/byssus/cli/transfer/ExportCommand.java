@@ -2,7 +2,7 @@ package io.byssus.cli.transfer;
 
 import io.byssus.cli.core.Connection;
 import io.byssus.cli.core.ExitCodes;
-import io.byssus.cli.core.Streams;
+import io.byssus.cli.core.Subcommand;
 import io.byssus.cli.core.TransferProgress;
 import io.byssus.cli.export.ExportFormat;
 import io.byssus.cli.export.NamespaceExport;
@@ -21,14 +21,10 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Path;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 import picocli.CommandLine.TypeConversionException;
 
 /** {@code byssus export}: writes a whole namespace out. */
@@ -65,10 +61,8 @@ import picocli.CommandLine.TypeConversionException;
       "  byssus export --namespace places --out places.jsonl",
       "  byssus export --namespace places --format csv | gzip > places.csv.gz"
     })
-public final class ExportCommand implements Callable<Integer> {
-  private final Streams streams;
+public final class ExportCommand extends Subcommand {
 
-  @Spec private CommandSpec spec;
   @Mixin private Connection connection;
   @Mixin private SessionFile sessionFile;
   @Mixin private ReadLevel level;
@@ -114,10 +108,6 @@ public final class ExportCommand implements Callable<Integer> {
       description = "How many shards are read at a time: 1 to 64. Default: ${DEFAULT-VALUE}")
   private int parallelism;
 
-  public ExportCommand(Streams streams) {
-    this.streams = streams;
-  }
-
   @Override
   public Integer call() throws IOException {
     ScanAll settings = settings();
@@ -151,7 +141,7 @@ public final class ExportCommand implements Callable<Integer> {
     try {
       return ScanAll.defaults().withParallelism(parallelism);
     } catch (IllegalArgumentException e) {
-      throw new ParameterException(spec.commandLine(), "--parallelism: " + e.getMessage());
+      throw usage("--parallelism: " + e.getMessage());
     }
   }
 

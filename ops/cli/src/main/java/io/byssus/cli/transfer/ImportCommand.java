@@ -2,7 +2,7 @@ package io.byssus.cli.transfer;
 
 import io.byssus.cli.core.Connection;
 import io.byssus.cli.core.ExitCodes;
-import io.byssus.cli.core.Streams;
+import io.byssus.cli.core.Subcommand;
 import io.byssus.cli.core.TransferProgress;
 import io.byssus.cli.imports.BadRowException;
 import io.byssus.cli.imports.ImportInput;
@@ -28,13 +28,10 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.function.LongSupplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** {@code byssus import}: writes the records of a file into a namespace. */
 @Command(
@@ -65,7 +62,7 @@ import picocli.CommandLine.Spec;
       "  psql shop -c '\\copy users to stdout csv header' |",
       "    byssus import --namespace users --partition-key email"
     })
-public final class ImportCommand implements Callable<Integer> {
+public final class ImportCommand extends Subcommand {
   private static final int SHOWN = 5;
 
   /** The writes of one record follow each other, so thousands of them take their time. */
@@ -75,15 +72,11 @@ public final class ImportCommand implements Callable<Integer> {
   private static final WriterOptions WRITES =
       WriterOptions.defaults().withDeadline(WRITE_LIMIT).withMaxOpen(8_192, 16L * 1024 * 1024);
 
-  private final Streams streams;
-
   @Mixin private ImportSource source;
   @Mixin private Connection connection;
   @Mixin private SessionFile sessionFile;
   @Mixin private LifetimeOptions lifetime;
   @Mixin private ReplaceOptions replace;
-
-  @Spec private CommandSpec spec;
 
   @Option(
       names = "--namespace",
@@ -120,10 +113,6 @@ public final class ImportCommand implements Callable<Integer> {
           "Validate the whole input and print its first records, without writing them."
               + " Does not contact the cluster.")
   private boolean dryRun;
-
-  public ImportCommand(Streams streams) {
-    this.streams = streams;
-  }
 
   @Override
   public Integer call() throws IOException {

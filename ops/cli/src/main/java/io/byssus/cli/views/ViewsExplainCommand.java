@@ -1,14 +1,12 @@
 package io.byssus.cli.views;
 
-import io.byssus.cli.core.Connection;
+import io.byssus.cli.core.ClientCommand;
 import io.byssus.cli.core.Output;
-import io.byssus.cli.core.Streams;
 import io.byssus.cli.kv.KeyText;
 import io.byssus.cli.operations.OperationsWatchCommand;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.Key;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -18,10 +16,8 @@ import picocli.CommandLine.Parameters;
     name = "explain",
     description = "Shows the source rows of a document, and the document built from them.",
     footer = {"", "Example:", "  byssus views explain films 17"})
-final class ViewsExplainCommand implements Callable<Integer> {
-  private final Streams streams;
+final class ViewsExplainCommand extends ClientCommand {
 
-  @Mixin private Connection connection;
   @Mixin private Output output;
 
   @Parameters(index = "0", paramLabel = "VIEW", description = "The name of the View.")
@@ -34,17 +30,11 @@ final class ViewsExplainCommand implements Callable<Integer> {
       description = "The document's key: the primary key of its row in the view's root table.")
   private Key key;
 
-  ViewsExplainCommand(Streams streams) {
-    this.streams = streams;
-  }
-
   @Override
-  public Integer call() {
+  protected int run(ByssusClient client) {
     Map<String, String> arguments =
         Map.of("partition_key", key.partitionKeyUtf8(), "sort_key", key.sortKeyUtf8());
-    try (ByssusClient client = connection.open()) {
-      long id = client.operations().start("explain", "View", view, arguments).id();
-      return OperationsWatchCommand.await(client, id, streams, output);
-    }
+    long id = client.operations().start("explain", "View", view, arguments).id();
+    return OperationsWatchCommand.await(client, id, streams, output);
   }
 }

@@ -2,15 +2,13 @@ package io.byssus.cli.views;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.byssus.cli.core.Connection;
+import io.byssus.cli.core.ClientCommand;
 import io.byssus.cli.core.ExitCodes;
 import io.byssus.cli.core.Output;
-import io.byssus.cli.core.Streams;
 import io.byssus.cli.text.Table;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.views.SourceFreshness;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -21,25 +19,16 @@ import picocli.CommandLine.Parameters;
     description =
         "Shows how far a view lags behind each change source (captured database) that it reads.",
     footer = {"", "Example:", "  byssus views freshness films"})
-final class ViewsFreshnessCommand implements Callable<Integer> {
-  private final Streams streams;
+final class ViewsFreshnessCommand extends ClientCommand {
 
-  @Mixin private Connection connection;
   @Mixin private Output output;
 
   @Parameters(index = "0", paramLabel = "VIEW", description = "The name of the View.")
   private String view;
 
-  ViewsFreshnessCommand(Streams streams) {
-    this.streams = streams;
-  }
-
   @Override
-  public Integer call() {
-    List<SourceFreshness> sources;
-    try (ByssusClient client = connection.open()) {
-      sources = client.views().freshness(view);
-    }
+  protected int run(ByssusClient client) {
+    List<SourceFreshness> sources = client.views().freshness(view);
     if (output.json()) {
       sources.forEach(source -> Output.print(streams, json(source)));
       return ExitCodes.OK;

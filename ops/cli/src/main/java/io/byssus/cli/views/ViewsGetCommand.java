@@ -1,9 +1,8 @@
 package io.byssus.cli.views;
 
-import io.byssus.cli.core.Connection;
+import io.byssus.cli.core.ClientCommand;
 import io.byssus.cli.core.ExitCodes;
 import io.byssus.cli.core.Output;
-import io.byssus.cli.core.Streams;
 import io.byssus.cli.kv.KeyText;
 import io.byssus.cli.kv.ReadLevel;
 import io.byssus.cli.kv.RecordJson;
@@ -14,7 +13,6 @@ import io.byssus.client.MultiGetResult.KeyResult;
 import io.byssus.client.ReadOptions;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -32,10 +30,8 @@ import picocli.CommandLine.Parameters;
       "  byssus views get films 17",
       "  byssus views get films 17 18 | jq ."
     })
-final class ViewsGetCommand implements Callable<Integer> {
-  private final Streams streams;
+final class ViewsGetCommand extends ClientCommand {
 
-  @Mixin private Connection connection;
   @Mixin private ReadLevel level;
   @Mixin private Output output;
 
@@ -50,36 +46,28 @@ final class ViewsGetCommand implements Callable<Integer> {
       description = "The documents' keys: the primary keys of their rows in the view's root table.")
   private List<Key> keys;
 
-  ViewsGetCommand(Streams streams) {
-    this.streams = streams;
-  }
-
   @Override
-  public Integer call() {
+  protected int run(ByssusClient client) {
     int code = ExitCodes.OK;
-    try (ByssusClient client = connection.open()) {
-      ReadOptions reads = level.applied(ReadOptions.defaults());
-      for (KeyResult result : client.namespace(view).multiGet(keys, reads).results()) {
-        Optional<ByssusClientException> failure = result.failure();
-        if (failure.isPresent()) {
-          throw failure.get();
-        }
-        if (output.json()) {
-          Output.print(
-              streams,
-              result
-                  .record()
-                  .map(RecordJson::record)
-                  .orElseGet(() -> RecordJson.absent(result.key())));
-        } else if (result.record().isPresent()) {
-          streams.out().println(result.record().get().valueUtf8());
-        } else {
-          streams
-              .err()
-              .println("byssus: no document " + KeyText.show(result.key()) + " in " + view);
-        }
-        code = result.record().isEmpty() ? ExitCodes.NOT_FOUND : code;
+    ReadOptions reads = level.applied(ReadOptions.defaults());
+    for (KeyResult result : client.namespace(view).multiGet(keys, reads).results()) {
+      Optional<ByssusClientException> failure = result.failure();
+      if (failure.isPresent()) {
+        throw failure.get();
       }
+      if (output.json()) {
+        Output.print(
+            streams,
+            result
+                .record()
+                .map(RecordJson::record)
+                .orElseGet(() -> RecordJson.absent(result.key())));
+      } else if (result.record().isPresent()) {
+        streams.out().println(result.record().get().valueUtf8());
+      } else {
+        streams.err().println("byssus: no document " + KeyText.show(result.key()) + " in " + view);
+      }
+      code = result.record().isEmpty() ? ExitCodes.NOT_FOUND : code;
     }
     return code;
   }

@@ -1,9 +1,8 @@
 package io.byssus.cli.views;
 
-import io.byssus.cli.core.Connection;
+import io.byssus.cli.core.ClientCommand;
 import io.byssus.cli.core.ExitCodes;
 import io.byssus.cli.core.Output;
-import io.byssus.cli.core.Streams;
 import io.byssus.cli.kv.KeyText;
 import io.byssus.cli.kv.RecordJson;
 import io.byssus.client.ByssusClient;
@@ -11,7 +10,6 @@ import io.byssus.client.Key;
 import io.byssus.client.Scan;
 import io.byssus.client.StoredRecord;
 import java.util.Iterator;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -28,10 +26,8 @@ import picocli.CommandLine.Parameters;
       "  byssus views scan lines 17       documents whose first primary key column is 17",
       "  byssus views scan lines 17/2     of those, the ones whose second column begins with 2"
     })
-final class ViewsScanCommand implements Callable<Integer> {
-  private final Streams streams;
+final class ViewsScanCommand extends ClientCommand {
 
-  @Mixin private Connection connection;
   @Mixin private Output output;
 
   @Option(
@@ -52,22 +48,16 @@ final class ViewsScanCommand implements Callable<Integer> {
       description = "The key prefix. Default: all documents, unordered.")
   private Key from;
 
-  ViewsScanCommand(Streams streams) {
-    this.streams = streams;
-  }
-
   @Override
-  public Integer call() {
-    try (ByssusClient client = connection.open()) {
-      if (from == null) {
-        try (var all = client.views().scanAll(view)) {
-          print(all);
-        }
-      } else {
-        Scan scan = Scan.of(from.partitionKey()).prefix(from.sortKey());
-        try (var some = client.views().scan(view, scan)) {
-          print(some);
-        }
+  protected int run(ByssusClient client) {
+    if (from == null) {
+      try (var all = client.views().scanAll(view)) {
+        print(all);
+      }
+    } else {
+      Scan scan = Scan.of(from.partitionKey()).prefix(from.sortKey());
+      try (var some = client.views().scan(view, scan)) {
+        print(some);
       }
     }
     return ExitCodes.OK;

@@ -1,13 +1,11 @@
 package io.byssus.cli.views;
 
-import io.byssus.cli.core.Connection;
+import io.byssus.cli.core.ClientCommand;
 import io.byssus.cli.core.Output;
-import io.byssus.cli.core.Streams;
 import io.byssus.cli.operations.OperationsWatchCommand;
 import io.byssus.client.ByssusClient;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -28,10 +26,8 @@ import picocli.CommandLine.Parameters;
       "  byssus views verify films --sample 5",
       "  byssus views verify films --repair"
     })
-final class ViewsVerifyCommand implements Callable<Integer> {
-  private final Streams streams;
+final class ViewsVerifyCommand extends ClientCommand {
 
-  @Mixin private Connection connection;
   @Mixin private Output output;
 
   @Option(
@@ -47,20 +43,14 @@ final class ViewsVerifyCommand implements Callable<Integer> {
   @Parameters(index = "0", paramLabel = "VIEW", description = "The name of the View.")
   private String view;
 
-  ViewsVerifyCommand(Streams streams) {
-    this.streams = streams;
-  }
-
   @Override
-  public Integer call() {
+  protected int run(ByssusClient client) {
     Map<String, String> arguments = new TreeMap<>();
     arguments.put("sample", Integer.toString(sample));
     if (repair) {
       arguments.put("repair", "true");
     }
-    try (ByssusClient client = connection.open()) {
-      long id = client.operations().start("verify", "View", view, arguments).id();
-      return OperationsWatchCommand.await(client, id, streams, output);
-    }
+    long id = client.operations().start("verify", "View", view, arguments).id();
+    return OperationsWatchCommand.await(client, id, streams, output);
   }
 }

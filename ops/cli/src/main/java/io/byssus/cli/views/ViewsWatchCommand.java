@@ -3,17 +3,15 @@ package io.byssus.cli.views;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.util.RawValue;
-import io.byssus.cli.core.Connection;
+import io.byssus.cli.core.ClientCommand;
 import io.byssus.cli.core.ExitCodes;
 import io.byssus.cli.core.Output;
 import io.byssus.cli.core.PlaceOptions;
-import io.byssus.cli.core.Streams;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.ChangeSubscription;
 import io.byssus.client.changes.ChangeBatch;
 import io.byssus.client.changes.ChangeKind;
 import io.byssus.client.changes.DatabaseChange;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -32,24 +30,17 @@ import picocli.CommandLine.Parameters;
       "  byssus views watch films",
       "  byssus views watch films --from beginning --prefix 17"
     })
-final class ViewsWatchCommand implements Callable<Integer> {
-  private final Streams streams;
+final class ViewsWatchCommand extends ClientCommand {
 
-  @Mixin private Connection connection;
   @Mixin private Output output;
   @Mixin private PlaceOptions place;
 
   @Parameters(index = "0", paramLabel = "VIEW", description = "The name of the View.")
   private String view;
 
-  ViewsWatchCommand(Streams streams) {
-    this.streams = streams;
-  }
-
   @Override
-  public Integer call() {
-    try (ByssusClient client = connection.open();
-        ChangeSubscription documents = client.views().watch(view, place.options())) {
+  protected int run(ByssusClient client) {
+    try (ChangeSubscription documents = client.views().watch(view, place.options())) {
       long printed = 0;
       while (documents.hasNext()) {
         ChangeBatch batch = documents.next();
