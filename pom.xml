@@ -21,6 +21,7 @@
 
   <!-- The leaves in dependency order: a module may depend only on modules above it. A test holds them to it. -->
   <modules>
+    <module>ops/ports</module>
     <module>ops/testkit</module>
     <module>ops/kafka</module>
     <module>ops/mariadb</module>
@@ -150,6 +151,11 @@
   <dependencyManagement>
     <dependencies>
       <!-- Our own -->
+      <dependency>
+        <groupId>io.byssus</groupId>
+        <artifactId>byssus-ports</artifactId>
+        <version>${project.version}</version>
+      </dependency>
       <dependency>
         <groupId>io.byssus</groupId>
         <artifactId>byssus-embedded-kafka</artifactId>

@@ -18,6 +18,10 @@
   <dependencies>
     <dependency>
       <groupId>io.byssus</groupId>
+      <artifactId>byssus-ports</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.byssus</groupId>
       <artifactId>byssus-proto</artifactId>
     </dependency>
     <dependency>

@@ -18,6 +18,10 @@
   <dependencies>
     <dependency>
       <groupId>io.byssus</groupId>
+      <artifactId>byssus-ports</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.byssus</groupId>
       <artifactId>byssus-embedded-kafka</artifactId>
     </dependency>
     <dependency>

@@ -17,6 +17,10 @@
 
   <dependencies>
     <dependency>
+      <groupId>io.byssus</groupId>
+      <artifactId>byssus-ports</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-clients</artifactId>
     </dependency>

@@ -21,6 +21,10 @@
 
   <dependencies>
     <dependency>
+      <groupId>io.byssus</groupId>
+      <artifactId>byssus-ports</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.mariadb.jdbc</groupId>
       <artifactId>mariadb-java-client</artifactId>
     </dependency>

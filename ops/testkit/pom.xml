@@ -16,6 +16,10 @@
   <description>Small tools for tests; knows nothing of Byssus</description>
 
   <dependencies>
+    <dependency>
+      <groupId>io.byssus</groupId>
+      <artifactId>byssus-ports</artifactId>
+    </dependency>
     <!-- Surefire and Failsafe add it to the class path of every test. -->
     <dependency>
       <groupId>org.junit.platform</groupId>

@@ -5,6 +5,7 @@ import io.byssus.clustermap.ClusterImage;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.model.GrpcErrors;
+import io.byssus.ports.FreePorts;
 import io.byssus.proto.admin.v1.AdminServiceGrpc;
 import io.byssus.proto.admin.v1.DeleteNamespaceRequest;
 import io.byssus.proto.admin.v1.DeleteNamespaceResponse;
@@ -73,10 +74,10 @@ final class FakeControlPlane implements AutoCloseable {
   private int lastNamespaceId;
   private ClusterImage image = ClusterImage.empty();
   private Server server;
-  private int port;
+  private final int port;
 
   FakeControlPlane() throws IOException {
-    this(0);
+    this(FreePorts.nextUntilExit());
   }
 
   /** One that stands where another stood. */
@@ -103,7 +104,6 @@ final class FakeControlPlane implements AutoCloseable {
                     ClusterIdHeader.refusingOthers(() -> Optional.of(image().clusterId()))))
             .build()
             .start();
-    port = server.getPort();
   }
 
   /** Goes away with all its connections. */

@@ -5,6 +5,7 @@ import io.byssus.model.ErrorCode;
 import io.byssus.model.GrpcErrors;
 import io.byssus.model.Position;
 import io.byssus.model.Stamps;
+import io.byssus.ports.FreePorts;
 import io.byssus.proto.internal.v1.AwaitAppliedRequest;
 import io.byssus.proto.internal.v1.AwaitAppliedResponse;
 import io.byssus.proto.internal.v1.NamespaceSize;
@@ -72,7 +73,7 @@ final class FakeServer extends ShardServiceGrpc.ShardServiceImplBase implements 
   private final ExecutorService threads = Executors.newCachedThreadPool();
 
   private Server server;
-  private int port;
+  private final int port = FreePorts.nextUntilExit();
   private volatile Optional<ErrorCode> failure = Optional.empty();
   private final Map<Integer, ErrorCode> shardFailures = new ConcurrentHashMap<>();
   private final AtomicInteger cancelled = new AtomicInteger();
@@ -106,7 +107,6 @@ final class FakeServer extends ShardServiceGrpc.ShardServiceImplBase implements 
             .intercept(headers)
             .build()
             .start();
-    port = server.getPort();
   }
 
   /** Dies without a word. */

@@ -3,6 +3,7 @@ package io.byssus.clustermap;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.model.GrpcErrors;
+import io.byssus.ports.FreePorts;
 import io.byssus.proto.internal.v1.ControlPlaneServiceGrpc;
 import io.byssus.proto.internal.v1.HeartbeatRequest;
 import io.byssus.proto.internal.v1.HeartbeatResponse;
@@ -28,7 +29,7 @@ import java.util.function.Function;
  * test writes. Its port stays the same over {@link #stop} and {@link #startAgain}.
  */
 final class FakeMember implements AutoCloseable {
-  private final int port;
+  private final int port = FreePorts.nextUntilExit();
   private Server server;
 
   /** The cluster that it is of; those that say another are refused. */
@@ -45,8 +46,7 @@ final class FakeMember implements AutoCloseable {
   final List<WatchRequest> watches = new CopyOnWriteArrayList<>();
 
   FakeMember() throws IOException {
-    server = build(0).start();
-    port = server.getPort();
+    server = build(port).start();
   }
 
   String address() {

@@ -4,6 +4,7 @@ import io.byssus.model.ByssusException;
 import io.byssus.model.CallHeaders;
 import io.byssus.model.ErrorCode;
 import io.byssus.model.GrpcErrors;
+import io.byssus.ports.FreePorts;
 import io.byssus.proto.kv.v1.Absent;
 import io.byssus.proto.kv.v1.GetRequest;
 import io.byssus.proto.kv.v1.GetResponse;
@@ -102,7 +103,9 @@ final class FakeDispatcher extends KvServiceGrpc.KvServiceImplBase implements Au
     this.writes = new FakeWrites(cluster, number);
     this.server =
         NettyServerBuilder.forAddress(
-                new InetSocketAddress(InetAddress.getLoopbackAddress(), wantedPort))
+                new InetSocketAddress(
+                    InetAddress.getLoopbackAddress(),
+                    wantedPort == 0 ? FreePorts.nextUntilExit() : wantedPort))
             .maxInboundMessageSize(8 * 1024 * 1024)
             .addService(this)
             .addService(new FakeAdmin(cluster))

@@ -1,5 +1,6 @@
 package io.byssus.cluster;
 
+import io.byssus.ports.FreePorts;
 import java.nio.file.Path;
 import java.util.List;
 

@@ -1,6 +1,7 @@
 package io.byssus.cluster;
 
 import io.byssus.clustermap.ControlPlaneClient;
+import io.byssus.ports.FreePorts;
 import io.byssus.proto.admin.v1.AdminServiceGrpc;
 import io.byssus.proto.admin.v1.InitClusterRequest;
 import io.byssus.runtime.Await;
@@ -14,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 
@@ -35,7 +35,7 @@ public final class ClusterProcesses implements AutoCloseable {
   private static final int TAIL_LINES = 30;
 
   private final ProcessesConfig config;
-  private final FreePorts ports = new FreePorts(new SplittableRandom());
+  private final FreePorts ports = new FreePorts();
   private final Map<String, ClusterNode> nodes = new LinkedHashMap<>();
   private final Map<String, ChildProcess> processes = new LinkedHashMap<>();
   private final Map<String, String> classPaths = new ConcurrentHashMap<>();

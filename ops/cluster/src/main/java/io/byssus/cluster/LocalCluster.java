@@ -8,6 +8,7 @@ import io.byssus.controlplane.node.ControlPlaneNode;
 import io.byssus.dispatcher.DispatcherConfig;
 import io.byssus.dispatcher.DispatcherMain;
 import io.byssus.kafka.EmbeddedKafka;
+import io.byssus.ports.FreePorts;
 import io.byssus.proto.admin.v1.AdminServiceGrpc;
 import io.byssus.proto.admin.v1.InitClusterRequest;
 import io.byssus.proto.internal.v1.ShardAssignment;
@@ -34,9 +35,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * A whole cluster in this JVM, on one data directory that stays: Kafka, one control-plane member,
@@ -163,7 +164,10 @@ public final class LocalCluster implements AutoCloseable {
   private void startParts(LocalClusterConfig config) throws IOException, InterruptedException {
     DataDirectory directory =
         parts.closeAtStop("data directory", DataDirectory.open(config.data()));
-    FreePorts ports = parts.closeAtStop("ports", new FreePorts(new SplittableRandom()));
+    FreePorts ports = parts.closeAtStop("ports", new FreePorts());
+    IntStream.of(config.port(), config.kafkaPort(), config.httpPort().orElse(0))
+        .filter(port -> port != 0)
+        .forEach(ports::reserve);
     Optional<LocalRestore> restore = LocalRestore.settle(directory, config);
     LocalShape shape =
         LocalShape.settle(

@@ -1,5 +1,6 @@
 package io.byssus.cluster;
 
+import io.byssus.ports.FreePorts;
 import io.byssus.runtime.SecurityMode;
 import java.nio.file.Path;
 import java.util.OptionalInt;

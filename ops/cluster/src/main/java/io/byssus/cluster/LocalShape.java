@@ -1,5 +1,6 @@
 package io.byssus.cluster;
 
+import io.byssus.ports.FreePorts;
 import io.byssus.runtime.DataDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -23,7 +24,8 @@ record LocalShape(int shards, int firstServers, int servers, int controlPlanePor
   private static final int REPLICAS = 2;
 
   /**
-   * The shape that a directory holds, grown to what is asked; or of a new cluster.
+   * The shape that a directory holds, grown to what is asked; or of a new cluster. Reserves its
+   * ports.
    *
    * @throws ClusterFailure where what is asked does not go with what is there
    */
@@ -34,6 +36,10 @@ record LocalShape(int shards, int firstServers, int servers, int controlPlanePor
         stored.isPresent()
             ? parse(stored.get(), directory.path()).grown(asked)
             : created(asked, ports);
+    if (stored.isPresent()) {
+      ports.reserve(shape.controlPlanePort());
+      ports.reserve(shape.raftPort());
+    }
     PropertiesFile.write(directory, FILE, shape.properties());
     return shape;
   }

@@ -3,12 +3,12 @@ package io.byssus.cluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.byssus.ports.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.OptionalInt;
-import java.util.SplittableRandom;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -20,7 +20,7 @@ class LocalClusterConfigTest {
 
   @Test
   void theUsualHttpPortFollowsTheDispatchersPortUnlessItIsTaken() throws IOException {
-    try (FreePorts ports = new FreePorts(new SplittableRandom())) {
+    try (FreePorts ports = new FreePorts()) {
       int http = ports.next();
       LocalClusterConfig config = onPort(http - 5);
 

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.byssus.ports.FreePorts;
 import io.byssus.proto.internal.v1.BackupFile;
 import io.byssus.proto.internal.v1.ShardSnapshot;
 import io.byssus.proto.internal.v1.StoredBackup;
@@ -14,7 +15,6 @@ import io.byssus.snapshots.StoreConfig;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.SplittableRandom;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -59,7 +59,7 @@ class LocalRestoreTest {
   @Tag("integration")
   void aRefusedRestoreLeavesNothingToContinue() throws IOException {
     assertRefused(from(store.url()).withShards(4), "omit --shards");
-    try (FreePorts ports = new FreePorts(new SplittableRandom())) {
+    try (FreePorts ports = new FreePorts()) {
       LocalShape.settle(directory, LocalClusterConfig.on(data), ports);
     }
     assertRefused(from(store.url()), "already holds one");

@@ -1,15 +1,16 @@
 package io.byssus.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.byssus.ports.FreePorts;
 import io.byssus.runtime.DataDirectory;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.OptionalInt;
-import java.util.SplittableRandom;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -69,9 +70,21 @@ class LocalShapeTest {
     assertTrue(failure.getMessage().contains("local-cluster.properties"), failure.getMessage());
   }
 
+  @Test
+  void aRestartReservesTheStoredPorts(@TempDir Path data) throws IOException {
+    LocalShape first = settle(data, 1, 2);
+    try (DataDirectory directory = DataDirectory.open(data);
+        FreePorts ports = new FreePorts();
+        FreePorts others = new FreePorts()) {
+      assertEquals(first, LocalShape.settle(directory, LocalClusterConfig.on(data), ports));
+      assertFalse(others.reserve(first.controlPlanePort()));
+      assertFalse(others.reserve(first.raftPort()));
+    }
+  }
+
   private static LocalShape settle(Path folder, int servers, int shards) throws IOException {
     try (DataDirectory directory = DataDirectory.open(folder);
-        FreePorts ports = new FreePorts(new SplittableRandom())) {
+        FreePorts ports = new FreePorts()) {
       return LocalShape.settle(
           directory, new LocalClusterConfig(folder, optional(servers), optional(shards), 0), ports);
     }

@@ -1,11 +1,11 @@
 package io.byssus.kafka;
 
+import io.byssus.ports.FreePorts;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
 import java.nio.channels.ServerSocketChannel;
-import java.util.concurrent.ThreadLocalRandom;
 import org.apache.kafka.server.ServerSocketFactory;
 
 /**
@@ -13,12 +13,6 @@ import org.apache.kafka.server.ServerSocketFactory;
  * the ports in between. Closing closes both, whether or not the broker has taken them over.
  */
 final class BrokerSockets implements ServerSocketFactory, AutoCloseable {
-  // Below the ports that Linux and macOS hand to outgoing connections. A broker is restarted on
-  // its port, and while it is down nothing must be able to take that port by chance: not even a
-  // client that keeps dialling it, which can end up connected to itself.
-  private static final int FIRST_PORT = 20_000;
-  private static final int LAST_PORT = 32_000;
-  private static final int ATTEMPTS = 100;
   private static final int BACKLOG = 50;
 
   private final ServerSocketChannel client;
@@ -29,11 +23,13 @@ final class BrokerSockets implements ServerSocketFactory, AutoCloseable {
     this.controller = controller;
   }
 
-  /** Binds both; {@code clientPort} 0 means any free port. */
+  /**
+   * Binds both. If {@code clientPort} is 0, reserves a port on which the broker can be restarted.
+   */
   static BrokerSockets bind(int clientPort) throws IOException {
-    var client = clientPort == 0 ? bindAny() : bindOne(clientPort);
+    var client = bindOne(clientPort == 0 ? FreePorts.nextUntilExit() : clientPort);
     try {
-      return new BrokerSockets(client, bindAny());
+      return new BrokerSockets(client, bindOne(0));
     } catch (IOException e) {
       client.close();
       throw e;
@@ -59,18 +55,6 @@ final class BrokerSockets implements ServerSocketFactory, AutoCloseable {
     try (client) {
       controller.close();
     }
-  }
-
-  private static ServerSocketChannel bindAny() throws IOException {
-    BindException last = null;
-    for (int i = 0; i < ATTEMPTS; i++) {
-      try {
-        return bindOne(ThreadLocalRandom.current().nextInt(FIRST_PORT, LAST_PORT));
-      } catch (BindException e) {
-        last = e;
-      }
-    }
-    throw last;
   }
 
   private static ServerSocketChannel bindOne(int port) throws IOException {

@@ -1,15 +1,14 @@
 package io.byssus.kafka;
 
-import java.io.IOException;
+import io.byssus.ports.FreePorts;
 import java.io.OutputStream;
 import java.io.PrintStream;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Properties;
+import java.util.stream.Stream;
 import kafka.server.KafkaConfig;
 import kafka.server.KafkaRaftServer;
 import org.apache.kafka.common.Uuid;
@@ -26,7 +25,8 @@ public final class StockBrokers implements AutoCloseable {
 
   private final List<KafkaRaftServer> servers = new ArrayList<>();
   // The controller's, then one for each broker.
-  private final List<Integer> ports = freePorts(BROKERS + 1);
+  private final List<Integer> ports =
+      Stream.generate(FreePorts::nextUntilExit).limit(BROKERS + 1).toList();
 
   /** Starts the brokers on free loopback ports, with their data below {@code directory}. */
   public StockBrokers(Path directory) throws Exception {
@@ -63,17 +63,6 @@ public final class StockBrokers implements AutoCloseable {
     settings.put("log.cleaner.dedupe.buffer.size", Integer.toString(2 << 20));
     settings.put("log.index.size.max.bytes", Integer.toString(1 << 16));
     return settings;
-  }
-
-  private static List<Integer> freePorts(int count) throws IOException {
-    if (count == 0) {
-      return new ArrayList<>();
-    }
-    try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      List<Integer> ports = freePorts(count - 1);
-      ports.add(socket.getLocalPort());
-      return ports;
-    }
   }
 
   private String address(int index) {

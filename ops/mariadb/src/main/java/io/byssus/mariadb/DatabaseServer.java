@@ -1,8 +1,7 @@
 package io.byssus.mariadb;
 
+import io.byssus.ports.FreePorts;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -28,7 +27,6 @@ public abstract class DatabaseServer implements AutoCloseable {
   static final String HOST = "127.0.0.1";
   private static final Duration START_LIMIT = Duration.ofSeconds(60);
   private static final Duration STOP_LIMIT = Duration.ofSeconds(30);
-  private static final int STARTS = 5;
 
   private final String product;
   private final Path data;
@@ -55,22 +53,17 @@ public abstract class DatabaseServer implements AutoCloseable {
    */
   static <T extends DatabaseServer> T start(int port, boolean fresh, Launcher<T> launcher)
       throws IOException {
-    for (int start = 1; ; start++) {
-      T launched = launcher.launch(port == 0 ? freePort() : port);
-      DatabaseServer server = launched;
-      try {
-        server.awaitAnswer();
-        if (fresh) {
-          server.createCaptureUser();
-        }
-        return launched;
-      } catch (IOException e) {
-        server.kill();
-        // Another process may have taken the free port.
-        if (port != 0 || start == STARTS || !server.process.lastLines().contains("Bind on")) {
-          throw e;
-        }
+    T launched = launcher.launch(port == 0 ? FreePorts.nextUntilExit() : port);
+    DatabaseServer server = launched;
+    try {
+      server.awaitAnswer();
+      if (fresh) {
+        server.createCaptureUser();
       }
+      return launched;
+    } catch (IOException e) {
+      server.kill();
+      throw e;
     }
   }
 
@@ -148,11 +141,5 @@ public abstract class DatabaseServer implements AutoCloseable {
         "GRANT SELECT, RELOAD, SHOW DATABASES, LOCK TABLES, REPLICATION SLAVE, REPLICATION CLIENT"
             + " ON *.* TO "
             + CAPTURE_USER);
-  }
-
-  private static int freePort() throws IOException {
-    try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
-    }
   }
 }

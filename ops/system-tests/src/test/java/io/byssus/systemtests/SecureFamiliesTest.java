@@ -21,10 +21,9 @@ import io.byssus.demo.MergeQueueProject;
 import io.byssus.mariadb.EmbeddedMariaDb;
 import io.byssus.mergequeue.history.EventText;
 import io.byssus.mergequeue.history.QueueHistory;
+import io.byssus.ports.FreePorts;
 import io.byssus.testkit.Program;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -215,10 +214,7 @@ final class SecureFamiliesTest {
     Path served = Files.createDirectory(folder.resolve("git"));
     var project =
         MergeQueueProject.create(served.resolve("app.git"), List.of(MergeQueueProject.Kind.PLAIN));
-    int port;
-    try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      port = socket.getLocalPort();
-    }
+    int port = FreePorts.nextUntilExit();
     try (var user = new LeastPrivilege(cluster, "author");
         var worker = new LeastPrivilege(cluster, "worker")) {
       Process daemon =

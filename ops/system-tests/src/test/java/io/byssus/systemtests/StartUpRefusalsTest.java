@@ -3,8 +3,8 @@ package io.byssus.systemtests;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.byssus.ports.FreePorts;
 import java.io.IOException;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -88,7 +88,10 @@ final class StartUpRefusalsTest {
             kafka: {bootstrap: "127.0.0.1:%d"}
             data: %s
             """
-                .formatted(freePort(), freePort(), directory.resolve("data")));
+                .formatted(
+                    FreePorts.nextUntilExit(),
+                    FreePorts.nextUntilExit(),
+                    directory.resolve("data")));
   }
 
   @Test
@@ -96,7 +99,7 @@ final class StartUpRefusalsTest {
     assertSecondIsRefused(
         "control-plane",
         () -> {
-          int port = freePort();
+          int port = FreePorts.nextUntilExit();
           return """
           node-id: cp-1
           listen: 127.0.0.1:%d
@@ -106,7 +109,12 @@ final class StartUpRefusalsTest {
           kafka: {bootstrap: "127.0.0.1:%d"}
           data: %s
           """
-              .formatted(port, port, freePort(), freePort(), directory.resolve("data"));
+              .formatted(
+                  port,
+                  port,
+                  FreePorts.nextUntilExit(),
+                  FreePorts.nextUntilExit(),
+                  directory.resolve("data"));
         });
   }
 
@@ -141,12 +149,6 @@ final class StartUpRefusalsTest {
                 .contains(directory.resolve("data") + " is in use by process " + holder.pid()),
             late.output());
       }
-    }
-  }
-
-  private static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0)) {
-      return socket.getLocalPort();
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.byssus.testkit;
 
+import io.byssus.ports.FreePorts;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -59,7 +60,7 @@ public final class PostgresProcess implements AutoCloseable {
 
   /** Starts a server on a free port. */
   public static PostgresProcess start(Path data) throws IOException {
-    return start(data, RedisProcess.freePort());
+    return start(data, FreePorts.nextUntilExit());
   }
 
   /**

@@ -1,9 +1,8 @@
 package io.byssus.testkit;
 
+import io.byssus.ports.FreePorts;
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -12,7 +11,6 @@ import java.util.function.IntFunction;
 
 /** A Redis server without persistence, on a free loopback port. */
 public final class RedisProcess implements AutoCloseable {
-  private static final int MAX_ATTEMPTS = 3;
   private static final long START_TIMEOUT_SECONDS = 60;
 
   private final Process process;
@@ -39,17 +37,14 @@ public final class RedisProcess implements AutoCloseable {
   public static RedisProcess start(IntFunction<List<String>> options) throws IOException {
     String executable = Program.REDIS.require();
     List<String> log = new ArrayList<>();
-    // Redis cannot choose a free port, and another process may take the one chosen here.
-    for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
-      int port = freePort();
-      List<String> command =
-          new ArrayList<>(
-              List.of(executable, "--bind", "127.0.0.1", "--port", "" + port, "--save", ""));
-      command.addAll(options.apply(port));
-      Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-      if (awaitReady(process, log)) {
-        return new RedisProcess(process, port);
-      }
+    int port = FreePorts.nextUntilExit();
+    List<String> command =
+        new ArrayList<>(
+            List.of(executable, "--bind", "127.0.0.1", "--port", "" + port, "--save", ""));
+    command.addAll(options.apply(port));
+    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+    if (awaitReady(process, log)) {
+      return new RedisProcess(process, port);
     }
     throw new IOException(executable + " did not start:\n" + String.join("\n", log));
   }
@@ -81,13 +76,6 @@ public final class RedisProcess implements AutoCloseable {
       return false;
     } finally {
       timeout.cancel(false);
-    }
-  }
-
-  /** A loopback port that is free at this moment. */
-  public static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
     }
   }
 }

@@ -2,6 +2,7 @@ package io.byssus.testkit;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.byssus.ports.FreePorts;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.Files;
@@ -32,7 +33,6 @@ public final class S3Process implements AutoCloseable {
   /** The JVM flag that disables the AWS SDK's instance metadata look-ups. */
   public static final String CLIENT_FLAG = "-D" + NO_METADATA + "=true";
 
-  private static final int MAX_ATTEMPTS = 3;
   private static final long START_TIMEOUT_SECONDS = 60;
 
   private final String executable;
@@ -59,14 +59,11 @@ public final class S3Process implements AutoCloseable {
         server.credentialsFile(),
         "[default]\naws_access_key_id = %s\naws_secret_access_key = %s\n"
             .formatted(ACCESS_KEY, SECRET_KEY));
-    // Another process may take the port before MinIO binds it.
-    for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
-      server.port = RedisProcess.freePort();
-      if (server.launch()) {
-        return server;
-      }
+    server.port = FreePorts.nextUntilExit();
+    if (!server.launch()) {
+      throw server.notStarted();
     }
-    throw server.notStarted();
+    return server;
   }
 
   /** The port on 127.0.0.1. */

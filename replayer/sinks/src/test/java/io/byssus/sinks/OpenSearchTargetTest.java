@@ -7,11 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.byssus.opensearch.EmbeddedOpenSearch;
+import io.byssus.ports.FreePorts;
 import io.byssus.tables.RowKey;
 import io.byssus.tables.TableName;
 import io.byssus.tables.TableRecord;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -318,10 +317,7 @@ class OpenSearchTargetTest implements SinkTargetContract {
 
   @Test
   void oneThatIsAwayIsNamed() throws Exception {
-    String nobody;
-    try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      nobody = "http://127.0.0.1:" + socket.getLocalPort();
-    }
+    String nobody = "http://127.0.0.1:" + FreePorts.nextUntilExit();
     target.close();
     target = target(nobody, generation);
     String message = failure(FIRST);

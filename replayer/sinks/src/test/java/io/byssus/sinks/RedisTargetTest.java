@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.byssus.ports.FreePorts;
 import io.byssus.runtime.config.HostPort;
 import io.byssus.tables.DatabaseConnection;
 import io.byssus.tables.KeyExpression;
@@ -126,7 +127,7 @@ class RedisTargetTest implements SinkTargetContract {
 
   @Test
   void aRedisThatIsAwayIsNamed() throws Exception {
-    int unusedPort = RedisProcess.freePort();
+    int unusedPort = FreePorts.nextUntilExit();
     try (SinkTarget away = target(unusedPort, SinkSpec.RedisMode.WRITE, 1)) {
       String message = failure(away);
       assertTrue(message.startsWith("Redis at 127.0.0.1:" + unusedPort), message);
@@ -205,16 +206,15 @@ class RedisTargetTest implements SinkTargetContract {
 
   @Test
   void aClusterIsInvalidatedAndRefusesRowsWithAdvice(@TempDir Path folder) throws Exception {
-    int bus = RedisProcess.freePort();
+    int bus = FreePorts.nextUntilExit();
     try (RedisProcess one = clusterNode(folder.resolve("one.conf"), bus);
-        RedisProcess two = clusterNode(folder.resolve("two.conf"), RedisProcess.freePort());
+        RedisProcess two = clusterNode(folder.resolve("two.conf"), FreePorts.nextUntilExit());
         Jedis first = new Jedis("127.0.0.1", one.port());
         Jedis second = new Jedis("127.0.0.1", two.port())) {
       first.clusterAddSlotsRange(0, 8_191);
       second.clusterAddSlotsRange(8_192, 16_383);
       second.sendCommand(Protocol.Command.CLUSTER, "MEET", "127.0.0.1", "" + one.port(), "" + bus);
-      Awaitility.await()
-          .atMost(Duration.ofMinutes(1))
+      Awaitility.waitAtMost(Duration.ofMinutes(1))
           .until(
               () -> Stream.of(first, second).allMatch(n -> n.clusterInfo().contains("state:ok")));
       List<RowChange> rows = IntStream.range(0, 20).mapToObj(id -> row(id, "a", id)).toList();
@@ -302,7 +302,7 @@ class RedisTargetTest implements SinkTargetContract {
 
   @Test
   void aRestartFromADumpOrAFlushIsRepairedOnce(@TempDir Path folder) throws Exception {
-    int own = RedisProcess.freePort();
+    int own = FreePorts.nextUntilExit();
     List<String> options = List.of("--port", "" + own, "--dir", folder.toString());
     var spec =
         new SinkSpec.Redis(

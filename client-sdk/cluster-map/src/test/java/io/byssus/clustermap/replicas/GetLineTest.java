@@ -9,6 +9,7 @@ import com.google.protobuf.ByteString;
 import io.byssus.clustermap.PeerCredentials;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
+import io.byssus.ports.FreePorts;
 import io.byssus.proto.internal.v1.ShardGetAnswer;
 import io.byssus.proto.internal.v1.ShardGetQuestion;
 import io.byssus.proto.internal.v1.ShardGetRequest;
@@ -101,7 +102,7 @@ final class GetLineTest {
 
   @BeforeEach
   void start() throws Exception {
-    server = listen(0);
+    server = listen(FreePorts.nextUntilExit());
     replica = new Replica("server-1", "127.0.0.1:" + server.getPort());
   }
 

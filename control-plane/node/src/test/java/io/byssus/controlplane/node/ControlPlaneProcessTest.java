@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.byssus.clustermap.ControlPlaneClient;
 import io.byssus.clustermap.PeerCredentials;
 import io.byssus.model.ByssusException;
+import io.byssus.ports.FreePorts;
 import io.byssus.proto.admin.v1.AdminServiceGrpc;
 import io.byssus.proto.admin.v1.ListNodesRequest;
 import io.byssus.proto.admin.v1.NodeDescription;
@@ -34,8 +35,8 @@ final class ControlPlaneProcessTest {
 
   @BeforeEach
   void configure() throws Exception {
-    List<Integer> ports = TestGroup.freePorts(2);
-    grpcPort = ports.get(0);
+    grpcPort = FreePorts.nextUntilExit();
+    int raftPort = FreePorts.nextUntilExit();
     config = directory.resolve("cp.yaml");
     Files.writeString(
         config,
@@ -48,7 +49,7 @@ final class ControlPlaneProcessTest {
         kafka: {bootstrap: 127.0.0.1:1}
         election-timeout: 300ms
         """
-            .formatted(grpcPort, grpcPort, ports.get(1)));
+            .formatted(grpcPort, grpcPort, raftPort));
   }
 
   @AfterEach

@@ -9,6 +9,7 @@ import io.byssus.kafka.EmbeddedKafka;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.model.Formats;
+import io.byssus.ports.FreePorts;
 import io.byssus.proto.admin.v1.AdminServiceGrpc;
 import io.byssus.proto.admin.v1.InitClusterRequest;
 import io.byssus.proto.internal.v1.ControlCommand;
@@ -28,7 +29,7 @@ final class LogOutageTest {
 
   @Test
   void whileKafkaIsAwayNothingIsInitialisedAndWhatWasTheNextLeaderFinishes() throws Exception {
-    int port = TestGroup.freePorts(1).get(0);
+    int port = FreePorts.nextUntilExit();
     try (TestGroup group =
         new TestGroup(directory.resolve("group"), 3, "127.0.0.1:" + port).startAll()) {
       ByssusException error = assertThrows(ByssusException.class, () -> init(group, 4));

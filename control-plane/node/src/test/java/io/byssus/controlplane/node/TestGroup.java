@@ -8,14 +8,13 @@ import io.byssus.clustermap.PeerCredentials;
 import io.byssus.controlplane.backups.BackupConfig;
 import io.byssus.controlplane.config.ControlPlaneConfig;
 import io.byssus.controlplane.config.Member;
+import io.byssus.ports.FreePorts;
 import io.byssus.runtime.ProcessConfig;
 import io.byssus.runtime.SecurityConfig;
 import io.byssus.runtime.SecurityMode;
 import io.byssus.runtime.certs.CertificateTree;
 import io.byssus.runtime.config.HostPort;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,7 +24,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.UnaryOperator;
 
 /** A control plane of some members in this JVM, each on ports and a directory that stay its own. */
@@ -58,36 +56,19 @@ public final class TestGroup implements AutoCloseable {
     this.lease = lease;
     this.replaceAfter = replaceAfter;
     this.kafka = kafka;
-    List<Integer> ports = freePorts(2 * size);
     List<Member> all = new ArrayList<>();
     for (int i = 0; i < size; i++) {
       all.add(
           new Member(
-              "cp-" + i, ANY.withPort(ports.get(2 * i)), ANY.withPort(ports.get(2 * i + 1))));
+              "cp-" + i,
+              ANY.withPort(FreePorts.nextUntilExit()),
+              ANY.withPort(FreePorts.nextUntilExit())));
     }
     this.members = List.copyOf(all);
     this.nodes = new ControlPlaneNode[size];
     this.client =
         new ControlPlaneClient(
             members.stream().map(m -> m.address().toString()).toList(), PeerCredentials.PLAINTEXT);
-  }
-
-  /**
-   * Ports for members that keep theirs while they are stopped: below those that the system picks
-   * for anybody's connection, and below those of other tests' clusters.
-   */
-  static List<Integer> freePorts(int count) {
-    Set<Integer> ports = new HashSet<>();
-    while (ports.size() < count) {
-      int port = ThreadLocalRandom.current().nextInt(12_000, 20_000);
-      try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-        ports.add(socket.getLocalPort());
-      } catch (IOException e) {
-        // Somebody has it.
-        continue;
-      }
-    }
-    return List.copyOf(ports);
   }
 
   /** For how long members that start from now on let a deleted namespace come back. */
@@ -110,9 +91,12 @@ public final class TestGroup implements AutoCloseable {
 
   /** Adds a process that starts with {@code join}, and returns its number. */
   int joiner() {
-    List<Integer> ports = freePorts(2);
     int i = nodes.length;
-    joiners.add(new Member("cp-" + i, ANY.withPort(ports.get(0)), ANY.withPort(ports.get(1))));
+    joiners.add(
+        new Member(
+            "cp-" + i,
+            ANY.withPort(FreePorts.nextUntilExit()),
+            ANY.withPort(FreePorts.nextUntilExit())));
     nodes = Arrays.copyOf(nodes, i + 1);
     return i;
   }

@@ -1,5 +1,6 @@
 package io.byssus.runtime.membership;
 
+import io.byssus.ports.FreePorts;
 import io.byssus.proto.internal.v1.ControlPlaneServiceGrpc;
 import io.byssus.proto.internal.v1.DeregisterNodeRequest;
 import io.byssus.proto.internal.v1.DeregisterNodeResponse;
@@ -29,14 +30,13 @@ final class FakeLeader extends ControlPlaneServiceGrpc.ControlPlaneServiceImplBa
   final List<HeartbeatRequest> heartbeats = new CopyOnWriteArrayList<>();
   final List<DeregisterNodeRequest> deregistrations = new CopyOnWriteArrayList<>();
 
-  private int port;
+  private final int port = FreePorts.nextUntilExit();
   private Server server;
 
-  /** Starts listening: on a free port the first time, then on the same one. */
+  /** Starts listening: always on the same port. */
   void start() throws IOException {
     var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
     server = NettyServerBuilder.forAddress(address).addService(this).build().start();
-    port = server.getPort();
   }
 
   void stop() throws InterruptedException {

@@ -2,6 +2,7 @@ package io.byssus.bench.stage;
 
 import io.byssus.bench.engine.NotInstalledException;
 import io.byssus.cluster.ChildProcess;
+import io.byssus.ports.FreePorts;
 import io.byssus.runtime.Await;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -64,7 +65,7 @@ public final class CapturedPostgres implements GrowingTable {
   public static CapturedPostgres start(Path folder) throws Exception {
     Path programs = Programs.find("initdb", "PostgreSQL").toRealPath().getParent();
     Files.createDirectories(folder);
-    int port = Programs.freePort();
+    int port = FreePorts.nextUntilExit();
     boolean root = System.getProperty("user.name").equals("root");
     List<String> command = new ArrayList<>(root ? UNPRIVILEGED : List.of());
     command.addAll(List.of("sh", "-c", SUPERVISED, "sh"));

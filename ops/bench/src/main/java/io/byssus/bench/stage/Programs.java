@@ -1,9 +1,6 @@
 package io.byssus.bench.stage;
 
 import io.byssus.bench.engine.NotInstalledException;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
@@ -25,11 +22,5 @@ final class Programs {
                         + " was not found on the PATH; install "
                         + product
                         + " to measure this baseline"));
-  }
-
-  static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
-    }
   }
 }

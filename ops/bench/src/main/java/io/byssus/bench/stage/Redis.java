@@ -4,6 +4,7 @@ import io.byssus.bench.ceilings.RedisLanes;
 import io.byssus.bench.engine.NotInstalledException;
 import io.byssus.bench.load.Records;
 import io.byssus.cluster.ChildProcess;
+import io.byssus.ports.FreePorts;
 import io.byssus.runtime.Await;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -49,7 +50,7 @@ public final class Redis implements AutoCloseable {
   public static Redis start(Path folder, Records records) throws Exception {
     Path program = Programs.find(PROGRAM, "Redis");
     Files.createDirectories(folder);
-    int port = Programs.freePort();
+    int port = FreePorts.nextUntilExit();
     ChildProcess process = new ChildProcess("redis", folder.resolve("redis.log"));
     Redis redis = new Redis(process, port);
     process.start(

@@ -3,11 +3,10 @@ package io.byssus.distribution.kubernetes;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.cluster.ChildProcess;
+import io.byssus.ports.FreePorts;
 import io.byssus.runtime.Await;
 import io.byssus.testkit.Program;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.security.GeneralSecurityException;
 import java.security.KeyPairGenerator;
 import java.time.Duration;
@@ -33,8 +32,8 @@ final class ApiServer implements AutoCloseable {
 
   /** Starts both processes, and writes the workspace's kubeconfig. */
   void start() throws Exception {
-    String clients = "http://127.0.0.1:" + freePort();
-    String peers = "http://127.0.0.1:" + freePort();
+    String clients = "http://127.0.0.1:" + FreePorts.nextUntilExit();
+    String peers = "http://127.0.0.1:" + FreePorts.nextUntilExit();
     etcd.start(
         List.of(
             Program.KUBERNETES.require("etcd"),
@@ -45,7 +44,7 @@ final class ApiServer implements AutoCloseable {
             "--initial-advertise-peer-urls=" + peers,
             "--initial-cluster=default=" + peers),
         MEMORY);
-    int port = freePort();
+    int port = FreePorts.nextUntilExit();
     String token = UUID.randomUUID().toString();
     String key = workspace.write("accounts.key", newKey());
     server.start(
@@ -95,12 +94,6 @@ final class ApiServer implements AutoCloseable {
     byte[] key = KeyPairGenerator.getInstance("RSA").generateKeyPair().getPrivate().getEncoded();
     return "-----BEGIN PRIVATE KEY-----\n%s\n-----END PRIVATE KEY-----\n"
         .formatted(Base64.getMimeEncoder().encodeToString(key));
-  }
-
-  private static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
-    }
   }
 
   @Override

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.byssus.ports.FreePorts;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -187,11 +188,7 @@ final class FaultProxyTest {
 
   @Test
   void aTargetThatIsNotThereResetsAndIsReachedOnceItIs() throws Exception {
-    int port;
-    try (ServerSocket free = new ServerSocket()) {
-      free.bind(anyPort());
-      port = free.getLocalPort();
-    }
+    int port = FreePorts.nextUntilExit();
     InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
     try (FaultProxy before = loop.open(anyPort(), address)) {
       try (Socket socket = connect(before)) {

@@ -1,4 +1,4 @@
-package io.byssus.cluster;
+package io.byssus.ports;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -9,20 +9,24 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.HashSet;
 import java.util.Set;
-import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("integration")
 class FreePortsTest {
+  /** Selects a part of the range that other processes do not search while a test runs. */
+  private final Instant time = Instant.now().plusSeconds(90);
+
   @Test
   void noPortIsGivenTwiceAndAllLieBelowWhatSystemsPickFrom() {
     Set<Integer> given = new HashSet<>();
-    try (FreePorts ports = new FreePorts(new SplittableRandom(1));
-        FreePorts others = new FreePorts(new SplittableRandom(1))) {
+    try (FreePorts ports = new FreePorts();
+        FreePorts others = new FreePorts()) {
       for (int i = 0; i < 100; i++) {
         for (int port : new int[] {ports.next(), others.next()}) {
           assertTrue(given.add(port));
@@ -34,17 +38,16 @@ class FreePortsTest {
 
   @Test
   void aPortWithAListenerIsPassedOver() throws IOException {
-    int first = firstOf(7);
+    int first = firstAt(time);
     try (ServerSocket taken = new ServerSocket(first, 1, InetAddress.getLoopbackAddress())) {
       assertFalse(FreePorts.isFree(taken.getLocalPort()));
-      assertNotEquals(first, firstOf(7));
+      assertNotEquals(first, firstAt(time));
     }
-    assertEquals(first, firstOf(7));
+    assertEquals(first, firstAt(time));
   }
 
   @Test
   void whatAnotherProcessHasReservedIsPassedOverUntilThatEnds() throws Exception {
-    long seed = new SplittableRandom().nextLong();
     Process other =
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -52,22 +55,43 @@ class FreePortsTest {
                 "-cp",
                 System.getProperty("java.class.path"),
                 PortHolder.class.getName(),
-                Long.toString(seed))
+                time.toString())
             .redirectError(ProcessBuilder.Redirect.INHERIT)
             .start();
     int held;
     try (var told = other.inputReader()) {
       held = Integer.parseInt(told.readLine());
-      assertNotEquals(held, firstOf(seed));
+      assertNotEquals(held, firstAt(time));
     } finally {
       other.destroyForcibly();
       assertTrue(other.waitFor(20, TimeUnit.SECONDS));
     }
-    assertEquals(held, firstOf(seed));
+    assertEquals(held, firstAt(time));
   }
 
-  private static int firstOf(long seed) {
-    try (FreePorts ports = new FreePorts(new SplittableRandom(seed))) {
+  @Test
+  void aStoredPortIsPassedOverWhileItIsReserved() {
+    int stored = firstAt(time);
+    try (FreePorts restarted = new FreePorts();
+        FreePorts others = new FreePorts()) {
+      assertTrue(restarted.reserve(stored));
+      assertFalse(others.reserve(stored));
+      assertNotEquals(stored, firstAt(time));
+      assertTrue(FreePorts.isFree(stored));
+    }
+    assertEquals(stored, firstAt(time));
+  }
+
+  @Test
+  void aReleasedPortIsNotAssignedAgainSoon() {
+    int released = firstAt(time);
+    for (int seconds = 10; seconds <= 120; seconds += 10) {
+      assertNotEquals(released, firstAt(time.plusSeconds(seconds)));
+    }
+  }
+
+  private static int firstAt(Instant time) {
+    try (FreePorts ports = new FreePorts(InstantSource.fixed(time))) {
       return ports.next();
     }
   }

@@ -1,0 +1,2 @@
+/** Reserves loopback ports for local clusters, demos, benchmarks and tests. */
+package io.byssus.ports;
