@@ -39,6 +39,7 @@
     <module>control-plane/state</module>
     <module>control-plane/node</module>
     <module>replayer/wal</module>
+    <module>ops/fakes</module>
     <module>replayer/definitions</module>
     <module>replayer/tables</module>
     <module>replayer/parquet</module>
@@ -174,6 +175,11 @@
       <dependency>
         <groupId>io.byssus</groupId>
         <artifactId>byssus-testkit</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.byssus</groupId>
+        <artifactId>byssus-fakes</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

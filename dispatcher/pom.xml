@@ -87,5 +87,10 @@
       <artifactId>byssus-embedded-kafka</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.byssus</groupId>
+      <artifactId>byssus-fakes</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

@@ -154,6 +154,11 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <dependency>
+      <groupId>io.byssus</groupId>
+      <artifactId>byssus-fakes</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

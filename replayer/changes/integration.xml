@@ -36,5 +36,10 @@
       <version>3.55.1</version>
       <scope>provided</scope>
     </dependency>
+    <dependency>
+      <groupId>io.byssus</groupId>
+      <artifactId>byssus-fakes</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

@@ -123,5 +123,10 @@
       <artifactId>byssus-embedded-mariadb</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.byssus</groupId>
+      <artifactId>byssus-fakes</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

@@ -73,5 +73,10 @@
       <artifactId>byssus-embedded-kafka</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.byssus</groupId>
+      <artifactId>byssus-fakes</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

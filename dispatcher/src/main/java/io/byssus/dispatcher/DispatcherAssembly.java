@@ -16,7 +16,6 @@ import io.byssus.dispatcher.calls.DispatcherMetrics;
 import io.byssus.dispatcher.calls.LeaderCalls;
 import io.byssus.dispatcher.calls.NamespaceResolver;
 import io.byssus.dispatcher.calls.StampClock;
-import io.byssus.dispatcher.calls.TestHooks;
 import io.byssus.dispatcher.definitions.DefinitionService;
 import io.byssus.dispatcher.http.HttpConfig;
 import io.byssus.dispatcher.http.HttpEndpoint;
@@ -91,7 +90,6 @@ final class DispatcherAssembly implements NodeRuntime.Assembly {
   private final DispatcherConfig config;
   private final Clock clock;
   private final Function<Cluster, Wal> log;
-  private final TestHooks hooks;
   // Shared by all threads; only the writer's id has to be beyond guessing.
   private final RandomGenerator random = () -> ThreadLocalRandom.current().nextLong();
 
@@ -100,8 +98,7 @@ final class DispatcherAssembly implements NodeRuntime.Assembly {
     this(
         config,
         Clock.systemUTC(),
-        cluster -> new KafkaWal(config.kafka(), cluster.getLog(), cluster.getShardCount()),
-        TestHooks.fromSystemProperties());
+        cluster -> new KafkaWal(config.kafka(), cluster.getLog(), cluster.getShardCount()));
   }
 
   /**
@@ -110,12 +107,10 @@ final class DispatcherAssembly implements NodeRuntime.Assembly {
    * @param clock the machine's clock
    * @param log opens the log of a cluster
    */
-  DispatcherAssembly(
-      DispatcherConfig config, Clock clock, Function<Cluster, Wal> log, TestHooks hooks) {
+  DispatcherAssembly(DispatcherConfig config, Clock clock, Function<Cluster, Wal> log) {
     this.config = config;
     this.clock = clock;
     this.log = log;
-    this.hooks = hooks;
   }
 
   @Override
@@ -193,8 +188,7 @@ final class DispatcherAssembly implements NodeRuntime.Assembly {
             ElapsedClock.OF_PROCESS,
             stamps,
             counts,
-            heap / 16,
-            hooks);
+            heap / 16);
     WriteParts writes =
         new WriteParts(
             namespaces,
@@ -212,8 +206,7 @@ final class DispatcherAssembly implements NodeRuntime.Assembly {
             handOvers,
             loops::here,
             counts,
-            heap / 4,
-            hooks);
+            heap / 4);
     CompletableFuture<Void> logReady = writes.requestLogTime();
     MapFollower follower =
         new MapFollower(

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.byssus.dispatcher.calls.TestHooks;
+import io.byssus.fakes.InMemoryWal;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.proto.admin.v1.AdminServiceGrpc;
@@ -25,7 +25,6 @@ import io.byssus.runtime.config.ConfigFile;
 import io.byssus.runtime.config.HostPort;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.runtime.node.NodeRuntime;
-import io.byssus.wal.InMemoryWal;
 import io.byssus.wal.LogClock;
 import io.byssus.wal.Wal;
 import io.grpc.ManagedChannel;
@@ -310,10 +309,7 @@ class DispatcherNodeTest {
         new NodeRuntime()
             .start(
                 new DispatcherAssembly(
-                    config,
-                    Clock.systemUTC(),
-                    cluster -> new KeptOpen(wal, firstLook),
-                    TestHooks.NONE)));
+                    config, Clock.systemUTC(), cluster -> new KeptOpen(wal, firstLook))));
   }
 
   private KvServiceGrpc.KvServiceBlockingStub kv(NodeRuntime node) {

@@ -1,5 +1,6 @@
 package io.byssus.dispatcher;
 
+import io.byssus.fakes.InMemoryWal;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.model.GrpcErrors;
@@ -36,7 +37,6 @@ import io.byssus.proto.kv.v1.ReadContext;
 import io.byssus.proto.kv.v1.RecordVersion;
 import io.byssus.proto.kv.v1.ScanRecord;
 import io.byssus.proto.kv.v1.WriterStamp;
-import io.byssus.wal.InMemoryWal;
 import io.grpc.Context;
 import io.grpc.Server;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;

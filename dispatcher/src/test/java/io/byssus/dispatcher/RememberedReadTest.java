@@ -4,15 +4,18 @@ import static io.byssus.dispatcher.TestCluster.await;
 import static io.byssus.dispatcher.TestCluster.metric;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.byssus.dispatcher.calls.TestHooks;
+import io.byssus.fakes.PlantedFault;
 import io.byssus.proto.admin.v1.ReadDefaults;
 import io.byssus.proto.kv.v1.Consistency;
 import io.byssus.proto.kv.v1.ReadOptions;
+import io.byssus.runtime.FaultPoint;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** Reads that a real dispatcher answers from memory, and those that it must not. */
 @Tag("integration")
+@Isolated
 class RememberedReadTest {
   @Test
   void aDispatcherAnswersHotRecordsFromMemoryButNeverForLinearizableReads() throws Exception {
@@ -40,7 +43,8 @@ class RememberedReadTest {
 
   @Test
   void theHookMakesADispatcherAnswerLinearizableReadsFromMemory() throws Exception {
-    try (TestCluster cluster = new TestCluster(1, new TestHooks(false, true))) {
+    try (var unused = PlantedFault.inThisJvm(FaultPoint.CACHE_LINEARIZABLE);
+        TestCluster cluster = new TestCluster(1)) {
       cluster.put("p", "s", "old");
       await()
           .until(

@@ -2,6 +2,7 @@ package io.byssus.dispatcher;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.byssus.fakes.InMemoryWal;
 import io.byssus.model.Position;
 import io.byssus.proto.internal.v1.OutcomeKind;
 import io.byssus.proto.internal.v1.ShardGetRequest;
@@ -18,7 +19,6 @@ import io.byssus.proto.kv.v1.ScanRecord;
 import io.byssus.proto.log.v1.LogRecord;
 import io.byssus.proto.log.v1.Operation;
 import io.byssus.proto.log.v1.WriterStamp;
-import io.byssus.wal.InMemoryWal;
 import io.byssus.wal.LogEntry;
 import io.grpc.Context;
 import io.grpc.Deadline;

@@ -2,7 +2,7 @@ package io.byssus.dispatcher;
 
 import com.google.common.base.Suppliers;
 import com.google.protobuf.ByteString;
-import io.byssus.dispatcher.calls.TestHooks;
+import io.byssus.fakes.InMemoryWal;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.model.GrpcErrors;
@@ -25,7 +25,6 @@ import io.byssus.runtime.ProcessConfig;
 import io.byssus.runtime.config.HostPort;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.runtime.node.NodeRuntime;
-import io.byssus.wal.InMemoryWal;
 import io.byssus.wal.LogEntry;
 import io.byssus.wal.Wal;
 import io.grpc.ManagedChannel;
@@ -76,16 +75,12 @@ public final class TestCluster implements AutoCloseable {
   private final ManagedChannel channel;
 
   TestCluster(int serverCount) throws IOException {
-    this(serverCount, TestHooks.NONE);
-  }
-
-  TestCluster(int serverCount, TestHooks hooks) throws IOException {
     for (int i = 1; i <= serverCount; i++) {
       servers.add(new FakeServer("server-" + i, wal, SHARDS));
     }
     controlPlane.change(map());
     namespace = controlPlane.create(NAMESPACE);
-    dispatcher = startDispatcher(hooks, wal);
+    dispatcher = startDispatcher(wal);
     // With gRPC's own limit of a message, as every client has it that sets none.
     channel =
         NettyChannelBuilder.forTarget("dns:///" + dispatcher.address()).usePlaintext().build();
@@ -133,7 +128,7 @@ public final class TestCluster implements AutoCloseable {
         .build();
   }
 
-  private NodeRuntime startDispatcher(TestHooks hooks, Wal log) throws IOException {
+  private NodeRuntime startDispatcher(Wal log) throws IOException {
     HostPort any = new HostPort("127.0.0.1", 0);
     DispatcherConfig config =
         new DispatcherConfig(
@@ -147,7 +142,7 @@ public final class TestCluster implements AutoCloseable {
             4_000,
             "",
             Optional.empty());
-    return new NodeRuntime().start(new DispatcherAssembly(config, clock(), cluster -> log, hooks));
+    return new NodeRuntime().start(new DispatcherAssembly(config, clock(), cluster -> log));
   }
 
   /** The clock of the dispatcher's machine, which a test moves by {@link #clockAheadMillis}. */

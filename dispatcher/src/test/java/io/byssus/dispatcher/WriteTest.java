@@ -10,7 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
-import io.byssus.dispatcher.calls.TestHooks;
+import io.byssus.fakes.PlantedFault;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.model.Formats;
@@ -27,6 +27,7 @@ import io.byssus.proto.kv.v1.WriteOptions;
 import io.byssus.proto.kv.v1.WriteResponse;
 import io.byssus.proto.kv.v1.WriterStamp;
 import io.byssus.proto.log.v1.LogRecord;
+import io.byssus.runtime.FaultPoint;
 import io.grpc.Context;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -36,9 +37,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** Writes through a real dispatcher into a log in memory. */
 @Tag("integration")
+@Isolated
 class WriteTest {
   private TestCluster cluster;
 
@@ -329,7 +332,8 @@ class WriteTest {
 
   @Test
   void theHookAcknowledgesBeforeTheLogDoes() throws Exception {
-    try (TestCluster hooked = new TestCluster(1, new TestHooks(true, false))) {
+    try (var unused = PlantedFault.inThisJvm(FaultPoint.ACKNOWLEDGE_EARLY);
+        TestCluster hooked = new TestCluster(1)) {
       hooked.wal.hold();
       hooked.put("de", "a", "");
       assertEquals(1, hooked.logged());

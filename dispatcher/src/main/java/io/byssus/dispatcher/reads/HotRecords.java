@@ -7,6 +7,7 @@ import io.byssus.clustermap.replicas.ReadLevel;
 import io.byssus.model.Position;
 import io.byssus.proto.kv.v1.Consistency;
 import io.byssus.proto.kv.v1.GetResponse;
+import io.byssus.runtime.FaultPoint;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Optional;
@@ -34,7 +35,6 @@ final class HotRecords {
   private final Cache<RecordQuestion, Answer> answers;
   private final LongSupplier nanoTime;
   private final Clock clock;
-  private final boolean forLinearizable;
   private final AtomicIntegerArray asked = new AtomicIntegerArray(COUNTERS);
   private final AtomicInteger reads = new AtomicInteger();
 
@@ -51,12 +51,10 @@ final class HotRecords {
    *
    * @param maxBytes how much keys and values may take
    * @param clock tells when a record has expired: its answer is not given any more
-   * @param forLinearizable answers LINEARIZABLE reads too, in every namespace: wrong, for tests
    */
-  HotRecords(long maxBytes, LongSupplier nanoTime, Clock clock, boolean forLinearizable) {
+  HotRecords(long maxBytes, LongSupplier nanoTime, Clock clock) {
     this.nanoTime = nanoTime;
     this.clock = clock;
-    this.forLinearizable = forLinearizable;
     this.answers =
         Caffeine.newBuilder()
             .maximumWeight(maxBytes)
@@ -97,7 +95,7 @@ final class HotRecords {
 
   private boolean suits(
       ReadLevel level, long atLeast, Answer answer, GetResponse aged, long heldMs) {
-    if (forLinearizable) {
+    if (FaultPoint.CACHE_LINEARIZABLE.isPlanted()) {
       return true;
     }
     return heldMs <= level.cacheMs()
@@ -123,7 +121,8 @@ final class HotRecords {
 
   private boolean isKept(RecordQuestion question, ReadLevel level) {
     boolean allowed =
-        level.cacheMs() > 0 && level.consistency() != Consistency.LINEARIZABLE || forLinearizable;
+        (level.cacheMs() > 0 && level.consistency() != Consistency.LINEARIZABLE)
+            || FaultPoint.CACHE_LINEARIZABLE.isPlanted();
     return allowed && question.atVersion() == 0;
   }
 

@@ -16,7 +16,6 @@ import io.byssus.clustermap.replicas.ServerChannels;
 import io.byssus.clustermap.replicas.ShardRouter;
 import io.byssus.dispatcher.calls.DispatcherMetrics;
 import io.byssus.dispatcher.calls.NamespaceResolver;
-import io.byssus.dispatcher.calls.TestHooks;
 import io.byssus.proto.internal.v1.AwaitAppliedResponse;
 import io.byssus.proto.internal.v1.NamespaceEntry;
 import io.byssus.proto.kv.v1.Criticality;
@@ -95,8 +94,7 @@ public final class ReadPath {
       LongSupplier nanoTime,
       Clock clock,
       DispatcherMetrics metrics,
-      long hotBytes,
-      TestHooks hooks) {
+      long hotBytes) {
     this.namespaces = namespaces;
     this.quotas = quotas;
     this.nanoTime = nanoTime;
@@ -113,7 +111,7 @@ public final class ReadPath {
                 timer,
                 nanoTime,
                 metrics));
-    this.hot = new HotRecords(hotBytes, nanoTime, clock, hooks.cacheLinearizable());
+    this.hot = new HotRecords(hotBytes, nanoTime, clock);
     this.shared =
         new SharedReads(this::fetch, new SharedReads.Tools(timer, nanoTime, metrics), hot);
     metrics.gauge(

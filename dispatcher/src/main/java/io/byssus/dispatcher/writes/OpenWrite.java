@@ -15,6 +15,7 @@ import io.byssus.proto.kv.v1.WriteResponse;
 import io.byssus.proto.log.v1.NamespaceRules;
 import io.byssus.proto.log.v1.Write;
 import io.byssus.proto.log.v1.WriterStamp;
+import io.byssus.runtime.FaultPoint;
 import io.byssus.runtime.InternalFaults;
 import io.byssus.runtime.RequestId;
 import io.byssus.runtime.quotas.QuotaGate;
@@ -200,7 +201,7 @@ final class OpenWrite implements ShardWriter.Opening, LogAppender.Logged {
       write = null;
     }
     handOver.append(this);
-    if (parts().hooks.acknowledgeEarly()) {
+    if (FaultPoint.ACKNOWLEDGE_EARLY.isPlanted()) {
       acknowledge(Position.pack(lane.incarnation(), 0));
     }
   }

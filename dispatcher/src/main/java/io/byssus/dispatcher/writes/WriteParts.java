@@ -4,7 +4,6 @@ import io.byssus.clustermap.ClusterImage;
 import io.byssus.clustermap.writes.WriterSession;
 import io.byssus.dispatcher.calls.DispatcherMetrics;
 import io.byssus.dispatcher.calls.NamespaceResolver;
-import io.byssus.dispatcher.calls.TestHooks;
 import io.byssus.proto.log.v1.NamespaceRules;
 import io.byssus.proto.log.v1.Write;
 import io.byssus.runtime.quotas.QuotaGate;
@@ -40,7 +39,6 @@ public final class WriteParts {
   final Executor handOvers;
   final Supplier<? extends ScheduledExecutorService> sendings;
   final DispatcherMetrics metrics;
-  final TestHooks hooks;
   private final FullNamespaces full;
   private final LogHost logHost;
 
@@ -73,8 +71,7 @@ public final class WriteParts {
       Executor handOvers,
       Supplier<? extends ScheduledExecutorService> sendings,
       DispatcherMetrics metrics,
-      long budgetBytes,
-      TestHooks hooks) {
+      long budgetBytes) {
     RulesAnnouncer announcer = new RulesAnnouncer();
     this.namespaces = namespaces;
     this.quotas = quotas;
@@ -91,7 +88,6 @@ public final class WriteParts {
     this.handOvers = handOvers;
     this.sendings = sendings;
     this.metrics = metrics;
-    this.hooks = hooks;
     this.full = full;
     this.logHost = logHost;
     metrics.gauge(

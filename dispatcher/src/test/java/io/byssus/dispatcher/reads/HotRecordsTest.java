@@ -8,11 +8,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import io.byssus.clustermap.reads.RecordQuestion;
 import io.byssus.clustermap.replicas.ReadLevel;
+import io.byssus.fakes.PlantedFault;
 import io.byssus.model.Position;
 import io.byssus.proto.kv.v1.Consistency;
 import io.byssus.proto.kv.v1.Criticality;
 import io.byssus.proto.kv.v1.GetResponse;
 import io.byssus.proto.kv.v1.ReadContext;
+import io.byssus.runtime.FaultPoint;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -34,7 +36,7 @@ class HotRecordsTest {
           return Instant.EPOCH.plusNanos(now);
         }
       }.withZone(ZoneOffset.UTC);
-  private final HotRecords hot = new HotRecords(1 << 20, () -> now, clock, false);
+  private final HotRecords hot = new HotRecords(1 << 20, () -> now, clock);
 
   @Test
   void aRecordIsKeptOnceItIsAskedForOften() {
@@ -100,12 +102,14 @@ class HotRecordsTest {
   void linearizableTakesNothing() {
     keep(bounded(900), 0);
     assertTrue(find(level(Consistency.LINEARIZABLE, 0), 0).isEmpty());
-    HotRecords faulty = new HotRecords(1 << 20, () -> now, clock, true);
-    for (int i = 0; i < 4; i++) {
-      faulty.find(QUESTION, level(Consistency.LINEARIZABLE, 0), 0, 1);
+    try (var unused = PlantedFault.inThisThread(FaultPoint.CACHE_LINEARIZABLE)) {
+      HotRecords faulty = new HotRecords(1 << 20, () -> now, clock);
+      for (int i = 0; i < 4; i++) {
+        faulty.find(QUESTION, level(Consistency.LINEARIZABLE, 0), 0, 1);
+      }
+      faulty.keep(QUESTION, eventual(), now, answer(0));
+      assertTrue(faulty.find(QUESTION, level(Consistency.LINEARIZABLE, 0), 0, 1).isPresent());
     }
-    faulty.keep(QUESTION, eventual(), now, answer(0));
-    assertTrue(faulty.find(QUESTION, level(Consistency.LINEARIZABLE, 0), 0, 1).isPresent());
   }
 
   @Test

@@ -94,7 +94,7 @@ class SharedReadsModelTest {
     Run(RandomGenerator random) {
       this.random = random;
       this.cacheMs = random.nextBoolean() ? 0 : 1 + random.nextInt(200);
-      this.hot = new HotRecords(1 << 20, this::nanos, Clock.systemUTC(), false);
+      this.hot = new HotRecords(1 << 20, this::nanos, Clock.systemUTC());
       this.sharedReads =
           new SharedReads(
               this::ask,

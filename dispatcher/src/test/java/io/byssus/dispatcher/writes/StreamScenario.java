@@ -8,7 +8,6 @@ import io.byssus.clustermap.writes.Stamp;
 import io.byssus.dispatcher.TestCluster;
 import io.byssus.dispatcher.calls.DispatcherMetrics;
 import io.byssus.dispatcher.calls.NamespaceResolver;
-import io.byssus.dispatcher.calls.TestHooks;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.proto.admin.v1.NodeRole;
@@ -90,8 +89,7 @@ abstract class StreamScenario {
             this::handOver,
             this::timer,
             metrics,
-            1 << 30,
-            TestHooks.NONE);
+            1 << 30);
     stream = new NamespaceWriteStream(parts, caller, gone -> {});
     stream.onNext(
         WriteStreamRequest.newBuilder()

@@ -4,14 +4,22 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.byssus.runtime.FaultInjector;
+import io.byssus.runtime.FaultPoint;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -20,6 +28,12 @@ import org.junit.jupiter.api.Test;
 class DistributionIT {
   private static final Pattern LINK = Pattern.compile("]\\(([^):#]+)[^):]*\\)");
   private static final Pattern IMPORT = Pattern.compile("import \"(byssus/[^\"]+)\"");
+  private static final String INJECTOR = FaultInjector.class.getName().replace('.', '/');
+  private static final Set<String> INJECTOR_USERS =
+      Set.of(INJECTOR + ".class", FaultPoint.class.getName().replace('.', '/') + ".class");
+  private static final Pattern TEST_ONLY_ENTRY =
+      Pattern.compile(
+          "^io/byssus/(fakes|testkit)/|^META-INF/services/" + FaultInjector.class.getName());
 
   private final Path folder = folder();
 
@@ -56,6 +70,37 @@ class DistributionIT {
             "proto/byssus/admin/v1/admin.proto",
             "proto/byssus/error/v1/error.proto")) {
       assertTrue(Files.isRegularFile(folder.resolve(file)), file);
+    }
+  }
+
+  @Test
+  void noJarContainsAFaultSwitchOrTestCode() throws IOException {
+    List<String> found = new ArrayList<>();
+    int ownClasses = 0;
+    try (Stream<Path> files = Files.list(folder.resolve("lib"))) {
+      for (Path file : files.filter(path -> path.toString().endsWith(".jar")).toList()) {
+        try (ZipFile jar = new ZipFile(file.toFile())) {
+          for (ZipEntry entry : Collections.list(jar.entries())) {
+            String name = entry.getName();
+            boolean ownClass = name.startsWith("io/byssus/") && name.endsWith(".class");
+            ownClasses += ownClass ? 1 : 0;
+            if (TEST_ONLY_ENTRY.matcher(name).find() || (ownClass && injectsFaults(jar, entry))) {
+              found.add(file.getFileName() + ": " + name);
+            }
+          }
+        }
+      }
+    }
+    assertEquals(List.of(), found);
+    assertTrue(ownClasses > 1_000, "only " + ownClasses + " classes were read");
+  }
+
+  /** Searches the constant pool, which holds a class's strings and the types that it names. */
+  private static boolean injectsFaults(ZipFile jar, ZipEntry entry) throws IOException {
+    try (InputStream in = jar.getInputStream(entry)) {
+      String content = new String(in.readAllBytes(), StandardCharsets.ISO_8859_1);
+      return content.contains("byssus.test.")
+          || (content.contains(INJECTOR) && !INJECTOR_USERS.contains(entry.getName()));
     }
   }
 

@@ -10,7 +10,6 @@ import io.byssus.clustermap.replicas.ShardRouter;
 import io.byssus.dispatcher.calls.DispatcherMetrics;
 import io.byssus.dispatcher.calls.NamespaceResolver;
 import io.byssus.dispatcher.calls.StampClock;
-import io.byssus.dispatcher.calls.TestHooks;
 import io.byssus.dispatcher.reads.ReadPath;
 import io.byssus.dispatcher.writes.FullNamespaces;
 import io.byssus.dispatcher.writes.UnaryWrite;
@@ -80,15 +79,8 @@ final class DispatcherSeat {
     RandomGenerator random();
   }
 
-  /**
-   * A dispatcher that has just started.
-   *
-   * @param acknowledgeEarly whether the fault is planted that writes are acknowledged before the
-   *     log has them
-   * @param rememberAlways whether the fault is planted that reads of every level are answered from
-   *     memory
-   */
-  DispatcherSeat(Surroundings around, boolean acknowledgeEarly, boolean rememberAlways) {
+  /** A dispatcher that has just started. */
+  DispatcherSeat(Surroundings around) {
     this.around = around;
     Supplier<ClusterImage> map = around::map;
     LongSupplier nanoTime = around::nanoTime;
@@ -102,7 +94,6 @@ final class DispatcherSeat {
     Clock stamps = new StampClock(logHost, around.clock());
     QuotaGate quotas =
         new QuotaGate(map, NodeRole.DISPATCHER, around.timer(), nanoTime, around.random());
-    TestHooks hooks = new TestHooks(acknowledgeEarly, rememberAlways);
     reads =
         new ReadPath(
             namespaces,
@@ -115,8 +106,7 @@ final class DispatcherSeat {
             nanoTime,
             stamps,
             metrics,
-            HOT_BYTES,
-            hooks);
+            HOT_BYTES);
     writes =
         new WriteParts(
             namespaces,
@@ -134,8 +124,7 @@ final class DispatcherSeat {
             around.timer(),
             around::timer,
             metrics,
-            BUDGET_BYTES,
-            hooks);
+            BUDGET_BYTES);
     var unused = writes.requestLogTime();
   }
 

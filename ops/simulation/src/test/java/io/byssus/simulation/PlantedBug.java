@@ -1,5 +1,7 @@
 package io.byssus.simulation;
 
+import io.byssus.fakes.PlantedFault;
+import io.byssus.runtime.FaultPoint;
 import java.util.Set;
 
 /** Faults that can be planted, to show that the simulation finds such, and by what. */
@@ -55,6 +57,17 @@ enum PlantedBug {
   PlantedBug(long knownSeed, Invariant... breaks) {
     this.knownSeed = knownSeed;
     this.breaks = Set.of(breaks);
+  }
+
+  /** Plants the bug for the calling thread; returns null if the simulation itself contains it. */
+  PlantedFault plantInProduct() {
+    return switch (this) {
+      case WRITER_WINDOWS_OFF -> PlantedFault.inThisThread(FaultPoint.IGNORE_WRITER_WINDOWS);
+      case RECORDS_SKIPPED -> PlantedFault.skipEveryInThisThread(37);
+      case EARLY_ACKNOWLEDGEMENT -> PlantedFault.inThisThread(FaultPoint.ACKNOWLEDGE_EARLY);
+      case READS_ANSWERED_FROM_MEMORY -> PlantedFault.inThisThread(FaultPoint.CACHE_LINEARIZABLE);
+      default -> null;
+    };
   }
 
   /** What it breaks. */

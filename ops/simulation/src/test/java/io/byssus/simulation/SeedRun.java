@@ -1,5 +1,6 @@
 package io.byssus.simulation;
 
+import io.byssus.fakes.PlantedFault;
 import java.util.Optional;
 
 /**
@@ -21,7 +22,8 @@ record SeedRun(long seed, long steps, long digest, Tally tally, Optional<Failure
 
   /** Runs a seed to its end. */
   static SeedRun of(long seed, Optional<PlantedBug> bug) {
-    try (Simulation simulation = new Simulation(seed, bug)) {
+    try (PlantedFault unused = bug.map(PlantedBug::plantInProduct).orElse(null);
+        Simulation simulation = new Simulation(seed, bug)) {
       Optional<Failure> failure = Optional.empty();
       try {
         simulation.run();

@@ -61,11 +61,7 @@ final class SimulatedDispatcher implements DispatcherSeat.Surroundings {
             simulation::calm,
             simulation.planted(PlantedBug.MACHINES_CLOCK_FOR_LOGS_CLOCK));
     heard.clear();
-    seat =
-        new DispatcherSeat(
-            this,
-            simulation.planted(PlantedBug.EARLY_ACKNOWLEDGEMENT),
-            simulation.planted(PlantedBug.READS_ANSWERED_FROM_MEMORY));
+    seat = new DispatcherSeat(this);
     watch.start();
     membership.start();
     seat.mapChanged();

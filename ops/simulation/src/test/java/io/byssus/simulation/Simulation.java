@@ -65,9 +65,7 @@ final class Simulation implements AutoCloseable {
     this.bug = bug;
     this.schedule = new Schedule(new Seed(seed).random(), trace);
     this.network = new Network(schedule);
-    this.storage =
-        new StorageSeat(
-            planted(PlantedBug.RECORDS_SKIPPED) ? 37 : 0, planted(PlantedBug.WRITER_WINDOWS_OFF));
+    this.storage = new StorageSeat();
     int shards = 1 + random().nextInt(2);
     for (int shard = 0; shard < shards; shard++) {
       partitions.add(new LogPartition(shard, schedule));

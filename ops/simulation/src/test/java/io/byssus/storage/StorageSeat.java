@@ -17,26 +17,12 @@ public final class StorageSeat implements AutoCloseable {
   private final RocksMemEnv files = new RocksMemEnv(Env.getDefault());
   private final NodeStorage node;
 
-  /** Storage without planted faults. */
+  /** Creates empty storage. */
   public StorageSeat() {
-    this(TestHooks.NONE);
-  }
-
-  /**
-   * Storage with a planted fault.
-   *
-   * @param skipEvery every how many writes one is skipped; 0: none
-   * @param ignoreWindows whether writes are applied whatever their writer's window says
-   */
-  public StorageSeat(int skipEvery, boolean ignoreWindows) {
-    this(new TestHooks(skipEvery, ignoreWindows));
-  }
-
-  private StorageSeat(TestHooks hooks) {
     node =
-        new NodeStorage(
-            new StorageConfig(8L << 20, 8L << 20, 1L << 30, Duration.ofDays(1), Duration.ofDays(1)),
-            hooks);
+        NodeStorage.withoutRemoval(
+            new StorageConfig(
+                8L << 20, 8L << 20, 1L << 30, Duration.ofDays(1), Duration.ofDays(1)));
     node.options()
         .setEnv(files)
         .setWriteBufferSize(MEMTABLE_BYTES)

@@ -6,6 +6,7 @@ import io.byssus.client.NamespaceNotFoundException;
 import io.byssus.client.admin.ConflictRule;
 import io.byssus.client.admin.NamespaceSettings;
 import io.byssus.clustermap.Threads;
+import io.byssus.runtime.FaultPoint;
 import io.byssus.tables.TableName;
 import java.time.Duration;
 import java.util.List;
@@ -23,7 +24,6 @@ public final class NamespaceTarget implements SinkTarget {
 
   private static final int REST_SECONDS = 30;
 
-  private final TestHooks hooks = TestHooks.fromSystemProperties();
   private final ByssusClient client;
   private final Function<TableName, String> names;
   private final ConcurrentHashMap<TableName, CompletableFuture<TableMirror>> mirrors =
@@ -52,7 +52,7 @@ public final class NamespaceTarget implements SinkTarget {
 
   @Override
   public CompletableFuture<Void> sweep(TablePartition from, Sweep sweep) {
-    return hooks.skipSweeps()
+    return FaultPoint.SKIP_SWEEPS.isPlanted()
         ? mirror(from).thenAccept(mirror -> {})
         : mirror(from).thenAcceptAsync(mirror -> mirror.sweep(from, sweep), waiting);
   }

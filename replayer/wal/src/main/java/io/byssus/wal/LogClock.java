@@ -26,7 +26,7 @@ public final class LogClock {
   private static final long KEPT_MILLIS = TimeUnit.SECONDS.toMillis(10);
 
   /** Longer than it takes until dispatchers have heard from replicas what the log holds. */
-  static final long SETTLING_NANOS = TimeUnit.SECONDS.toNanos(2);
+  public static final long SETTLING_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   /** After so long without it a step that was seen is a new one. */
   private static final long STEP_FORGOTTEN_NANOS = TimeUnit.SECONDS.toNanos(10);

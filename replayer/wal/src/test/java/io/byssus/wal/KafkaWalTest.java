@@ -11,7 +11,6 @@ import io.byssus.proto.internal.v1.LogIdentity;
 import io.byssus.runtime.kafka.KafkaClients;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
@@ -26,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("integration")
-class KafkaWalTest extends WalContract {
+class KafkaWalTest {
   private static final int SHARDS = 2;
 
   @TempDir static Path directory;
@@ -63,27 +62,6 @@ class KafkaWalTest extends WalContract {
   @AfterEach
   void close() {
     wal.close();
-  }
-
-  @Override
-  Wal wal() {
-    return wal;
-  }
-
-  @Override
-  List<LogEntry> read(int shard, long from, int count) {
-    CollectingTarget target = new CollectingTarget(shard, from, -1);
-    try (Replayer replayer =
-        new Replayer(new KafkaClients(kafka.bootstrapServers()), identity, SHARDS, 1)) {
-      replayer.start(target);
-      target.awaitEntries(count);
-    }
-    return target.entries();
-  }
-
-  @Override
-  long end(int shard) {
-    return 0;
   }
 
   private static ErrorCode codeOf(CompletableFuture<Long> answer) {

@@ -4,6 +4,7 @@ import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.proto.internal.v1.ShardView;
 import io.byssus.proto.kv.v1.Consistency;
+import io.byssus.runtime.FaultPoint;
 import io.byssus.storage.Shard;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -26,12 +27,10 @@ final class ReadViews {
 
   private final ReadWaits waits;
   private final Barriers barriers;
-  private final TestHooks hooks;
 
-  ReadViews(ReadWaits waits, Barriers barriers, TestHooks hooks) {
+  ReadViews(ReadWaits waits, Barriers barriers) {
     this.waits = waits;
     this.barriers = barriers;
-    this.hooks = hooks;
   }
 
   ReadWaits waits() {
@@ -186,7 +185,7 @@ final class ReadViews {
 
   private CompletableFuture<ReadableReplica> awaitFresh(
       Replica replica, ShardView view, Executor later) {
-    if (view.getConsistency() == Consistency.LINEARIZABLE && hooks.skipBarriers()) {
+    if (view.getConsistency() == Consistency.LINEARIZABLE && FaultPoint.SKIP_BARRIERS.isPlanted()) {
       return CompletableFuture.completedFuture(unproven(replica));
     }
     if (isLinearizable(view)) {

@@ -136,7 +136,7 @@ final class ServerAssembly implements NodeRuntime.Assembly {
                 new SplittableRandom())
             .start());
     ReadWaits waits = node.closeAtStop("read waits", new ReadWaits(READER_THREADS));
-    ReadViews views = new ReadViews(waits, barriers, TestHooks.fromSystemProperties());
+    ReadViews views = new ReadViews(waits, barriers);
     QuotaGate quotas =
         new QuotaGate(
             map::current,

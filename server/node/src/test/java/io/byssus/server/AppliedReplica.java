@@ -1,6 +1,7 @@
 package io.byssus.server;
 
 import com.google.protobuf.ByteString;
+import io.byssus.fakes.InMemoryWal;
 import io.byssus.proto.log.v1.ConflictRule;
 import io.byssus.proto.log.v1.IncarnationStart;
 import io.byssus.proto.log.v1.Lifetime;
@@ -14,7 +15,6 @@ import io.byssus.storage.NodeStorage;
 import io.byssus.storage.Shard;
 import io.byssus.storage.ShardIdentity;
 import io.byssus.storage.StorageConfig;
-import io.byssus.wal.InMemoryWal;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.List;

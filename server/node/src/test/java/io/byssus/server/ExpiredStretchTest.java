@@ -49,7 +49,7 @@ class ExpiredStretchTest {
     applied = new AppliedReplica(directory, this::look);
     waits = new ReadWaits(1);
     barriers = new Barriers(new MarkAppender(() -> applied.wal, new SimpleMeterRegistry()));
-    views = new ReadViews(waits, barriers, TestHooks.NONE);
+    views = new ReadViews(waits, barriers);
     applied.put("p", "a", 1);
     for (int from = 0; from < STRETCH; from += BATCH) {
       applied.putExpiring("p", i -> String.format("m%06d", i), from, from + BATCH);

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.byssus.fakes.PlantedFault;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.model.Position;
@@ -16,6 +17,7 @@ import io.byssus.proto.internal.v1.ShardView;
 import io.byssus.proto.kv.v1.Consistency;
 import io.byssus.proto.kv.v1.Key;
 import io.byssus.proto.kv.v1.KeyResult;
+import io.byssus.runtime.FaultPoint;
 import io.byssus.wal.HaltReason;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Path;
@@ -65,8 +67,8 @@ class ReadViewsTest {
     applied.close();
   }
 
-  private ReadViews views(TestHooks hooks) {
-    return new ReadViews(waits, barriers, hooks);
+  private ReadViews views() {
+    return new ReadViews(waits, barriers);
   }
 
   private long nanoTime() {
@@ -88,7 +90,7 @@ class ReadViewsTest {
 
   @Test
   void aHaltedReplicaServesOnlyReadsThatAllowIt() {
-    ReadViews views = views(TestHooks.NONE);
+    ReadViews views = views();
     ShardView plain = ShardView.getDefaultInstance();
     ShardView allowing = plain.toBuilder().setAllowHalted(true).build();
     applied.replica.halted(HaltReason.STORAGE_FAILED, "no space");
@@ -104,7 +106,7 @@ class ReadViewsTest {
 
   @Test
   void aReplicaWhoseLogIsRefusedServesAgainOnceTheLogIsAccepted() {
-    ReadViews views = views(TestHooks.NONE);
+    ReadViews views = views();
     applied.replica.logRefused("another topic");
     assertHalted(() -> views.atOnce(applied.replica, ShardView.getDefaultInstance()));
     applied.replica.logAccepted();
@@ -118,11 +120,12 @@ class ReadViewsTest {
   @Test
   void aLinearizableReadWaitsForABarrierUnlessThatFaultIsPlanted() {
     long end = applied.replica.nextOffset();
-    assertTrue(views(new TestHooks(true)).await(applied.replica, LINEARIZABLE).isDone());
+    try (var unused = PlantedFault.inThisThread(FaultPoint.SKIP_BARRIERS)) {
+      assertTrue(views().await(applied.replica, LINEARIZABLE).isDone());
+    }
     assertTrue(applied.wal.read(0, end).isEmpty());
 
-    CompletableFuture<ReadableReplica> read =
-        views(TestHooks.NONE).await(applied.replica, LINEARIZABLE);
+    CompletableFuture<ReadableReplica> read = views().await(applied.replica, LINEARIZABLE);
     assertFalse(read.isDone());
     applyBarrier(end);
     assertEquals(1, read.join().provenNanos().orElseThrow());
@@ -132,7 +135,7 @@ class ReadViewsTest {
   void whatMemoryDoesNotTellIsReadByAThreadThatMayWait() {
     Thread here = Thread.currentThread();
     assertTrue(
-        views(TestHooks.NONE)
+        views()
             .readFromMemory(
                 applied.replica,
                 ShardView.getDefaultInstance(),
@@ -143,7 +146,7 @@ class ReadViewsTest {
         "memory tells it here");
     assertFalse(onReaderThread());
     assertTrue(
-        views(TestHooks.NONE)
+        views()
             .readFromMemory(
                 applied.replica,
                 ShardView.getDefaultInstance(),
@@ -158,7 +161,7 @@ class ReadViewsTest {
     long end = applied.replica.nextOffset();
     Queue<Runnable> later = new ConcurrentLinkedQueue<>();
     CompletableFuture<String> read =
-        views(TestHooks.NONE)
+        views()
             .readFromMemory(
                 applied.replica,
                 LINEARIZABLE,
@@ -175,7 +178,7 @@ class ReadViewsTest {
   void oneBarrierDoesForWhatIsThenReadFromTheDisk() {
     long end = applied.replica.nextOffset();
     CompletableFuture<Boolean> read =
-        views(TestHooks.NONE)
+        views()
             .readFromMemory(
                 applied.replica,
                 LINEARIZABLE,
@@ -190,8 +193,7 @@ class ReadViewsTest {
   @Test
   void aProofThatBecameTooOldWhileItWasWaitedForIsFollowedByAnother() {
     long end = applied.replica.nextOffset();
-    CompletableFuture<ReadableReplica> read =
-        views(TestHooks.NONE).await(applied.replica, WITHIN_A_SECOND);
+    CompletableFuture<ReadableReplica> read = views().await(applied.replica, WITHIN_A_SECOND);
     Awaitility.await().until(() -> !applied.wal.read(0, end).isEmpty());
     pass(1_001);
     applied.apply();
@@ -204,7 +206,7 @@ class ReadViewsTest {
     long end = applied.replica.nextOffset();
     AtomicInteger readings = new AtomicInteger();
     CompletableFuture<Integer> read =
-        views(TestHooks.NONE)
+        views()
             .read(
                 applied.replica,
                 WITHIN_A_SECOND,
@@ -224,7 +226,7 @@ class ReadViewsTest {
     long end = applied.replica.nextOffset();
     AtomicInteger readings = new AtomicInteger();
     CompletableFuture<Integer> read =
-        views(TestHooks.NONE)
+        views()
             .read(
                 applied.replica,
                 WITHIN_A_SECOND,
@@ -245,7 +247,7 @@ class ReadViewsTest {
   @Test
   void aSessionIsLostThatWaitsWhileTheLogsIncarnationRises() {
     ShardView session = ShardView.newBuilder().setAtLeast(Position.pack(1, 50)).build();
-    CompletableFuture<ReadableReplica> read = views(TestHooks.NONE).await(applied.replica, session);
+    CompletableFuture<ReadableReplica> read = views().await(applied.replica, session);
     assertFalse(read.isDone());
     applied.startIncarnation(2);
     applied.apply();
@@ -262,8 +264,7 @@ class ReadViewsTest {
     Key key = Key.newBuilder().setPartitionKey(ByteString.copyFromUtf8("k")).build();
     ShardKeys keys = ShardKeys.newBuilder().setView(WITHIN_A_SECOND).addKeys(key).build();
     CompletableFuture<List<ShardKeyResults>> read =
-        new MultiRead<KeyResult, ShardKeyResults>(
-                shard -> applied.replica, views(TestHooks.NONE), 150)
+        new MultiRead<KeyResult, ShardKeyResults>(shard -> applied.replica, views(), 150)
             .run(List.of(new KeysOfShard(AppliedReplica.NAMESPACE, keys)));
     Awaitility.await().until(() -> !applied.wal.read(0, end).isEmpty());
     // The clock is read when the barrier has come, and when the first pass is over.

@@ -49,7 +49,7 @@ class RecordStreamTest {
     applied = new AppliedReplica(directory, () -> nanos);
     waits = new ReadWaits(1);
     barriers = new Barriers(new MarkAppender(() -> applied.wal, new SimpleMeterRegistry()));
-    views = new ReadViews(waits, barriers, TestHooks.NONE);
+    views = new ReadViews(waits, barriers);
   }
 
   @AfterEach

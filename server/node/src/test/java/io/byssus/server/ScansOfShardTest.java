@@ -44,7 +44,7 @@ class ScansOfShardTest {
     applied = new AppliedReplica(directory, System::nanoTime);
     waits = new ReadWaits(1);
     barriers = new Barriers(new MarkAppender(() -> applied.wal, new SimpleMeterRegistry()));
-    views = new ReadViews(waits, barriers, TestHooks.NONE);
+    views = new ReadViews(waits, barriers);
   }
 
   @AfterEach

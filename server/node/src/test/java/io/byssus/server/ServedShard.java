@@ -140,7 +140,7 @@ final class ServedShard implements AutoCloseable {
                     () -> map,
                     host,
                     namespaces,
-                    new ReadViews(waits, barriers, TestHooks.NONE),
+                    new ReadViews(waits, barriers),
                     gets,
                     loops::here,
                     feed,

@@ -76,7 +76,6 @@ public final class NodeStorage implements AutoCloseable {
   }
 
   private final StorageConfig config;
-  private final TestHooks hooks;
   private final boolean removing;
   private final Cache blockCache;
   private final RowCache rowCache;
@@ -95,7 +94,7 @@ public final class NodeStorage implements AutoCloseable {
 
   /** Opens no file. */
   public NodeStorage(StorageConfig config) {
-    this(config, TestHooks.fromSystemProperties(), true);
+    this(config, true);
   }
 
   /**
@@ -103,17 +102,11 @@ public final class NodeStorage implements AutoCloseable {
    * removed.
    */
   public static NodeStorage withoutRemoval(StorageConfig config) {
-    return new NodeStorage(config, TestHooks.fromSystemProperties());
+    return new NodeStorage(config, false);
   }
 
-  /** One whose shards remove what has ended when they are told to, and not by themselves. */
-  NodeStorage(StorageConfig config, TestHooks hooks) {
-    this(config, hooks, false);
-  }
-
-  NodeStorage(StorageConfig config, TestHooks hooks, boolean removing) {
+  private NodeStorage(StorageConfig config, boolean removing) {
     this.config = config;
-    this.hooks = hooks;
     this.removing = removing;
     // One without a lock, which does not need to know how large its entries will be.
     this.blockCache = new HyperClockCache(config.blockCacheBytes(), 0, -1, false);
@@ -182,10 +175,6 @@ public final class NodeStorage implements AutoCloseable {
 
   SpaceReclaimer reclaimer() {
     return reclaimer;
-  }
-
-  TestHooks hooks() {
-    return hooks;
   }
 
   void opened(Shard shard, ShardStore store) {

@@ -52,7 +52,7 @@ public final class Shard implements AutoCloseable {
     this.ceiling = applied.position();
     store.atEnd().load(store.get(ShardKeys.AT_END));
     this.deadLetters = new DeadLetters(store);
-    this.applier = new ShardApplier(store, identity, applied, deadLetters, node.hooks());
+    this.applier = new ShardApplier(store, identity, applied, deadLetters);
     this.namespaces = applier.namespaces();
 
     node.opened(this, store);

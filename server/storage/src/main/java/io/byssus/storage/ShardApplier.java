@@ -8,6 +8,7 @@ import io.byssus.proto.internal.v1.WriteOutcome;
 import io.byssus.proto.log.v1.IncarnationStart;
 import io.byssus.proto.log.v1.LogRecord;
 import io.byssus.proto.log.v1.NamespaceRules;
+import io.byssus.runtime.FaultPoint;
 import io.byssus.wal.DecodedRecord;
 import io.byssus.wal.HaltReason;
 import io.byssus.wal.LogEntry;
@@ -44,7 +45,6 @@ final class ShardApplier {
 
   private final ShardStore store;
   private final ShardIdentity identity;
-  private final TestHooks hooks;
   private final WriterTable writers = new WriterTable();
   private final VersionBounds bounds = new VersionBounds();
   private final NamespaceTable namespaces = new NamespaceTable(bounds);
@@ -69,14 +69,9 @@ final class ShardApplier {
   private long other;
 
   ShardApplier(
-      ShardStore store,
-      ShardIdentity identity,
-      ShardHeader header,
-      DeadLetters deadLetters,
-      TestHooks hooks) {
+      ShardStore store, ShardIdentity identity, ShardHeader header, DeadLetters deadLetters) {
     this.store = store;
     this.identity = identity;
-    this.hooks = hooks;
     this.deadLetters = deadLetters;
     this.incarnation = header.incarnation();
     this.nextOffset = header.nextOffset();
@@ -339,7 +334,7 @@ final class ShardApplier {
         return;
       }
     }
-    if (hooks.ignoreWindows()) {
+    if (FaultPoint.IGNORE_WRITER_WINDOWS.isPlanted()) {
       decide(record, offset);
     }
   }
@@ -350,7 +345,7 @@ final class ShardApplier {
    */
   private void decide(LogRecord record, long offset) {
     writes++;
-    if (hooks.skips(offset)) {
+    if (FaultPoint.SKIP_WRITE.isPlantedAt(offset)) {
       return;
     }
     WriteOutcome outcome =

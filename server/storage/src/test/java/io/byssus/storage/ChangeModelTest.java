@@ -50,7 +50,7 @@ class ChangeModelTest {
   @Test
   @Tag("random")
   void allReplicasServeTheChangesOfTheModel() {
-    try (NodeStorage storage = new NodeStorage(StorageConfig.DEFAULT, TestHooks.NONE)) {
+    try (NodeStorage storage = NodeStorage.withoutRemoval(StorageConfig.DEFAULT)) {
       node = storage;
       RandomRuns.of("ChangeModelTest", 2, Duration.ofSeconds(2), 200).run(this::check);
     }

@@ -150,7 +150,7 @@ class ChangesTest {
 
   private int rows(byte[] prefix) {
     List<byte[]> keys = new ArrayList<>();
-    try (NodeStorage node = new NodeStorage(StorageConfig.DEFAULT, TestHooks.NONE);
+    try (NodeStorage node = NodeStorage.withoutRemoval(StorageConfig.DEFAULT);
         ShardStore store = new ShardStore(directory, node)) {
       store.forEach(prefix, (key, value) -> keys.add(key));
     }

@@ -184,7 +184,7 @@ class ExpiryTest {
       filled.apply(log.entries());
       assertEquals(0, filled.counts().removed());
     }
-    try (NodeStorage node = new NodeStorage(StorageConfig.DEFAULT, TestHooks.NONE, true);
+    try (NodeStorage node = new NodeStorage(StorageConfig.DEFAULT);
         Shard removing = Shard.open(directory, TestShard.IDENTITY, node)) {
       int i = records;
       while (removing.counts().removed() < records) {
@@ -238,7 +238,7 @@ class ExpiryTest {
   @Test
   void aNodeRemovesWhatHasEndedByItself() {
     LogBuilder log = LogBuilder.started();
-    try (NodeStorage node = new NodeStorage(StorageConfig.DEFAULT, TestHooks.NONE, true);
+    try (NodeStorage node = new NodeStorage(StorageConfig.DEFAULT);
         Shard running = Shard.open(directory, TestShard.IDENTITY, node)) {
       log.write(LogBuilder.stamp(1, 1, 1, log.nowMillis() + 1_000), false, "k", putFor(10, "x"));
       log.tick(10).put(LogBuilder.stamp(1, 2, 1, log.nowMillis() + 1_000), "other", "x");

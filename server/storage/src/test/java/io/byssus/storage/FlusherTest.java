@@ -30,7 +30,7 @@ final class FlusherTest {
   void hundredsOfShardsThatHoldNextToNothingAreLeftAlone() {
     StorageConfig config = new StorageConfig(8 * MIB, 0, 16 * MIB, NEVER, NEVER);
     List<Shard> shards = new ArrayList<>();
-    try (NodeStorage node = new NodeStorage(config, TestHooks.NONE)) {
+    try (NodeStorage node = NodeStorage.withoutRemoval(config)) {
       for (int number = 0; number < 200; number++) {
         ShardIdentity identity = new ShardIdentity(LogBuilder.CLUSTER, "kafka", "topic", number);
         Shard shard = Shard.open(directory.resolve("shard-" + number), identity, node);

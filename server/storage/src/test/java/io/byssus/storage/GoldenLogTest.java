@@ -75,7 +75,7 @@ class GoldenLogTest {
   /** The digest behind every so many records, a line each. */
   private static List<String> digests(List<LogEntry> entries, Path home) {
     List<String> digests = new ArrayList<>();
-    try (NodeStorage node = new NodeStorage(StorageConfig.DEFAULT, TestHooks.NONE);
+    try (NodeStorage node = NodeStorage.withoutRemoval(StorageConfig.DEFAULT);
         Shard shard = Shard.open(home, TestShard.IDENTITY, node)) {
       for (int from = 0; from < entries.size(); from += EVERY) {
         shard.apply(entries.subList(from, Math.min(from + EVERY, entries.size())));

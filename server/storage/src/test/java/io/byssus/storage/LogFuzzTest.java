@@ -56,7 +56,7 @@ class LogFuzzTest {
 
   private String replay(List<LogEntry> log, int batch) throws IOException {
     Path home = Files.createTempDirectory(directory, "shard");
-    try (NodeStorage node = new NodeStorage(StorageConfig.DEFAULT, TestHooks.NONE);
+    try (NodeStorage node = NodeStorage.withoutRemoval(StorageConfig.DEFAULT);
         Shard shard = Shard.open(home, TestShard.IDENTITY, node)) {
       try {
         for (int from = 0; from < log.size(); from += batch) {

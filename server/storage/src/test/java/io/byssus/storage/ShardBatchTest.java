@@ -22,7 +22,7 @@ class ShardBatchTest {
   void ofOneKeyTheLastChangeCountsAndReadsSeeItBefore() {
     RandomGenerator random = Seed.of("ShardBatchTest").random();
     TreeMap<byte[], byte[]> model = new TreeMap<>(Arrays::compareUnsigned);
-    try (NodeStorage node = new NodeStorage(StorageConfig.DEFAULT, TestHooks.NONE);
+    try (NodeStorage node = NodeStorage.withoutRemoval(StorageConfig.DEFAULT);
         ShardStore store = new ShardStore(directory, node)) {
       ShardBatch batch = new ShardBatch(store);
       for (int i = 0; i < CHANGES; i++) {

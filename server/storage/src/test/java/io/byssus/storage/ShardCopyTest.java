@@ -38,7 +38,7 @@ class ShardCopyTest {
       new ShardIdentity(LogBuilder.CLUSTER, "kafka-2", "topic-2", IDENTITY.shard());
 
   @TempDir Path directory;
-  private final NodeStorage node = new NodeStorage(StorageConfig.DEFAULT, TestHooks.NONE);
+  private final NodeStorage node = NodeStorage.withoutRemoval(StorageConfig.DEFAULT);
 
   @AfterEach
   void close() {

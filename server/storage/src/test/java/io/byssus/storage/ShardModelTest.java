@@ -49,7 +49,7 @@ class ShardModelTest {
 
   @BeforeEach
   void open() {
-    node = new NodeStorage(StorageConfig.DEFAULT, TestHooks.NONE);
+    node = NodeStorage.withoutRemoval(StorageConfig.DEFAULT);
   }
 
   @AfterEach

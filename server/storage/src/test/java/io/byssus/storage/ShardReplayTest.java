@@ -39,7 +39,7 @@ class ShardReplayTest {
 
   @BeforeEach
   void open() {
-    node = new NodeStorage(StorageConfig.DEFAULT, TestHooks.NONE);
+    node = NodeStorage.withoutRemoval(StorageConfig.DEFAULT);
     shard = Shard.open(directory, TestShard.IDENTITY, node);
     log = LogBuilder.started();
   }

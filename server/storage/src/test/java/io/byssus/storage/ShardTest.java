@@ -41,7 +41,7 @@ class ShardTest {
 
   @BeforeEach
   void open() {
-    node = new NodeStorage(StorageConfig.DEFAULT, TestHooks.NONE);
+    node = NodeStorage.withoutRemoval(StorageConfig.DEFAULT);
     shard = Shard.open(directory, IDENTITY, node);
     log = LogBuilder.started();
   }

@@ -34,7 +34,7 @@ final class TestShard implements AutoCloseable {
 
   TestShard(Path directory, NamespaceRules.Builder rules, StorageConfig config) {
     this.directory = directory;
-    node = new NodeStorage(config, TestHooks.NONE);
+    node = NodeStorage.withoutRemoval(config);
     shard = Shard.open(directory, IDENTITY, node);
     under(rules);
   }

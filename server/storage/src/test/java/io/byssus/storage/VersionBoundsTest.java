@@ -19,7 +19,7 @@ class VersionBoundsTest {
     LogBuilder log = LogBuilder.started();
     log.under(TestShard.rules().setConflictRule(ConflictRule.VERSION).build());
     byte[] bounds = ShardKeys.bounds(LogBuilder.NAMESPACE);
-    try (NodeStorage node = new NodeStorage(StorageConfig.DEFAULT, TestHooks.NONE)) {
+    try (NodeStorage node = NodeStorage.withoutRemoval(StorageConfig.DEFAULT)) {
       assertEquals("first", put(node, log, 10, "first"));
       byte[] oldBounds;
       byte[] oldOffset;

@@ -11,7 +11,7 @@ class WriterTableTest {
 
   @Test
   void writersThatHaveEndedGoOnGoingWithEachCommitUntilNoneIsLeft() {
-    try (NodeStorage node = new NodeStorage(StorageConfig.DEFAULT, TestHooks.NONE);
+    try (NodeStorage node = NodeStorage.withoutRemoval(StorageConfig.DEFAULT);
         ShardStore store = new ShardStore(directory, node)) {
       ShardBatch batch = new ShardBatch(store);
       WriterTable writers = new WriterTable();

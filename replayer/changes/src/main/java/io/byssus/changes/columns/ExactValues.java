@@ -1,5 +1,6 @@
 package io.byssus.changes.columns;
 
+import io.byssus.runtime.FaultPoint;
 import io.debezium.connector.mariadb.MariaDbConnectorConfig;
 import io.debezium.connector.mariadb.jdbc.MariaDbValueConverters;
 import io.debezium.relational.Column;
@@ -21,9 +22,6 @@ import org.apache.kafka.connect.data.SchemaBuilder;
  */
 public final class ExactValues extends MariaDbValueConverters {
   private static final int UUID_BYTES = 16;
-
-  /** Added to every SMALLINT by a test, to show that verification detects a wrong decoder. */
-  private final long plantedError = Long.getLong("byssus.test.smallint-error", 0);
 
   private final CharacterSets characterSets;
 
@@ -66,7 +64,8 @@ public final class ExactValues extends MariaDbValueConverters {
     ValueType type = ValueType.of(column);
     return switch (type) {
       case TINYINT -> value -> integer(value, 8, unsigned);
-      case SMALLINT -> value -> integer(value, 16, unsigned) + plantedError;
+      case SMALLINT ->
+          value -> integer(value, 16, unsigned) + (FaultPoint.SMALLINT_ERROR.isPlanted() ? 1 : 0);
       case MEDIUMINT -> value -> integer(value, 24, unsigned);
       case INT -> value -> integer(value, 32, unsigned);
       case BIGINT -> value -> bigint(value, unsigned);

@@ -11,6 +11,7 @@ import io.byssus.changes.database.StreamMark;
 import io.byssus.changes.database.TableNotice;
 import io.byssus.changes.source.RequestReader.Read;
 import io.byssus.changes.source.TopicRecords.Position;
+import io.byssus.runtime.FaultPoint;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.tables.ChangeTopics;
@@ -50,7 +51,6 @@ public final class ChangeSourceTask extends SourceTask {
   private static final String INITIAL_SNAPSHOT = "Initial Snapshot";
   private static final String NEXT_REQUEST = "next_request";
 
-  private final TestHooks hooks = new TestHooks();
   private final OpenSnapshots snapshots = new OpenSnapshots();
   private Map<String, String> config;
   private CaptureStatus status;
@@ -64,6 +64,7 @@ public final class ChangeSourceTask extends SourceTask {
   private TableEvents tables;
   private Map<String, ?> stream;
   private Map<String, ?> position;
+  private Map<String, ?> previousPosition = Map.of(SNAPSHOT, true);
   private boolean owing;
 
   /** What the first snapshot carries out; committed with its ends. */
@@ -293,9 +294,16 @@ public final class ChangeSourceTask extends SourceTask {
     return ChangeSourceConfig.VERSION;
   }
 
+  /** Returns the position of the previous record, except after a snapshot. */
+  private Map<String, ?> previous(SourceRecord record) {
+    Map<String, ?> earlier = previousPosition;
+    previousPosition = record.sourceOffset();
+    return earlier.containsKey(SNAPSHOT) ? previousPosition : earlier;
+  }
+
   private void translate(SourceRecord record, List<SourceRecord> records) {
     if (changes.isResumable(record.sourceOffset())) {
-      position = hooks.position(record.sourceOffset());
+      position = FaultPoint.LATE_POSITIONS.isPlanted() ? previous(record) : record.sourceOffset();
     }
     if (record instanceof RowChange change) {
       tables.change(change, position(), records);

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.byssus.changes.source.Capture;
 import io.byssus.changes.source.Servers;
 import io.byssus.changes.source.TableRows;
+import io.byssus.fakes.PlantedFault;
+import io.byssus.runtime.FaultPoint;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.ChangeTopics;
@@ -16,11 +18,12 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** Plants a fault in the decoder that snapshots and the binlog share, for the whole JVM. */
 @Tag("integration")
+@Isolated
 class WrongDecoderTest {
-  private static final String FAULT = "byssus.test.smallint-error";
   private static final String NAME = "planted";
   private static final TableName TABLE = new TableName(NAME, "t");
 
@@ -28,12 +31,13 @@ class WrongDecoderTest {
   private final ChangeTopics topics = ChangeTopics.of("test", NAME, 1);
   private final ChangeSourceSpec spec = Capture.spec(Servers.mariadb(), TABLE.toString());
   private final Capture capture = Capture.of(NAME, spec);
+  private final PlantedFault fault = PlantedFault.inThisJvm(FaultPoint.SMALLINT_ERROR);
   private CompletableFuture<Void> polling = CompletableFuture.completedFuture(null);
   private volatile boolean stopped;
 
   @AfterEach
   void close() {
-    System.clearProperty(FAULT);
+    fault.close();
     stopTask();
     capture.close();
   }
@@ -45,7 +49,6 @@ class WrongDecoderTest {
             "CREATE DATABASE planted",
             "CREATE TABLE planted.t(id INT PRIMARY KEY, n SMALLINT)",
             "INSERT INTO planted.t VALUES (1, 10), (2, NULL)");
-    System.setProperty(FAULT, "1");
     capture.until(Capture.Written::isEnd);
     Servers.mariadb().execute("INSERT INTO planted.t VALUES (3, 30)");
     capture.until(record -> String.valueOf(record.value()).contains("{\"id\":3,\"n\":31}"));
@@ -60,7 +63,7 @@ class WrongDecoderTest {
       assertTrue(lines.get(2).contains("2 rows still differ from the database"), lines.get(2));
 
       stopTask();
-      System.clearProperty(FAULT);
+      fault.close();
       startTask();
       Differences corrected = repair(mirror);
       assertEquals(2, corrected.count());

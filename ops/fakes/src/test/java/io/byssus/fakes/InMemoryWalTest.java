@@ -1,8 +1,10 @@
-package io.byssus.wal;
+package io.byssus.fakes;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import io.byssus.wal.LogEntry;
+import io.byssus.wal.Wal;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -28,7 +30,7 @@ class InMemoryWalTest extends WalContract {
   @Test
   void whileItHoldsItsAnswersRecordsAreThereAndNobodyKnows() throws Exception {
     wal.hold();
-    CompletableFuture<Long> answer = wal.append(0, Records.small(1));
+    CompletableFuture<Long> answer = wal.append(0, record(1));
     assertFalse(answer.isDone());
     assertEquals(1, wal.read(0, 0).size());
     wal.release();

@@ -1,10 +1,13 @@
-package io.byssus.wal;
+package io.byssus.fakes;
 
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.proto.log.v1.LogRecord;
+import io.byssus.wal.LogClock;
+import io.byssus.wal.LogEntry;
+import io.byssus.wal.Wal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -12,7 +15,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
 /**
- * The log in memory, for tests: keeps the same promises as {@link KafkaWal}, and can be told to be
+ * The log in memory, for tests: keeps the same promises as {@code KafkaWal}, and can be told to be
  * away.
  *
  * <p>While it holds its answers, records are appended and their futures stay open until {@link

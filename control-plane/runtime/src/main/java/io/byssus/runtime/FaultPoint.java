@@ -1,0 +1,41 @@
+package io.byssus.runtime;
+
+import java.util.ServiceLoader;
+
+/**
+ * A place where a test can plant a fault. Without a {@link FaultInjector} on the class path, no
+ * setting enables a fault, and the JIT compiler removes each check because it is constant.
+ */
+public enum FaultPoint {
+  /** A dispatcher acknowledges a write before the log has it. */
+  ACKNOWLEDGE_EARLY,
+  /** A dispatcher serves reads of every consistency level from its cache. */
+  CACHE_LINEARIZABLE,
+  /** A server serves LINEARIZABLE reads without a barrier. */
+  SKIP_BARRIERS,
+  /** A replica does not apply a write. */
+  SKIP_WRITE,
+  /** A replica applies writes that their writer's window rejects. */
+  IGNORE_WRITER_WINDOWS,
+  /** A change source commits each change with the position of the previous one. */
+  LATE_POSITIONS,
+  /** A namespace sink keeps the rows that a snapshot did not find. */
+  SKIP_SWEEPS,
+  /** A change source adds 1 to every SMALLINT of MariaDB or MySQL. */
+  SMALLINT_ERROR;
+
+  private static final FaultInjector INJECTOR =
+      ServiceLoader.load(FaultInjector.class, FaultInjector.class.getClassLoader())
+          .findFirst()
+          .orElse(null);
+
+  /** Returns whether a test has planted this fault. */
+  public boolean isPlanted() {
+    return isPlantedAt(0);
+  }
+
+  /** Returns whether a test has planted this fault for the log record at an offset. */
+  public boolean isPlantedAt(long offset) {
+    return INJECTOR != null && INJECTOR.injects(this, offset);
+  }
+}
