@@ -9,15 +9,12 @@ import io.byssus.proto.internal.v1.OperationReport;
 import io.byssus.proto.operations.v1.Operation;
 import io.byssus.proto.operations.v1.OperationProgress;
 import io.byssus.proto.operations.v1.OperationState;
+import io.byssus.runtime.AssignedTasks;
 import io.byssus.runtime.HostedOperation;
 import io.byssus.runtime.secrets.Secrets;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -27,7 +24,8 @@ import java.util.function.Function;
  * Their ends are reported until the control plane has taken note.
  */
 final class OperationHost implements AutoCloseable {
-  private final Map<Long, Hosted> hosted = new ConcurrentHashMap<>();
+  private final AssignedTasks<Operation, Hosted> hosted =
+      new AssignedTasks<>(Operation::getId, this::start, one -> one.operation.cancel());
   private final ExecutorService threads = Threads.perTask("operation");
   private volatile Known known = new Known(List.of(), generation -> null);
 
@@ -43,19 +41,8 @@ final class OperationHost implements AutoCloseable {
 
   /** Begins and gives up what is due; these are all that this process is to do. Returns at once. */
   synchronized void follow(List<Operation> operations) {
-    Set<Long> wanted = new HashSet<>();
-    for (Operation operation : operations) {
-      wanted.add(operation.getId());
-      // A definition that is not known yet will be with one of the next heartbeats.
-      generation(operation).ifPresent(generation -> runOn(generation, operation));
-    }
-    hosted.forEach(
-        (id, one) -> {
-          if (!wanted.contains(id)) {
-            one.operation.cancel();
-            hosted.remove(id);
-          }
-        });
+    operations.stream().filter(this::isOutdated).forEach(each -> hosted.cancel(each.getId()));
+    hosted.assign(operations);
   }
 
   private Optional<ReadGeneration> generation(Operation operation) {
@@ -73,23 +60,27 @@ final class OperationHost implements AutoCloseable {
   }
 
   /**
-   * Starts an operation, or restarts it if it runs on another generation. Its result would
+   * Whether an operation must restart because it runs on another generation. Its result would
    * otherwise describe data that is no longer served, also to a caller who requests it later.
    */
-  private void runOn(ReadGeneration generation, Operation operation) {
-    int number = generation.generation().number();
-    Hosted before = hosted.get(operation.getId());
-    if (before != null) {
-      if (before.generation == number
-          || before.operation.report().getState() != OperationState.RUNNING) {
-        return;
-      }
-      before.operation.cancel();
-    }
-    HostedOperation started =
-        HostedOperation.start(
-            operation, threads, progress -> work(operation, generation, progress));
-    hosted.put(operation.getId(), new Hosted(number, started));
+  private boolean isOutdated(Operation operation) {
+    return hosted
+        .get(operation.getId())
+        .filter(one -> one.operation.report().getState() == OperationState.RUNNING)
+        .flatMap(
+            one -> generation(operation).filter(now -> now.generation().number() != one.generation))
+        .isPresent();
+  }
+
+  /** Returns empty until the operation's definition has arrived, with a later heartbeat. */
+  private Optional<Hosted> start(Operation operation) {
+    return generation(operation)
+        .map(
+            on ->
+                new Hosted(
+                    on.generation().number(),
+                    HostedOperation.start(
+                        operation, threads, progress -> work(operation, on, progress))));
   }
 
   private String work(
@@ -111,7 +102,7 @@ final class OperationHost implements AutoCloseable {
 
   /** How each operation goes. */
   List<OperationReport> reports() {
-    return hosted.values().stream().map(one -> redacted(one.operation.report())).toList();
+    return hosted.all().stream().map(one -> redacted(one.operation.report())).toList();
   }
 
   private static OperationReport redacted(OperationReport report) {

@@ -6,16 +6,15 @@ import io.byssus.proto.internal.v1.DigestReport;
 import io.byssus.proto.internal.v1.DigestTask;
 import io.byssus.proto.internal.v1.HeartbeatRequest;
 import io.byssus.proto.internal.v1.HeartbeatResponse;
+import io.byssus.runtime.AssignedTasks;
 import io.byssus.runtime.Await;
 import io.byssus.runtime.ServiceLoop;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
@@ -35,7 +34,9 @@ final class DigestLoop implements AutoCloseable {
   private final MarkAppender marks;
   private final LongSupplier nanoTime;
   private final RateLimiter limiter = RateLimiter.create(MAX_BYTES_PER_SECOND);
-  private final Map<Long, Entry> entries = new LinkedHashMap<>();
+  private final AssignedTasks<DigestTask, Entry> entries =
+      new AssignedTasks<>(
+          DigestTask::getId, this::prepare, entry -> entry.job.fail("abandoned the comparison"));
   private final Map<Long, DigestReport> refused = new HashMap<>();
   private final ServiceLoop loop =
       ServiceLoop.named("digests")
@@ -73,34 +74,29 @@ final class DigestLoop implements AutoCloseable {
 
   synchronized void report(HeartbeatRequest.Builder heartbeat) {
     heartbeat.addAllDigestReports(refused.values());
-    entries.values().forEach(entry -> heartbeat.addDigestReports(entry.job.report()));
+    entries.all().forEach(entry -> heartbeat.addDigestReports(entry.job.report()));
   }
 
   synchronized void answered(HeartbeatResponse response) {
-    Set<Long> abandoned = new HashSet<>(entries.keySet());
     refused.clear();
+    entries.assign(response.getDigestTasksList());
     for (DigestTask task : response.getDigestTasksList()) {
-      abandoned.remove(task.getId());
-      if (!entries.containsKey(task.getId())) {
-        prepare(task);
-      }
-      Optional.ofNullable(entries.get(task.getId()))
-          .ifPresent(entry -> follow(entry, task, response.getLeaseMs()));
+      entries.get(task.getId()).ifPresent(entry -> follow(entry, task, response.getLeaseMs()));
     }
-    abandoned.forEach(id -> entries.remove(id).job.fail("abandoned the comparison"));
   }
 
-  private void prepare(DigestTask task) {
+  private Optional<Entry> prepare(DigestTask task) {
     DigestReport.Builder refusal = DigestReport.newBuilder().setId(task.getId());
     if (task.getStarted()) {
       refused.put(task.getId(), refusal.setError("restarted during the comparison").build());
-      return;
+      return Optional.empty();
     }
     try {
       Replica replica = replicas.apply(task.getShard());
-      entries.put(task.getId(), new Entry(DigestJob.start(task.getId(), replica, loop::wakeUp)));
+      return Optional.of(new Entry(DigestJob.start(task.getId(), replica, loop::wakeUp)));
     } catch (ByssusException e) {
       refused.put(task.getId(), refusal.setError("no longer holds its replica").build());
+      return Optional.empty();
     }
   }
 
@@ -134,7 +130,7 @@ final class DigestLoop implements AutoCloseable {
   }
 
   private synchronized List<DigestJob> jobs() {
-    return entries.values().stream().map(entry -> entry.job).toList();
+    return entries.all().stream().map(entry -> entry.job).toList();
   }
 
   private void appendRequested() {
@@ -143,7 +139,7 @@ final class DigestLoop implements AutoCloseable {
 
   private synchronized Map<DigestTask, DigestJob> takeRequested() {
     Map<DigestTask, DigestJob> requested = new LinkedHashMap<>();
-    for (Entry entry : entries.values()) {
+    for (Entry entry : entries.all()) {
       if (entry.task.getAppend() && !entry.appended) {
         entry.appended = true;
         requested.put(entry.task, entry.job);

@@ -6,6 +6,7 @@ import io.byssus.proto.internal.v1.HeartbeatResponse;
 import io.byssus.proto.internal.v1.ShardSnapshot;
 import io.byssus.proto.internal.v1.SnapshotResult;
 import io.byssus.proto.internal.v1.SnapshotTask;
+import io.byssus.runtime.AssignedTasks;
 import io.byssus.runtime.Await;
 import io.byssus.runtime.ServiceLoop;
 import io.byssus.snapshots.Progress;
@@ -14,13 +15,8 @@ import io.byssus.wal.ReplayHaltedException;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
-import java.util.HashMap;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,12 +32,24 @@ final class SnapshotLoop implements AutoCloseable {
   private final Optional<SnapshotUploader> uploader;
   private final Progress pace;
   private final ServiceLoop loop;
-  private final Map<Long, Request> requests = new LinkedHashMap<>();
-  private final Map<Long, SnapshotResult> results = new HashMap<>();
-  private long current;
+  private final AssignedTasks<SnapshotTask, Request> requests =
+      new AssignedTasks<>(
+          SnapshotTask::getId,
+          task -> Optional.of(new Request(task)),
+          request -> request.cancelled = true);
+  private Request current;
 
-  /** A task, and when it arrived by the replicas' clock. */
-  private record Request(SnapshotTask task, long nanos) {}
+  /** A task, when it arrived by the replicas' clock, and its result. */
+  private static final class Request {
+    final SnapshotTask task;
+    final long nanos = ElapsedClock.OF_PROCESS.getAsLong();
+    volatile Optional<SnapshotResult> result = Optional.empty();
+    volatile boolean cancelled;
+
+    Request(SnapshotTask task) {
+      this.task = task;
+    }
+  }
 
   /**
    * Starts the loop.
@@ -61,31 +69,23 @@ final class SnapshotLoop implements AutoCloseable {
     loop.start();
   }
 
-  synchronized void report(HeartbeatRequest.Builder heartbeat) {
-    heartbeat.addAllSnapshotResults(results.values());
+  void report(HeartbeatRequest.Builder heartbeat) {
+    requests.all().forEach(request -> request.result.ifPresent(heartbeat::addSnapshotResults));
   }
 
-  synchronized void answered(HeartbeatResponse response) {
-    Set<Long> listed = new HashSet<>();
-    for (SnapshotTask task : response.getSnapshotTasksList()) {
-      listed.add(task.getId());
-      requests.putIfAbsent(task.getId(), new Request(task, ElapsedClock.OF_PROCESS.getAsLong()));
-    }
-    requests.keySet().retainAll(listed);
-    results.keySet().retainAll(listed);
-    if (!requests.isEmpty()) {
+  void answered(HeartbeatResponse response) {
+    requests.assign(response.getSnapshotTasksList());
+    if (response.getSnapshotTasksCount() > 0) {
       loop.wakeUp();
     }
   }
 
-  private synchronized List<Request> open() {
-    return requests.values().stream()
-        .filter(each -> !results.containsKey(each.task.getId()))
-        .toList();
+  private List<Request> open() {
+    return requests.all().stream().filter(request -> request.result.isEmpty()).toList();
   }
 
-  private synchronized void requireWanted() throws InterruptedIOException {
-    if (!requests.containsKey(current) || !loop.isOpen()) {
+  private void requireWanted() throws InterruptedIOException {
+    if (current.cancelled || !loop.isOpen()) {
       throw new InterruptedIOException("the upload was abandoned");
     }
   }
@@ -101,7 +101,7 @@ final class SnapshotLoop implements AutoCloseable {
     SnapshotResult.Builder result =
         SnapshotResult.newBuilder().setTask(task.getId()).setShard(task.getShard());
     try {
-      current = task.getId();
+      current = request;
       requireWanted();
       SnapshotUploader configured =
           uploader.orElseThrow(
@@ -119,13 +119,10 @@ final class SnapshotLoop implements AutoCloseable {
       log.error("Failed to upload a snapshot: shard={}", task.getShard(), e);
       result.setError(e.toString());
     }
-    finished(result.build());
-  }
 
-  private synchronized void finished(SnapshotResult result) {
     // An upload that ends because the server stops is no failure of the task.
     if (loop.isOpen()) {
-      results.put(result.getTask(), result);
+      request.result = Optional.of(result.build());
     }
   }
 

@@ -8,6 +8,7 @@ import io.byssus.proto.internal.v1.HeartbeatResponse;
 import io.byssus.proto.internal.v1.OperationReport;
 import io.byssus.proto.operations.v1.Operation;
 import io.byssus.proto.operations.v1.OperationProgress;
+import io.byssus.runtime.AssignedTasks;
 import io.byssus.runtime.HostedOperation;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.snapshots.ObjectStore;
@@ -15,11 +16,7 @@ import io.byssus.storage.NodeStorage;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
-import java.util.HashMap;
-import java.util.HashSet;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Supplier;
 
@@ -35,7 +32,8 @@ public final class RestoreHost implements AutoCloseable {
 
   private final NamespaceRestore.Dependencies dependencies;
   private final ExecutorService thread = Threads.pool("restore", 1);
-  private final Map<Long, Hosted> hosted = new HashMap<>();
+  private final AssignedTasks<Operation, Hosted> hosted =
+      new AssignedTasks<>(Operation::getId, this::start, one -> one.operation.cancel());
 
   private record Hosted(NamespaceRestore restore, HostedOperation operation) {}
 
@@ -61,7 +59,7 @@ public final class RestoreHost implements AutoCloseable {
 
   /** Adds the state of each restore to a heartbeat. */
   public synchronized void report(HeartbeatRequest.Builder heartbeat) {
-    for (Hosted one : hosted.values()) {
+    for (Hosted one : hosted.all()) {
       OperationReport report = one.operation.report();
       heartbeat.addOperations(
           report.hasProgress() ? report : report.toBuilder().setProgress(QUEUED).build());
@@ -71,27 +69,24 @@ public final class RestoreHost implements AutoCloseable {
 
   /** Starts the restores of a heartbeat response, and cancels all others. Does not block. */
   public synchronized void answered(HeartbeatResponse response) {
-    if (thread.isShutdown()) {
-      return;
+    if (!thread.isShutdown()) {
+      hosted.assign(response.getOperationsList());
     }
-    Set<Long> unassigned = new HashSet<>(hosted.keySet());
-    for (Operation operation : response.getOperationsList()) {
-      if (operation.getKind().equals(RestoreRequest.KIND)
-          && !unassigned.remove(operation.getId())) {
-        NamespaceRestore restore = new NamespaceRestore(dependencies, operation);
-        hosted.put(
-            operation.getId(),
-            new Hosted(restore, HostedOperation.start(operation, thread, restore::run)));
-      }
+  }
+
+  private Optional<Hosted> start(Operation operation) {
+    if (!operation.getKind().equals(RestoreRequest.KIND)) {
+      return Optional.empty();
     }
-    unassigned.forEach(id -> hosted.remove(id).operation.cancel());
+    NamespaceRestore restore = new NamespaceRestore(dependencies, operation);
+    return Optional.of(new Hosted(restore, HostedOperation.start(operation, thread, restore::run)));
   }
 
   /** Stops all restores without failing them; the control plane assigns them again. */
   @Override
   public void close() {
     synchronized (this) {
-      hosted.values().forEach(one -> one.operation.cancel());
+      hosted.all().forEach(one -> one.operation.cancel());
       thread.shutdown();
     }
     Threads.drain("restore", thread, CLOSE_TIMEOUT);
