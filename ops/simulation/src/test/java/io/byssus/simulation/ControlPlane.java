@@ -117,7 +117,7 @@ final class ControlPlane {
 
   /** Starts what the leader does by itself. */
   void start() {
-    leases.begin(schedule.nowNanos());
+    leases.newTerm(schedule.nowNanos());
     schedule.after(TURN_NANOS, "leader turn", this::turn);
   }
 
@@ -318,12 +318,9 @@ final class ControlPlane {
               .setAssignShards(AssignShardsCommand.newBuilder().addAllShards(plan))
               .build());
     }
-    for (ControlCommand end :
-        OperationPlanner.plan(
-            leader.state(),
-            leader.process().millis(),
-            Map.of(),
-            operation -> leases.end(image, operation))) {
+    List<ControlCommand> steps = new ArrayList<>(leases.endedOperations(leader.state()));
+    steps.addAll(OperationPlanner.plan(leader.state(), leader.process().millis(), Map.of()));
+    for (ControlCommand end : steps) {
       propose(command(leader).mergeFrom(end).build());
     }
     for (AdvanceDropCommand drop :
@@ -369,7 +366,7 @@ final class ControlPlane {
     }
     term++;
     leader = next;
-    leases.begin(schedule.nowNanos());
+    leases.newTerm(schedule.nowNanos());
     simulation.trace().note("%s leads", next.process().name());
     catchUp(next);
   }

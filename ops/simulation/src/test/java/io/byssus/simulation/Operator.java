@@ -1,7 +1,7 @@
 package io.byssus.simulation;
 
 import io.byssus.clustermap.ClusterImage;
-import io.byssus.controlplane.state.ClusterOperations;
+import io.byssus.controlplane.state.OperationKind;
 import io.byssus.proto.admin.v1.NodeRole;
 import io.byssus.proto.internal.v1.EndOperationCommand;
 import io.byssus.proto.internal.v1.Node;
@@ -35,7 +35,7 @@ final class Operator {
     switch (simulation.schedule().random().nextInt(10)) {
       case 0, 1, 2, 3 ->
           begin(
-              ClusterOperations.MOVE_SHARD,
+              OperationKind.MOVE_SHARD,
               Map.of(
                   "shard",
                   Integer.toString(shard.getShard()),
@@ -43,14 +43,13 @@ final class Operator {
                   any(shard.getReplicasList()),
                   "to",
                   any(servers(known)).getNodeId()));
-      case 4 ->
-          begin(ClusterOperations.DRAIN_NODE, Map.of("node", any(servers(known)).getNodeId()));
+      case 4 -> begin(OperationKind.DRAIN_NODE, Map.of("node", any(servers(known)).getNodeId()));
       case 5, 6 -> undrain(known);
       case 7 ->
           begin(
-              ClusterOperations.SET_REPLICAS,
+              OperationKind.SET_REPLICAS,
               Map.of("replicas", Integer.toString(2 + simulation.schedule().random().nextInt(2))));
-      case 8 -> begin(ClusterOperations.REBALANCE, Map.of());
+      case 8 -> begin(OperationKind.REBALANCE, Map.of());
       default -> cancel();
     }
     start();
@@ -64,7 +63,7 @@ final class Operator {
   void undrain(ClusterImage known) {
     servers(known).stream()
         .filter(Node::getDraining)
-        .forEach(node -> begin(ClusterOperations.UNDRAIN_NODE, Map.of("node", node.getNodeId())));
+        .forEach(node -> begin(OperationKind.UNDRAIN_NODE, Map.of("node", node.getNodeId())));
   }
 
   private void cancel() {
@@ -79,8 +78,8 @@ final class Operator {
     }
   }
 
-  private void begin(String kind, Map<String, String> arguments) {
-    Operation asked = Operation.newBuilder().setKind(kind).putAllArguments(arguments).build();
+  private void begin(OperationKind kind, Map<String, String> arguments) {
+    Operation asked = kind.with(arguments);
     simulation.request(
         process,
         command ->

@@ -4,9 +4,9 @@ import com.google.common.collect.Lists;
 import io.byssus.controlplane.log.LogProvisioner;
 import io.byssus.controlplane.state.ControlPlaneState;
 import io.byssus.controlplane.state.LogSwitch;
+import io.byssus.controlplane.state.OperationKind;
 import io.byssus.controlplane.state.PoolReadiness;
 import io.byssus.controlplane.state.RestoreRules;
-import io.byssus.controlplane.state.StoreOperations;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.proto.admin.v1.GetBackupStatusResponse;
@@ -225,7 +225,7 @@ public final class BackupHost implements AutoCloseable {
       return response.build();
     }
     Operation restore =
-        StoreOperations.running(state, StoreOperations.RESTORE_NAMESPACE).stream()
+        OperationKind.RESTORE_NAMESPACE.running(state).stream()
             .filter(operation -> operation.getId() == request.getOperation())
             .filter(operation -> state.image().shard(request.getShard()).isPresent())
             .findFirst()
@@ -247,16 +247,15 @@ public final class BackupHost implements AutoCloseable {
 
   /** Returns an operation with its progress, if it runs here. */
   public Operation withProgress(ControlPlaneState state, Operation operation) {
-    if (operation.getState() != OperationState.RUNNING
-        || !operation.getDefinitionKind().isEmpty()) {
+    if (operation.getState() != OperationState.RUNNING) {
       return operation;
     }
     return term.map(
             current ->
-                switch (operation.getKind()) {
-                  case StoreOperations.BACKUP -> current.scheduler().progress(state, operation);
-                  case StoreOperations.VERIFY_BACKUP -> current.verifier().progress(operation);
-                  case StoreOperations.RECOVER_LOG -> current.recovery().progress(operation);
+                switch (OperationKind.of(operation)) {
+                  case BACKUP -> current.scheduler().progress(state, operation);
+                  case VERIFY_BACKUP -> current.verifier().progress(operation);
+                  case RECOVER_LOG -> current.recovery().progress(operation);
                   default -> operation.getProgress();
                 })
         .map(progress -> operation.toBuilder().setProgress(progress).build())

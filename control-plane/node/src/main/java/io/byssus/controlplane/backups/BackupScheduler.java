@@ -4,6 +4,7 @@ import io.byssus.controlplane.state.BackupRules;
 import io.byssus.controlplane.state.Catalog;
 import io.byssus.controlplane.state.ComparisonRules;
 import io.byssus.controlplane.state.ControlPlaneState;
+import io.byssus.controlplane.state.OperationKind;
 import io.byssus.controlplane.state.StoreOperations;
 import io.byssus.proto.admin.v1.ReplicaState;
 import io.byssus.proto.internal.v1.BackupFile;
@@ -205,7 +206,7 @@ final class BackupScheduler {
   }
 
   private void endOperations(ControlPlaneState state, BackupStore backups) {
-    for (Operation operation : StoreOperations.running(state, StoreOperations.BACKUP)) {
+    for (Operation operation : OperationKind.BACKUP.running(state)) {
       long number = StoreOperations.number(operation, "number");
       if (state.catalog().backup(number).filter(StoredBackup::getStored).isPresent()) {
         leader.end(

@@ -3,6 +3,7 @@ package io.byssus.controlplane.backups;
 import com.google.protobuf.Message;
 import io.byssus.controlplane.state.ControlPlaneState;
 import io.byssus.controlplane.state.DefinitionRecovery;
+import io.byssus.controlplane.state.OperationKind;
 import io.byssus.controlplane.state.RestoreRules;
 import io.byssus.controlplane.state.StoreOperations;
 import io.byssus.model.ByssusException;
@@ -114,7 +115,7 @@ final class BackupService extends BackupServiceGrpc.BackupServiceImplBase {
   @Override
   public void recoverLog(RecoverLogRequest request, StreamObserver<RecoverLogResponse> out) {
     ControlPlaneState after = submit(ControlCommand.newBuilder().setRecoverLog(known(request)));
-    Operation operation = StoreOperations.running(after, StoreOperations.RECOVER_LOG).get(0);
+    Operation operation = OperationKind.RECOVER_LOG.running(after).get(0);
     send(out, RecoverLogResponse.newBuilder().setOperation(operation).build());
   }
 

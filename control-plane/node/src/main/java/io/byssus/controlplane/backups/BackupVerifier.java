@@ -1,6 +1,7 @@
 package io.byssus.controlplane.backups;
 
 import io.byssus.controlplane.state.ControlPlaneState;
+import io.byssus.controlplane.state.OperationKind;
 import io.byssus.controlplane.state.StoreOperations;
 import io.byssus.proto.operations.v1.Operation;
 import io.byssus.proto.operations.v1.OperationProgress;
@@ -28,7 +29,7 @@ final class BackupVerifier {
   }
 
   void turn(ControlPlaneState state) {
-    StoreOperations.running(state, StoreOperations.VERIFY_BACKUP).stream()
+    OperationKind.VERIFY_BACKUP.running(state).stream()
         .findFirst()
         .ifPresent(operation -> verify(state, operation));
   }

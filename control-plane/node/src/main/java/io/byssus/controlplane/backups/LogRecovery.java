@@ -7,6 +7,7 @@ import io.byssus.controlplane.log.LogProvisioner;
 import io.byssus.controlplane.state.ControlPlaneState;
 import io.byssus.controlplane.state.DefinitionRecovery;
 import io.byssus.controlplane.state.LogSwitch;
+import io.byssus.controlplane.state.OperationKind;
 import io.byssus.controlplane.state.StoreOperations;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
@@ -82,8 +83,7 @@ final class LogRecovery {
   }
 
   void turn(ControlPlaneState state) throws InterruptedException {
-    Optional<Operation> running =
-        StoreOperations.running(state, StoreOperations.RECOVER_LOG).stream().findFirst();
+    Optional<Operation> running = OperationKind.RECOVER_LOG.running(state).stream().findFirst();
     long id = running.map(Operation::getId).orElse(0L);
     if (attempt.operation != id) {
       attempt = new Attempt(id);
@@ -113,7 +113,7 @@ final class LogRecovery {
   private void unseal(ControlPlaneState state) {
     if (leader.nanos().getAsLong() - unsealNanos < 0
         || state.operations().newestFirst().stream()
-            .noneMatch(operation -> operation.getKind().equals(StoreOperations.RECOVER_LOG))) {
+            .noneMatch(operation -> OperationKind.of(operation) == OperationKind.RECOVER_LOG)) {
       return;
     }
     try (ClusterLog open = new ClusterLog(kafka, state.image().cluster().orElseThrow())) {

@@ -32,6 +32,7 @@ import io.byssus.proto.internal.v1.ReplaceCommand;
 import io.byssus.runtime.ServiceLoop;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
@@ -235,7 +236,8 @@ final class LeaderLoop implements AutoCloseable {
   }
 
   private void advanceReplayersWork() {
-    List<ControlCommand> plan = replayers.plan(state.state(), clock.millis());
+    List<ControlCommand> plan = new ArrayList<>(placement.endedOperations(state.state()));
+    plan.addAll(replayers.plan(state.state(), clock.millis()));
     for (ControlCommand step : plan.subList(0, Math.min(plan.size(), STEPS_PER_TURN))) {
       log.info(
           "Updating the state of definitions or operations: command={}", step.getCommandCase());

@@ -3,8 +3,8 @@ package io.byssus.controlplane.pools;
 import io.byssus.clustermap.ClusterImage;
 import io.byssus.clustermap.Pools;
 import io.byssus.controlplane.backups.Leader;
-import io.byssus.controlplane.state.ComparisonRules;
 import io.byssus.controlplane.state.ControlPlaneState;
+import io.byssus.controlplane.state.OperationKind;
 import io.byssus.controlplane.state.StoreOperations;
 import io.byssus.model.Formats;
 import io.byssus.proto.internal.v1.ShardAssignment;
@@ -51,8 +51,9 @@ final class ComparisonSchedule {
   /** The comparisons of all shards, newest first. */
   private static Stream<Operation> comparisons(ControlPlaneState state) {
     return state.operations().newestFirst().stream()
-        .filter(each -> each.getKind().equals(ComparisonRules.COMPARE))
-        .filter(each -> each.getDefinitionKind().isEmpty() && each.getArgumentsCount() == 0);
+        .filter(
+            each ->
+                OperationKind.of(each) == OperationKind.COMPARE && each.getArgumentsCount() == 0);
   }
 
   private static Optional<Operation> lastFinished(ControlPlaneState state) {

@@ -3,11 +3,10 @@ package io.byssus.controlplane.pools;
 import io.byssus.clustermap.ClusterImage;
 import io.byssus.controlplane.backups.Leader;
 import io.byssus.controlplane.placement.NodeReports;
-import io.byssus.controlplane.state.ComparisonRules;
 import io.byssus.controlplane.state.ControlPlaneState;
+import io.byssus.controlplane.state.OperationKind;
 import io.byssus.controlplane.state.PoolReadiness;
 import io.byssus.controlplane.state.PoolRules;
-import io.byssus.controlplane.state.StoreOperations;
 import io.byssus.model.ByssusException;
 import io.byssus.proto.admin.v1.CompareReplicasRequest;
 import io.byssus.proto.admin.v1.NodeRole;
@@ -75,9 +74,8 @@ public final class PoolHost implements AutoCloseable {
   private void turn(ControlPlaneState state) {
     PoolRules.toAdopt(state.image())
         .ifPresent(pool -> submit(PoolCommand.newBuilder().setAdopt(pool)));
-    List<Operation> running =
-        new ArrayList<>(StoreOperations.running(state, ComparisonRules.COMPARE));
-    running.addAll(StoreOperations.running(state, ComparisonRules.REBUILD_REPLICA));
+    List<Operation> running = new ArrayList<>(OperationKind.COMPARE.running(state));
+    running.addAll(OperationKind.REBUILD_REPLICA.running(state));
     checks.keySet().retainAll(running.stream().map(Operation::getId).toList());
     NodeReports reports = leader.reports().get();
     if (!running.isEmpty() && haveReported(state.image(), reports)) {
@@ -102,7 +100,7 @@ public final class PoolHost implements AutoCloseable {
   }
 
   private ReplicaCheck check(ControlPlaneState state, Operation operation) {
-    return operation.getKind().equals(ComparisonRules.COMPARE)
+    return OperationKind.of(operation) == OperationKind.COMPARE
         ? new ComparisonCheck(leader, operation, state.image())
         : new RebuildCheck(leader, operation, hasStore);
   }

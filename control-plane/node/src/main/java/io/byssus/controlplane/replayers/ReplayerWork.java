@@ -53,12 +53,7 @@ public final class ReplayerWork {
   /** What can be moved on: commands without their times. */
   public List<ControlCommand> plan(ControlPlaneState state, long nowMs) {
     List<ControlCommand> plan = new ArrayList<>(generations.plan(state, nowMs, generations(state)));
-    plan.addAll(
-        OperationPlanner.plan(
-            state,
-            nowMs,
-            operations(state.image()),
-            operation -> placement.end(state.image(), operation)));
+    plan.addAll(OperationPlanner.plan(state, nowMs, operations(state.image())));
     return plan;
   }
 

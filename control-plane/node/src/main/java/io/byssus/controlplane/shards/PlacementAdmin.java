@@ -4,8 +4,8 @@ import io.byssus.clustermap.ClusterImage;
 import io.byssus.controlplane.leader.Leadership;
 import io.byssus.controlplane.placement.PoolViews;
 import io.byssus.controlplane.placement.Rebalancer;
-import io.byssus.controlplane.state.ClusterOperations;
 import io.byssus.controlplane.state.ControlPlaneState;
+import io.byssus.controlplane.state.OperationKind;
 import io.byssus.proto.admin.v1.DrainNodeRequest;
 import io.byssus.proto.admin.v1.DrainNodeResponse;
 import io.byssus.proto.admin.v1.MoveShardRequest;
@@ -50,12 +50,12 @@ public final class PlacementAdmin {
             "to",
             request.getToNode());
     return MoveShardResponse.newBuilder()
-        .setOperation(start(ClusterOperations.MOVE_SHARD, arguments))
+        .setOperation(start(OperationKind.MOVE_SHARD, arguments))
         .build();
   }
 
   public DrainNodeResponse drain(DrainNodeRequest request) {
-    String kind = request.getUndo() ? ClusterOperations.UNDRAIN_NODE : ClusterOperations.DRAIN_NODE;
+    OperationKind kind = request.getUndo() ? OperationKind.UNDRAIN_NODE : OperationKind.DRAIN_NODE;
     return DrainNodeResponse.newBuilder()
         .setOperation(start(kind, Map.of("node", request.getNodeId())))
         .build();
@@ -63,7 +63,7 @@ public final class PlacementAdmin {
 
   public RebalanceResponse rebalance() {
     return RebalanceResponse.newBuilder()
-        .setOperation(start(ClusterOperations.REBALANCE, Map.of()))
+        .setOperation(start(OperationKind.REBALANCE, Map.of()))
         .build();
   }
 
@@ -71,12 +71,12 @@ public final class PlacementAdmin {
     Map<String, String> arguments =
         Map.of("replicas", Integer.toUnsignedString(request.getReplicas()));
     return SetReplicasResponse.newBuilder()
-        .setOperation(start(ClusterOperations.SET_REPLICAS, arguments))
+        .setOperation(start(OperationKind.SET_REPLICAS, arguments))
         .build();
   }
 
-  private synchronized Operation start(String kind, Map<String, String> arguments) {
-    Operation asked = Operation.newBuilder().setKind(kind).putAllArguments(arguments).build();
+  private synchronized Operation start(OperationKind kind, Map<String, String> arguments) {
+    Operation asked = kind.with(arguments);
     endIfOver(asked);
     ControlCommand command =
         leadership
@@ -96,14 +96,9 @@ public final class PlacementAdmin {
     state
         .operations()
         .running(asked)
-        .flatMap(
-            earlier ->
-                placement
-                    .end(state.image(), earlier)
-                    .map(end -> end.toBuilder().setId(earlier.getId())))
+        .flatMap(earlier -> placement.end(state.image(), earlier))
         .ifPresent(
-            end ->
-                leadership.submit(leadership.command().setEndOperation(end).build(), COMMIT_LIMIT));
+            end -> leadership.submit(leadership.command().mergeFrom(end).build(), COMMIT_LIMIT));
   }
 
   public PlanRebalanceResponse planned() {

@@ -12,11 +12,13 @@ import io.byssus.controlplane.placement.Rebalancer;
 import io.byssus.controlplane.state.ClusterOperations;
 import io.byssus.controlplane.state.ClusterProgress;
 import io.byssus.controlplane.state.ControlPlaneState;
+import io.byssus.controlplane.state.OperationKind;
 import io.byssus.controlplane.state.PoolRules;
-import io.byssus.proto.internal.v1.EndOperationCommand;
+import io.byssus.proto.internal.v1.ControlCommand;
 import io.byssus.proto.internal.v1.KeptCopy;
 import io.byssus.proto.internal.v1.PlannedShard;
 import io.byssus.proto.operations.v1.Operation;
+import io.byssus.proto.operations.v1.OperationState;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -88,7 +90,7 @@ public final class ShardPlacement {
   }
 
   private PlacementPlanner.Balancing balancing(ControlPlaneState state, Duration watched) {
-    if (ClusterOperations.rebalances(state)) {
+    if (!OperationKind.REBALANCE.running(state).isEmpty()) {
       return PlacementPlanner.Balancing.ASKED;
     }
     return watched.compareTo(balanceAfter) >= 0
@@ -101,15 +103,30 @@ public final class ShardPlacement {
     return Rebalancer.plan(PoolViews.serving(image), loads, givenUp(Pools.serving(image)), atMost);
   }
 
-  /** How an operation about the cluster has ended, if it has. */
-  public synchronized Optional<EndOperationCommand> end(ClusterImage image, Operation operation) {
+  /** The commands that end the placement operations that are over, without their times. */
+  public synchronized List<ControlCommand> endedOperations(ControlPlaneState state) {
+    return state.operations().newestFirst().stream()
+        .filter(ShardPlacement::runsHere)
+        .flatMap(operation -> end(state.image(), operation).stream())
+        .toList();
+  }
+
+  private static boolean runsHere(Operation operation) {
+    return operation.getState() == OperationState.RUNNING
+        && OperationKind.of(operation).runner() == OperationKind.Runner.PLACEMENT;
+  }
+
+  /** The command that ends a running placement operation, if it is over. */
+  synchronized Optional<ControlCommand> end(ClusterImage image, Operation operation) {
     return ClusterOperations.end(
-        image,
-        leases.reports(nanos.getAsLong()),
-        () ->
-            PlacementPlanner.isBalanced(
-                PoolViews.serving(image), loads, givenUp(Pools.serving(image))),
-        operation);
+            image,
+            leases.reports(nanos.getAsLong()),
+            () ->
+                PlacementPlanner.isBalanced(
+                    PoolViews.serving(image), loads, givenUp(Pools.serving(image))),
+            operation)
+        .map(end -> end.toBuilder().setId(operation.getId()))
+        .map(end -> ControlCommand.newBuilder().setEndOperation(end).build());
   }
 
   /** An operation with how far it is, where it is about the cluster. */

@@ -33,13 +33,6 @@ public final class GivenUpBuilds {
   /** How far a build was, and since when it has not come further. */
   private record Sight(long sinceNanos, long lagRecords, long downloadBytesLeft) {}
 
-  /** Forgets everything: at the beginning of a leadership. */
-  public void begin() {
-    building.clear();
-    avoidedUntil.clear();
-    lookedNanos = Optional.empty();
-  }
-
   /** Looks how the builds go on; may be called at each turn. */
   public void look(ClusterImage image, NodeReports reports, long nowNanos) {
     if (lookedNanos.filter(last -> nowNanos - last < LOOK_AGAIN_NANOS).isPresent()) {

@@ -66,7 +66,7 @@ public final class BackupRules {
     }
     backup.setOperation(state.operations().last() + 1);
     return StoreOperations.start(
-            state, StoreOperations.BACKUP, Map.of("number", Long.toString(number)), nowMs)
+            state, OperationKind.BACKUP, Map.of("number", Long.toString(number)), nowMs)
         .with(catalog.withBackup(backup.build()));
   }
 

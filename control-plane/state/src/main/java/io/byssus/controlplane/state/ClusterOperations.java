@@ -27,21 +27,6 @@ import java.util.function.BooleanSupplier;
  * So the record steers nothing: it shows who asked for what, and how far that is.
  */
 public final class ClusterOperations {
-  /** Moves a replica: arguments shard, from, to. */
-  public static final String MOVE_SHARD = "move-shard";
-
-  /** Empties a server: argument node. */
-  public static final String DRAIN_NODE = "drain-node";
-
-  /** Lets a server be given replicas again: argument node. */
-  public static final String UNDRAIN_NODE = "undrain-node";
-
-  /** Moves replicas until servers are balanced. */
-  public static final String REBALANCE = "rebalance";
-
-  /** Changes how many servers hold each shard: argument replicas. */
-  public static final String SET_REPLICAS = "set-replicas";
-
   private ClusterOperations() {}
 
   /** Whether an operation is one of these. */
@@ -49,20 +34,10 @@ public final class ClusterOperations {
     return operation.getDefinitionKind().isEmpty();
   }
 
-  /** Whether somebody waits for servers to be balanced. */
-  public static boolean rebalances(ControlPlaneState state) {
-    return state.operations().newestFirst().stream()
-        .anyMatch(
-            operation ->
-                isOne(operation)
-                    && Operations.runs(operation)
-                    && operation.getKind().equals(REBALANCE));
-  }
-
   /** What changes at once. */
   static List<MapChange> begin(ClusterImage image, Operation asked) {
     Cluster cluster = RequestChecks.initialised(image);
-    return switch (asked.getKind()) {
+    return switch (OperationKind.of(asked)) {
       case MOVE_SHARD -> List.of(changed(image, asked, move(image, asked)));
       case DRAIN_NODE -> draining(image, server(image, asked, "node"), true);
       case UNDRAIN_NODE -> draining(image, server(image, asked, "node"), false);
@@ -160,7 +135,7 @@ public final class ClusterOperations {
   /** What changes when one is cancelled that has not ended. */
   static List<MapChange> cancel(ClusterImage image, Operation operation) {
     Map<String, String> arguments = operation.getArgumentsMap();
-    return switch (operation.getKind()) {
+    return switch (OperationKind.of(operation)) {
       case MOVE_SHARD ->
           pool(image, operation)
               .shard(number(operation, "shard"))
@@ -234,7 +209,7 @@ public final class ClusterOperations {
   public static Optional<EndOperationCommand> end(
       ClusterImage image, NodeReports reports, BooleanSupplier balanced, Operation operation) {
     Map<String, String> arguments = operation.getArgumentsMap();
-    return switch (operation.getKind()) {
+    return switch (OperationKind.of(operation)) {
       case MOVE_SHARD ->
           pool(image, operation)
               .shard(number(operation, "shard"))

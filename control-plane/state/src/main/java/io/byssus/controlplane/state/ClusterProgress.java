@@ -24,13 +24,13 @@ public final class ClusterProgress {
     }
     ClusterImage image = ClusterOperations.pool(cluster, operation);
     OperationProgress.Builder progress = operation.getProgress().toBuilder();
-    switch (operation.getKind()) {
-      case ClusterOperations.MOVE_SHARD ->
+    switch (OperationKind.of(operation)) {
+      case MOVE_SHARD ->
           image
               .node(operation.getArgumentsOrDefault("to", ""))
               .flatMap(to -> reports.replica(to, ClusterOperations.number(operation, "shard")))
               .ifPresent(report -> progress.setStep(moveStep(report)));
-      case ClusterOperations.DRAIN_NODE -> {
+      case DRAIN_NODE -> {
         long left = replicas(image, operation.getArgumentsOrDefault("node", ""));
         boolean stuck = ClusterOperations.takers(image) < image.replicasWanted();
         progress
@@ -40,9 +40,8 @@ public final class ClusterProgress {
                     + " replica(s) left to move"
                     + (stuck ? "; waiting for another server to join" : ""));
       }
-      case ClusterOperations.SET_REPLICAS ->
-          progress.setDone(PlacementPlanner.shardsAtRest(image, reports));
-      case ClusterOperations.REBALANCE ->
+      case SET_REPLICAS -> progress.setDone(PlacementPlanner.shardsAtRest(image, reports));
+      case REBALANCE ->
           progress.setStep(
               image.shards().stream().filter(shard -> shard.getLeavingCount() > 0).count()
                   + " shards are moving");
@@ -68,11 +67,11 @@ public final class ClusterProgress {
   /** How much there is to do, as far as it is known when one begins. */
   static OperationProgress total(ClusterImage image, Operation asked) {
     OperationProgress.Builder progress = OperationProgress.newBuilder();
-    if (asked.getKind().equals(ClusterOperations.DRAIN_NODE)) {
+    if (OperationKind.of(asked) == OperationKind.DRAIN_NODE) {
       progress
           .setUnit("replicas")
           .setTotal(replicas(image, asked.getArgumentsOrDefault("node", "")));
-    } else if (asked.getKind().equals(ClusterOperations.SET_REPLICAS)) {
+    } else if (OperationKind.of(asked) == OperationKind.SET_REPLICAS) {
       progress.setUnit("shards").setTotal(image.shards().size());
     }
     return progress.build();
@@ -113,13 +112,12 @@ public final class ClusterProgress {
   }
 
   private static boolean involves(Operation operation, ShardAssignment shard) {
-    return switch (operation.getKind()) {
-      case ClusterOperations.MOVE_SHARD ->
-          shard.getShard() == ClusterOperations.number(operation, "shard");
-      case ClusterOperations.DRAIN_NODE ->
+    return switch (OperationKind.of(operation)) {
+      case MOVE_SHARD -> shard.getShard() == ClusterOperations.number(operation, "shard");
+      case DRAIN_NODE ->
           shard.getReplicasList().contains(operation.getArgumentsOrDefault("node", ""));
-      case ClusterOperations.REBALANCE -> shard.getLeavingCount() > 0;
-      case ClusterOperations.SET_REPLICAS -> true;
+      case REBALANCE -> shard.getLeavingCount() > 0;
+      case SET_REPLICAS -> true;
       default -> false;
     };
   }

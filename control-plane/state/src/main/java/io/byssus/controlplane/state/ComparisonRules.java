@@ -22,35 +22,24 @@ import java.util.Optional;
  * both operations. Pure.
  */
 public final class ComparisonRules {
-  /** Compares replicas: argument shard, or none for all shards. */
-  public static final String COMPARE = "compare";
-
-  /** Replaces a replica's data: arguments shard and node. */
-  public static final String REBUILD_REPLICA = "rebuild-replica";
-
   private ComparisonRules() {}
 
   /** The kind and arguments of the operation that serves a request. */
   public static Operation operation(CompareReplicasRequest request) {
-    Operation.Builder operation = Operation.newBuilder().setKind(COMPARE);
-    if (request.hasShard()) {
-      operation.putArguments("shard", Integer.toString(request.getShard()));
-    }
-    return operation.build();
+    return OperationKind.COMPARE.with(
+        request.hasShard() ? Map.of("shard", Integer.toString(request.getShard())) : Map.of());
   }
 
   /** The kind and arguments of the operation that serves a request. */
   public static Operation operation(RebuildReplicaRequest request) {
-    return Operation.newBuilder()
-        .setKind(REBUILD_REPLICA)
-        .putArguments("shard", Integer.toString(request.getShard()))
-        .putArguments("node", request.getNodeId())
-        .build();
+    return OperationKind.REBUILD_REPLICA.with(
+        Map.of("shard", Integer.toString(request.getShard()), "node", request.getNodeId()));
   }
 
   static Changes compare(ControlPlaneState state, CompareReplicasRequest request, long nowMs) {
     shard(state, request.getShard());
-    return StoreOperations.start(state, COMPARE, operation(request).getArgumentsMap(), nowMs);
+    return StoreOperations.start(
+        state, OperationKind.COMPARE, operation(request).getArgumentsMap(), nowMs);
   }
 
   static Changes rebuild(ControlPlaneState state, RebuildReplicaRequest request, long nowMs) {
@@ -75,7 +64,7 @@ public final class ComparisonRules {
         "has another replica that is being rebuilt; wait for it ('byssus operations list')");
     checks.done();
     return StoreOperations.start(
-        state, REBUILD_REPLICA, operation(request).getArgumentsMap(), nowMs);
+        state, OperationKind.REBUILD_REPLICA, operation(request).getArgumentsMap(), nowMs);
   }
 
   private static ShardAssignment shard(ControlPlaneState state, int number) {
@@ -92,7 +81,7 @@ public final class ComparisonRules {
   /** By shard, the server whose replica an operation is rebuilding. */
   public static Map<Integer, String> rebuilding(ControlPlaneState state) {
     Map<Integer, String> servers = new HashMap<>();
-    for (Operation operation : StoreOperations.running(state, REBUILD_REPLICA)) {
+    for (Operation operation : OperationKind.REBUILD_REPLICA.running(state)) {
       servers.put(
           ClusterOperations.number(operation, "shard"), operation.getArgumentsOrThrow("node"));
     }

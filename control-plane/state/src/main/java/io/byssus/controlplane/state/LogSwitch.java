@@ -77,7 +77,7 @@ public final class LogSwitch {
   /** A restore may have read from the old log, or lost writes with it. */
   private static Changes endRestores(ControlPlaneState state, long nowMs) {
     return Changes.ofOperations(
-        StoreOperations.running(state, StoreOperations.RESTORE_NAMESPACE).stream()
+        OperationKind.RESTORE_NAMESPACE.running(state).stream()
             .map(
                 restore ->
                     restore.toBuilder()

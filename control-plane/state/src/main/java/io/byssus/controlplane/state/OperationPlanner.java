@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.Function;
 
 /**
  * What becomes of operations. Pure: the state, the time and what replayers last reported in,
@@ -31,13 +30,9 @@ public final class OperationPlanner {
    * The commands, without their times.
    *
    * @param reports what each replayer and server that is up last reported
-   * @param cluster how an operation about the cluster ends
    */
   public static List<ControlCommand> plan(
-      ControlPlaneState state,
-      long nowMs,
-      Map<String, List<OperationReport>> reports,
-      Function<Operation, Optional<EndOperationCommand>> cluster) {
+      ControlPlaneState state, long nowMs, Map<String, List<OperationReport>> reports) {
     Map<String, Integer> replayers = loads(state, NodeRole.REPLAYER);
     Map<String, Integer> servers = loads(state, NodeRole.SERVER);
     List<ControlCommand> plan = new ArrayList<>();
@@ -47,18 +42,15 @@ public final class OperationPlanner {
         old |= operation.getEndedMs() < nowMs - KEPT.toMillis();
         continue;
       }
-      if (StoreOperations.runsOnLeader(operation)) {
+      OperationKind.Runner runner = OperationKind.of(operation).runner();
+      if (runner != OperationKind.Runner.SERVER && runner != OperationKind.Runner.REPLAYER) {
         continue;
       }
-      boolean restores = StoreOperations.is(operation, StoreOperations.RESTORE_NAMESPACE);
-      boolean clusters = ClusterOperations.isOne(operation) && !restores;
-      Map<String, Integer> loads = restores ? servers : replayers;
-      Optional<EndOperationCommand> end =
-          clusters ? cluster.apply(operation) : end(state, operation, reports);
+      Map<String, Integer> loads = runner == OperationKind.Runner.SERVER ? servers : replayers;
+      Optional<EndOperationCommand> end = end(state, operation, reports);
       if (end.isPresent()) {
-        EndOperationCommand named = end.get().toBuilder().setId(operation.getId()).build();
-        plan.add(ControlCommand.newBuilder().setEndOperation(named).build());
-      } else if (!clusters && !loads.containsKey(operation.getNodeId()) && !loads.isEmpty()) {
+        plan.add(ControlCommand.newBuilder().setEndOperation(end.get()).build());
+      } else if (!loads.containsKey(operation.getNodeId()) && !loads.isEmpty()) {
         String least =
             loads.entrySet().stream().min(Map.Entry.comparingByValue()).orElseThrow().getKey();
         loads.merge(least, 1, Integer::sum);

@@ -66,13 +66,13 @@ public final class RestoreRules {
     arguments.put("namespace_id", Integer.toString(source.getRules().getNamespaceId()));
     arguments.put("into_id", Integer.toString(state.nextNamespaceId()));
     return Changes.of(created)
-        .and(StoreOperations.start(state, StoreOperations.RESTORE_NAMESPACE, arguments, nowMs));
+        .and(StoreOperations.start(state, OperationKind.RESTORE_NAMESPACE, arguments, nowMs));
   }
 
   /** The running operation that serves a request. */
   public static Optional<Operation> running(
       ControlPlaneState state, RestoreNamespaceRequest request) {
-    return StoreOperations.running(state, StoreOperations.RESTORE_NAMESPACE).stream()
+    return OperationKind.RESTORE_NAMESPACE.running(state).stream()
         .filter(
             each -> each.getArgumentsMap().entrySet().containsAll(arguments(request).entrySet()))
         .findFirst();

@@ -1,6 +1,5 @@
 package io.byssus.controlplane.state;
 
-import com.google.common.collect.Lists;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.proto.admin.v1.RecoverLogRequest;
@@ -8,7 +7,6 @@ import io.byssus.proto.admin.v1.VerifyBackupRequest;
 import io.byssus.proto.internal.v1.Cluster;
 import io.byssus.proto.internal.v1.ShardSnapshot;
 import io.byssus.proto.operations.v1.Operation;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -18,41 +16,7 @@ import java.util.stream.Stream;
  * which is assigned to a server. While one runs, it holds the snapshots and the log that it needs.
  */
 public final class StoreOperations {
-  /** Waits for a backup: argument number. */
-  public static final String BACKUP = "backup";
-
-  /** Checks a backup's objects: arguments number and deep. */
-  public static final String VERIFY_BACKUP = "verify-backup";
-
-  /** Replaces the log: arguments prefer, log_is_gone, and the old log's incarnation. */
-  public static final String RECOVER_LOG = "recover-log";
-
-  /** See {@link RestoreRules}. */
-  public static final String RESTORE_NAMESPACE = "restore-namespace";
-
   private StoreOperations() {}
-
-  static boolean is(Operation operation, String kind) {
-    return operation.getDefinitionKind().isEmpty() && operation.getKind().equals(kind);
-  }
-
-  static boolean runsOnLeader(Operation operation) {
-    return Stream.of(
-            BACKUP,
-            VERIFY_BACKUP,
-            RECOVER_LOG,
-            ComparisonRules.COMPARE,
-            ComparisonRules.REBUILD_REPLICA)
-        .anyMatch(kind -> is(operation, kind));
-  }
-
-  /** The running operations of a kind, oldest first. */
-  public static List<Operation> running(ControlPlaneState state, String kind) {
-    return Lists.reverse(
-        state.operations().newestFirst().stream()
-            .filter(operation -> Operations.runs(operation) && is(operation, kind))
-            .toList());
-  }
 
   /** A numeric argument; 0 if the operation lacks it. */
   public static long number(Operation operation, String argument) {
@@ -62,15 +26,16 @@ public final class StoreOperations {
   /** The recovery that is running and has not replaced the log yet. */
   public static Optional<Operation> recovery(ControlPlaneState state) {
     int incarnation = state.image().cluster().map(LogSwitch::incarnation).orElse(0);
-    return running(state, RECOVER_LOG).stream()
+    return OperationKind.RECOVER_LOG.running(state).stream()
         .filter(operation -> number(operation, "incarnation") == incarnation)
         .findFirst();
   }
 
   /** A running operation that needs a backup. */
   static Optional<Operation> using(ControlPlaneState state, long backup) {
-    return Stream.of(BACKUP, VERIFY_BACKUP, RESTORE_NAMESPACE)
-        .flatMap(kind -> running(state, kind).stream())
+    return Stream.of(
+            OperationKind.BACKUP, OperationKind.VERIFY_BACKUP, OperationKind.RESTORE_NAMESPACE)
+        .flatMap(kind -> kind.running(state).stream())
         .filter(each -> number(each, "number") == backup || number(each, "backup") == backup)
         .findFirst();
   }
@@ -80,7 +45,7 @@ public final class StoreOperations {
     return recovery(state)
         .or(
             () ->
-                running(state, RESTORE_NAMESPACE).stream()
+                OperationKind.RESTORE_NAMESPACE.running(state).stream()
                     .filter(restore -> RestoreRules.needsEarlier(state.catalog(), restore, floor))
                     .findFirst());
   }
@@ -88,15 +53,13 @@ public final class StoreOperations {
   /** The kind and arguments of the operation that serves a request. */
   public static Operation verification(ControlPlaneState state, VerifyBackupRequest request) {
     long number = BackupRules.stored(state.catalog(), request.getNumber()).getNumber();
-    return Operation.newBuilder()
-        .setKind(VERIFY_BACKUP)
-        .putArguments("number", Long.toString(number))
-        .putArguments("deep", Boolean.toString(request.getDeep()))
-        .build();
+    return OperationKind.VERIFY_BACKUP.with(
+        Map.of("number", Long.toString(number), "deep", Boolean.toString(request.getDeep())));
   }
 
   static Changes verify(ControlPlaneState state, VerifyBackupRequest request, long nowMs) {
-    return start(state, VERIFY_BACKUP, verification(state, request).getArgumentsMap(), nowMs);
+    return start(
+        state, OperationKind.VERIFY_BACKUP, verification(state, request).getArgumentsMap(), nowMs);
   }
 
   static Changes recover(ControlPlaneState state, RecoverLogRequest request, long nowMs) {
@@ -112,7 +75,7 @@ public final class StoreOperations {
         };
     Cluster cluster = requirePlaced(state);
     String gone = Boolean.toString(request.getLogIsGone());
-    for (Operation other : running(state, RECOVER_LOG)) {
+    for (Operation other : OperationKind.RECOVER_LOG.running(state)) {
       if (prefer.equals(other.getArgumentsOrThrow("prefer"))
           && gone.equals(other.getArgumentsOrThrow("log_is_gone"))) {
         return Changes.NONE;
@@ -126,14 +89,14 @@ public final class StoreOperations {
     String incarnation = Integer.toString(LogSwitch.incarnation(cluster));
     return start(
         state,
-        RECOVER_LOG,
+        OperationKind.RECOVER_LOG,
         Map.of("prefer", prefer, "log_is_gone", gone, "incarnation", incarnation),
         nowMs);
   }
 
   static Changes start(
-      ControlPlaneState state, String kind, Map<String, String> arguments, long nowMs) {
-    Operation asked = Operation.newBuilder().setKind(kind).putAllArguments(arguments).build();
+      ControlPlaneState state, OperationKind kind, Map<String, String> arguments, long nowMs) {
+    Operation asked = kind.with(arguments);
     return state.operations().running(asked).isPresent()
         ? Changes.NONE
         : Changes.ofOperations(OperationRules.started(state, asked, nowMs));

@@ -27,6 +27,10 @@ class ClusterOperationsTest {
     live.granted(DefinitionCommands.raise());
   }
 
+  private static ControlCommand start(OperationKind kind, Map<String, String> arguments) {
+    return start(kind.with(arguments).getKind(), arguments);
+  }
+
   private static ControlCommand start(String kind, Map<String, String> arguments) {
     return ControlPlaneStateMachine.sealed(
         ControlCommand.newBuilder()
@@ -49,7 +53,7 @@ class ClusterOperationsTest {
   }
 
   private ControlCommand move(String from, String to) {
-    return start(ClusterOperations.MOVE_SHARD, Map.of("shard", "0", "from", from, "to", to));
+    return start(OperationKind.MOVE_SHARD, Map.of("shard", "0", "from", from, "to", to));
   }
 
   @Test
@@ -82,20 +86,20 @@ class ClusterOperationsTest {
 
   @Test
   void aServerIsEmptiedAndGivenNothingUntilThatIsTakenBack() {
-    live.granted(start(ClusterOperations.DRAIN_NODE, Map.of("node", "s1")));
+    live.granted(start(OperationKind.DRAIN_NODE, Map.of("node", "s1")));
     live.settle(1);
     assertFalse(live.image().holdsReplicas("s1"));
     live.granted(Commands.change("s1", false, 2));
     live.granted(Commands.register("s1", 3));
     assertTrue(live.image().node("s1").orElseThrow().getDraining(), "also after a restart");
-    live.granted(start(ClusterOperations.UNDRAIN_NODE, Map.of("node", "s1")));
+    live.granted(start(OperationKind.UNDRAIN_NODE, Map.of("node", "s1")));
     assertFalse(live.image().node("s1").orElseThrow().getDraining());
   }
 
   @Test
   void whereNobodyCanTakeTheReplicasTheOperationSaysSo() {
     for (String server : List.of("s0", "s1", "s2")) {
-      live.granted(start(ClusterOperations.DRAIN_NODE, Map.of("node", server)));
+      live.granted(start(OperationKind.DRAIN_NODE, Map.of("node", server)));
     }
     live.settle(1);
     Operation last = live.state().operations().newestFirst().iterator().next();
@@ -106,10 +110,10 @@ class ClusterOperationsTest {
 
   @Test
   void theNumberOfReplicasChangesBothWays() {
-    live.granted(start(ClusterOperations.SET_REPLICAS, Map.of("replicas", "3")));
+    live.granted(start(OperationKind.SET_REPLICAS, Map.of("replicas", "3")));
     live.settle(1);
     live.image().shards().forEach(s -> assertEquals(3, s.getReplicasCount()));
-    live.granted(start(ClusterOperations.SET_REPLICAS, Map.of("replicas", "1")));
+    live.granted(start(OperationKind.SET_REPLICAS, Map.of("replicas", "1")));
     live.settle(1);
     live.image().shards().forEach(s -> assertEquals(1, s.getReplicasCount()));
   }
@@ -120,7 +124,7 @@ class ClusterOperationsTest {
     live.granted(move(from, other()));
     List<PlannedShard> removal = live.plan(1, LiveState.ALWAYS);
     assertEquals(1, removal.size());
-    live.granted(start(ClusterOperations.SET_REPLICAS, Map.of("replicas", "3")));
+    live.granted(start(OperationKind.SET_REPLICAS, Map.of("replicas", "3")));
     assertEquals(List.of(), live.granted(Commands.assign(removal)));
     assertEquals(3, shard().getReplicasCount());
   }
@@ -132,14 +136,13 @@ class ClusterOperationsTest {
     assertProblem("to_node", move(holder, shard().getReplicas(1)));
     assertProblem("to_node", move(holder, "nobody"));
     assertProblem(
-        "shard",
-        start(ClusterOperations.MOVE_SHARD, Map.of("shard", "99", "from", "s0", "to", "s1")));
-    assertProblem("replicas", start(ClusterOperations.SET_REPLICAS, Map.of("replicas", "5")));
+        "shard", start(OperationKind.MOVE_SHARD, Map.of("shard", "99", "from", "s0", "to", "s1")));
+    assertProblem("replicas", start(OperationKind.SET_REPLICAS, Map.of("replicas", "5")));
     assertProblem("operation.kind", start("dance", Map.of()));
     for (String server : List.of("s0", "s1", "s2")) {
-      live.granted(start(ClusterOperations.DRAIN_NODE, Map.of("node", server)));
+      live.granted(start(OperationKind.DRAIN_NODE, Map.of("node", server)));
     }
-    assertProblem("node_id", start(ClusterOperations.DRAIN_NODE, Map.of("node", "s3")));
+    assertProblem("node_id", start(OperationKind.DRAIN_NODE, Map.of("node", "s3")));
   }
 
   private void assertProblem(String field, ControlCommand command) {

@@ -14,7 +14,6 @@ import io.byssus.proto.operations.v1.OperationProgress;
 import io.byssus.proto.operations.v1.OperationState;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -70,8 +69,7 @@ class OperationRulesTest {
   }
 
   private void plan(Map<String, List<OperationReport>> reports) {
-    for (ControlCommand step :
-        OperationPlanner.plan(live.state(), now, reports, none -> Optional.empty())) {
+    for (ControlCommand step : OperationPlanner.plan(live.state(), now, reports)) {
       live.granted(sealed(step.toBuilder()));
     }
   }

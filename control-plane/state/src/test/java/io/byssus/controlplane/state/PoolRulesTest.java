@@ -283,7 +283,8 @@ class PoolRulesTest {
             case 6 -> CatalogCommands.at(1, start("undrain-node", Map.of("node", server)));
             default -> late.get(Math.max(0, late.size() - 1 - random.nextInt(6)));
           });
-      StoreOperations.running(cluster.state(), "undrain-node")
+      OperationKind.UNDRAIN_NODE
+          .running(cluster.state())
           .forEach(undone -> cluster.cancel(undone.getId()));
       for (ShardAssignment shard : live.image().shards()) {
         assertTrue(shard.getReplicasCount() >= 2, shard::toString);

@@ -125,7 +125,7 @@ final class ReplayPropertyTest {
     assertTrue(
         catalog.lastStored().isPresent() || before.catalog().lastStored().isEmpty(),
         "the last stored backup is gone");
-    for (Operation restore : StoreOperations.running(after, StoreOperations.RESTORE_NAMESPACE)) {
+    for (Operation restore : OperationKind.RESTORE_NAMESPACE.running(after)) {
       Optional<ShardSnapshot> source = RestoreRules.snapshot(catalog, restore, shard);
       assertTrue(
           source.map(catalog.referenced(shard)::contains).orElse(floor == 0 && incarnation == 1),

@@ -11,6 +11,7 @@ import static io.byssus.controlplane.state.CatalogCommands.restoreBackup;
 import static io.byssus.controlplane.state.CatalogCommands.startBackup;
 import static io.byssus.controlplane.state.CatalogCommands.verify;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import io.byssus.model.ErrorCode;
 import io.byssus.proto.admin.v1.NamespaceSpec;
@@ -20,6 +21,7 @@ import io.byssus.proto.internal.v1.NamespaceEntry;
 import io.byssus.proto.internal.v1.Node;
 import io.byssus.proto.internal.v1.OperationReport;
 import io.byssus.proto.internal.v1.ShardSnapshot;
+import io.byssus.proto.operations.v1.Operation;
 import io.byssus.proto.operations.v1.OperationState;
 import java.util.List;
 import java.util.Map;
@@ -37,13 +39,10 @@ class RestoreRulesTest {
   }
 
   private void plan(Map<String, List<OperationReport>> reports) {
-    OperationPlanner.plan(
-            cluster.state(),
-            cluster.now,
-            reports,
-            operation -> {
-              throw new AssertionError("treated as a placement operation: " + operation);
-            })
+    for (Operation operation : cluster.state().operations().newestFirst()) {
+      assertNotEquals(OperationKind.Runner.PLACEMENT, OperationKind.of(operation).runner());
+    }
+    OperationPlanner.plan(cluster.state(), cluster.now, reports)
         .forEach(command -> cluster.grant(command.toBuilder()));
   }
 

@@ -4,26 +4,28 @@ import io.byssus.clustermap.ClusterImage;
 import io.byssus.controlplane.leader.LeaseTable;
 import io.byssus.controlplane.placement.NodeReports;
 import io.byssus.controlplane.state.ControlPlaneState;
-import io.byssus.proto.internal.v1.EndOperationCommand;
+import io.byssus.proto.internal.v1.ControlCommand;
 import io.byssus.proto.internal.v1.Node;
 import io.byssus.proto.internal.v1.PlannedShard;
 import io.byssus.proto.internal.v1.ReplicaReport;
-import io.byssus.proto.operations.v1.Operation;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /** The leases of production, and its placement of shards by what they report. */
 public final class LeaseSeat {
-  private final LeaseTable leases;
-  private final ShardPlacement placement;
+  private final Duration lease;
+  private final Function<LeaseTable, ShardPlacement> placements;
+  private LeaseTable leases;
+  private ShardPlacement placement;
 
   /** No leases yet. */
   public LeaseSeat(
       Duration lease, Duration replaceAfter, Duration balanceAfter, LongSupplier nanos) {
-    leases = new LeaseTable(lease, nanos.getAsLong());
-    placement = new ShardPlacement(leases, replaceAfter, balanceAfter, nanos);
+    this.lease = lease;
+    placements = table -> new ShardPlacement(table, replaceAfter, balanceAfter, nanos);
+    newTerm(nanos.getAsLong());
   }
 
   /** See {@link ShardPlacement#plan}. */
@@ -31,15 +33,15 @@ public final class LeaseSeat {
     return placement.plan(state, nowMs);
   }
 
-  /** See {@link ShardPlacement#end}. */
-  public Optional<EndOperationCommand> end(ClusterImage image, Operation operation) {
-    return placement.end(image, operation);
+  /** See {@link ShardPlacement#endedOperations}. */
+  public List<ControlCommand> endedOperations(ControlPlaneState state) {
+    return placement.endedOperations(state);
   }
 
-  /** See {@link LeaseTable#begin}. */
-  public void begin(long nowNanos) {
-    leases.begin(nowNanos);
-    placement.begin();
+  /** Starts with the empty state of a newly elected leader. */
+  public void newTerm(long nowNanos) {
+    leases = new LeaseTable(lease, nowNanos);
+    placement = placements.apply(leases);
   }
 
   /** See {@link LeaseTable#grant(String, String, long)}. */
