@@ -138,6 +138,15 @@ final class SourceRules {
         "uses more of ours than " + itself);
   }
 
+  /** Finds the sources that use JDBC or name a database product, even in a comment or a message. */
+  static List<String> namingADatabase(List<JavaSource> sources) {
+    var name = Pattern.compile("(?i)\\bjavax?\\.sql\\b|jdbc|maria|mysql|postgres|dynamo");
+    return violating(
+        sources,
+        source -> name.matcher(source.text()).find(),
+        "names a database; put what is specific to it in replayer/tables");
+  }
+
   static List<String> badNames(List<JavaSource> sources) {
     var violations = new ArrayList<String>();
     for (JavaSource source : sources) {

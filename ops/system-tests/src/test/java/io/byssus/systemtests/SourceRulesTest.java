@@ -76,6 +76,18 @@ class SourceRulesTest {
   }
 
   @Test
+  void jdbcAndTheNameOfADatabaseAreFound() {
+    var jdbc = source("A.java", "import java.sql.SQLException;");
+    var origin = source("B.java", "import io.byssus.tables.mysql.DatabaseConnection;");
+    var message = source("C.java", "class C { String type = \"DynamoDB number\"; }");
+    var neutral = source("D.java", "import io.byssus.tables.origin.Table; // As in SQL.");
+    String advice = ".java: names a database; put what is specific to it in replayer/tables";
+    assertEquals(
+        List.of("A" + advice, "B" + advice, "C" + advice),
+        SourceRules.namingADatabase(List.of(jdbc, origin, message, neutral)));
+  }
+
+  @Test
   void whatUsesMoreOfOursThanItMayIsFound() {
     var imports = source("a/A.java", "package io.byssus.alone;\nimport io.byssus.model.Key;");
     var spells = source("a/B.java", "package io.byssus.alone;\nclass B { io.byssus.C c; }");

@@ -148,6 +148,14 @@ class SourceTreeTest {
   }
 
   @Test
+  void viewsNameNoDatabase() {
+    List<JavaSource> views =
+        tree.mainSources().stream().filter(s -> s.path().startsWith("replayer/views/")).toList();
+    assertTrue(views.size() > 30);
+    none(SourceRules.namingADatabase(views));
+  }
+
+  @Test
   void theAwsSdkIsUsedOnlyForSnapshotsAndChangeSources() {
     List<String> users = List.of("control-plane/snapshots", "replayer/tables", "replayer/changes");
     none(SourceRules.usedOutside(users, "software.amazon", others()));

@@ -13,8 +13,9 @@ import io.byssus.runtime.config.ConfigException;
 import io.byssus.runtime.config.HostPort;
 import io.byssus.sinks.SinkSpec;
 import io.byssus.tables.ChangeSourceSpec;
-import io.byssus.tables.DatabaseConnection;
 import io.byssus.tables.TableName;
+import io.byssus.tables.mysql.DatabaseConnection;
+import io.byssus.tables.origin.Tls;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -73,14 +74,12 @@ class DefinitionsTest {
 
   @Test
   void tlsTrustsAFileOrTheJvm() {
-    assertEquals(Optional.of(new DatabaseConnection.Tls(Optional.empty())), tls("{}"));
+    assertEquals(Optional.of(new Tls(Optional.empty())), tls("{}"));
     assertEquals(tls("{}"), tls(""));
-    assertEquals(
-        Optional.of(new DatabaseConnection.Tls(Optional.of("ca.pem"))),
-        tls("{certificateFile: ca.pem}"));
+    assertEquals(Optional.of(new Tls(Optional.of("ca.pem"))), tls("{certificateFile: ca.pem}"));
   }
 
-  private static Optional<DatabaseConnection.Tls> tls(String yaml) {
+  private static Optional<Tls> tls(String yaml) {
     String source = SOURCE.replace("  tables:", "    tls: " + yaml + "\n  tables:");
     var spec = (ChangeSourceSpec) Definitions.read(source).get(0).spec();
     return ((DatabaseConnection) spec.origin()).tls();

@@ -2,9 +2,9 @@ package io.byssus.sinks;
 
 import io.byssus.definitions.Needs;
 import io.byssus.runtime.config.HostPort;
-import io.byssus.tables.DatabaseConnection;
 import io.byssus.tables.TableName;
 import io.byssus.tables.TablePattern;
+import io.byssus.tables.origin.Tls;
 import java.util.List;
 import java.util.Optional;
 
@@ -24,7 +24,7 @@ final class SinkNeeds {
       needs.connection(
           redis.address().toString(),
           redis.passwordFile(),
-          redis.tls().flatMap(DatabaseConnection.Tls::certificateFile));
+          redis.tls().flatMap(Tls::certificateFile));
     } else if (spec.target() instanceof SinkSpec.Memcached memcached) {
       for (HostPort address : memcached.addresses()) {
         needs.connection(address.toString(), Optional.empty(), Optional.empty());

@@ -10,11 +10,12 @@ import io.byssus.runtime.config.HostPort;
 import io.byssus.runtime.config.Section;
 import io.byssus.runtime.config.Setting;
 import io.byssus.tables.ChangeSourceSpec;
-import io.byssus.tables.DatabaseConnection;
 import io.byssus.tables.KeyExpression;
 import io.byssus.tables.TableName;
 import io.byssus.tables.TablePattern;
 import io.byssus.tables.TablePatterns;
+import io.byssus.tables.origin.SecretFile;
+import io.byssus.tables.origin.Tls;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -182,7 +183,7 @@ public record SinkSpec(DefinitionName from, List<String> tables, Target target) 
       String key,
       RedisMode mode,
       Duration fillTime,
-      Optional<DatabaseConnection.Tls> tls)
+      Optional<Tls> tls)
       implements Target {
     private static Redis read(Section r) {
       r.about("writes changed rows to Redis, or deletes their cached copies from Redis");
@@ -197,12 +198,12 @@ public record SinkSpec(DefinitionName from, List<String> tables, Target target) 
               .about("write: store the rows in Redis; invalidate: delete the keys of changed rows")
               .orElse(RedisMode.WRITE),
           readFillTime(r),
-          DatabaseConnection.Tls.of(r));
+          Tls.of(r));
     }
   }
 
   private static Setting<String> secretFile(Section r, String key) {
-    return r.matching(key, DatabaseConnection.FILE_NAME, "a file name without a directory");
+    return SecretFile.setting(r, key);
   }
 
   private static String readKey(Section r) {

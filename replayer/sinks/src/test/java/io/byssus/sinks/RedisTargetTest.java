@@ -8,11 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import io.byssus.ports.FreePorts;
 import io.byssus.runtime.config.HostPort;
-import io.byssus.tables.DatabaseConnection;
 import io.byssus.tables.KeyExpression;
 import io.byssus.tables.RowKey;
 import io.byssus.tables.TableName;
 import io.byssus.tables.TableRecord;
+import io.byssus.tables.origin.Tls;
 import io.byssus.testkit.RedisProcess;
 import io.byssus.testkit.TestCertificate;
 import java.io.ByteArrayOutputStream;
@@ -271,8 +271,8 @@ class RedisTargetTest implements SinkTargetContract {
   void tlsVerifiesTheCertificateAndTheHostName(@TempDir Path folder) throws Exception {
     TestCertificate own = TestCertificate.create(folder, "ip:127.0.0.1");
     String pem = Files.readString(own.certificate());
-    var trusted = Optional.of(new DatabaseConnection.Tls(Optional.of("ca.pem")));
-    var jvm = Optional.of(new DatabaseConnection.Tls(Optional.empty()));
+    var trusted = Optional.of(new Tls(Optional.of("ca.pem")));
+    var jvm = Optional.of(new Tls(Optional.empty()));
     var write = SinkSpec.RedisMode.WRITE;
     try (RedisProcess secure =
             RedisProcess.start(
@@ -364,11 +364,7 @@ class RedisTargetTest implements SinkTargetContract {
   }
 
   private static SinkTarget target(
-      HostPort address,
-      SinkSpec.RedisMode mode,
-      int source,
-      Optional<DatabaseConnection.Tls> tls,
-      String secret) {
+      HostPort address, SinkSpec.RedisMode mode, int source, Optional<Tls> tls, String secret) {
     Duration fillTime = Duration.ofSeconds(1);
     SinkSpec.Redis spec =
         new SinkSpec.Redis(address, Optional.empty(), Optional.empty(), "", mode, fillTime, tls);

@@ -23,9 +23,9 @@ import io.byssus.model.ErrorCode;
 import io.byssus.model.Position;
 import io.byssus.systemtests.namespaces.TopicRows.Put;
 import io.byssus.systemtests.namespaces.TopicRows.State;
-import io.byssus.tables.NamespaceOrigin;
 import io.byssus.tables.SnapshotRequest;
 import io.byssus.tables.TableName;
+import io.byssus.tables.namespace.NamespaceOrigin;
 import io.byssus.testkit.RandomRuns;
 import io.byssus.testkit.Seed;
 import java.nio.file.Path;
@@ -211,7 +211,7 @@ final class NamespaceDifferentialTest {
     }
 
     Optional<TableName> table() {
-      return Optional.of(origin.table());
+      return Optional.of(new TableName(NamespaceOrigin.DATABASE, origin.name()));
     }
 
     boolean failed(String text) {

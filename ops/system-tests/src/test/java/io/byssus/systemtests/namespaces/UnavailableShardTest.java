@@ -9,7 +9,7 @@ import io.byssus.client.admin.NamespaceSettings;
 import io.byssus.model.ShardHash;
 import io.byssus.systemtests.TestCluster;
 import io.byssus.systemtests.backup.ClusterOperator;
-import io.byssus.tables.NamespaceOrigin;
+import io.byssus.tables.namespace.NamespaceOrigin;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;

@@ -4,7 +4,7 @@ import io.byssus.changes.database.DebeziumStream;
 import io.byssus.model.XxHash64;
 import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.ChangeTopics;
-import io.byssus.tables.DatabaseConnection;
+import io.byssus.tables.mysql.DatabaseConnection;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.byssus.changes.binlog;
 
+import io.byssus.changes.columns.ColumnTypes;
 import io.byssus.changes.columns.ExactFieldReader;
-import io.byssus.changes.columns.ValueType;
 import io.debezium.config.Configuration;
 import io.debezium.connector.binlog.gtid.GtidSet;
 import io.debezium.connector.mariadb.MariaDbConnectorConfig;
@@ -51,7 +51,7 @@ class ExactConnection extends MariaDbConnection {
   static String selected(Table table, String quoted) {
     String name = quoted.substring(1, quoted.length() - 1).replace("``", "`");
     Column column = table.columnWithName(name);
-    return column == null ? quoted : ValueType.selected(column, quoted);
+    return column == null ? quoted : ColumnTypes.selected(column, quoted);
   }
 
   /** Selects these columns of every row. */

@@ -1,7 +1,8 @@
 package io.byssus.changes.binlog;
 
+import io.byssus.changes.columns.ColumnTypes;
 import io.byssus.changes.columns.Options;
-import io.byssus.changes.columns.ValueType;
+import io.byssus.tables.mysql.MySqlType;
 import io.debezium.relational.Column;
 import io.debezium.relational.Table;
 import java.math.BigDecimal;
@@ -12,7 +13,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Locale;
 import java.util.StringJoiner;
 
 /**
@@ -30,8 +30,8 @@ record KeyCondition(String sql, List<Object> arguments) {
    */
   record Part(String name, String type, List<String> options) {
     private static Part of(Column column) {
-      ValueType type = ValueType.of(column);
-      boolean hasOptions = type == ValueType.ENUM || type == ValueType.SET;
+      MySqlType type = ColumnTypes.of(column);
+      boolean hasOptions = type == MySqlType.ENUM || type == MySqlType.SET;
       return new Part(
           column.name(), type.name(), hasOptions ? Options.of(column).labels() : List.of());
     }
@@ -109,19 +109,16 @@ record KeyCondition(String sql, List<Object> arguments) {
 
   /** The value of a column with which the server compares by the column's own order. */
   private static Object argument(Part column, String text) {
-    String type = column.type().toUpperCase(Locale.ROOT).split("[ (]", 2)[0];
-    return switch (type) {
-      case "TINYINT", "SMALLINT", "MEDIUMINT", "INT", "BIGINT", "YEAR", "DECIMAL" ->
-          new BigDecimal(text);
-      case "FLOAT" -> (double) Float.parseFloat(text);
-      case "DOUBLE" -> Double.parseDouble(text);
-      case "BIT" -> new BigDecimal(new BigInteger(text, 16));
-      case "BYTES", "BINARY", "VARBINARY", "TINYBLOB", "BLOB", "MEDIUMBLOB", "LONGBLOB" ->
-          HexFormat.of().parseHex(text);
+    return switch (MySqlType.named(column.type()).orElse(MySqlType.TEXT)) {
+      case TINYINT, SMALLINT, MEDIUMINT, INT, BIGINT, YEAR, DECIMAL -> new BigDecimal(text);
+      case FLOAT -> (double) Float.parseFloat(text);
+      case DOUBLE -> Double.parseDouble(text);
+      case BIT -> new BigDecimal(new BigInteger(text, 16));
+      case BINARY, VARBINARY, BLOB -> HexFormat.of().parseHex(text);
       // Texts would be compared by their letters, while the table orders by the options' numbers.
-      case "ENUM" -> BigDecimal.valueOf(option(column, text));
-      case "SET" -> set(column, text);
-      case "TIMESTAMP" -> text.substring(0, text.length() - 1);
+      case ENUM -> BigDecimal.valueOf(option(column, text));
+      case SET -> set(column, text);
+      case TIMESTAMP -> text.substring(0, text.length() - 1);
       default -> text;
     };
   }

@@ -2,12 +2,12 @@ package io.byssus.changes.binlog;
 
 import io.byssus.changes.binlog.TableDefinition.ForeignKey;
 import io.byssus.changes.columns.Options;
-import io.byssus.changes.columns.StoredType;
 import io.byssus.changes.database.ChangeStream;
 import io.byssus.changes.database.DatabaseCheck;
 import io.byssus.model.Limits;
 import io.byssus.tables.ChangeTopics;
 import io.byssus.tables.TableName;
+import io.byssus.tables.mysql.MySqlType;
 import io.debezium.relational.Column;
 import io.debezium.relational.Table;
 import io.debezium.relational.TableId;
@@ -230,7 +230,7 @@ final class TableCheck {
               .formatted(bytes, Limits.MAX_KEY_BYTES));
     }
     return table.columns().stream()
-        .filter(c -> StoredType.named(c.typeName()).isEmpty())
+        .filter(c -> MySqlType.named(c.typeName()).isEmpty())
         .filter(c -> !matches(excluded, table.id() + "." + c.name()))
         .findFirst()
         .map(

@@ -1,7 +1,7 @@
 package io.byssus.changes.binlog;
 
 import io.byssus.changes.columns.Addresses;
-import io.byssus.changes.columns.StoredType;
+import io.byssus.tables.mysql.MySqlType;
 import io.debezium.relational.Column;
 import io.debezium.relational.ColumnEditor;
 import io.debezium.relational.Table;
@@ -204,7 +204,7 @@ final class TableDefinition {
     if (sql.accept(".")) {
       type = sql.keyword();
     }
-    column.jdbcType(StoredType.named(type).map(StoredType::jdbcType).orElse(Types.OTHER));
+    column.jdbcType(MySqlType.named(type).map(MySqlType::jdbcType).orElse(Types.OTHER));
     if (sql.accept("(")) {
       arguments(column, type, sql);
     }
@@ -234,7 +234,7 @@ final class TableDefinition {
     // The lengths of ENUM and SET are those that Debezium's parser stored in schema histories.
     if (type.equals("ENUM") || type.equals("SET")) {
       column.enumValues(arguments).length(type.equals("SET") ? arguments.size() * 2 - 1 : 1);
-    } else if (StoredType.named(type).isPresent()) {
+    } else if (MySqlType.named(type).isPresent()) {
       column.length(Integer.parseInt(arguments.get(0)));
       if (arguments.size() > 1) {
         column.scale(Integer.valueOf(arguments.get(1)));
@@ -260,7 +260,7 @@ final class TableDefinition {
     List<Column> built = new ArrayList<>();
     for (ColumnEditor column : columns) {
       if (column.charsetName() == null
-          && StoredType.named(column.typeName()).filter(StoredType::hasCharset).isPresent()) {
+          && MySqlType.named(column.typeName()).filter(MySqlType::hasCharset).isPresent()) {
         column.charsetName(charset);
       }
       if (primaryKey.contains(column.name())) {

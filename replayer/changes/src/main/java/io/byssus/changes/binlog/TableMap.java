@@ -1,7 +1,7 @@
 package io.byssus.changes.binlog;
 
 import com.github.shyiko.mysql.binlog.event.deserialization.ColumnType;
-import io.byssus.changes.columns.StoredType;
+import io.byssus.changes.columns.ColumnTypes;
 import io.debezium.relational.Column;
 import io.debezium.relational.Table;
 import io.debezium.relational.TableId;
@@ -101,7 +101,7 @@ final class TableMap {
   boolean fits(Table table) {
     List<Column> columns = table.columns();
     for (int i = 0; i < columns.size(); i++) {
-      if (i == types.length || !StoredType.fits(columns.get(i), types[i])) {
+      if (i == types.length || !ColumnTypes.fits(columns.get(i), types[i])) {
         return false;
       }
     }

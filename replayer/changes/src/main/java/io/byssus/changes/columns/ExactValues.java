@@ -1,6 +1,7 @@
 package io.byssus.changes.columns;
 
 import io.byssus.runtime.FaultPoint;
+import io.byssus.tables.mysql.MySqlType;
 import io.debezium.connector.mariadb.MariaDbConnectorConfig;
 import io.debezium.connector.mariadb.jdbc.MariaDbValueConverters;
 import io.debezium.relational.Column;
@@ -13,6 +14,7 @@ import java.util.Locale;
 import java.util.UUID;
 import java.util.function.Function;
 import org.apache.kafka.connect.data.Field;
+import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.SchemaBuilder;
 
 /**
@@ -39,13 +41,14 @@ public final class ExactValues extends MariaDbValueConverters {
 
   @Override
   public SchemaBuilder schemaBuilder(Column column) {
-    return switch (ValueType.of(column)) {
-      case TINYINT, SMALLINT, MEDIUMINT, INT, YEAR -> SchemaBuilder.int64().optional();
-      case FLOAT -> SchemaBuilder.float32().optional();
-      case DOUBLE -> SchemaBuilder.float64().optional();
-      case BIT, BINARY, BYTES -> SchemaBuilder.bytes().optional();
-      default -> SchemaBuilder.string().optional();
-    };
+    MySqlType type = ColumnTypes.of(column);
+    Schema.Type written =
+        switch (type.shape()) {
+          case INT -> Schema.Type.INT64;
+          case DOUBLE -> type == MySqlType.FLOAT ? Schema.Type.FLOAT32 : Schema.Type.FLOAT64;
+          default -> type.isBytes() ? Schema.Type.BYTES : Schema.Type.STRING;
+        };
+    return SchemaBuilder.type(written).optional();
   }
 
   @Override
@@ -61,7 +64,7 @@ public final class ExactValues extends MariaDbValueConverters {
   private Function<Object, Object> conversion(Column column) {
     String declared = column.typeName().toUpperCase(Locale.ROOT);
     boolean unsigned = declared.contains("UNSIGNED") || declared.contains("ZEROFILL");
-    ValueType type = ValueType.of(column);
+    MySqlType type = ColumnTypes.of(column);
     return switch (type) {
       case TINYINT -> value -> integer(value, 8, unsigned);
       case SMALLINT ->
@@ -79,7 +82,7 @@ public final class ExactValues extends MariaDbValueConverters {
       case DATE, TIME, DATETIME, TIMESTAMP -> value -> Times.text(type, value);
       // The binlog omits the trailing zero bytes of fixed-length values.
       case BINARY -> value -> padded((byte[]) value, column.length() < 0 ? 1 : column.length());
-      case BYTES -> value -> (byte[]) value;
+      case VARBINARY, BLOB -> value -> (byte[]) value;
       case UUID -> value -> value instanceof byte[] stored ? uuid(stored) : value;
       case INET4 -> value -> value instanceof byte[] stored ? Addresses.inet4(stored) : value;
       case INET6 -> value -> value instanceof byte[] stored ? Addresses.inet6(stored) : value;
@@ -88,9 +91,9 @@ public final class ExactValues extends MariaDbValueConverters {
         Options options = Options.of(column);
         yield value -> value instanceof Number stored ? options.text(stored.longValue()) : value;
       }
-      case TEXT -> {
+      case CHAR, VARCHAR, TEXT, JSON -> {
         Function<byte[], String> decoder =
-            characterSets.decoder(declared.equals("JSON") ? "utf8mb4" : column.charsetName());
+            characterSets.decoder(type == MySqlType.JSON ? "utf8mb4" : column.charsetName());
         yield value -> value instanceof byte[] stored ? decoder.apply(stored) : value;
       }
     };

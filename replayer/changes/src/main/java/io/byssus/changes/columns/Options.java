@@ -1,5 +1,6 @@
 package io.byssus.changes.columns;
 
+import io.byssus.tables.mysql.MySqlType;
 import io.debezium.relational.Column;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -32,7 +33,7 @@ public record Options(String column, List<String> labels, boolean set, boolean l
     return new Options(
         column.name(),
         labels(String.join(",", column.enumValues())),
-        ValueType.of(column) == ValueType.SET,
+        ColumnTypes.of(column) == MySqlType.SET,
         WIDE.contains(charset));
   }
 

@@ -1,6 +1,7 @@
 package io.byssus.changes.columns;
 
 import com.github.shyiko.mysql.binlog.io.ByteArrayInputStream;
+import io.byssus.tables.mysql.MySqlType;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.LocalDateTime;
@@ -15,7 +16,7 @@ final class Times {
   private Times() {}
 
   /** The text of a value, given the server's text or the result of a method of this class. */
-  static String text(ValueType type, Object value) {
+  static String text(MySqlType type, Object value) {
     String text = value instanceof Instant time ? text(time) : (String) value;
     int end = text.length();
     if (text.indexOf('.') >= 0) {
@@ -25,7 +26,7 @@ final class Times {
       end -= text.charAt(end - 1) == '.' ? 1 : 0;
     }
     text = text.substring(0, end).replace(' ', 'T');
-    return type == ValueType.TIMESTAMP ? text + "Z" : text;
+    return type == MySqlType.TIMESTAMP ? text + "Z" : text;
   }
 
   private static String text(Instant time) {

@@ -1,7 +1,7 @@
 package io.byssus.changes.dynamodb;
 
 import io.byssus.clustermap.Backoff;
-import io.byssus.tables.DynamoDbClients;
+import io.byssus.tables.dynamodb.DynamoDbClients;
 import java.time.Duration;
 import java.util.function.IntSupplier;
 import org.apache.kafka.connect.errors.ConnectException;

@@ -1,7 +1,7 @@
 package io.byssus.changes.dynamodb;
 
 import io.byssus.changes.database.DatabaseCheck;
-import io.byssus.tables.DynamoDbClients;
+import io.byssus.tables.dynamodb.DynamoDbClients;
 import java.util.Optional;
 import software.amazon.awssdk.services.dynamodb.model.StreamSpecification;
 import software.amazon.awssdk.services.dynamodb.model.StreamViewType;

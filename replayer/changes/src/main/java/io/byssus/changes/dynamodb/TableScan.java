@@ -4,7 +4,7 @@ import io.byssus.changes.database.DatabaseException;
 import io.byssus.changes.database.LogPosition;
 import io.byssus.changes.database.Row;
 import io.byssus.changes.database.TableCopy;
-import io.byssus.tables.DynamoDbClients;
+import io.byssus.tables.dynamodb.DynamoDbClients;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -11,8 +11,8 @@ import io.byssus.client.NamespaceChanges;
 import io.byssus.client.NamespaceNotFoundException;
 import io.byssus.client.admin.NamespaceDescription;
 import io.byssus.model.ErrorCode;
-import io.byssus.tables.NamespaceOrigin;
 import io.byssus.tables.TableName;
+import io.byssus.tables.namespace.NamespaceOrigin;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -38,7 +38,7 @@ public final class NamespaceDatabase implements Database {
   public NamespaceDatabase(NamespaceOrigin origin, ByssusClient client) {
     this.client = client;
     name = origin.name();
-    table = origin.table();
+    table = new TableName(NamespaceOrigin.DATABASE, origin.name());
   }
 
   /** The namespace of a connector, read by the client in {@link ClusterClients}. */

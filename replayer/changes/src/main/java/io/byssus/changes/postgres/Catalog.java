@@ -8,6 +8,7 @@ import io.byssus.changes.postgres.TableDefinition.KeyColumn;
 import io.byssus.model.XxHash64;
 import io.byssus.tables.ChangeTopics;
 import io.byssus.tables.TableName;
+import io.byssus.tables.postgres.PostgresType;
 import java.sql.Array;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -191,7 +192,7 @@ final class Catalog {
     for (Object element : elements(row.getArray("columns"))) {
       var fields = (String[]) element;
       var column =
-          new Column(fields[0], ValueType.of(Long.parseLong(fields[1])), !fields[2].isEmpty());
+          new Column(fields[0], PostgresType.of(Long.parseLong(fields[1])), !fields[2].isEmpty());
       columns.add(column);
       virtual |= fields[2].equals("v");
       if (fields[4] != null) {

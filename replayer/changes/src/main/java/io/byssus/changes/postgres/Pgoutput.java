@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.byssus.changes.postgres.TableDefinition.Column;
 import io.byssus.tables.TableName;
+import io.byssus.tables.postgres.PostgresType;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -71,7 +72,7 @@ final class Pgoutput {
       String[] values) {}
 
   private final Map<Long, Relation> relations = new HashMap<>();
-  private final Map<Long, ValueType> types = new HashMap<>();
+  private final Map<Long, PostgresType> types = new HashMap<>();
   private final Map<Long, Integer> rows = new HashMap<>();
 
   /** By root and partition, the replica identities of described partitions that are not FULL. */
@@ -110,7 +111,8 @@ final class Pgoutput {
         long oid = oid(message);
         // The message names the base type of a domain, and omits the schema pg_catalog.
         types.put(
-            oid, text(message).isEmpty() ? ValueType.ofBuiltIn(text(message)) : ValueType.TEXT);
+            oid,
+            text(message).isEmpty() ? PostgresType.ofBuiltIn(text(message)) : PostgresType.OTHER);
       }
       case 'R' -> relation(message);
       case 'I' -> events.accept(change(Kind.INSERT, message));
@@ -141,7 +143,7 @@ final class Pgoutput {
       String column = text(message);
       long type = oid(message);
       message.getInt();
-      columns.add(new Column(column, types.getOrDefault(type, ValueType.of(type)), false));
+      columns.add(new Column(column, types.getOrDefault(type, PostgresType.of(type)), false));
       if (isIdentity) {
         identity.add(column);
       }

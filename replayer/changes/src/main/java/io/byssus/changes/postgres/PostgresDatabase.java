@@ -5,7 +5,7 @@ import io.byssus.changes.database.Database;
 import io.byssus.changes.database.DatabaseCheck;
 import io.byssus.changes.database.TableReader;
 import io.byssus.tables.TableName;
-import io.byssus.tables.TrustedCertificates;
+import io.byssus.tables.origin.TrustedCertificates;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -7,6 +7,7 @@ import io.byssus.changes.database.TableReader;
 import io.byssus.changes.postgres.TableDefinition.Column;
 import io.byssus.changes.postgres.TableDefinition.KeyColumn;
 import io.byssus.tables.TableName;
+import io.byssus.tables.postgres.PostgresType;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -17,7 +18,7 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-/** Reads rows for verification. The server converts each value, instead of {@link ValueType}. */
+/** Reads rows for verification. The server converts each value, instead of {@link PostgresType}. */
 final class PostgresReader implements TableReader {
   private static final Set<String> NOT_FINITE = Set.of("NaN", "Infinity", "-Infinity");
 
@@ -56,7 +57,7 @@ final class PostgresReader implements TableReader {
     keyExpressions = new ArrayList<>();
     for (KeyColumn column : table.key()) {
       String value = TableQuery.column(column.name());
-      boolean bytes = column.type() == ValueType.BYTES;
+      boolean bytes = column.type() == PostgresType.BYTEA;
       keyExpressions.add(bytes ? "encode(" + value + ", 'hex')" : text(value, column.type()));
     }
     allExpressions = new ArrayList<>(keyExpressions);
@@ -64,7 +65,7 @@ final class PostgresReader implements TableReader {
     for (Column column : query.columns()) {
       String value = TableQuery.column(column.name());
       boolean masked = catalog.selection().masks(name, column.name());
-      columns.add(masked ? new Column(column.name(), ValueType.TEXT, false) : column);
+      columns.add(masked ? new Column(column.name(), PostgresType.TEXT, false) : column);
       allExpressions.add(
           masked
               ? "CASE num_nulls(%s) WHEN 0 THEN '%s' END".formatted(value, RowJson.MASK)
@@ -73,12 +74,12 @@ final class PostgresReader implements TableReader {
     return true;
   }
 
-  private static String text(String value, ValueType type) {
+  private static String text(String value, PostgresType type) {
     return switch (type) {
-      case NUMBER, TEXT -> value;
-      case BOOLEAN -> "to_json(" + value + ")";
-      case BYTES -> "replace(encode(" + value + ", 'base64'), chr(10), '')";
-      case TIMESTAMP -> "replace(to_json(" + value + ") #>> '{}', '+00:00', 'Z')";
+      case BOOL -> "to_json(" + value + ")";
+      case BYTEA -> "replace(encode(" + value + ", 'base64'), chr(10), '')";
+      case TIMESTAMP, TIMESTAMPTZ -> "replace(to_json(" + value + ") #>> '{}', '+00:00', 'Z')";
+      default -> value;
     };
   }
 
@@ -149,8 +150,7 @@ final class PostgresReader implements TableReader {
 
   private static void write(JsonGenerator json, Column column, String text) throws IOException {
     json.writeFieldName(column.name());
-    boolean unquoted = column.type() == ValueType.BOOLEAN || column.type() == ValueType.NUMBER;
-    if (text != null && unquoted && !NOT_FINITE.contains(text)) {
+    if (text != null && column.type().isUnquoted() && !NOT_FINITE.contains(text)) {
       json.writeRawValue(text);
     } else {
       json.writeString(text);

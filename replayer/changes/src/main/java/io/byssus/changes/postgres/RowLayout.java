@@ -5,6 +5,7 @@ import io.byssus.changes.database.Row;
 import io.byssus.changes.database.RowJson;
 import io.byssus.changes.postgres.TableDefinition.Column;
 import io.byssus.tables.RowKey;
+import io.byssus.tables.postgres.PostgresType;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -13,7 +14,7 @@ final class RowLayout {
   /** Stands for a TOASTed value that an update did not change. No text can contain NUL. */
   static final String UNCHANGED = "\0";
 
-  private record Field(int index, SerializedString name, ValueType type, boolean masked) {}
+  private record Field(int index, SerializedString name, PostgresType type, boolean masked) {}
 
   private final List<Field> key = new ArrayList<>();
   private final List<Field> row = new ArrayList<>();

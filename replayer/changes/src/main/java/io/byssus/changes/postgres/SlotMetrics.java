@@ -2,7 +2,7 @@ package io.byssus.changes.postgres;
 
 import io.byssus.runtime.ServiceLoop;
 import io.byssus.tables.ChangeTopics;
-import io.byssus.tables.PostgresOrigin;
+import io.byssus.tables.postgres.PostgresOrigin;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;

@@ -1,6 +1,7 @@
 package io.byssus.changes.postgres;
 
 import io.byssus.tables.TableName;
+import io.byssus.tables.postgres.PostgresType;
 import java.util.List;
 import java.util.Map;
 
@@ -30,7 +31,7 @@ record TableDefinition(
     String rootVersion,
     String version) {
 
-  record Column(String name, ValueType type, boolean generated) {}
+  record Column(String name, PostgresType type, boolean generated) {}
 
   /**
    * A column of the key.
@@ -38,7 +39,7 @@ record TableDefinition(
    * @param sqlType the base type as SQL, without a length
    * @param operatorSchema the schema of the comparison operators of the key's index, as SQL
    */
-  record KeyColumn(String name, ValueType type, String sqlType, String operatorSchema) {}
+  record KeyColumn(String name, PostgresType type, String sqlType, String operatorSchema) {}
 
   boolean isCaptured() {
     return obstacle == null && published;

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.changes.source.Servers;
 import io.byssus.mariadb.DatabaseServer;
-import io.byssus.tables.DatabaseConnection;
+import io.byssus.tables.mysql.DatabaseConnection;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.byssus.changes.source.Capture;
 import io.byssus.mariadb.DatabaseServer;
 import io.byssus.mariadb.EmbeddedMariaDb;
-import io.byssus.tables.DatabaseConnection;
+import io.byssus.tables.mysql.DatabaseConnection;
 import io.debezium.config.Configuration;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;

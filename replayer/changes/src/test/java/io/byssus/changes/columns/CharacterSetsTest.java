@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.changes.source.Servers;
 import io.byssus.mariadb.DatabaseServer;
-import io.byssus.tables.DatabaseConnection.Engine;
+import io.byssus.tables.mysql.DatabaseConnection.Engine;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;

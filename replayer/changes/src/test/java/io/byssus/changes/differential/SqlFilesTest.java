@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.byssus.changes.differential.Catalog.Table;
 import io.byssus.changes.source.Servers;
 import io.byssus.mariadb.DatabaseServer;
-import io.byssus.tables.DatabaseConnection.Engine;
+import io.byssus.tables.mysql.DatabaseConnection.Engine;
 import io.byssus.testkit.Seed;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -8,8 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.byssus.tables.ChangeSourceSpec;
-import io.byssus.tables.DynamoDbOrigin;
 import io.byssus.tables.SnapshotRequest;
+import io.byssus.tables.dynamodb.DynamoDbOrigin;
 import io.byssus.testkit.Seed;
 import io.byssus.testkit.dynamodb.DynamoDbServer;
 import io.byssus.testkit.dynamodb.FakeDynamoDb;

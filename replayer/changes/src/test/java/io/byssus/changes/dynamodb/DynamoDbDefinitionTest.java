@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.definitions.yaml.Definitions;
 import io.byssus.tables.ChangeSourceSpec;
-import io.byssus.tables.DynamoDbOrigin;
+import io.byssus.tables.dynamodb.DynamoDbOrigin;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

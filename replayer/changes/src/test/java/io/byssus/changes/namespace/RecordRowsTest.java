@@ -8,12 +8,17 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.byssus.changes.database.Row;
+import io.byssus.changes.source.TypeContract;
 import io.byssus.client.Key;
+import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.RowKey;
+import io.byssus.tables.TableName;
 import io.byssus.tables.TableRecord;
 import io.byssus.tables.TableRecordReader;
+import io.byssus.tables.namespace.NamespaceOrigin;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -30,6 +35,17 @@ class RecordRowsTest {
     String change = "{\"after\":" + new String(row.columns(), UTF_8) + "}";
     TableRecord read = TableRecordReader.read(row.keyJson(), change.getBytes(UTF_8));
     return assertInstanceOf(TableRecord.Written.class, read).row().toStringUtf8();
+  }
+
+  @Test
+  void rowsHaveTheTypesThatViewsRead() throws IOException {
+    var origin = new NamespaceOrigin("users");
+    var spec = new ChangeSourceSpec(origin, origin.tables(), List.of(), List.of(), 1);
+    var contract = TypeContract.of(spec, new TableName("namespace", "users"), file -> "");
+    for (Key key : List.of(Key.of("7"), Key.of("~", "a/b"), Key.of("base64:", "1.0"))) {
+      Row row = RecordRows.of(key, "{\"a\":1}".getBytes(UTF_8), 1, Optional.of(Instant.EPOCH));
+      assertEquals(1L, contract.check(row.key(), row.columns()).get("a"));
+    }
   }
 
   static Stream<String> fields() {

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.byssus.runtime.config.HostPort;
 import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.ChangeTopics;
-import io.byssus.tables.PostgresOrigin;
+import io.byssus.tables.postgres.PostgresOrigin;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -7,7 +7,7 @@ import io.byssus.replayer.connect.SecretFiles;
 import io.byssus.runtime.config.HostPort;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.tables.ChangeSourceSpec;
-import io.byssus.tables.DatabaseConnection;
+import io.byssus.tables.mysql.DatabaseConnection;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.mariadb.DatabaseServer;
-import io.byssus.tables.DatabaseConnection.Engine;
+import io.byssus.tables.mysql.DatabaseConnection.Engine;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;

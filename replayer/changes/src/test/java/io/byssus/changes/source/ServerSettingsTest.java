@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.mariadb.DatabaseServer;
-import io.byssus.tables.DatabaseConnection;
-import io.byssus.tables.DatabaseConnection.Engine;
+import io.byssus.tables.mysql.DatabaseConnection;
+import io.byssus.tables.mysql.DatabaseConnection.Engine;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;

@@ -4,7 +4,7 @@ import io.byssus.kafka.EmbeddedKafka;
 import io.byssus.mariadb.DatabaseServer;
 import io.byssus.mariadb.EmbeddedMariaDb;
 import io.byssus.mariadb.EmbeddedMySql;
-import io.byssus.tables.DatabaseConnection.Engine;
+import io.byssus.tables.mysql.DatabaseConnection.Engine;
 import io.byssus.testkit.Program;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -8,9 +8,10 @@ import io.byssus.mariadb.DatabaseServer;
 import io.byssus.runtime.config.HostPort;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.tables.ChangeSourceSpec;
-import io.byssus.tables.DatabaseConnection;
-import io.byssus.tables.DatabaseConnection.Engine;
 import io.byssus.tables.TableName;
+import io.byssus.tables.mysql.DatabaseConnection;
+import io.byssus.tables.mysql.DatabaseConnection.Engine;
+import io.byssus.tables.origin.Tls;
 import io.byssus.testkit.TestCertificate;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -102,7 +103,7 @@ class TlsTest {
         new HostPort(host, server.port()),
         plain.user(),
         plain.passwordFile(),
-        Optional.of(new DatabaseConnection.Tls(file ? Optional.of("ca") : Optional.empty())));
+        Optional.of(new Tls(file ? Optional.of("ca") : Optional.empty())));
   }
 
   private static ChangeSourceSpec spec(DatabaseServer server, String host, boolean file) {

@@ -7,13 +7,13 @@ import java.util.HexFormat;
 import java.util.List;
 
 /** Shortens joined values of any length to 128 bits. Stored in the references of running views. */
-public final class Digests {
+final class Digests {
   private static final int BYTES = 16;
 
   private Digests() {}
 
   /** Returns the digest of a list of texts in hexadecimal. */
-  public static String of(List<String> texts) {
+  static String of(List<String> texts) {
     try {
       MessageDigest digest = MessageDigest.getInstance("SHA-256");
       for (String text : texts) {

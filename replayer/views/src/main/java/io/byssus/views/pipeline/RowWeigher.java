@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -19,17 +18,18 @@ import java.util.stream.Stream;
  */
 public final class RowWeigher {
   private final ViewPlan plan;
-  private final BiFunction<Comparison, Set<String>, Map<String, String>> weights;
+  private final Weights weights;
 
   /** A column whose texts are compared by their weights. */
   record Column(String name, Comparison comparison) {}
 
-  /**
-   * @param weights returns a digest for each text, equal for texts that are equal under the
-   *     comparison; may block
-   */
-  public RowWeigher(
-      ViewPlan plan, BiFunction<Comparison, Set<String>, Map<String, String>> weights) {
+  /** The source of collation weights. */
+  public interface Weights {
+    /** Returns the weights of each text, which are equal for equal texts. May block. */
+    Map<String, List<String>> of(String source, String collation, Set<String> texts);
+  }
+
+  public RowWeigher(ViewPlan plan, Weights weights) {
     this.plan = plan;
     this.weights = weights;
   }
@@ -48,15 +48,17 @@ public final class RowWeigher {
             .map(state -> state.json().map(json -> JsonValues.readObject(json.toByteArray())))
             .map(row -> row.orElse(Map.of()))
             .toList();
-    Map<Column, Map<String, String>> digests = new LinkedHashMap<>();
+    Map<Column, Map<String, List<String>>> found = new LinkedHashMap<>();
     for (Column column : plan.weighted(table)) {
       Set<String> texts =
           rows.stream().flatMap(row -> text(row, column).stream()).collect(Collectors.toSet());
-      digests.put(column, texts.isEmpty() ? Map.of() : weights.apply(column.comparison, texts));
+      Comparison by = column.comparison;
+      found.put(
+          column, texts.isEmpty() ? Map.of() : weights.of(by.source(), by.collation(), texts));
     }
     List<RowState> weighted =
         IntStream.range(0, states.size())
-            .mapToObj(i -> weighted(states.get(i), rows.get(i), digests))
+            .mapToObj(i -> weighted(states.get(i), rows.get(i), found))
             .toList();
     int latest = changes.latest().size();
     return new Changes(
@@ -68,14 +70,16 @@ public final class RowWeigher {
   }
 
   private static RowState weighted(
-      RowState state, Map<String, Object> row, Map<Column, Map<String, String>> digests) {
+      RowState state, Map<String, Object> row, Map<Column, Map<String, List<String>>> found) {
     Map<String, Object> fields = new LinkedHashMap<>();
-    digests.forEach(
-        (column, digest) ->
+    found.forEach(
+        (column, byText) ->
             text(row, column)
                 .ifPresent(
                     text ->
-                        fields.put(column.comparison.weightField(column.name), digest.get(text))));
+                        fields.put(
+                            column.comparison.weightField(column.name),
+                            Digests.of(byText.get(text)))));
     if (fields.isEmpty()) {
       return state;
     }

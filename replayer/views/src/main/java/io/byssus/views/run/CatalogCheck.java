@@ -2,7 +2,7 @@ package io.byssus.views.run;
 
 import io.byssus.expressions.ValueShape;
 import io.byssus.runtime.config.Section;
-import io.byssus.views.run.TableCatalog.Table;
+import io.byssus.tables.origin.Table;
 import io.byssus.views.spec.RowExpression;
 import io.byssus.views.spec.TableCheck;
 import io.byssus.views.spec.ViewJoin;
@@ -66,8 +66,8 @@ final class CatalogCheck implements TableCheck {
   }
 
   private ValueShape.Row row(ViewTable table, List<ViewJoin> joins) {
-    Map<String, ValueShape> fields = new LinkedHashMap<>();
-    tables.get(table).columns().forEach((name, column) -> fields.put(name, column.value()));
+    Map<String, ValueShape> fields =
+        new LinkedHashMap<>(tables.get(table).row(table.table()).fields());
     for (ViewJoin join : joins) {
       ValueShape joined = shape(join.table(), join.joins());
       fields.put(join.name(), join.many() ? new ValueShape.ListOf(joined) : joined);

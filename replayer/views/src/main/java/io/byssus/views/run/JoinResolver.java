@@ -1,18 +1,12 @@
 package io.byssus.views.run;
 
-import static io.byssus.views.run.TableCatalog.JSON;
-import static io.byssus.views.run.TableCatalog.KEY;
-import static io.byssus.views.run.TableCatalog.NUMBER;
-import static io.byssus.views.run.TableCatalog.SHORTEST_NUMBER;
-import static io.byssus.views.run.TableCatalog.TEXT;
-import static io.byssus.views.run.TableCatalog.WHOLE;
-
-import io.byssus.tables.NamespaceOrigin;
+import io.byssus.tables.origin.Collation;
+import io.byssus.tables.origin.Column;
+import io.byssus.tables.origin.ColumnType.Kind;
+import io.byssus.tables.origin.Table;
+import io.byssus.tables.origin.Table.ForeignKey;
 import io.byssus.views.pipeline.Comparison;
 import io.byssus.views.pipeline.JoinKey;
-import io.byssus.views.run.TableCatalog.Column;
-import io.byssus.views.run.TableCatalog.ForeignKey;
-import io.byssus.views.run.TableCatalog.Table;
 import io.byssus.views.spec.ViewJoin;
 import io.byssus.views.spec.ViewTable;
 import java.util.ArrayList;
@@ -27,16 +21,6 @@ import java.util.function.BiConsumer;
  * those in {@code references}, else those of a declared foreign key, else the primary key.
  */
 final class JoinResolver {
-  /** The types whose values have one text, which a namespace key can be equal to. */
-  private static final Set<String> KEY_TYPES =
-      Set.of(KEY, JSON, TEXT, WHOLE, SHORTEST_NUMBER, "uuid", "enum", "date");
-
-  /** A type of MariaDB and one of PostgreSQL whose values are captured in the same form. */
-  private static final Set<Set<String>> SAME_TEXT =
-      Set.of(
-          Set.of("datetime", "timestamp without time zone"),
-          Set.of("timestamp", "timestamp with time zone"));
-
   private final ViewJoin join;
   private final ViewTable holder;
   private final ViewTable target;
@@ -100,7 +84,7 @@ final class JoinResolver {
             .map(
                 column ->
                     table
-                        .row(name)
+                        .row(name.table())
                         .problem(column)
                         .orElse(name.input() + " leaves out " + name.table() + "." + column))
             .toList();
@@ -139,8 +123,9 @@ final class JoinResolver {
       return Optional.of(declared.get(0)).filter(key -> has(target, targetTable, "by", key));
     }
     List<String> primary = targetTable.primaryKey();
-    if (join.by().size() == 1 && isPartitionKey(primary.subList(0, 1))) {
-      return Optional.of(primary.subList(0, 1));
+    List<String> first = primary.stream().limit(1).toList();
+    if (join.by().size() == 1 && isPartitionKey(first)) {
+      return Optional.of(first);
     }
     if (primary.size() != join.by().size()) {
       return refuse(
@@ -197,42 +182,24 @@ final class JoinResolver {
 
   /** Whether the columns are only the partition key of a namespace. */
   private boolean isPartitionKey(List<String> columns) {
-    return columns.equals(List.of(NamespaceOrigin.PARTITION_KEY))
-        && targetTable.column(columns.get(0)).filter(key -> key.type().equals(KEY)).isPresent();
+    return columns.size() == 1
+        && targetTable.primaryKey().indexOf(columns.get(0)) == 0
+        && targetTable
+            .column(columns.get(0))
+            .filter(key -> key.type().kind() == Kind.KEY)
+            .isPresent();
   }
 
   private static boolean yieldsKeyText(Comparison comparison, Column key) {
     return comparison.yieldsKeyText()
         || (comparison.equals(Comparison.NUMBER)
-            && Set.of(WHOLE, SHORTEST_NUMBER).contains(key.type()));
-  }
-
-  /** The type as which two columns are compared; empty if their values cannot be equal. */
-  private static Optional<String> commonType(String one, String other) {
-    if (one.equals(other)) {
-      return Optional.of(one);
-    }
-    Set<String> both = Set.of(one, other);
-    if (both.contains(KEY)) {
-      return Optional.of(KEY).filter(key -> KEY_TYPES.containsAll(both));
-    }
-    if (SAME_TEXT.contains(both)) {
-      return Optional.of(one);
-    }
-    if (both.contains(JSON)) {
-      String declared = one.equals(JSON) ? other : one;
-      return Optional.of(TableCatalog.isNumeric(declared) ? NUMBER : declared);
-    }
-    boolean numbers =
-        both.stream().allMatch(TableCatalog::isNumeric)
-            && (both.contains(NUMBER) || both.contains(SHORTEST_NUMBER));
-    return Optional.of(NUMBER).filter(number -> numbers);
+            && Set.of(Kind.INTEGER, Kind.SHORTEST_NUMBER).contains(key.type().kind()));
   }
 
   private Optional<Comparison> compare(Column column, Column key) {
     String name = holder.table() + "." + column.name();
     String other = target.table() + "." + key.name();
-    Optional<String> type = commonType(column.type(), key.type());
+    Optional<Kind> type = column.type().commonKind(key.type());
     if (type.isEmpty()) {
       return refuse(
           "by",
@@ -246,24 +213,25 @@ final class JoinResolver {
               + "; joined columns must have the same type, so change one of them or join by"
               + " others");
     }
-    if (!key.joinable() || !column.joinable()) {
-      String what = key.joinable() ? name + " is " + column.type() : other + " is " + key.type();
+    boolean joinable = key.type().kind() != Kind.INCOMPARABLE;
+    if (!joinable || column.type().kind() == Kind.INCOMPARABLE) {
+      String what = joinable ? name + " is " + column.type() : other + " is " + key.type();
       return refuse("by", what + ", which cannot be used in a join; use another key");
     }
-    if (type.get().equals(TEXT)
+    if (type.get() == Kind.TEXT
         && !List.of(key.collation(), column.collation()).contains(Collation.EXACT)) {
       return collated(column, key, name, other);
     }
     return Optional.of(
         switch (type.get()) {
-          case TableCatalog.BINARY -> Comparison.BYTES;
-          case TableCatalog.PADDED -> Comparison.PADDED;
+          case BINARY -> Comparison.BYTES;
+          case PADDED_TEXT -> Comparison.PADDED;
           case NUMBER, SHORTEST_NUMBER -> Comparison.NUMBER;
           default -> Comparison.EXACT;
         });
   }
 
-  /** Compares two text columns of MariaDB or MySQL. */
+  /** Compares two text columns that both have a collation. */
   private Optional<Comparison> collated(Column column, Column key, String name, String other) {
     Optional<Collation> common =
         key.collation()

@@ -1,13 +1,15 @@
 package io.byssus.views.run;
 
 import io.byssus.definitions.yaml.Definitions;
+import io.byssus.tables.SourceDatabases;
+import io.byssus.tables.TableName;
+import io.byssus.tables.origin.Table;
 import io.byssus.views.pipeline.JoinKey;
 import io.byssus.views.pipeline.ViewLayout;
-import io.byssus.views.run.TableCatalog.Table;
 import io.byssus.views.spec.ViewJoin;
 import io.byssus.views.spec.ViewSpec;
 import io.byssus.views.spec.ViewTable;
-import java.sql.SQLException;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -26,13 +28,15 @@ record ViewCatalog(ViewSpec spec, Map<ViewTable, Table> tables) {
   /**
    * Reads the definitions from the databases.
    *
-   * @throws SQLException if a database does not respond
+   * @throws IOException if a database does not respond
    */
-  static ViewCatalog read(ViewSpec spec, SourceDatabases databases) throws SQLException {
+  static ViewCatalog read(ViewSpec spec, SourceDatabases databases) throws IOException {
     Map<ViewTable, Table> tables = new HashMap<>();
     var bySource = spec.tables().distinct().collect(Collectors.groupingBy(ViewTable::source));
     for (var own : bySource.entrySet()) {
-      tables.putAll(databases.tables(own.getKey(), own.getValue()));
+      Map<TableName, Table> found =
+          databases.tables(own.getKey(), own.getValue().stream().map(ViewTable::name).toList());
+      own.getValue().forEach(table -> tables.put(table, found.get(table.name())));
     }
     return new ViewCatalog(spec, tables);
   }

@@ -1,9 +1,12 @@
 package io.byssus.views.run;
 
 import io.byssus.client.ByssusClientException;
+import io.byssus.client.definitions.GenerationDescription;
+import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.family.GenerationRun;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.RunnableGeneration;
+import io.byssus.definitions.yaml.Definitions;
 import io.byssus.proto.definitions.v1.GenerationState;
 import io.byssus.proto.definitions.v1.PartStatus;
 import io.byssus.proto.internal.v1.GenerationReport;
@@ -16,6 +19,8 @@ import io.byssus.runtime.kafka.Topics;
 import io.byssus.sinks.NamespaceTarget;
 import io.byssus.sinks.ResultSink;
 import io.byssus.sinks.ResultTopics;
+import io.byssus.tables.ChangeSourceSpec;
+import io.byssus.tables.SourceDatabases;
 import io.byssus.tables.TopicClock;
 import io.byssus.tables.TopicClock.Stage;
 import io.byssus.tables.ViewNames;
@@ -23,7 +28,7 @@ import io.byssus.views.pipeline.ViewLayout;
 import io.byssus.views.spec.ViewSource;
 import io.byssus.views.spec.ViewSpec;
 import io.byssus.views.spec.ViewTable;
-import java.sql.SQLException;
+import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -67,7 +72,7 @@ public final class ViewRun implements GenerationRun {
   private ViewRun(RunnableGeneration generation, ReplayerContext context) {
     this.generation = generation;
     this.spec = (ViewSpec) generation.spec();
-    this.databases = SourceDatabases.of(generation, context);
+    this.databases = new SourceDatabases(this::source, context.secrets());
     this.names = ViewInputs.names(generation, context);
     this.context = context;
     this.sink =
@@ -220,10 +225,10 @@ public final class ViewRun implements GenerationRun {
       return;
     }
     int format = context.client().admin().describeCluster().format();
-    String yaml = SourceDatabases.yaml(context, ViewSpec.NAME, names.view(), generation.number());
+    String yaml = yaml(ViewSpec.NAME, names.view(), generation.number());
     try {
       layouts.propose(ViewCatalog.read(spec, databases).layout(yaml, format));
-    } catch (SQLException e) {
+    } catch (IOException e) {
       if (!spec.joins().isEmpty()) {
         throw new IllegalStateException(
             "waiting for the database, because the view must read the tables' keys and collations"
@@ -239,11 +244,29 @@ public final class ViewRun implements GenerationRun {
     }
   }
 
+  private ChangeSourceSpec source(String name) {
+    String kind = ChangeSourceSpec.KIND.name();
+    int number = generation.inputs().get(new DefinitionName(kind, name));
+    return Definitions.readStored(yaml(kind, name, number), ChangeSourceSpec.KIND);
+  }
+
+  /** The stored text of a generation of a definition. */
+  private String yaml(String kind, String name, int number) {
+    return context.client().definitions().get(kind, name).generations().stream()
+        .filter(each -> each.number() == number)
+        .map(GenerationDescription::yaml)
+        .findFirst()
+        .orElseThrow(
+            () ->
+                new IllegalStateException(
+                    kind + " " + name + " was changed while the view was reading its definition"));
+  }
+
   /** Keys and collations can change in the database, but not in a running generation. */
   private void checkJoins(ViewLayout layout) {
     try {
       warnings = ViewCatalog.read(spec, databases).warnings(layout);
-    } catch (SQLException | RuntimeException e) {
+    } catch (IOException | RuntimeException e) {
       // The change source reports an unreachable database; the last warnings stay.
       log.info("Failed to check the joins of view {}: {}", names.application(), e.toString());
     }

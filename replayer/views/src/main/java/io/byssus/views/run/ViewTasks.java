@@ -9,6 +9,8 @@ import io.byssus.proto.definitions.v1.PartStatus;
 import io.byssus.replayer.OffsetBackup;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.sinks.ResultSink;
+import io.byssus.tables.SourceDatabases;
+import io.byssus.tables.SourceWeights;
 import io.byssus.tables.ViewNames;
 import io.byssus.views.pipeline.Affected;
 import io.byssus.views.pipeline.DocumentBuilder;
@@ -100,7 +102,7 @@ final class ViewTasks implements AutoCloseable {
                 pages,
                 names.deadLetters(),
                 context));
-    var weigher = new RowWeigher(plan, closing(new ServerWeights(databases))::digests);
+    var weigher = new RowWeigher(plan, closing(new SourceWeights(databases))::of);
     RowTarget.OldRows oldRows =
         RowTarget.OldRows.of(
             plan,

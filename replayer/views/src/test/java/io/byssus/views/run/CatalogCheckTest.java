@@ -7,8 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.byssus.definitions.yaml.Definitions;
 import io.byssus.expressions.ValueShape.Scalar;
 import io.byssus.runtime.config.ConfigException;
-import io.byssus.views.run.TableCatalog.Column;
-import io.byssus.views.run.TableCatalog.Table;
+import io.byssus.tables.origin.Collation;
+import io.byssus.tables.origin.Column;
+import io.byssus.tables.origin.ColumnType;
+import io.byssus.tables.origin.ColumnType.Kind;
+import io.byssus.tables.origin.Table;
 import io.byssus.views.spec.ViewSpec;
 import io.byssus.views.spec.ViewTable;
 import java.util.LinkedHashMap;
@@ -49,13 +52,10 @@ class CatalogCheckTest {
   private record Declared(Column column, boolean primary) {}
 
   private static Declared column(String name, String type, String collation, int place) {
-    return new Declared(
-        new Column(
-            name,
-            type,
-            new Collation(collation, true),
-            type.equals(NUMBER) ? Scalar.INT : Scalar.STRING),
-        place > 0);
+    Kind kind =
+        Map.of(NUMBER, Kind.INTEGER, "text", Kind.TEXT).getOrDefault(type, Kind.INCOMPARABLE);
+    var declared = new ColumnType(type, kind, type.equals(NUMBER) ? Scalar.INT : Scalar.STRING);
+    return new Declared(new Column(name, declared, new Collation(collation, true)), place > 0);
   }
 
   private static ViewTable table(String name) {

@@ -10,9 +10,9 @@ import io.byssus.definitions.yaml.Definitions;
 import io.byssus.runtime.config.ConfigException;
 import io.byssus.sinks.RowChange;
 import io.byssus.sinks.Sweep;
-import io.byssus.tables.DatabaseConnection.Engine;
 import io.byssus.tables.RowKey;
 import io.byssus.tables.TableRecord;
+import io.byssus.tables.mysql.DatabaseConnection.Engine;
 import io.byssus.views.pipeline.ViewLayout;
 import io.byssus.views.spec.ViewSpec;
 import java.nio.file.Path;
@@ -65,12 +65,12 @@ final class JoinsTest {
         + " shop.invoices, joins: [%s]%s}}".formatted(join, more);
   }
 
-  private static ViewCatalog catalog(String join) throws SQLException {
+  private static ViewCatalog catalog(String join) throws Exception {
     return ViewCatalog.read(
         Definitions.readStored(yaml(join, ""), ViewSpec.KIND), server.databases());
   }
 
-  private static ViewLayout layout(String join, int format) throws SQLException {
+  private static ViewLayout layout(String join, int format) throws Exception {
     return catalog(join).layout(yaml(join, ""), format);
   }
 
@@ -85,7 +85,7 @@ final class JoinsTest {
   }
 
   @Test
-  void aForeignKeyToAUniqueColumnJoinsThatColumn() throws SQLException {
+  void aForeignKeyToAUniqueColumnJoinsThatColumn() throws Exception {
     try (var view = new LocalView(server.databases(), yaml(BY_NUMBER, ""))) {
       view.write(
           "customers", List.of(row("{'id':1,'number':2}", 1), row("{'id':2,'number':1}", 2)));
@@ -95,7 +95,7 @@ final class JoinsTest {
   }
 
   @Test
-  void textsMatchByCollationAndDocumentsShowNoWeights() throws SQLException {
+  void textsMatchByCollationAndDocumentsShowNoWeights() throws Exception {
     String join = "{name: buyer, one: shop.customers, by: email, references: email}";
     try (var view = new LocalView(server.databases(), yaml(join, ""))) {
       view.write("invoices", List.of(row("{'email':'ZOE@x  '}", 7)));
@@ -124,7 +124,7 @@ final class JoinsTest {
   }
 
   @Test
-  void underFormat2OnlyItsJoinsAreBuilt() throws SQLException {
+  void underFormat2OnlyItsJoinsAreBuilt() throws Exception {
     var waits = assertThrows(IllegalStateException.class, () -> layout(BY_NUMBER, 2));
     assertTrue(waits.getMessage().contains("finish-upgrade"), waits::getMessage);
     String items = "{many: shop.items, by: invoice}";
@@ -133,7 +133,7 @@ final class JoinsTest {
   }
 
   @Test
-  void aGenerationThatJoinsOtherwiseThanTheDatabaseIsReported() throws SQLException {
+  void aGenerationThatJoinsOtherwiseThanTheDatabaseIsReported() throws Exception {
     ViewCatalog catalog = catalog(BY_NUMBER);
     ViewLayout layout = layout(BY_NUMBER, 3);
     assertEquals(List.of(), catalog.warnings(layout));
@@ -153,12 +153,33 @@ final class JoinsTest {
     requireWarning(catalog(account).warnings(layout(account, 3)), "the unique key [account]");
   }
 
+  @Test
+  void setsWithTheCollationBinaryMatchByTheirBytes() throws Exception {
+    server.execute(
+        "ALTER TABLE customers ADD tags SET('a', 'A') CHARACTER SET binary UNIQUE",
+        "ALTER TABLE invoices ADD tags SET('a', 'A') CHARACTER SET binary");
+    String join = "{name: buyer, one: shop.customers, by: tags, references: tags}";
+    try (var view = new LocalView(server.databases(), yaml(join, ""))) {
+      view.write("customers", List.of(row("{'tags':'a'}", 1), row("{'tags':'A'}", 2)));
+      view.write("invoices", List.of(row("{'tags':'A'}", 7)));
+      assertEquals("{'tags':'A','buyer':{'tags':'A'}}", document(view, 7));
+    }
+  }
+
+  @Test
+  void aJoinedTableThatWasDroppedIsReported() throws Exception {
+    String join = "{one: shop.customers, by: account}";
+    ViewLayout layout = layout(join, 3);
+    server.execute("DROP TABLE customers");
+    requireWarning(catalog(join).warnings(layout), "may be wrong");
+  }
+
   private static void requireWarning(List<String> warnings, String part) {
     assertTrue(warnings.size() == 1 && warnings.get(0).contains(part), warnings::toString);
   }
 
   @Test
-  void repairingAFewRowsReadsAFewRows() throws SQLException {
+  void repairingAFewRowsReadsAFewRows() throws Exception {
     String total = ", document: {n: size(row.items)}";
     try (var view =
         new LocalView(server.databases(), yaml("{many: shop.items, by: invoice}", total))) {
@@ -184,7 +205,7 @@ final class JoinsTest {
   }
 
   @Test
-  void aLongListIsCompleteOrItsDocumentIsMarked() throws SQLException {
+  void aLongListIsCompleteOrItsDocumentIsMarked() throws Exception {
     String total = ", document: {n: size(row.items), sum: 'sum(row.items.map(i, i.n))'}";
     try (var view =
         new LocalView(server.databases(), yaml("{many: shop.items, by: invoice}", total))) {

@@ -10,6 +10,8 @@ import io.byssus.sinks.RowChanges;
 import io.byssus.sinks.Sweep;
 import io.byssus.sinks.TablePartition;
 import io.byssus.tables.RowKey;
+import io.byssus.tables.SourceDatabases;
+import io.byssus.tables.SourceWeights;
 import io.byssus.tables.TableName;
 import io.byssus.views.pipeline.Affected;
 import io.byssus.views.pipeline.DocumentBuilder;
@@ -20,8 +22,8 @@ import io.byssus.views.pipeline.RowWeigher;
 import io.byssus.views.pipeline.ViewLayout;
 import io.byssus.views.pipeline.ViewPlan;
 import io.byssus.views.spec.ViewSpec;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -47,9 +49,9 @@ final class LocalView implements AutoCloseable {
   private final PageFollower pages;
   private final DocumentBuilder builder;
   private final RowTarget target;
-  private final ServerWeights weights;
+  private final SourceWeights weights;
 
-  LocalView(SourceDatabases databases, String yaml) throws SQLException {
+  LocalView(SourceDatabases databases, String yaml) throws IOException {
     ViewSpec spec = Definitions.readStored(yaml, ViewSpec.KIND);
     ViewLayout layout =
         ViewCatalog.read(spec, databases).layout(yaml, ViewCatalog.FORMAT_OF_LAYOUTS);
@@ -58,14 +60,14 @@ final class LocalView implements AutoCloseable {
     pages = new PageFollower(plan, store, this::take, PAGE_SIZE);
     builder =
         new DocumentBuilder(plan, store, new DocumentTemplate(spec.document(), Optional.empty()));
-    weights = new ServerWeights(databases);
+    weights = new SourceWeights(databases);
     var indexer = new RowIndexer(plan, store, this::take, PAGE_SIZE);
     target =
         new RowTarget(
             numbers,
             changes ->
                 CompletableFuture.runAsync(() -> indexer.index(List.of(changes)), Runnable::run),
-            new RowWeigher(plan, weights::digests),
+            new RowWeigher(plan, weights::of),
             RowTarget.OldRows.of(plan, store, (table, sweep, reader) -> fail("scanned all rows")),
             Runnable::run,
             false);

@@ -3,8 +3,9 @@ package io.byssus.views.run;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.byssus.tables.DatabaseConnection.Engine;
-import io.byssus.views.pipeline.Comparison;
+import io.byssus.tables.SourceWeights;
+import io.byssus.tables.mysql.DatabaseConnection.Engine;
+import io.byssus.tables.origin.Collation;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -43,7 +44,7 @@ final class ServerWeightsTest {
             .filter(name -> new Collation(name, false).isSupported())
             .toList();
     List<String> differences = new ArrayList<>();
-    try (var weights = new ServerWeights(server.databases())) {
+    try (var weights = new SourceWeights(server.databases())) {
       for (String collation : collations) {
         differences.addAll(differences(server, weights, collation));
       }
@@ -54,7 +55,7 @@ final class ServerWeightsTest {
   }
 
   private static List<String> differences(
-      TestServer server, ServerWeights weights, String collation) throws SQLException {
+      TestServer server, SourceWeights weights, String collation) throws SQLException {
     String value = "CONVERT(%s.text USING " + collation.split("_", 2)[0] + ") COLLATE " + collation;
     Set<List<String>> equal =
         new HashSet<>(
@@ -62,8 +63,7 @@ final class ServerWeightsTest {
                 "SELECT a.n, b.n FROM texts a JOIN texts b ON a.n < b.n AND STRCMP(%s, %s) = 0"
                     .formatted(value.formatted("a"), value.formatted("b"))));
     List<String> texts = KeyType.TEXTS;
-    Map<String, String> digests =
-        weights.digests(Comparison.collated("db", collation), Set.copyOf(texts));
+    Map<String, List<String>> digests = weights.of("db", collation, Set.copyOf(texts));
     List<String> pairs = new ArrayList<>();
     for (int b = 0; b < texts.size(); b++) {
       for (int a = 0; a < b; a++) {

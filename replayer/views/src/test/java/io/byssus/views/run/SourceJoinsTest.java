@@ -10,6 +10,7 @@ import io.byssus.runtime.config.ConfigException;
 import io.byssus.sinks.RowChange;
 import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.RowKey;
+import io.byssus.tables.SourceDatabases;
 import io.byssus.tables.TableRecord;
 import io.byssus.testkit.PostgresProcess;
 import io.byssus.testkit.dynamodb.DynamoDbServer;
@@ -19,7 +20,6 @@ import io.byssus.views.spec.ViewSpec;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
-import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.HashMap;
 import java.util.List;
@@ -52,7 +52,7 @@ final class SourceJoinsTest {
         CREATE TABLE b (id bigint PRIMARY KEY, number int UNIQUE, amount numeric UNIQUE,
           price numeric(8, 2) UNIQUE, code char(4) UNIQUE, name text UNIQUE, some_id int,
           covered int, span interval UNIQUE, nick text COLLATE anycase UNIQUE, secret text UNIQUE,
-          UNIQUE (covered) INCLUDE (name))\
+          secret_no int UNIQUE, UNIQUE (covered) INCLUDE (name))\
         """,
         "CREATE UNIQUE INDEX ON b (some_id) WHERE some_id > 0",
         """
@@ -69,7 +69,7 @@ final class SourceJoinsTest {
         Map.of(
             "pg",
             """
-            tables: [public.*], maskColumns: [public.b.secret], postgresql: {
+            tables: [public.*], maskColumns: [public.b.secret*], postgresql: {
               address: "127.0.0.1:%d", database: shop, user: capture, passwordFile: pg}\
             """
                 .formatted(postgres.port()),
@@ -112,7 +112,7 @@ final class SourceJoinsTest {
             .formatted(join, document));
   }
 
-  private static ViewLayout layout(String join) throws SQLException {
+  private static ViewLayout layout(String join) throws Exception {
     String yaml = view(join, "row.id");
     return ViewCatalog.read(Definitions.readStored(yaml, ViewSpec.KIND), databases)
         .layout(yaml, ViewCatalog.FORMAT_OF_LAYOUTS);
@@ -149,7 +149,7 @@ final class SourceJoinsTest {
           from: aws, one: dynamodb.numbers, by: price     | the primary key compared as [numeric value]
           from: aws, one: dynamodb.pairs, by: "name,data" | the primary key compared as [exact value, bytes]
           """)
-  void keysAreComparedByTheirTypes(String join, String key) throws SQLException {
+  void keysAreComparedByTheirTypes(String join, String key) throws Exception {
     assertEquals(key, layout(join).joins().get(0).toString());
   }
 
@@ -164,6 +164,7 @@ final class SourceJoinsTest {
           one: public.b, by: name, references: nick                  | nondeterministic collation anycase
           one: public.b, by: code, references: name                  | is char(n), and public.b.name is text
           one: public.b, by: name, references: secret                | masked
+          one: public.b, by: n, references: secret_no                | masked
           from: ns, one: namespace.other, by: n                      | does not capture table
           from: ns, one: namespace.users, by: n, references: field   | is not unique
           from: ns, one: namespace.users, by: amount                 | is a namespace key
@@ -178,7 +179,7 @@ final class SourceJoinsTest {
   }
 
   @Test
-  void numbersMatchExactlyIfPostgresFindsThemEqual() throws SQLException {
+  void numbersMatchExactlyIfPostgresFindsThemEqual() throws Exception {
     String yaml = view("many: public.b, by: amount, references: amount", "row.j.map(b, b.id)");
     String numbers =
         """
@@ -205,7 +206,7 @@ final class SourceJoinsTest {
   }
 
   @Test
-  void aPartitionKeyAloneFindsTheRecordWithoutASortKey() throws SQLException {
+  void aPartitionKeyAloneFindsTheRecordWithoutASortKey() throws Exception {
     try (var view =
         new LocalView(databases, view("from: ns, one: namespace.users, by: n", "row.j.v"))) {
       view.write("public.a", List.of(row("{'n':7}", "1")));
@@ -217,7 +218,7 @@ final class SourceJoinsTest {
   }
 
   @Test
-  void anyJsonValueCanBeJoinedAndOrdered() throws SQLException {
+  void anyJsonValueCanBeJoinedAndOrdered() throws Exception {
     String join = "from: ns, many: namespace.users, by: a, orderBy: o";
     List<String> ordered =
         List.of(

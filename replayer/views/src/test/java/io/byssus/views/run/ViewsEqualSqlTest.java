@@ -4,14 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.byssus.tables.DatabaseConnection.Engine;
 import io.byssus.tables.RowKey;
+import io.byssus.tables.mysql.DatabaseConnection.Engine;
 import io.byssus.testkit.RandomRuns;
 import io.byssus.testkit.Seed;
 import io.byssus.views.run.RandomSchema.Relation;
 import io.byssus.views.run.RandomSchema.Table;
 import java.nio.file.Path;
-import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -60,7 +59,7 @@ final class ViewsEqualSqlTest {
     }
   }
 
-  private void compare(Engine engine, TestServer server) throws SQLException {
+  private void compare(Engine engine, TestServer server) throws Exception {
     List<String> collations = COLLATIONS.stream().filter(server.collations()::contains).toList();
     // MariaDB's indexes on CHAR columns with a NO PAD collation disagree with its =: lookups miss
     // equal rows, and a unique key accepts them.
@@ -78,7 +77,7 @@ final class ViewsEqualSqlTest {
 
   private void run(
       TestServer server, List<String> collations, List<String> charCollations, Seed seed)
-      throws SQLException {
+      throws Exception {
     RandomGenerator random = seed.random();
     var schema = new RandomSchema(random, collations, charCollations);
     var view = new RandomView(schema, random);
@@ -125,8 +124,7 @@ final class ViewsEqualSqlTest {
     }
   }
 
-  private void execute(TestServer server, String sql, TableLog log, boolean lose)
-      throws SQLException {
+  private void execute(TestServer server, String sql, TableLog log, boolean lose) throws Exception {
     server.execute(sql);
     log.capture(server, lose);
     statements++;

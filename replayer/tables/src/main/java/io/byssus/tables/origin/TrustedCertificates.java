@@ -1,4 +1,4 @@
-package io.byssus.tables;
+package io.byssus.tables.origin;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;

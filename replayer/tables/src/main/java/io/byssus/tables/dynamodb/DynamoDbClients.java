@@ -1,6 +1,5 @@
-package io.byssus.tables;
+package io.byssus.tables.dynamodb;
 
-import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Comparator;
@@ -130,16 +129,6 @@ public final class DynamoDbClients implements AutoCloseable {
           .filter(found -> found.tableStatus() != TableStatus.DELETING);
     } catch (ResourceNotFoundException e) {
       return Optional.empty();
-    }
-  }
-
-  /** Reads the {@link #keys(TableDescription) key} of a table; empty if there is no such table. */
-  public static Optional<Map<String, String>> keys(
-      DynamoDbOrigin origin, UnaryOperator<String> secrets, String table) throws IOException {
-    try (var clients = new DynamoDbClients(origin, secrets, true)) {
-      return clients.describe(table).map(DynamoDbClients::keys);
-    } catch (SdkException e) {
-      throw new IOException(text(e));
     }
   }
 

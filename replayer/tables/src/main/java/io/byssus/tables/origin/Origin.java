@@ -1,17 +1,26 @@
-package io.byssus.tables;
+package io.byssus.tables.origin;
 
 import io.byssus.definitions.Needs;
 import io.byssus.proto.definitions.v1.Endpoint;
+import java.io.IOException;
 import java.util.List;
+import java.util.function.UnaryOperator;
 
 /** The system that a change source reads. Each block of a {@code ChangeSource} has one record. */
-public sealed interface Origin
-    permits DatabaseConnection, DynamoDbOrigin, NamespaceOrigin, PostgresOrigin {
+public interface Origin {
   /** The permissions that the author of the definition needs. */
   Needs needs();
 
   /** The system's type and address. */
   Endpoint describe();
+
+  /**
+   * Opens the system's catalog, which the caller closes.
+   *
+   * @param secrets returns the content of a file in the secrets directory
+   * @throws IOException if the system is unreachable or rejects the credentials
+   */
+  Catalog catalog(UnaryOperator<String> secrets) throws IOException;
 
   /** See {@link io.byssus.definitions.DefinitionKind#refusals}. */
   default List<String> refusals() {

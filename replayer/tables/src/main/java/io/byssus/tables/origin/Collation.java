@@ -1,11 +1,5 @@
-package io.byssus.views.run;
+package io.byssus.tables.origin;
 
-import java.nio.charset.StandardCharsets;
-import java.sql.Connection;
-import java.sql.ResultSet;
-import java.sql.SQLException;
-import java.sql.Statement;
-import java.util.HexFormat;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -15,12 +9,12 @@ import java.util.regex.Pattern;
  * @param pads whether trailing spaces are ignored. The name does not determine it: {@code
  *     utf8mb4_0900_bin} pads in some versions of MariaDB
  */
-record Collation(String name, boolean pads) {
+public record Collation(String name, boolean pads) {
   /** Of a column that is not text. */
-  static final Collation NONE = new Collation("", false);
+  public static final Collation NONE = new Collation("", false);
 
   /** Of a column of another system, whose texts are equal only if their characters are. */
-  static final Collation EXACT = new Collation("exact", false);
+  public static final Collation EXACT = new Collation("exact", false);
 
   private static final int UNRANKED = -1;
 
@@ -28,44 +22,29 @@ record Collation(String name, boolean pads) {
   private static final Pattern UNRELIABLE_WEIGHTS =
       Pattern.compile("(big5|gb18030)_chinese_.*|tis620_thai_.*|.*_czech_cs|.*_nopad_ai_cs");
 
-  Collation {
+  public Collation {
     if (!name.matches("\\w*")) {
       throw new IllegalArgumentException("not a collation: " + name);
     }
   }
 
-  static Collation read(Connection connection, String name) throws SQLException {
-    var named = new Collation(name, false);
-    try (Statement statement = connection.createStatement();
-        ResultSet equal =
-            statement.executeQuery("SELECT " + named.literal("a") + " = " + named.literal("a "))) {
-      return new Collation(name, equal.next() && equal.getBoolean(1));
-    }
-  }
-
-  /** A text in SQL. Hexadecimal, so that neither the text nor the SQL mode affects the query. */
-  String literal(String text) {
-    return "CONVERT(_utf8mb4 X'%s' USING %s) COLLATE %s"
-        .formatted(
-            HexFormat.of().formatHex(text.getBytes(StandardCharsets.UTF_8)), charset(), name);
-  }
-
-  private String charset() {
+  /** The name of its character set. */
+  public String charset() {
     return name.split("_", 2)[0];
   }
 
   /** Whether different characters are never equal. */
-  boolean isBinary() {
+  public boolean isBinary() {
     return name.endsWith("_bin");
   }
 
   /** Whether texts can be joined under it. */
-  boolean isSupported() {
+  public boolean isSupported() {
     return !UNRELIABLE_WEIGHTS.matcher(name).matches();
   }
 
   /** The collation under which {@code =} compares two columns; empty if there is none. */
-  Optional<Collation> common(Collation other) {
+  public Optional<Collation> common(Collation other) {
     if (equals(other)) {
       return Optional.of(this);
     }
@@ -91,7 +70,7 @@ record Collation(String name, boolean pads) {
   }
 
   /** Whether texts that differ under {@code other} also differ under this one. */
-  boolean distinguishesAllOf(Collation other) {
+  public boolean distinguishesAllOf(Collation other) {
     return equals(other) || (isBinary() && (other.pads || !pads));
   }
 }

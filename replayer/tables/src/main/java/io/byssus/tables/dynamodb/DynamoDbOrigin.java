@@ -1,11 +1,15 @@
-package io.byssus.tables;
+package io.byssus.tables.dynamodb;
 
 import io.byssus.definitions.Endpoints;
 import io.byssus.definitions.Needs;
 import io.byssus.proto.definitions.v1.Endpoint;
 import io.byssus.runtime.config.Section;
+import io.byssus.tables.origin.Catalog;
+import io.byssus.tables.origin.Origin;
+import io.byssus.tables.origin.SecretFile;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 
 /**
@@ -32,7 +36,7 @@ public record DynamoDbOrigin(
   public record KeyFiles(String id, String secret) {}
 
   /** Reads the block {@code dynamodb}. */
-  static DynamoDbOrigin read(Section r) {
+  public static DynamoDbOrigin read(Section r) {
     r.about("the region and the credentials; tables are named dynamodb.TABLE");
     return new DynamoDbOrigin(
         r.matching("region", REGION, "a region such as eu-west-1")
@@ -66,9 +70,14 @@ public record DynamoDbOrigin(
   }
 
   private static Optional<String> file(Section r, String key, String content) {
-    return r.matching(key, DatabaseConnection.FILE_NAME, "a file name without a directory")
+    return SecretFile.setting(r, key)
         .about("a file with " + content + ", in the replayers' secrets directory")
         .optional();
+  }
+
+  @Override
+  public Catalog catalog(UnaryOperator<String> secrets) {
+    return new DynamoDbCatalog(this, secrets);
   }
 
   @Override

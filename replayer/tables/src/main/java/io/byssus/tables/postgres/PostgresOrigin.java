@@ -1,11 +1,17 @@
-package io.byssus.tables;
+package io.byssus.tables.postgres;
 
 import io.byssus.definitions.Endpoints;
 import io.byssus.definitions.Needs;
 import io.byssus.proto.definitions.v1.Endpoint;
 import io.byssus.runtime.config.HostPort;
 import io.byssus.runtime.config.Section;
-import io.byssus.tables.DatabaseConnection.Tls;
+import io.byssus.tables.origin.Catalog;
+import io.byssus.tables.origin.Origin;
+import io.byssus.tables.origin.SecretFile;
+import io.byssus.tables.origin.SqlCatalog;
+import io.byssus.tables.origin.Tls;
+import io.byssus.tables.origin.TrustedCertificates;
+import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
@@ -57,7 +63,7 @@ public record PostgresOrigin(
   }
 
   /** Reads the block {@code postgresql}. */
-  static PostgresOrigin read(Section r) {
+  public static PostgresOrigin read(Section r) {
     r.about("the address of a PostgreSQL database, and the credentials for it");
     return new PostgresOrigin(
         r.address("address").about("the address of the primary server").required(),
@@ -65,10 +71,15 @@ public record PostgresOrigin(
         r.string("user")
             .about("a user with the REPLICATION attribute and the privileges of the tables' owner")
             .required(),
-        r.matching("passwordFile", DatabaseConnection.FILE_NAME, "a file name without a directory")
+        SecretFile.setting(r, "passwordFile")
             .about("a file with the password, in the replayers' secrets directory")
             .required(),
         Tls.of(r));
+  }
+
+  @Override
+  public Catalog catalog(UnaryOperator<String> secrets) throws IOException {
+    return new PostgresCatalog(SqlCatalog.call(() -> connect(secrets)));
   }
 
   @Override

@@ -1,15 +1,15 @@
-package io.byssus.views.run;
+package io.byssus.tables.postgres;
 
-import io.byssus.expressions.ValueShape;
-import io.byssus.expressions.ValueShape.Scalar;
-import io.byssus.views.run.TableCatalog.Column;
+import io.byssus.tables.origin.Collation;
+import io.byssus.tables.origin.Column;
+import io.byssus.tables.origin.ColumnType;
+import io.byssus.tables.origin.ColumnType.Kind;
+import io.byssus.tables.origin.SqlCatalog;
+import java.sql.Connection;
 import java.util.List;
 
-/**
- * The catalog of PostgreSQL. A type can be joined only if equal values have equal texts in captured
- * rows. A domain is treated as its base type.
- */
-final class PostgresDialect implements SqlDialect {
+/** The catalog of PostgreSQL. A domain is treated as its base type. */
+final class PostgresCatalog extends SqlCatalog {
   private static final String TABLE =
       """
       (SELECT c.oid FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
@@ -28,7 +28,7 @@ final class PostgresDialect implements SqlDialect {
           CASE WHEN t.typtype = 'e' THEN 'enum'
             WHEN t.typnamespace = 'pg_catalog'::regnamespace THEN format_type(t.oid, NULL)
             ELSE t.typnamespace::regnamespace || '.' || t.typname END,
-          typmod, CASE WHEN NOT c.collisdeterministic THEN c.collname END
+          typmod, CASE WHEN NOT c.collisdeterministic THEN c.collname END, t.oid
         FROM typed JOIN pg_type t ON t.oid = typid
           LEFT JOIN pg_collation c ON c.oid = attcollation
         WHERE t.typtype <> 'd' ORDER BY attnum
@@ -71,70 +71,27 @@ final class PostgresDialect implements SqlDialect {
 
   private static final int MAX_SCALE = 1_000;
 
-  @Override
-  public String columns() {
-    return COLUMNS;
+  PostgresCatalog(Connection connection) {
+    super(connection, COLUMNS, UNIQUE_KEYS, FOREIGN_KEYS);
   }
 
   @Override
-  public String uniqueKeys() {
-    return UNIQUE_KEYS;
-  }
-
-  @Override
-  public String foreignKeys() {
-    return FOREIGN_KEYS;
-  }
-
-  @Override
-  public Column column(List<String> row) {
-    String name = row.get(0);
-    String type = row.get(1);
-    String nondeterministic = row.get(3);
-    if (!nondeterministic.isEmpty()) {
-      return other(name, type + " with the nondeterministic collation " + nondeterministic, type);
+  protected Column column(List<String> row) {
+    String declared = row.get(1);
+    int modifier = Integer.parseInt(row.get(2));
+    PostgresType type =
+        declared.equals("enum") ? PostgresType.ENUM : PostgresType.of(Long.parseLong(row.get(4)));
+    Kind kind = type.kind();
+    if (!row.get(3).isEmpty()) {
+      declared += " with the nondeterministic collation " + row.get(3);
+      kind = Kind.INCOMPARABLE;
+    } else if (kind == Kind.DECIMAL && modifier < 0) {
+      kind = Kind.NUMBER;
     }
-    return switch (type) {
-      case "smallint", "integer", "bigint" -> joinable(name, TableCatalog.WHOLE, type);
-      case "numeric" -> joinable(name, numeric(Integer.parseInt(row.get(2))), type);
-      case "text", "character varying", "name" -> joinable(name, TableCatalog.TEXT, type);
-      case "character" -> joinable(name, TableCatalog.PADDED, type);
-      case "bytea" -> joinable(name, TableCatalog.BINARY, type);
-      case "uuid",
-          "enum",
-          "boolean",
-          "date",
-          "time without time zone",
-          "timestamp without time zone",
-          "timestamp with time zone" ->
-          joinable(name, type, type);
-      default -> other(name, type, type);
-    };
-  }
-
-  private static Column joinable(String name, String joinedAs, String type) {
-    return new Column(name, joinedAs, Collation.EXACT, value(type));
-  }
-
-  private static Column other(String name, String description, String type) {
-    return new Column(name, description, Collation.NONE, value(type), false);
-  }
-
-  private static String numeric(int modifier) {
     int scale = (modifier - MODIFIER_OFFSET) & SCALE_MASK;
-    if (modifier < 0) {
-      return TableCatalog.NUMBER;
-    }
-    return TableCatalog.decimal(String.valueOf(scale > MAX_SCALE ? 0 : scale));
-  }
-
-  private static ValueShape value(String type) {
-    return switch (type) {
-      case "smallint", "integer" -> Scalar.INT;
-      case "boolean" -> Scalar.BOOL;
-      case "bigint", "numeric", "text", "character varying", "character", "uuid", "enum", "date" ->
-          Scalar.STRING;
-      default -> ValueShape.ANY;
-    };
+    return new Column(
+        row.get(0),
+        ColumnType.of(declared, kind, scale > MAX_SCALE ? 0 : scale, type.shape()),
+        Collation.EXACT);
   }
 }

@@ -1,4 +1,4 @@
-package io.byssus.tables;
+package io.byssus.tables.mysql;
 
 import io.byssus.definitions.Endpoints;
 import io.byssus.definitions.Needs;
@@ -6,6 +6,12 @@ import io.byssus.model.Permission;
 import io.byssus.proto.definitions.v1.Endpoint;
 import io.byssus.runtime.config.HostPort;
 import io.byssus.runtime.config.Section;
+import io.byssus.tables.origin.Catalog;
+import io.byssus.tables.origin.Origin;
+import io.byssus.tables.origin.SecretFile;
+import io.byssus.tables.origin.SqlCatalog;
+import io.byssus.tables.origin.Tls;
+import java.io.IOException;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -16,7 +22,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.function.UnaryOperator;
-import java.util.regex.Pattern;
 
 /**
  * The address of a MariaDB or MySQL server and the login to it.
@@ -30,8 +35,6 @@ import java.util.regex.Pattern;
 public record DatabaseConnection(
     Engine engine, HostPort address, String user, String passwordFile, Optional<Tls> tls)
     implements Origin {
-  public static final Pattern FILE_NAME = Pattern.compile("[A-Za-z0-9_][A-Za-z0-9._-]*");
-
   /**
    * Overrides the global settings that would cut results, abort long reads, or hide a generated
    * primary key. Each engine ignores the other's comments.
@@ -47,32 +50,6 @@ public record DatabaseConnection(
     MARIADB,
     /** MySQL. */
     MYSQL
-  }
-
-  /**
-   * Requires TLS and a certificate for the host of the address.
-   *
-   * @param certificateFile a secret with the trusted certificates in PEM; empty for the JVM's trust
-   *     store
-   */
-  public record Tls(Optional<String> certificateFile) {
-    /** Reads the key {@code tls} of a section. Without a value it means {@code {}}, not "off". */
-    public static Optional<Tls> of(Section parent) {
-      return parent
-          .optionalSection("tls", Tls::read)
-          .or(() -> Optional.of(new Tls(Optional.empty())).filter(tls -> parent.hasKey("tls")));
-    }
-
-    /** Reads a {@code tls} section. */
-    private static Tls read(Section r) {
-      r.about("connects with TLS and verifies the server's certificate and host name");
-      return new Tls(
-          r.matching("certificateFile", FILE_NAME, "a file name without a directory")
-              .about(
-                  "a PEM file with the certificates to trust, in the replayers' secrets"
-                      + " directory; by default the JVM's trust store")
-              .optional());
-    }
   }
 
   /** A connection without TLS. */
@@ -121,6 +98,11 @@ public record DatabaseConnection(
   }
 
   @Override
+  public Catalog catalog(UnaryOperator<String> secrets) throws IOException {
+    return new MySqlCatalog(SqlCatalog.call(() -> connect(secrets)));
+  }
+
+  @Override
   public Endpoint describe() {
     return Endpoints.of(engine.name().toLowerCase(Locale.ROOT), address.toString());
   }
@@ -145,7 +127,7 @@ public record DatabaseConnection(
   }
 
   /** Reads the block {@code mariadb} or {@code mysql}. */
-  static DatabaseConnection read(Engine engine, Section r) {
+  public static DatabaseConnection read(Engine engine, Section r) {
     r.about("the database's address and credentials");
     return new DatabaseConnection(
         engine,
@@ -153,7 +135,7 @@ public record DatabaseConnection(
         r.string("user")
             .about("a user with permission to read the tables and the binlog")
             .required(),
-        r.matching("passwordFile", FILE_NAME, "a file name without a directory")
+        SecretFile.setting(r, "passwordFile")
             .about("a file with the password, in the replayers' secrets directory")
             .required(),
         Tls.of(r));

@@ -1,16 +1,28 @@
-package io.byssus.tables;
+package io.byssus.tables.namespace;
 
 import io.byssus.definitions.Endpoints;
 import io.byssus.definitions.Needs;
+import io.byssus.expressions.ValueShape.Scalar;
 import io.byssus.model.NamespaceNames;
 import io.byssus.model.Permission;
 import io.byssus.proto.access.v1.Level;
 import io.byssus.proto.definitions.v1.Endpoint;
 import io.byssus.runtime.config.Section;
+import io.byssus.tables.origin.Catalog;
+import io.byssus.tables.origin.Collation;
+import io.byssus.tables.origin.Column;
+import io.byssus.tables.origin.ColumnType;
+import io.byssus.tables.origin.ColumnType.Kind;
+import io.byssus.tables.origin.Origin;
+import io.byssus.tables.origin.Table;
 import java.util.List;
+import java.util.function.UnaryOperator;
 
 /** A namespace of this cluster, captured as the table {@code namespace.NAME}. */
 public record NamespaceOrigin(String name) implements Origin {
+  /** The first part of the table's name. */
+  public static final String DATABASE = "namespace";
+
   /** The first key column. */
   public static final String PARTITION_KEY = "_partition_key";
 
@@ -30,7 +42,7 @@ public record NamespaceOrigin(String name) implements Origin {
   public static final String VALUE_BASE64 = "_value_base64";
 
   /** Reads the key {@code namespace} of a spec. */
-  static NamespaceOrigin read(Section spec) {
+  public static NamespaceOrigin read(Section spec) {
     return new NamespaceOrigin(
         spec.string("namespace")
             .about(
@@ -43,9 +55,15 @@ public record NamespaceOrigin(String name) implements Origin {
             .orElse(""));
   }
 
-  /** The table that the namespace is captured as. */
-  public TableName table() {
-    return new TableName("namespace", name);
+  @Override
+  public Catalog catalog(UnaryOperator<String> secrets) {
+    var key = new ColumnType("a namespace key", Kind.KEY, Scalar.STRING);
+    Table table =
+        Table.schemaless(
+            List.of(
+                new Column(PARTITION_KEY, key, Collation.EXACT),
+                new Column(SORT_KEY, key, Collation.EXACT)));
+    return (database, namespace) -> table;
   }
 
   @Override
@@ -60,6 +78,6 @@ public record NamespaceOrigin(String name) implements Origin {
 
   @Override
   public List<String> tables() {
-    return List.of(table().toString());
+    return List.of(DATABASE + "." + name);
   }
 }

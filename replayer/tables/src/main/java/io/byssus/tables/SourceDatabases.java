@@ -1,0 +1,45 @@
+package io.byssus.tables;
+
+import io.byssus.tables.origin.Catalog;
+import io.byssus.tables.origin.Table;
+import java.io.IOException;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+
+/**
+ * Connects to the databases of change sources.
+ *
+ * @param specs returns the definition of a change source by its name
+ * @param secrets returns the content of a file in the secrets directory
+ */
+public record SourceDatabases(
+    Function<String, ChangeSourceSpec> specs, UnaryOperator<String> secrets) {
+  /**
+   * Reads the current definitions of tables, as a change source captures them.
+   *
+   * @throws IOException if its database does not respond
+   */
+  public Map<TableName, Table> tables(String source, Collection<TableName> names)
+      throws IOException {
+    ChangeSourceSpec spec = specs.apply(source);
+    var selected = new TablePatterns(spec.tables());
+    var leftOut = new TablePatterns(spec.leftOut());
+    var masked = new TablePatterns(spec.masked());
+    Map<TableName, Table> tables = new HashMap<>();
+    try (Catalog catalog = spec.origin().catalog(secrets)) {
+      for (TableName name : names) {
+        Table table =
+            selected.match(name) ? catalog.table(name.database(), name.table()) : Table.ABSENT;
+        tables.put(
+            name,
+            table.captured(
+                column -> leftOut.matchColumn(name, column),
+                column -> masked.matchColumn(name, column)));
+      }
+    }
+    return tables;
+  }
+}

@@ -1,0 +1,2 @@
+/** DynamoDB: settings, clients and key types. */
+package io.byssus.tables.dynamodb;

@@ -1,0 +1,2 @@
+/** MariaDB and MySQL: settings, column types, catalog and collation weights. */
+package io.byssus.tables.mysql;

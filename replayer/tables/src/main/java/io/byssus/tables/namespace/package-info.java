@@ -1,0 +1,2 @@
+/** Namespaces of this cluster as change sources. */
+package io.byssus.tables.namespace;

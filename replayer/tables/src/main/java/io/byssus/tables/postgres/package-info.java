@@ -1,0 +1,2 @@
+/** PostgreSQL: settings, column types and catalog. */
+package io.byssus.tables.postgres;
