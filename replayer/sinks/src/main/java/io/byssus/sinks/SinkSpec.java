@@ -8,7 +8,6 @@ import io.byssus.model.NamespaceNames;
 import io.byssus.proto.definitions.v1.Endpoint;
 import io.byssus.runtime.config.HostPort;
 import io.byssus.runtime.config.Section;
-import io.byssus.runtime.config.Setting;
 import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.KeyExpression;
 import io.byssus.tables.TableName;
@@ -131,10 +130,7 @@ public record SinkSpec(DefinitionName from, List<String> tables, Target target) 
     private static OpenSearch read(Section r) {
       r.about("writes to OpenSearch, with one index for each table or for the view");
       Optional<String> user = r.string("user").about("the user name").optional();
-      Optional<String> password =
-          secretFile(r, "passwordFile")
-              .about("a file with the password, in the replayers' secrets directory")
-              .optional();
+      Optional<String> password = SecretFile.password(r).optional();
       if (user.isPresent() != password.isPresent()) {
         r.problem(
             user.isPresent() ? "user" : "passwordFile",
@@ -146,7 +142,7 @@ public record SinkSpec(DefinitionName from, List<String> tables, Target target) 
               .required(),
           user,
           password,
-          secretFile(r, "certificateFile")
+          SecretFile.setting(r, "certificateFile")
               .about(
                   "a file in the secrets directory with the CA certificate, if the JVM does not"
                       + " already trust it")
@@ -190,9 +186,7 @@ public record SinkSpec(DefinitionName from, List<String> tables, Target target) 
       return new Redis(
           r.address("address").about("the address of Redis").required(),
           r.string("user").about("the user name, by default Redis's default user").optional(),
-          secretFile(r, "passwordFile")
-              .about("a file with the password, in the replayers' secrets directory")
-              .optional(),
+          SecretFile.password(r).optional(),
           readKey(r),
           r.oneOf("mode", RedisMode.class)
               .about("write: store the rows in Redis; invalidate: delete the keys of changed rows")
@@ -200,10 +194,6 @@ public record SinkSpec(DefinitionName from, List<String> tables, Target target) 
           readFillTime(r),
           Tls.of(r));
     }
-  }
-
-  private static Setting<String> secretFile(Section r, String key) {
-    return SecretFile.setting(r, key);
   }
 
   private static String readKey(Section r) {

@@ -2,16 +2,14 @@ package io.byssus.changes.dynamodb;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.byssus.changes.database.Row;
+import io.byssus.changes.database.RowJson;
 import io.byssus.tables.RowKey;
 import io.byssus.tables.TableName;
 import io.byssus.tables.TablePatterns;
 import io.byssus.tables.dynamodb.DynamoDbClients;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.math.BigDecimal;
 import java.util.Base64;
 import java.util.HashMap;
@@ -32,8 +30,7 @@ import software.amazon.awssdk.services.dynamodb.model.TableDescription;
  * so they are sorted: equal items have equal bytes.
  */
 final class ItemFormat {
-  private static final JsonFactory JSON = new JsonFactory();
-  private static final AttributeValue MASK = AttributeValue.fromS("***");
+  private static final AttributeValue MASK = AttributeValue.fromS(RowJson.MASK);
 
   /** DynamoDB's limits of the partition key and the sort key. */
   private static final int[] MAX_KEY_BYTES = {2048, 1024};
@@ -155,23 +152,15 @@ final class ItemFormat {
   }
 
   private static byte[] json(Map<String, AttributeValue> fields) {
-    var bytes = new ByteArrayOutputStream(256);
-    try (JsonGenerator json = JSON.createGenerator(bytes)) {
-      write(json, fields);
-    } catch (IOException e) {
-      throw new UncheckedIOException("failed to write an item as JSON", e);
-    }
-    return bytes.toByteArray();
+    return RowJson.object(json -> write(json, fields));
   }
 
   private static void write(JsonGenerator json, Map<String, AttributeValue> fields)
       throws IOException {
-    json.writeStartObject();
     for (Map.Entry<String, AttributeValue> field : fields.entrySet()) {
       json.writeFieldName(field.getKey());
       write(json, field.getValue());
     }
-    json.writeEndObject();
   }
 
   private static void write(JsonGenerator json, AttributeValue value) throws IOException {
@@ -181,7 +170,11 @@ final class ItemFormat {
       case B -> json.writeString(base64(value.b()));
       case BOOL -> json.writeBoolean(value.bool());
       case NUL -> json.writeNull();
-      case M -> write(json, new TreeMap<>(value.m()));
+      case M -> {
+        json.writeStartObject();
+        write(json, new TreeMap<>(value.m()));
+        json.writeEndObject();
+      }
       case L -> {
         json.writeStartArray();
         for (AttributeValue element : value.l()) {

@@ -135,9 +135,7 @@ public record DatabaseConnection(
         r.string("user")
             .about("a user with permission to read the tables and the binlog")
             .required(),
-        SecretFile.setting(r, "passwordFile")
-            .about("a file with the password, in the replayers' secrets directory")
-            .required(),
+        SecretFile.password(r).required(),
         Tls.of(r));
   }
 }

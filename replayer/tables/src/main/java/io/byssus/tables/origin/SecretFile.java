@@ -14,4 +14,10 @@ public final class SecretFile {
   public static Setting<String> setting(Section section, String key) {
     return section.matching(key, NAME, "a file name without a directory");
   }
+
+  /** Returns the setting {@code passwordFile}. */
+  public static Setting<String> password(Section section) {
+    return setting(section, "passwordFile")
+        .about("a file with the password, in the replayers' secrets directory");
+  }
 }

@@ -71,9 +71,7 @@ public record PostgresOrigin(
         r.string("user")
             .about("a user with the REPLICATION attribute and the privileges of the tables' owner")
             .required(),
-        SecretFile.setting(r, "passwordFile")
-            .about("a file with the password, in the replayers' secrets directory")
-            .required(),
+        SecretFile.password(r).required(),
         Tls.of(r));
   }
 
