@@ -136,17 +136,23 @@
     <!-- Tags alone assign a test to a tier; *Test and *IT classes are treated alike.
            no tag         mvn test              Surefire; SocketGuard in ops/testkit refuses sockets
            integration    mvn verify            Failsafe, with the packaged jars on the class path
-           faults         mvn verify -Pfaults   Failsafe; takes precedence over "integration"
+           slow           mvn verify -Pslow     Failsafe; takes precedence over "integration"
+           faults         mvn verify -Pfaults   Failsafe; takes precedence over both
          Surefire runs the selected tests that match test.surefire and Failsafe runs all other selected tests, so no
          test can fall between them. Tests that use RandomRuns are also tagged "random": they keep to their time
-         budgets by default and do all runs with -Pfaults. -->
-    <test.selected>!faults</test.selected>
-    <test.surefire>!integration &amp; !faults</test.surefire>
+         budgets in their own tier and do all runs with -Pfaults. -->
+    <test.selected>!slow &amp; !faults</test.selected>
+    <test.surefire>!integration &amp; !slow &amp; !faults</test.surefire>
+    <test.class-data>record</test.class-data>
+    <test.jvm.tier/>
+    <test.forks>1</test.forks>
+    <!-- A module with many slow classes raises this. -->
+    <test.slow.forks>1</test.slow.forks>
     <test.sockets>forbidden</test.sockets>
     <test.deferred>false</test.deferred>
     <skipITs>${test.deferred}</skipITs>
     <runs>budget</runs>
-    <argLine>-Xmx${test.heap} ${test.compiler} ${test.verifier} -DBYSSUS_LOG_LEVEL=${test.log} -Druns=${runs} -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED -Dcom.google.protobuf.use_unsafe_pre22_gencode ${test.jvm.extra} ${test.jvm.module}</argLine>
+    <argLine>-Xmx${test.heap} ${test.compiler} ${test.verifier} -DBYSSUS_LOG_LEVEL=${test.log} -Druns=${runs} -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED -Dcom.google.protobuf.use_unsafe_pre22_gencode ${test.jvm.extra} ${test.jvm.tier} ${test.jvm.module}</argLine>
   </properties>
 
   <dependencyManagement>
@@ -819,6 +825,7 @@
             </includes>
             <groups>(${test.selected}) &amp; !(${test.surefire})</groups>
             <skipITs>${skipITs}</skipITs>
+            <forkCount>${test.forks}</forkCount>
             <trimStackTrace>false</trimStackTrace>
             <environmentVariables>
               <BYSSUS_CONFIG>${project.build.directory}/contexts</BYSSUS_CONFIG>
@@ -1041,9 +1048,27 @@
       </properties>
     </profile>
     <profile>
-      <!-- What takes minutes, in every module, and nothing else. -->
+      <!-- Scripted tests that need a cluster or a server of their own, and nothing else. Classes run side by side:
+           AdmissionControl in ops/testkit decides how many, and RerunGuard which failures may be rerun. -->
+      <id>slow</id>
+      <properties>
+        <test.selected>slow &amp; !faults</test.selected>
+        <test.class-data>use</test.class-data>
+        <test.jvm.tier>-Djunit.jupiter.extensions.autodetection.enabled=true "-Dtest.admission=${maven.multiModuleProjectDirectory}/target/admission.lock"</test.jvm.tier>
+        <test.forks>${test.slow.forks}</test.forks>
+        <!-- Skips Surefire, which would start a JVM per module and find no test. -->
+        <skipTests>true</skipTests>
+        <failsafe.rerunFailingTestsCount>1</failsafe.rerunFailingTestsCount>
+        <!-- The default tier runs these. -->
+        <spotless.check.skip>true</spotless.check.skip>
+        <maven.javadoc.skip>true</maven.javadoc.skip>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Random kill runs, soak tests and the full number of seeds, and nothing else. -->
       <id>faults</id>
       <properties>
+        <test.class-data>use</test.class-data>
         <test.selected>faults | random</test.selected>
         <runs>all</runs>
       </properties>
@@ -1084,6 +1109,7 @@
       <properties>
         <test.surefire>any() | none()</test.surefire>
         <test.sockets>allowed</test.sockets>
+        <skipTests>false</skipTests>
         <skipITs>true</skipITs>
       </properties>
     </profile>

@@ -15,6 +15,12 @@
   <name>ops/system-tests</name>
   <description>Tests of the whole: real processes, and the shape of the source tree</description>
 
+  <properties>
+    <!-- See ClassDataArchive in ops/testkit. -->
+    <test.jvm.module>-Dtest.class-data=${test.class-data}</test.jvm.module>
+    <test.slow.forks>5</test.slow.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.byssus</groupId>

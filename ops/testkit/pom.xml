@@ -26,6 +26,11 @@
       <artifactId>junit-platform-launcher</artifactId>
       <scope>provided</scope>
     </dependency>
+    <dependency>
+      <groupId>org.junit.jupiter</groupId>
+      <artifactId>junit-jupiter-api</artifactId>
+      <scope>provided</scope>
+    </dependency>
     <!-- For the DynamoDB servers. The modules that use them have it. -->
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>

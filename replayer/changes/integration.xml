@@ -15,6 +15,10 @@
   <packaging>pom</packaging>
   <name>replayer/changes (integration tests)</name>
 
+  <properties>
+    <test.slow.forks>3</test.slow.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.byssus</groupId>

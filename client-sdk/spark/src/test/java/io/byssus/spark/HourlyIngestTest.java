@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 
 /** Events of a day long ago, and what becomes of copies, late ones, and runs that die. */
-@Tag("faults")
+@Tag("slow")
 class HourlyIngestTest {
   private static final int EVENTS = 900;
 

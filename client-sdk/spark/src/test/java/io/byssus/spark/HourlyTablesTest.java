@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Large first loads, open transactions, and what users do to the tables between runs. */
-@Tag("faults")
+@Tag("slow")
 class HourlyTablesTest {
   private static Row sql(String statement) {
     return Stage.session().sql(statement).collectAsList().stream().findFirst().orElse(null);

@@ -94,7 +94,7 @@ abstract class ObjectStoreContract {
   }
 
   @Test
-  @Tag("faults")
+  @Tag("slow")
   void aListingIsNotLimitedToAThousandObjects() throws IOException {
     Map<String, Long> expected = new TreeMap<>();
     for (int i = 0; i < 1_050; i++) {

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** One case, for a moment, on a cluster that runs already, and one with a broker of its own. */
-@Tag("faults")
+@Tag("slow")
 class BenchTest {
   private static final Rounds SHORT = new Rounds(1, 1, Duration.ofMillis(200), List.of(0.5));
 

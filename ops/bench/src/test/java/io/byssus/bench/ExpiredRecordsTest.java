@@ -34,7 +34,7 @@ class ExpiredRecordsTest {
   @TempDir Path directory;
 
   @Test
-  @Tag("faults")
+  @Tag("slow")
   void aScanSeesNothingOfWhatHasExpiredBeforeAndAfterItsRemoval() {
     byte[] value = new byte[VALUE_BYTES];
     new Random(1).nextBytes(value);

@@ -36,7 +36,7 @@ class GrowthBenchTest {
   @TempDir Path directory;
 
   @Test
-  @Tag("faults")
+  @Tag("slow")
   void aCurveHasEveryFigureAtEveryPointThatDoesNotFail() throws Exception {
     List<Integer> versions = new ArrayList<>();
     List<GrowthLine> lines = new ArrayList<>();

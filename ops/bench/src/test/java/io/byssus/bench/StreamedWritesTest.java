@@ -45,7 +45,7 @@ class StreamedWritesTest {
   @TempDir Path directory;
 
   @Test
-  @Tag("faults")
+  @Tag("slow")
   void everyStreamedWriteIsAcknowledgedAndThere() throws Exception {
     LocalClusterConfig shape =
         new LocalClusterConfig(directory, OptionalInt.of(1), OptionalInt.of(16), 0);

@@ -55,7 +55,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Roles, tokens and OIDC on a cluster that enforces security. */
-@Tag("faults")
+@Tag("slow")
 final class AccessCommandTest {
   private static final Duration REVOCATION_TIMEOUT = Duration.ofSeconds(5);
 

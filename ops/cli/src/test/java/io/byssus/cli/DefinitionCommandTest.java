@@ -104,7 +104,7 @@ class DefinitionCommandTest {
   }
 
   @Test
-  @Tag("faults")
+  @Tag("slow")
   void filesAreReadInTheEncodingInWhichTheyWereSaved() throws IOException {
     Files.write(shop, ("\uFEFF" + SHOP).getBytes(StandardCharsets.UTF_16LE));
     run(0, "apply -f " + shop);
@@ -217,7 +217,7 @@ class DefinitionCommandTest {
   }
 
   @Test
-  @Tag("faults")
+  @Tag("slow")
   void aChangeCanBeRolledBackAndADefinitionDeleted() throws IOException {
     run(0, "apply --wait -f " + shop);
     Files.writeString(shop, SHOP + "  partitions: 8\n---\n" + ORDERS);

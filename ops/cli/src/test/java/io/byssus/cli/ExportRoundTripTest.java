@@ -21,7 +21,7 @@ import net.jqwik.api.lifecycle.AfterContainer;
 import net.jqwik.api.lifecycle.BeforeContainer;
 
 /** Whatever is in a store, an import of its export puts it there again. */
-@Tag("faults")
+@Tag("slow")
 class ExportRoundTripTest {
   private static final CommandRun COMMAND = new CommandRun();
   private static FakeStore store;

@@ -84,7 +84,7 @@ class ImportCommandTest {
   }
 
   @Test
-  @Tag("faults")
+  @Tag("slow")
   void aDryRunShowsRecordsAndWritesNone() throws IOException {
     String input = file("t.csv", "id,name\n" + rows(0, 9) + "0,again\n");
     run(0, input, "--dry-run", "--sort-key", "{name}\\0x");
@@ -186,7 +186,7 @@ class ImportCommandTest {
   }
 
   @Test
-  @Tag("faults")
+  @Tag("slow")
   void underTheRuleVersionEachRecordBringsItsOwn() throws IOException {
     command.expect(
         0, store.address(), "admin", "namespaces", "create", "v", "--conflict-rule", "version");

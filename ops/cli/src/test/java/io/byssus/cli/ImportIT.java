@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a real cluster exports, it imports. */
-@Tag("faults")
+@Tag("slow")
 class ImportIT {
   private static final int RECORDS = 2_000;
 

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code byssus local} as a process of its own, with commands that use it. */
-@Tag("faults")
+@Tag("slow")
 class LocalCommandIT {
   private static final Duration LIMIT = Duration.ofSeconds(120);
 

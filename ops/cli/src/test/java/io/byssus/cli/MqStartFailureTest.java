@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs real processes, because a shutdown hook can replace the exit code. */
-@Tag("faults")
+@Tag("slow")
 final class MqStartFailureTest {
   @TempDir private Path folder;
 

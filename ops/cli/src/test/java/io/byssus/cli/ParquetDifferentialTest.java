@@ -166,7 +166,7 @@ class ParquetDifferentialTest {
 
   /** With 400 columns, a page of more than 62 KB exceeds its share of the heap. */
   @Test
-  @Tag("faults")
+  @Tag("slow")
   void pagesThatExceedTheHeapBudgetAreRead() throws Exception {
     List<String> columns = new ArrayList<>();
     for (int i = 0; i < 400; i++) {

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A family that exists only in these test sources runs on an unchanged cluster, with TLS. */
-@Tag("faults")
+@Tag("slow")
 class GreetingFamilyTest {
   private static final String YAML =
       "{apiVersion: byssus/v1, kind: Greeting, metadata: {name: hello}, spec: {%s: Good day}}";

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A dispatcher has every family on its class path, but loads none of their engines. */
-@Tag("faults")
+@Tag("slow")
 class DispatcherClassesTest {
   private static final List<String> ENGINES =
       List.of(

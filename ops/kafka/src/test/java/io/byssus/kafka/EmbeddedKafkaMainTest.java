@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("faults")
+@Tag("slow")
 class EmbeddedKafkaMainTest {
   @TempDir Path dir;
   private final List<Process> children = new ArrayList<>();
@@ -97,7 +97,7 @@ class EmbeddedKafkaMainTest {
     var command = new ArrayList<String>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(EmbeddedKafka.JVM_FLAGS);
-    command.addAll(TestJvm.FLAGS);
+    command.addAll(TestJvm.flags());
     command.addAll(List.of("-cp", System.getProperty("java.class.path")));
     command.add(EmbeddedKafkaMain.class.getName());
     command.addAll(List.of(arguments));

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** One of three brokers in trouble. */
-@Tag("faults")
+@Tag("slow")
 final class BrokerFaultsTest {
   private static final int SHARDS = 6;
   private static final String PASSWORD = "secret";

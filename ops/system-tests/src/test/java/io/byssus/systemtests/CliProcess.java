@@ -44,7 +44,7 @@ public final class CliProcess implements AutoCloseable {
     command.add(ByssusMain.class.getName());
     command.addAll(List.of(arguments));
     ChildProcess process = new ChildProcess(name, directory.resolve(name + ".log"));
-    process.start(command, Map.of("CLASSPATH", System.getProperty("java.class.path")));
+    process.start(command, Map.of("CLASSPATH", TestJvm.classPath()));
     return new CliProcess(process);
   }
 

@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The packed plug-in, in a worker of Kafka Connect that knows nothing else of Byssus. */
-@Tag("faults")
+@Tag("slow")
 final class ConnectPluginIT {
   private static final Path BUILT = Path.of("..", "..", "replayer", "connect-sink", "target");
   private static final ReadOptions LINEARIZABLE =

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a caller of the definitions API can see and apply in mode {@code enforce}. */
-@Tag("faults")
+@Tag("slow")
 final class DefinitionAccessTest {
   private static final String QUEUE = "repository: '%s', checks: [{name: ci}]";
 

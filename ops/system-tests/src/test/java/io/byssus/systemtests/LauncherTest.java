@@ -149,7 +149,7 @@ class LauncherTest {
   }
 
   @Test
-  @Tag("faults")
+  @Tag("slow")
   void twoAtOnceBuildOnceWithFlockAndWithout() throws Exception {
     Files.createFile(temp.resolve("mvn-takes-its-time"));
     twoAtOnce(System.getenv("PATH"));

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The procedures of the manual's page on members, in a cluster that enforces TLS and roles. */
-@Tag("faults")
+@Tag("slow")
 final class LostMajorityTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final String FIRST = "control-plane-1";

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Without security too, a secret appears in no log, error, topic or description. */
-@Tag("faults")
+@Tag("slow")
 final class MarkerSecretTest {
   private static final String MARKER = "marker-4711";
 

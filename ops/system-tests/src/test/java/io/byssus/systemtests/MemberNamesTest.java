@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Members as in a StatefulSet: they have the same ports, and names that resolve late or to another
  * member's former address. A hosts file resolves the names to loopback addresses.
  */
-@Tag("faults")
+@Tag("slow")
 @EnabledOnOs(OS.LINUX)
 final class MemberNamesTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);

@@ -16,6 +16,7 @@ import io.byssus.cluster.ClusterProcesses;
 import io.byssus.runtime.Await;
 import io.byssus.runtime.ServiceLoop;
 import io.byssus.testkit.Seed;
+import io.byssus.testkit.TestJvm;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -38,7 +39,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Replaces every member of the control plane while clients write and create namespaces. */
-@Tag("faults")
 final class MemberReplacementTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
   private static final int REPLACEMENTS = Integer.getInteger("replacements", 8);
@@ -55,6 +55,7 @@ final class MemberReplacementTest {
   private int steps;
 
   @Test
+  @Tag("faults")
   void noStateIsLostAndNoTermHasTwoLeaders() throws Exception {
     random = Seed.of("MemberReplacementTest").random();
     TestCluster.with(
@@ -76,6 +77,7 @@ final class MemberReplacementTest {
   }
 
   @ParameterizedTest
+  @Tag("slow")
   @ValueSource(strings = {"d1b5257", "262c6f7"})
   void aGroupFoundedByAReleaseBecomesChangeable(String release) throws Exception {
     String released = ReleasedBuild.classPath(release);
@@ -93,7 +95,7 @@ final class MemberReplacementTest {
             for (String node : processes.nodes().stream().sorted().toList()) {
               if (!node.equals("kafka")) {
                 processes.process(node).stop(TIMEOUT);
-                processes.runFrom(node, System.getProperty("java.class.path"));
+                processes.runFrom(node, TestJvm.classPath());
                 processes.start(node);
                 if (!node.equals(lost)) {
                   processes.awaitServing(node, TIMEOUT);

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A change source of a namespace, run by the replayer of a cluster with security. */
-@Tag("faults")
+@Tag("slow")
 @Timeout(240)
 final class NamespaceSourceTest {
   private static final int RECORDS = 2_500;

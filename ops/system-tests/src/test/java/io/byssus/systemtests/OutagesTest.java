@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Kafka away, the whole control plane away, a server away for long. */
-@Tag("faults")
+@Tag("slow")
 final class OutagesTest {
   private static final int RECORDS = 40;
   private static final Duration LIMIT = Duration.ofSeconds(60);

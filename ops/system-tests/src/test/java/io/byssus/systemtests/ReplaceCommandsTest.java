@@ -45,7 +45,7 @@ import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code import --replace} and its rollback on a cluster with security, and the usual mistakes. */
-@Tag("faults")
+@Tag("slow")
 @Timeout(300)
 final class ReplaceCommandsTest {
   private static final String HEADER = "id,value\n";

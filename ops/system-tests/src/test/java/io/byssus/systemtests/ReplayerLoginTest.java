@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
  * Every client of Kafka that a replayer has logs in with the one configuration, and needs no rights
  * but those that ops/deploy names.
  */
-@Tag("faults")
+@Tag("slow")
 final class ReplayerLoginTest {
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final String USER = "replayer";

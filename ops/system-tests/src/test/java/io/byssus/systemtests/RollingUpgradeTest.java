@@ -17,6 +17,7 @@ import io.byssus.cluster.NodeRole;
 import io.byssus.model.ErrorCode;
 import io.byssus.model.Formats;
 import io.byssus.systemtests.backup.ClusterOperator;
+import io.byssus.testkit.TestJvm;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,9 +34,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** From earlier releases to this one, process by process, while clients write. */
-@Tag("faults")
+@Tag("slow")
 final class RollingUpgradeTest {
-  private static final String PRESENT = System.getProperty("java.class.path");
+  private static final String PRESENT = TestJvm.classPath();
   private static final Duration LIMIT = Duration.ofSeconds(120);
   private static final int COUNTERS = 8;
   private static final Duration BACKUP_PERIOD = Duration.ofSeconds(1);

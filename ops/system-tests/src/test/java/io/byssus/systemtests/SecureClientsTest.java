@@ -65,7 +65,7 @@ import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The SDK and the command line against a cluster that enforces security. */
-@Tag("faults")
+@Tag("slow")
 @Timeout(600)
 final class SecureClientsTest {
   private static final Key KEY = Key.of("a", "b");

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.Keys;
 
 /** With security, the console asks for a token and shows only what its holder may see. */
-@Tag("faults")
+@Tag("slow")
 final class SecureConsoleTest {
   @RegisterExtension static final Browser BROWSER = new Browser();
 

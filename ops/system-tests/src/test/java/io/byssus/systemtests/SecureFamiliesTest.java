@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Each family works in mode {@code enforce} with the permissions that the manual lists. */
-@Tag("faults")
+@Tag("slow")
 final class SecureFamiliesTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final Key KEY = Key.of("1");

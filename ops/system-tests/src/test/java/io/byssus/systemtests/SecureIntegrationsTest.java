@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Spark, Kafka Connect and Node.js against a cluster that enforces security. The packed jars have
  * no native library, so they use the JDK's TLS.
  */
-@Tag("faults")
+@Tag("slow")
 final class SecureIntegrationsTest {
   private static final ReadOptions LATEST =
       ReadOptions.defaults().withConsistency(Consistency.LINEARIZABLE);

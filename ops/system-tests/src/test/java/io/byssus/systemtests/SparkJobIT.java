@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The packed data sources on Spark's own jars, where no library has the version that ours need. */
-@Tag("faults")
+@Tag("slow")
 final class SparkJobIT {
   private static final Path MODULES = Path.of("..", "..", "client-sdk");
   private static final Duration LIMIT = Duration.ofMinutes(5);

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The Spark data source for namespaces: filters on reads, and tasks that fail or are killed. */
-@Tag("faults")
+@Tag("slow")
 final class SparkNamespacesTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(5);
   private static final int SHARDS = 4;

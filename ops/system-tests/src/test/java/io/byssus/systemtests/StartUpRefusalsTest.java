@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Processes that must not start say why, all of it, and end with an exit code that tells. */
-@Tag("faults")
+@Tag("slow")
 final class StartUpRefusalsTest {
   private static final int WRONG_CONFIGURATION = 2;
   private static final int FAILED = 1;

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The store recovers from a full namespace, a failed disk and contradicting requests. */
-@Tag("faults")
+@Tag("slow")
 final class StoreRecoveryTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(100);
   private static final WriteOptions APPLIED =

@@ -70,7 +70,7 @@ final class StoreSemanticsTest {
                   .withSetting(NodeRole.CONTROL_PLANE, "namespace-grace", GRACE.toSeconds() + "s"));
 
   @Test
-  @Tag("faults")
+  @Tag("slow")
   void aNamespaceIsChangedDeletedTakenBackAndDroppedForGoodWithAllItHeld() {
     TestCluster cluster = OWN.cluster();
     try (ByssusClient client = cluster.client().build()) {
@@ -152,7 +152,7 @@ final class StoreSemanticsTest {
   }
 
   @Test
-  @Tag("faults")
+  @Tag("slow")
   void aStreamOfWritesKeepsItsOrderAndIsWrittenWholeAcrossTheDeathOfADispatcher() throws Exception {
     TestCluster cluster = OWN.cluster();
     cluster.createNamespace("streamed");
@@ -225,7 +225,7 @@ final class StoreSemanticsTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  @Tag("faults")
+  @Tag("slow")
   void manyScansInOneCallReadWhatSingleOnesDo(boolean directReads) {
     TestCluster cluster = SHARED.cluster();
     String name = "many-" + directReads;
@@ -292,7 +292,7 @@ final class StoreSemanticsTest {
   }
 
   @Test
-  @Tag("faults")
+  @Tag("slow")
   void compareAndSetIsDoneOnceAcrossTheDeathOfAServerAndOfADispatcher() throws Exception {
     TestCluster cluster = OWN.cluster();
     cluster.createNamespace("cas");

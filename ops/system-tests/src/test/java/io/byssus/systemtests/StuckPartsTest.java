@@ -46,7 +46,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What stands still costs the others no memory, and whoever needs it is told so in time. */
-@Tag("faults")
+@Tag("slow")
 @Order(TestClusterExtension.SHARED)
 final class StuckPartsTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);

@@ -87,9 +87,11 @@ public final class TestCluster implements AutoCloseable {
       throws IOException, InterruptedException {
     Path parent = Files.createDirectories(Path.of("target", "clusters").toAbsolutePath());
     Path directory = Files.createTempDirectory(parent, name + "-");
-    ProcessesConfig usual = ProcessesConfig.usual(directory, ByssusMain.class.getName());
+    ProcessesConfig usual =
+        ProcessesConfig.usual(directory, ByssusMain.class.getName())
+            .withClassPath(TestJvm.classPath());
     for (NodeRole role : NodeRole.values()) {
-      usual = usual.withJvm(role, new JvmShape(role.jvm().heapMebibytes(), TestJvm.FLAGS));
+      usual = usual.withJvm(role, new JvmShape(role.jvm().heapMebibytes(), TestJvm.flags()));
     }
     ProcessesConfig config = shape.apply(usual);
     ClusterProcesses processes = new ClusterProcesses(config);

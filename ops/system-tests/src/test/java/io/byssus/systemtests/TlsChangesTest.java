@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A running cluster gets TLS, new certificates and a new authority while clients use it. */
-@Tag("faults")
+@Tag("slow")
 final class TlsChangesTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
   private static final Duration DAY = Duration.ofDays(1);

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A definition of every kind, on three brokers that create topics on first use with one copy. */
-@Tag("faults")
+@Tag("slow")
 final class TopicReplicationTest {
   private static final Replication SAFE = new Replication(3, 2);
 

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The traffic that a cluster reports equals the requests that were made. */
-@Tag("faults")
+@Tag("slow")
 final class TrafficTest {
   private static final int REQUESTS = 200;
   private static final Duration TIMEOUT = Duration.ofMinutes(2);

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A cluster that was initialised with wrong settings, corrected while all its processes run. */
-@Tag("faults")
+@Tag("slow")
 final class WrongInitTest {
   private static final ReadOptions NEWEST =
       ReadOptions.defaults().withConsistency(Consistency.LINEARIZABLE);

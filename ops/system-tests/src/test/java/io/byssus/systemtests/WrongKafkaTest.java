@@ -49,7 +49,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * A Kafka that is not the one the data came from is refused, and nothing is deleted: neither what
  * the servers hold nor, when the right Kafka is back, a single acknowledged write is missing.
  */
-@Tag("faults")
+@Tag("slow")
 final class WrongKafkaTest {
   private static final int SHARDS = 2;
   private static final int RECORDS = 50;

@@ -1,5 +1,6 @@
 package io.byssus.testkit;
 
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
 
@@ -14,13 +15,20 @@ public record Seed(long value) {
   public static final String PROPERTY = "seed";
 
   private static final String ALGORITHM = "L64X128MixRandom";
+  private static final AtomicLong DRAWN = new AtomicLong();
 
   /** The seed asked for, or else a new one; printed with what is needed to replay it. */
   public static Seed of(String test) {
     String given = System.getProperty(PROPERTY);
     var seed = new Seed(given == null ? System.nanoTime() & 0xFFFF_FFFFL : Long.parseLong(given));
     System.out.println(test + ": replay with -D" + PROPERTY + "=" + seed.value);
+    DRAWN.incrementAndGet();
     return seed;
+  }
+
+  /** Returns how many seeds the tests of this JVM have drawn with {@link #of}. */
+  static long drawn() {
+    return DRAWN.get();
   }
 
   /** A generator that yields the same numbers for the same seed. Not thread-safe. */

@@ -1,18 +1,24 @@
 package io.byssus.testkit;
 
+import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The command line of a JVM that a test starts. It lives for seconds, so start-up cost dominates.
  */
 public final class TestJvm {
-  /**
-   * Flags that reduce start-up CPU time. Bytecode verification is about a fifth of it. A class-data
-   * archive saves no more, and creating one costs as much as it saves in 15 starts.
-   */
-  public static final List<String> FLAGS =
+  static final String JAVA = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+
+  /** {@code record} or {@code use}, in modules whose tests start hundreds of JVMs. */
+  private static final String CLASS_DATA = System.getProperty("test.class-data", "");
+
+  private static final List<String> FLAGS =
       List.of(
           "-XX:+UseSerialGC",
           "-XX:TieredStopAtLevel=1",
@@ -21,12 +27,39 @@ public final class TestJvm {
 
   private TestJvm() {}
 
+  /** Returns the flags that reduce the start-up time of a JVM with {@link #classPath()}. */
+  public static synchronized List<String> flags() {
+    List<String> flags = new ArrayList<>(FLAGS);
+    if (CLASS_DATA.isEmpty()) {
+      return flags;
+    }
+    try {
+      flags.addAll(
+          ClassDataArchive.flags(
+              Path.of("target", "class-data").toAbsolutePath(),
+              entries().filter(TestJvm::isJar).toList(),
+              CLASS_DATA.equals("use")));
+      return flags;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IllegalStateException("Interrupted while creating the class-data archive", e);
+    }
+  }
+
+  /** Returns this JVM's class path with the jars first, as a class-data archive requires. */
+  public static String classPath() {
+    return String.join(
+        File.pathSeparator, entries().sorted(Comparator.comparing(e -> !isJar(e))).toList());
+  }
+
   /** Returns a mutable command: this JVM's {@code java} and flags, without class path or class. */
   public static List<String> command(int heapMebibytes) {
     List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    command.add(JAVA);
     command.add("-Xmx" + heapMebibytes + "m");
-    command.addAll(FLAGS);
+    command.addAll(flags());
     // At the default of 21 MB, loading classes triggers several full collections.
     command.add("-XX:MetaspaceSize=128m");
     command.add("-Dcom.google.protobuf.use_unsafe_pre22_gencode");
@@ -35,5 +68,14 @@ public final class TestJvm {
       command.add("--sun-misc-unsafe-memory-access=allow");
     }
     return command;
+  }
+
+  private static Stream<String> entries() {
+    return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
+        .filter(entry -> !entry.isEmpty());
+  }
+
+  private static boolean isJar(String entry) {
+    return entry.endsWith(".jar");
   }
 }

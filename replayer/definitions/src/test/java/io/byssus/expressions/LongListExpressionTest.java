@@ -13,6 +13,7 @@ import java.util.Random;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Item by item, an expression comes to what CEL computes from the whole list. */
@@ -97,6 +98,7 @@ final class LongListExpressionTest {
   }
 
   @Test
+  @Tag("random")
   void resultsAndFailuresEqualThoseOfTheWholeList() {
     Map<String, CelExpression> whole = new HashMap<>();
     Map<String, LongListExpression> split = new HashMap<>();

@@ -204,7 +204,7 @@ final class OffsetBackupTest {
   }
 
   @Test
-  @Tag("faults")
+  @Tag("slow")
   void anOfflinePartitionDoesNotBlockTheOthers(@TempDir Path data) throws Exception {
     try (var brokers = new StockBrokers(data)) {
       var clients = new KafkaClients(brokers.bootstrapServers());

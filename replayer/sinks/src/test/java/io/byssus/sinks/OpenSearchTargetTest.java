@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@Tag("faults")
+@Tag("slow")
 class OpenSearchTargetTest implements SinkTargetContract {
   private static final Duration WEEK = Duration.ofDays(7);
   private static final TablePartition FIRST = new TablePartition(TABLE, 0, 1, false, false);

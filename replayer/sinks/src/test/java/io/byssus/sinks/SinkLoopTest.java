@@ -208,7 +208,7 @@ class SinkLoopTest {
   }
 
   @Test
-  @Tag("faults")
+  @Tag("slow")
   void aTableStaysCompleteIfOffsetsAndTheEndOfItsSnapshotAreLost() throws Exception {
     try (SourceTopic orders = source(ORDERS);
         Topics admin = admin()) {
@@ -225,7 +225,7 @@ class SinkLoopTest {
   }
 
   @Test
-  @Tag("faults")
+  @Tag("slow")
   void offsetsOfAReleaseWithoutBackupAreBackedUpEvenIfNothingChanges() throws Exception {
     try (SourceTopic orders = source(ORDERS);
         Topics admin = admin()) {
@@ -245,7 +245,7 @@ class SinkLoopTest {
   /** There is no backup if the offsets expired under a release that kept none. */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  @Tag("faults")
+  @Tag("slow")
   void aTopicThatWasCompactedDuringTheStopLeavesTheRightRows(boolean backedUp) throws Exception {
     try (SourceTopic orders = source(ORDERS);
         Topics admin = admin()) {
@@ -272,7 +272,7 @@ class SinkLoopTest {
   /** A change source's table gets a snapshot; results, which have none, get a warning. */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  @Tag("faults")
+  @Tag("slow")
   void unreadChangesAfterAStopOfWeeksAreRepairedOrReported(boolean captured) throws Exception {
     try (SourceTopic orders = source(ORDERS);
         Topics admin = admin()) {
@@ -302,7 +302,7 @@ class SinkLoopTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  @Tag("faults")
+  @Tag("slow")
   void unreadChangesAfterAStallOfWeeksAreRepairedOrReported(boolean captured) throws Exception {
     try (SourceTopic orders = source(ORDERS);
         Topics admin = admin();

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("faults")
+@Tag("slow")
 class TopicClockTest {
   private static final long LOOKS = 100;
 

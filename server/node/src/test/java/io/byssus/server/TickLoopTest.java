@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("faults")
+@Tag("slow")
 class TickLoopTest {
   private static final Lifetime FOREVER =
       Lifetime.newBuilder().setUnending(Unending.getDefaultInstance()).build();

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class RecordOrderTest {
@@ -69,6 +70,7 @@ final class RecordOrderTest {
   }
 
   @Test
+  @Tag("random")
   void everyTurnComesAndNoTwoOfOneRecordAtOnce() {
     RandomRuns.of("RecordOrderTest", 1, Duration.ZERO, 20)
         .run(seed -> new RecordOrderTest().joinAndLeaveAtRandom(seed.value()));

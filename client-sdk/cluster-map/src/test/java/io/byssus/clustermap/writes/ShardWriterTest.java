@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class ShardWriterTest {
@@ -170,6 +171,7 @@ final class ShardWriterTest {
   }
 
   @Test
+  @Tag("random")
   void anyOrderOfClosingKeepsTheWindowAndTheFloorRight() {
     RandomRuns.of("ShardWriterTest", 1, Duration.ZERO, 20)
         .run(seed -> new ShardWriterTest().closeAtRandom(seed.value()));

@@ -88,7 +88,7 @@ class KafkaSourceTest {
   }
 
   @Test
-  @Tag("faults")
+  @Tag("slow")
   void aCheckpointChangesHandsBothWays() throws Exception {
     Stage.topic("handed", 2, Map.of());
     String folder = Stage.folder("handed");
@@ -102,7 +102,7 @@ class KafkaSourceTest {
   }
 
   @Test
-  @Tag("faults")
+  @Tag("slow")
   void batchesKeepToTheBytesAskedForAndKafkasToolsShowTheLag() throws Exception {
     StreamingQueryProgress[] batches =
         stream(

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What people do to topics while queries read them: nothing is lost or doubled without a word. */
-@Tag("faults")
+@Tag("slow")
 class TopicChangesTest {
   private static final Map<String, String> LOSS_ACCEPTED = Map.of("failOnDataLoss", "false");
 

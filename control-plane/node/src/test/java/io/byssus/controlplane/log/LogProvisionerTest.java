@@ -48,7 +48,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The log on a real broker; each test has a cluster, and so topics, of its own. */
 @Timeout(60)
-@Tag("faults")
+@Tag("slow")
 final class LogProvisionerTest {
   private static final int SHARDS = 8;
   private static final List<Integer> ONE_EACH = Collections.nCopies(SHARDS, 1);

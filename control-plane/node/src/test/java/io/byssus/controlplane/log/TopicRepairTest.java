@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Creates and repairs topics on three brokers. Each test has a cluster name of its own. */
-@Tag("faults")
+@Tag("slow")
 @Timeout(120)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class TopicRepairTest {

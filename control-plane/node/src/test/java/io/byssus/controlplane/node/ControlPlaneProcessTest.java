@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A member as a real process. */
 @Timeout(60)
-@Tag("faults")
+@Tag("slow")
 final class ControlPlaneProcessTest {
   @TempDir Path directory;
   private int grpcPort;

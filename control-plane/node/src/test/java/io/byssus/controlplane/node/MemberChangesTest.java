@@ -51,7 +51,7 @@ import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Changes of a group in one JVM, with the mistakes that operators make. */
-@Tag("faults")
+@Tag("slow")
 final class MemberChangesTest {
   @TempDir Path directory;
   @AutoClose private TestGroup group;

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The access policy in a Raft group. */
-@Tag("faults")
+@Tag("slow")
 @Timeout(120)
 final class PolicyGroupTest {
   @TempDir Path directory;

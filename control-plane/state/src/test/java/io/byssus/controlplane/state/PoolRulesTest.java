@@ -32,6 +32,7 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Two shards on s0 and s1, and the pool "green" of g0, g1 and g2. */
@@ -262,6 +263,7 @@ class PoolRulesTest {
   }
 
   @Test
+  @Tag("random")
   void latePlansNeverMixThePools() {
     RandomRuns.of("pool commands", 3, Duration.ofMillis(300), 500)
         .run(seed -> new PoolRulesTest().runRandomly(seed.random()));

@@ -38,7 +38,7 @@ class ServerMemoryTest {
   @TempDir Path directory;
 
   @Test
-  @Tag("faults")
+  @Tag("slow")
   void memoryIsHeldAgainstTheServersOwnBoundAndItsOwnBeginning() throws Exception {
     List<String> told = new ArrayList<>();
     AtomicBoolean ended = new AtomicBoolean();

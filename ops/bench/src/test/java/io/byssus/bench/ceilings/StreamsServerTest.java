@@ -30,7 +30,7 @@ class StreamsServerTest {
   @TempDir Path directory;
 
   @Test
-  @Tag("faults")
+  @Tag("slow")
   void whenItIsReadyItHasEveryRecordAndNoOther() throws Exception {
     try (EmbeddedKafka kafka = EmbeddedKafka.start(directory.resolve("kafka"), 0)) {
       BareLog log = BareLog.create(kafka.bootstrapServers(), "table", 4);

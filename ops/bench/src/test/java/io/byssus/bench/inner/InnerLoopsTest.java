@@ -33,7 +33,7 @@ class InnerLoopsTest {
   }
 
   @Test
-  @Tag("faults")
+  @Tag("slow")
   void everyBenchmarkRunsAndHasAFigure() throws Exception {
     List<String> progress = new ArrayList<>();
     InnerResults measured = InnerLoops.run(List.of(), ONCE, progress::add);

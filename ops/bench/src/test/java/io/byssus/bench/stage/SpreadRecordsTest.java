@@ -24,7 +24,7 @@ class SpreadRecordsTest {
   @TempDir Path directory;
 
   @Test
-  @Tag("faults")
+  @Tag("slow")
   void recordsLieEvenlyInTheNamespacesAndAreFoundThere() throws Exception {
     LocalClusterConfig shape =
         new LocalClusterConfig(directory, OptionalInt.of(1), OptionalInt.of(4), 0);

@@ -41,7 +41,7 @@ class StageTest {
   }
 
   @Test
-  @Tag("faults")
+  @Tag("slow")
   void aNamespaceThatCannotBeDeletedIsToldAndTheOthersGo() throws Exception {
     LocalClusterConfig shape =
         new LocalClusterConfig(directory.resolve("data"), OptionalInt.of(1), OptionalInt.of(4), 0);

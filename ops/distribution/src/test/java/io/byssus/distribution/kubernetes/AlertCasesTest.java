@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the alert rules with {@code promtool} on the cases in {@code alert-cases.yaml}. */
-@Tag("faults")
+@Tag("slow")
 final class AlertCasesTest {
   private static final int HEALTHY = 0;
   private static final int FAULTY = 1;

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks the Helm chart with Helm and with a real Kubernetes API server. */
-@Tag("faults")
+@Tag("slow")
 final class ChartTest {
   private static final String MANY_OPTIONS =
       """

@@ -44,7 +44,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs a cluster with TLS from the chart's commands and configuration, and the image's files. */
-@Tag("faults")
+@Tag("slow")
 @EnabledOnOs(value = OS.LINUX, disabledReason = "needs all of 127.0.0.0/24")
 final class RenderedClusterTest {
   private static final String KAFKA = "kafka.infra.svc";

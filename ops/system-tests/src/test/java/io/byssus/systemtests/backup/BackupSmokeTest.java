@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
  * The short form of {@link BackupsSurviveTest}. The cluster has one server, so after a trim only
  * the store can rebuild it.
  */
-@Tag("faults")
+@Tag("slow")
 final class BackupSmokeTest {
   private static final int SHARDS = 2;
   private static final Duration PERIOD = Duration.ofSeconds(1);

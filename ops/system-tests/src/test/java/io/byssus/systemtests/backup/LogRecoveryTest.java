@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Replaces one cluster's log after each kind of loss, with a client that stays connected. */
-@Tag("faults")
+@Tag("slow")
 final class LogRecoveryTest {
   private static final String NAMESPACE = "records";
   private static final List<String> SERVERS = List.of("server-1", "server-2");

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The only replica of a shard serves the same changes after it has moved or was rebuilt. */
-@Tag("faults")
+@Tag("slow")
 final class RetainedChangesSurviveTest {
   private static final int RECORDS = 3_000;
   private static final Duration PERIOD = Duration.ofSeconds(1);

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
  * An emptied, wrong or damaged store causes neither trimming nor a wrong replica. The backup status
  * names it, and backups and trimming resume after the repair.
  */
-@Tag("faults")
+@Tag("slow")
 final class StoreFaultsTest {
   private static final int SHARDS = 2;
   private static final String CONTROL_PLANE = "control-plane-1";

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Transactions of 100,000 rows pass through a replayer whose heap has no room for them. */
-@Tag("faults")
+@Tag("slow")
 final class LargeTransactionsTest {
   private static final int ROWS = 100_000;
   private static final Duration LIMIT = Duration.ofMinutes(3);

@@ -20,6 +20,7 @@ import io.byssus.cluster.ClusterProcesses;
 import io.byssus.model.Formats;
 import io.byssus.systemtests.ReleasedBuild;
 import io.byssus.systemtests.TestCluster;
+import io.byssus.testkit.TestJvm;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -34,10 +35,10 @@ import org.junit.jupiter.api.Test;
  * A release runs a definition of every kind and is killed. This build continues on the same data
  * directories and the same Kafka, without rebuilding anything.
  */
-@Tag("faults")
+@Tag("slow")
 final class DefinitionsUpgradeTest {
   private static final String RELEASE = "262c6f7";
-  private static final String CURRENT = System.getProperty("java.class.path");
+  private static final String CURRENT = TestJvm.classPath();
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
   private static final Quota QUOTA = new Quota(4_321, false, 1L << 30);
   private static final List<String> NAMESPACES =

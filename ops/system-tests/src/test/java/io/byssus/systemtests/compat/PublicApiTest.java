@@ -66,7 +66,7 @@ final class PublicApiTest {
   }
 
   @Test
-  @Tag("faults")
+  @Tag("slow")
   void theListsEqualWhatTheReleasedBuildsOffer() throws Exception {
     String newRelease = System.getProperty("byssus.record");
     if (newRelease != null) {

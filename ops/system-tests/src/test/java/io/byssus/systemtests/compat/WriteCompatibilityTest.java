@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.byssus.cluster.ClusterProcesses;
 import io.byssus.systemtests.ReleasedBuild;
 import io.byssus.systemtests.TestCluster;
+import io.byssus.testkit.TestJvm;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -15,9 +16,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The released SDK writes through this dispatcher, and this SDK through the released one. */
-@Tag("faults")
+@Tag("slow")
 final class WriteCompatibilityTest {
-  private static final String PRESENT = System.getProperty("java.class.path");
+  private static final String PRESENT = TestJvm.classPath();
   private static final Path PROGRAM = Path.of("src/test/resources/compat/ReleasedWriter.java");
   private static final String DISPATCHER = "dispatcher-1";
   private static final Duration LIMIT = Duration.ofMinutes(2);

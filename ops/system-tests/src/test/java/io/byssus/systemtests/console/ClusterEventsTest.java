@@ -24,7 +24,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The Cluster and Data areas follow kills, moves, backups, load and views without a reload. */
-@Tag("faults")
+@Tag("slow")
 final class ClusterEventsTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
   private static final int REPLICAS = 16;

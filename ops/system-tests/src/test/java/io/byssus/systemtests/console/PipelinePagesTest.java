@@ -22,7 +22,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.openqa.selenium.Keys;
 
 /** The Pipelines pages, with a MariaDB. The last two tests kill the database and the replayer. */
-@Tag("faults")
+@Tag("slow")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class PipelinePagesTest {
   private static final String HTML = "<img src=x onerror=alert(1)>";

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.Keys;
 
 /** The Merge queue pages, with a real repository and a real worker. */
-@Tag("faults")
+@Tag("slow")
 @Order(TestClusterExtension.SHARED)
 final class QueuePagesTest {
   private static final String QUEUE = "console";

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.openqa.selenium.Keys;
 
 /** The Users pages, with a signal, a session and a segment that read one topic. */
-@Tag("faults")
+@Tag("slow")
 final class UserPagesTest {
   private static final String HTML = "<img src=x onerror=alert(1)>";
   private static final String USER = "a/b?c#d%20 " + HTML;

@@ -42,7 +42,7 @@ final class ExampleShell implements AutoCloseable {
     java.add("-Djava.io.tmpdir=" + scratch);
     ProcessBuilder builder = new ProcessBuilder().directory(directory.toFile());
     Map<String, String> environment = builder.environment();
-    environment.put("CLASSPATH", System.getProperty("java.class.path"));
+    environment.put("CLASSPATH", TestJvm.classPath());
     environment.put("BYSSUS_ENDPOINT", endpoint);
     environment.put("HOME", scratch.toString());
     environment.put("BYSSUS_CONFIG", scratch.resolve(".byssus/config").toString());

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Follows the manual as a reader would: runs each example in order against one {@code byssus
  * local}, a MariaDB and a Redis. {@code -Dbyssus.examples=REGEX} selects pages.
  */
-@Tag("faults")
+@Tag("slow")
 final class ExamplesTest {
   /** A page may use what the pages before it have created. */
   static final List<String> PAGES =

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The GitHub bridge, between a real queue and a stand-in for GitHub. */
-@Tag("faults")
+@Tag("slow")
 final class GitHubBridgeTest {
   @TempDir private static Path folder;
   private static LocalCluster cluster;

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The {@code mq} commands as an author runs them in a clone, with a worker process. */
-@Tag("faults")
+@Tag("slow")
 final class MergeQueueCommandsTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final String CHECK =
@@ -114,7 +114,7 @@ final class MergeQueueCommandsTest {
     command.addAll(List.of(arguments));
     command.add("--endpoint=" + cluster.endpoint());
     ProcessBuilder builder = new ProcessBuilder(command).directory(clone.toFile());
-    builder.environment().put("CLASSPATH", System.getProperty("java.class.path"));
+    builder.environment().put("CLASSPATH", TestJvm.classPath());
     Process process = builder.redirectErrorStream(true).redirectOutput(output.toFile()).start();
     processes.add(process);
     return process;

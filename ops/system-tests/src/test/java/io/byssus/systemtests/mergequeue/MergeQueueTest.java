@@ -170,7 +170,7 @@ final class MergeQueueTest {
 
   /** One of them fails, so that those behind it are planned anew. */
   @Test
-  @Tag("faults")
+  @Tag("slow")
   void checksThatDeclareTheirPathsAreNotRunAgainForOthersFailures() throws Exception {
     int folders = 20;
     int with = runsOfFolders("with", folders, true);

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Every shard moves, a server is emptied and another dies, under steady reads and writes. */
-@Tag("faults")
+@Tag("slow")
 final class MovesUnderLoadTest {
   private static final int SHARDS = 16;
   private static final Duration BEFORE = Duration.ofSeconds(20);

@@ -51,7 +51,8 @@ import org.junit.jupiter.api.io.TempDir;
  * topic must rebuild exactly the records of a scan. Without a gap, its puts must also be exactly
  * those that the writer saw take effect, in their order.
  */
-@Tag("faults")
+@Tag("slow")
+@Tag("random")
 final class NamespaceDifferentialTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final int STEPS = 12;

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A task that starts while a shard is unavailable follows the other shards. */
-@Tag("faults")
+@Tag("slow")
 final class UnavailableShardTest {
   private static final int SHARDS = 2;
   private static final NamespaceOrigin ORIGIN = new NamespaceOrigin("records");

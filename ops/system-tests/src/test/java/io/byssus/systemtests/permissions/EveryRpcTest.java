@@ -299,7 +299,7 @@ final class EveryRpcTest {
   }
 
   @Test
-  @Tag("faults")
+  @Tag("slow")
   void revokingATokenEndsItsSilentHttpStream() {
     call(admin(), "AdminService/CreateNamespace", "spec {name: 'tail' change_retention_ms: 60000}");
     String token = cluster.createTokens(Map.of("tail", List.of("read namespace/tail"))).get("tail");

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The access policy while processes are paused, killed and restarted. */
-@Tag("faults")
+@Tag("slow")
 final class PolicyOutageTest {
   private static final String MEMBER = "control-plane-1";
   private static final String DISPATCHER = "dispatcher-1";

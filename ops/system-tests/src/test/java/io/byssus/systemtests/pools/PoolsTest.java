@@ -34,7 +34,7 @@ import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The procedures of {@code ops/docs/operations/pools.md}. */
-@Tag("faults")
+@Tag("slow")
 final class PoolsTest {
   private static final int SHARDS = 4;
   private static final List<String> OLD = List.of("server-1", "server-2");

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
  * Fifty greedy callers, nine tenths of them at one of three dispatchers; beside them a modest one,
  * and another namespace. In the end a dispatcher hears nothing of the control plane any more.
  */
-@Tag("faults")
+@Tag("slow")
 final class QuotaTest {
   private static final int LIMIT = 300;
   private static final int GREEDY = 50;

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Restores of a namespace that was replaced before and during a backup. */
-@Tag("faults")
+@Tag("slow")
 @Timeout(480)
 final class ReplaceDuringBackupTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);

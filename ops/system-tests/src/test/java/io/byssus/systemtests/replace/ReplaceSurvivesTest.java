@@ -209,7 +209,7 @@ final class ReplaceSurvivesTest {
         new ProcessBuilder(command)
             .redirectErrorStream(true)
             .redirectOutput(Files.createTempFile(cluster.directory(), "import", ".log").toFile());
-    builder.environment().put("CLASSPATH", System.getProperty("java.class.path"));
+    builder.environment().put("CLASSPATH", TestJvm.classPath());
     Process process = builder.start();
     // The import buffers its input, so the rows are padded.
     String row = "{\"partition_key\":\"p%d\",\"sort_key\":\"s%d\",\"value\":\"%s\"%s}\n";

@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Definitions are frozen by a log recovery and rebuilt, first with their topics, then without. */
-@Tag("faults")
+@Tag("slow")
 final class FrozenDefinitionsTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final JsonMapper JSON = new JsonMapper();

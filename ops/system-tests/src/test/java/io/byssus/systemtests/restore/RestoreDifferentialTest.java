@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Restores namespaces at random times and from backups, and compares them with their history. */
-@Tag("faults")
+@Tag("slow")
 @Tag("random")
 @Timeout(1_200)
 final class RestoreDifferentialTest {

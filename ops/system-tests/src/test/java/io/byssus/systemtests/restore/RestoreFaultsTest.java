@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Restores a namespace while processes are killed and the object store fails. */
-@Tag("faults")
+@Tag("slow")
 @Timeout(900)
 final class RestoreFaultsTest {
   private static final int SHARDS = 3;

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A signal, and what reads from it, through changes of its definition and of its topic. */
-@Tag("faults")
+@Tag("slow")
 final class ChangedSignalsTest {
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final int OLD = 40;

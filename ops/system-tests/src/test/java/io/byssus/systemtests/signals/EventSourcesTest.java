@@ -43,7 +43,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The examples and failure cases of the manual's page on events, in a cluster. */
-@Tag("faults")
+@Tag("slow")
 final class EventSourcesTest {
   private static final String CLICK =
       """

@@ -46,7 +46,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Signals, sessions and merge queues after Kafka has dropped their groups' offsets, as it does
  * after a stop of a week. Deleting a group has the same effect.
  */
-@Tag("faults")
+@Tag("slow")
 final class ExpiredOffsetsTest {
   private static final Instant BEGIN = Instant.parse("2024-01-01T00:00:00Z");
   private static final List<String> USERS = List.of("ann", "bob", "cyd", "dan", "eve");

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the definitions of the manual as written, forgets a user, and rebuilds them. */
-@Tag("faults")
+@Tag("slow")
 final class SignalsManualTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
@@ -129,7 +129,7 @@ final class SignalsManualTest {
     command.add("--endpoint=" + cluster.endpoint());
     Path output = folder.resolve("forget.out");
     ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
-    builder.environment().put("CLASSPATH", System.getProperty("java.class.path"));
+    builder.environment().put("CLASSPATH", TestJvm.classPath());
     Process process = builder.redirectOutput(output.toFile()).start();
     try {
       assertTrue(process.waitFor(2 * TIMEOUT.toSeconds(), TimeUnit.SECONDS));

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What operators, Kafka and a Schema Registry do to the topics of running definitions. */
-@Tag("faults")
+@Tag("slow")
 final class SourceTopicsTest {
   @TempDir private static Path folder;
   private static LocalCluster cluster;

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Where a replayer dies, another goes on with the copy of the state that it has. */
-@Tag("faults")
+@Tag("slow")
 final class TakeoverTest {
   private static final int USERS = 2_000;
   private static final int EVENTS = 40_000;

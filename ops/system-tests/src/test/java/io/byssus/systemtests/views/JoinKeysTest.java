@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Joins on unique, binary and collated keys, through real capture and a real store. */
-@Tag("faults")
+@Tag("slow")
 final class JoinKeysTest {
   private static final String DEFINITIONS =
       """

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
  * Views and a sink continue where they stopped after Kafka has dropped their groups' offsets.
  * Deleting the groups stands in for a week without replayers.
  */
-@Tag("faults")
+@Tag("slow")
 final class LostOffsetsTest {
   /** More than a page of references, so that a change of their customer goes through the pagers. */
   private static final int ORDERS = 2_500;

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
  * One view joins a PostgreSQL table, a MariaDB table, a namespace and a DynamoDB table. The test
  * computes the documents from its own record of the writes.
  */
-@Tag("faults")
+@Tag("slow")
 final class SourcesJoinTest {
   private static final int ORDERS = 120;
   private static final int CUSTOMERS = 25;

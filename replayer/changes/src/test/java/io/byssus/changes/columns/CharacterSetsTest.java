@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-@Tag("faults")
+@Tag("slow")
 class CharacterSetsTest {
   @ParameterizedTest
   @EnumSource(Engine.class)

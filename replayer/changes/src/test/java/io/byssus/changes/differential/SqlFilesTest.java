@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * <p>{@code -Dsql=DIR[,DIR...]} names one directory for each application. Its {@code *.sql} files
  * run in the order of their names, in a new database. {@code -Dengine=MYSQL} selects one server.
  */
-@Tag("faults")
+@Tag("slow")
 @EnabledIfSystemProperty(named = "sql", matches = ".+")
 class SqlFilesTest {
   /** Capture is stopped during every third file. */

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("faults")
+@Tag("slow")
 class DynamoDbCaptureTest {
   private FakeDynamoDb server;
   private DynamoDbCapture source;

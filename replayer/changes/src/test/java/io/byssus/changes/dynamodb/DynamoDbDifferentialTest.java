@@ -43,7 +43,7 @@ class DynamoDbDifferentialTest {
   }
 
   @Test
-  @Tag("faults")
+  @Tag("slow")
   void mirrorsEqualTheTablesOfMoto(@TempDir Path directory) throws Exception {
     try (MotoServer moto = MotoServer.start(directory)) {
       RandomRuns.of("DynamoDbDifferentialTest moto", 1, Duration.ZERO, 3)

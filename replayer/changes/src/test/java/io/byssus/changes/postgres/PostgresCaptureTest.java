@@ -78,7 +78,7 @@ class PostgresCaptureTest {
   }
 
   @Test
-  @Tag("faults")
+  @Tag("slow")
   void aTaskThatStopsWithinATransactionNeitherRepeatsNorLosesChanges() throws Exception {
     server.execute("CREATE TABLE bulk (id int PRIMARY KEY)");
     try (var mirrors = started("public.bulk")) {
@@ -96,7 +96,7 @@ class PostgresCaptureTest {
   }
 
   @Test
-  @Tag("faults")
+  @Tag("slow")
   void aFullReplicaIdentityDeliversEveryStateWithThePreviousRow() throws Exception {
     server.execute(
         "CREATE TABLE whole (id int PRIMARY KEY, n int, large text)",
@@ -115,7 +115,7 @@ class PostgresCaptureTest {
   }
 
   @Test
-  @Tag("faults")
+  @Tag("slow")
   void thePreviousRowFollowsTheReplicaIdentityOfEachChange() throws Exception {
     server.execute(
         """
@@ -146,7 +146,7 @@ class PostgresCaptureTest {
   }
 
   @Test
-  @Tag("faults")
+  @Tag("slow")
   void aTableWithAReservedKeyOrATooLongNameDoesNotStopOthers() throws Exception {
     String name = "$".repeat(50);
     server.execute(
@@ -171,7 +171,7 @@ class PostgresCaptureTest {
   }
 
   @Test
-  @Tag("faults")
+  @Tag("slow")
   void theLagIsTheAgeOfTheLatestChange() throws Exception {
     server.execute("CREATE TABLE late (id int PRIMARY KEY)");
     try (var mirrors = new Mirrors(server, "public.late").awaitReady()) {
@@ -186,7 +186,7 @@ class PostgresCaptureTest {
   }
 
   @Test
-  @Tag("faults")
+  @Tag("slow")
   void aTableWithInheritingTablesCausesAWarning() throws Exception {
     server.execute(
         "CREATE TABLE payments (id int PRIMARY KEY); CREATE TABLE cards () INHERITS (payments)");
@@ -197,7 +197,7 @@ class PostgresCaptureTest {
   }
 
   @Test
-  @Tag("faults")
+  @Tag("slow")
   void aRowThatWasReadAheadDoesNotGoBackAfterARestart() throws Exception {
     server.execute(
         "CREATE TABLE hot (id int PRIMARY KEY, n int, large text)",
@@ -222,7 +222,7 @@ class PostgresCaptureTest {
   }
 
   @Test
-  @Tag("faults")
+  @Tag("slow")
   void hiddenColumnsNeverReachKafka() throws Exception {
     server.execute(
         "CREATE TABLE users (id int PRIMARY KEY, n int, secret text, photo text, pin int)",
@@ -254,7 +254,7 @@ class PostgresCaptureTest {
   }
 
   @Test
-  @Tag("faults")
+  @Tag("slow")
   void tablesThatCannotBeCapturedStayWritableAndAreCapturedOnceCorrected() throws Exception {
     server.execute(
         """
@@ -301,7 +301,7 @@ class PostgresCaptureTest {
   }
 
   @Test
-  @Tag("faults")
+  @Tag("slow")
   void virtualColumnsAreReadFromTheTableAndNeverMakeAnUpdateFail() throws Exception {
     assumeTrue(Integer.parseInt(Mirrors.value(server, "SHOW server_version_num")) >= 180_000);
     server.execute(
@@ -318,7 +318,7 @@ class PostgresCaptureTest {
   }
 
   @Test
-  @Tag("faults")
+  @Tag("slow")
   void aTransactionThatWroteBeforeItsTableWasPublishedIsNotLost() throws Exception {
     server.execute("CREATE SCHEMA late", "CREATE TABLE late.first (id int PRIMARY KEY)");
     try (var mirrors = started("late.*");
@@ -333,7 +333,7 @@ class PostgresCaptureTest {
   }
 
   @Test
-  @Tag("faults")
+  @Tag("slow")
   void aPartitionThatExistedOnlyWhileCaptureWasStoppedLeavesNoRows() throws Exception {
     server.execute(
         "CREATE TABLE events (id int PRIMARY KEY) PARTITION BY LIST (id)",
@@ -352,7 +352,7 @@ class PostgresCaptureTest {
   }
 
   @Test
-  @Tag("faults")
+  @Tag("slow")
   void requestsReadSomeKeysOrAllTablesAndAWatermarkFollowsEarlierCommits() throws Exception {
     server.execute("CREATE TABLE asked (id int PRIMARY KEY)", "INSERT INTO asked VALUES (1), (2)");
     var table = new TableName("public", "asked");

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Random types, values, transactions, DDL and restarts. Each mirror must equal its table as the
  * JDBC driver reads it, no row may go back to an older state, and capture may make no write fail.
  */
-@Tag("faults")
+@Tag("slow")
 @Tag("random")
 class PostgresDifferentialTest {
   static final String SETUP =

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The slot, and what can happen to a server. */
-@Tag("faults")
+@Tag("slow")
 class PostgresServerTest {
   private static final String TABLE = "public.orders";
   private static final String NOISE =

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.postgresql.PGConnection;
 
 /** When snapshots are taken, and that they finish. Each test has its own tables on one server. */
-@Tag("faults")
+@Tag("slow")
 class PostgresSnapshotTest {
   private static PostgresProcess server;
 

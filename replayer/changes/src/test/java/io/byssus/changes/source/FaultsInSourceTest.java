@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * What happens to a database while nobody follows it, and rows and statements out of the ordinary.
  */
-@Tag("faults")
+@Tag("slow")
 class FaultsInSourceTest {
   @TempDir Path folder;
 

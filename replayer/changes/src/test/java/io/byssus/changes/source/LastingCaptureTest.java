@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** What could bring a capture to a standstill, or leave rows behind for ever. */
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
-@Tag("faults")
+@Tag("slow")
 class LastingCaptureTest {
   private static final SnapshotRequest ALL = new SnapshotRequest(Optional.empty(), List.of());
 

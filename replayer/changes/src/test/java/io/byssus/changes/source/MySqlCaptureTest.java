@@ -79,6 +79,7 @@ class MySqlCaptureTest {
   }
 
   @Test
+  @Tag("random")
   void jsonFromTheBinlogHasTheServersText() throws Exception {
     mysql.execute(
         "CREATE DATABASE docs", "CREATE TABLE docs.t(id INT PRIMARY KEY, a JSON, n INT, b JSON)");

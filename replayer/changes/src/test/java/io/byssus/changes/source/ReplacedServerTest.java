@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Fail-overs, restores and purged binlogs, with real servers. */
-@Tag("faults")
+@Tag("slow")
 class ReplacedServerTest {
   private static final AtomicInteger SOURCES = new AtomicInteger();
 

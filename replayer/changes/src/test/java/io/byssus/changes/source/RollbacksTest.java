@@ -79,7 +79,7 @@ class RollbacksTest {
 
   /** That release emits nothing for an XA COMMIT, so its task is replaced by its offset. */
   @Test
-  @Tag("faults")
+  @Tag("slow")
   void aCommitThatAnEarlierReleasePassedIsRepaired() throws Exception {
     try (var db = new Scenario(Servers.mariadb(), "mixed_releases", TABLES)) {
       prepare(db, "passed", 1);
@@ -108,7 +108,7 @@ class RollbacksTest {
   }
 
   @Test
-  @Tag("faults")
+  @Tag("slow")
   void aTransactionLargerThanTheBufferIsEmittedOnceAcrossRestarts() throws Exception {
     try (var db = new Scenario(Servers.mariadb(), "large_rollback", TABLES)) {
       db.execute(

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Global settings of the server that differ from their defaults. */
-@Tag("faults")
+@Tag("slow")
 class ServerSettingsTest {
   @TempDir Path folder;
 

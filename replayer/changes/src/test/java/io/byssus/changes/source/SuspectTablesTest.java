@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tables that change without row events, or whose rows cannot be decoded, are read again. */
-@Tag("faults")
+@Tag("slow")
 class SuspectTablesTest {
   private static final String BYSTANDER =
       "CREATE TABLE bystander(id INT PRIMARY KEY);\nINSERT INTO bystander VALUES (1)";

@@ -28,7 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Capture from servers that accept only TLS. */
-@Tag("faults")
+@Tag("slow")
 class TlsTest {
   @TempDir Path folder;
 

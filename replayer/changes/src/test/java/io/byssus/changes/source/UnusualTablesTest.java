@@ -72,7 +72,7 @@ class UnusualTablesTest {
   }
 
   @Test
-  @Tag("faults")
+  @Tag("slow")
   void aTableWhoseTopicNameIsTooLongDoesNotStopOthers() throws Exception {
     String create = "CREATE TABLE `%s`(id INT PRIMARY KEY) SELECT 1 AS id";
     Map<String, Map<String, String>> mirrors =

@@ -19,7 +19,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("faults")
+@Tag("slow")
 class DynamoDbComparisonTest {
   private static final String NAME = "dynamo-compared";
   private static final int ROWS = 1_500;

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compares a table of a real MariaDB with a copy that follows its topic. */
-@Tag("faults")
+@Tag("slow")
 class TableComparisonTest {
   private static final int ROWS = 3_000;
   private static final TableName TABLE = new TableName("compared", "t");

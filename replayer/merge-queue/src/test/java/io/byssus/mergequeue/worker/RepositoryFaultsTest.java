@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Servers that refuse, repositories in which somebody tidies up, and broken connections. */
-@Tag("faults")
+@Tag("slow")
 final class RepositoryFaultsTest {
   @TempDir private Path folder;
   private SharedRepository shared;

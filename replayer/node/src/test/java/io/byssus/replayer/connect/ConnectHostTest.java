@@ -131,7 +131,7 @@ class ConnectHostTest {
   }
 
   /** A leader is fenced if it was paused for so long that another worker led meanwhile. */
-  @Tag("faults")
+  @Tag("slow")
   @Test
   void aLeaderThatWasFencedStillRestartsAFailedTask() throws Exception {
     var connectors = Map.of("20", Map.of("numbers", numbers("numbers-20")));
@@ -152,7 +152,7 @@ class ConnectHostTest {
     }
   }
 
-  @Tag("faults")
+  @Tag("slow")
   @Test
   void aFrozenConnectorIsNotStartedByANewWorkerAndLaterContinuesFromItsOffsets()
       throws IOException {

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("faults")
+@Tag("slow")
 @Timeout(120)
 final class HistoryCopyTest {
   private static final String TOPIC = "test.history-0";

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Compares digests of weights with the server's {@code =}, under every supported collation. */
-@Tag("faults")
+@Tag("slow")
 final class ServerWeightsTest {
   @ParameterizedTest
   @EnumSource(Engine.class)

@@ -1,0 +1,103 @@
+package io.byssus.testkit;
+
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.WRITE;
+
+import com.sun.management.OperatingSystemMXBean;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.extension.BeforeAllCallback;
+import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
+
+/**
+ * Delays each test class until the machine has capacity for it, across all test JVMs of a build.
+ *
+ * <p>One class per processor always runs. Further classes start, one at a time, only while the
+ * processors are partly idle. Classes that wait for timers therefore run side by side, and classes
+ * that compute do not make each other time out.
+ *
+ * <p>Active if the system property {@value #PROPERTY} names a lock file. Each running class locks
+ * one byte of that file, so a JVM that dies releases its slot.
+ */
+public final class AdmissionControl implements BeforeAllCallback {
+  static final String PROPERTY = "test.admission";
+
+  private static final int MAX_CLASSES_PER_PROCESSOR = 3;
+  private static final double MAX_CPU_LOAD = 0.85;
+  private static final Duration SAMPLE = Duration.ofMillis(1500);
+  private static final long QUEUE_BYTE = 0;
+
+  /** Called by the service loader. */
+  public AdmissionControl() {}
+
+  /** Measures the share of processor time that the machine uses, from 0 to 1. Blocks meanwhile. */
+  interface LoadProbe {
+    double measure() throws InterruptedException;
+  }
+
+  @Override
+  public void beforeAll(ExtensionContext context) throws IOException, InterruptedException {
+    String file = System.getProperty(PROPERTY);
+    boolean nested = context.getParent().flatMap(ExtensionContext::getTestClass).isPresent();
+    if (file != null && !nested) {
+      int processors = Runtime.getRuntime().availableProcessors();
+      // The store closes the channel after the class.
+      context
+          .getStore(Namespace.create(AdmissionControl.class))
+          .put("slot", admit(Path.of(file), processors, AdmissionControl::measureLoad));
+    }
+  }
+
+  /** Waits for a slot, which is held until the result is closed. */
+  static FileChannel admit(Path file, int processors, LoadProbe load)
+      throws IOException, InterruptedException {
+    Files.createDirectories(file.getParent());
+    FileChannel slots = FileChannel.open(file, CREATE, WRITE);
+    try (FileLock turn = slots.lock(QUEUE_BYTE, 1, false)) {
+      boolean idle = false;
+      while (!tryAdmit(slots, processors, idle)) {
+        idle = load.measure() < MAX_CPU_LOAD;
+      }
+      return slots;
+    } catch (IOException | InterruptedException | RuntimeException e) {
+      slots.close();
+      throw e;
+    }
+  }
+
+  private static boolean tryAdmit(FileChannel slots, int processors, boolean idle)
+      throws IOException {
+    FileLock own = null;
+    int running = 0;
+    for (int slot = 1; slot <= processors * MAX_CLASSES_PER_PROCESSOR; slot++) {
+      FileLock free = slots.tryLock(slot, 1, false);
+      if (free == null) {
+        running++;
+      } else if (own == null) {
+        own = free;
+      } else {
+        free.release();
+      }
+    }
+    if (own != null && running >= processors && !idle) {
+      own.release();
+      return false;
+    }
+    return own != null;
+  }
+
+  private static double measureLoad() throws InterruptedException {
+    var system = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
+    // Each call reports the load since the previous call, or a negative number if it is unknown.
+    system.getCpuLoad();
+    Thread.sleep(SAMPLE.toMillis());
+    double load = system.getCpuLoad();
+    return load < 0 ? 1 : load;
+  }
+}
