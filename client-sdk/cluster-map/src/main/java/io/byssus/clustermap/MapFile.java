@@ -4,12 +4,9 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.byssus.proto.internal.v1.ClusterMap;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 import java.util.zip.CRC32C;
 import org.slf4j.Logger;
@@ -54,25 +51,9 @@ record MapFile(Path path) {
   void write(ClusterMap map) throws IOException {
     byte[] body = map.toByteArray();
     ByteBuffer content = ByteBuffer.allocate(HEADER_BYTES + body.length);
-    content.putInt(MAGIC).putInt(crc(ByteBuffer.wrap(body))).put(body).flip();
-    Path directory = path.toAbsolutePath().getParent();
-    Files.createDirectories(directory);
-    Path fresh = directory.resolve(path.getFileName() + ".new");
-    try (FileChannel file =
-        FileChannel.open(
-            fresh,
-            StandardOpenOption.CREATE,
-            StandardOpenOption.TRUNCATE_EXISTING,
-            StandardOpenOption.WRITE)) {
-      while (content.hasRemaining()) {
-        file.write(content);
-      }
-      file.force(true);
-    }
-    Files.move(fresh, path, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-    try (FileChannel parent = FileChannel.open(directory, StandardOpenOption.READ)) {
-      parent.force(true);
-    }
+    content.putInt(MAGIC).putInt(crc(ByteBuffer.wrap(body))).put(body);
+    Files.createDirectories(path.toAbsolutePath().getParent());
+    AtomicFile.write(path, content.array());
   }
 
   /** Removes the map, so that the next start waits for the control plane. */

@@ -2,6 +2,7 @@ package io.byssus.runtime;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.byssus.clustermap.AtomicFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -10,7 +11,6 @@ import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 import java.util.UUID;
@@ -25,7 +25,6 @@ import java.util.UUID;
 public final class DataDirectory implements AutoCloseable {
   private static final String LOCK = "lock";
   private static final String INSTANCE_ID = "instance-id";
-  private static final String UNFINISHED = ".unfinished";
 
   private final Path path;
   private final FileChannel channel;
@@ -84,21 +83,7 @@ public final class DataDirectory implements AutoCloseable {
    * new content; after a crash during this, the old or the new.
    */
   public synchronized void write(String name, byte[] content) throws IOException {
-    Path unfinished = path.resolve(name + UNFINISHED);
-    try (var file =
-        FileChannel.open(
-            unfinished,
-            StandardOpenOption.CREATE,
-            StandardOpenOption.TRUNCATE_EXISTING,
-            StandardOpenOption.WRITE)) {
-      writeAll(file, content);
-      file.force(true);
-    }
-    Files.move(unfinished, path.resolve(name), StandardCopyOption.ATOMIC_MOVE);
-    // The rename itself lives in the directory.
-    try (var directory = FileChannel.open(path, StandardOpenOption.READ)) {
-      directory.force(true);
-    }
+    AtomicFile.write(path.resolve(name), content);
   }
 
   /** The content of a small file; empty if it was never written. */
@@ -151,7 +136,7 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   private void removeUnfinished() throws IOException {
-    try (var files = Files.newDirectoryStream(path, "*" + UNFINISHED)) {
+    try (var files = Files.newDirectoryStream(path, "*" + AtomicFile.TEMPORARY_SUFFIX)) {
       for (Path file : files) {
         Files.delete(file);
       }

@@ -6,6 +6,7 @@ import static java.nio.file.StandardOpenOption.CREATE_NEW;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import io.byssus.clustermap.AtomicFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
@@ -227,8 +228,8 @@ final class DirectoryStore implements ObjectStore {
   private void syncFoldersOf(Path file) throws IOException {
     for (Path folder = file; !folder.equals(root); ) {
       folder = folder.getParent();
-      try (FileChannel channel = FileChannel.open(folder, READ)) {
-        channel.force(true);
+      try {
+        AtomicFile.syncDirectory(folder);
       } catch (NoSuchFileException e) {
         // The object has already been deleted, unless the whole store is gone.
         requireRoot();

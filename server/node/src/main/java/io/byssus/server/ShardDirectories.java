@@ -2,12 +2,10 @@ package io.byssus.server;
 
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
+import io.byssus.clustermap.AtomicFile;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,9 +38,8 @@ final class ShardDirectories {
     if (Files.exists(directory)) {
       Files.move(directory, old);
     }
-    sync(complete);
-    Files.move(complete, directory, StandardCopyOption.ATOMIC_MOVE);
-    sync(directory.getParent());
+    AtomicFile.syncDirectory(complete);
+    AtomicFile.rename(complete, directory);
     delete(old);
   }
 
@@ -57,11 +54,5 @@ final class ShardDirectories {
         "Set aside a replica that a recovery or a rebuild has discarded; delete the directory if"
             + " its data is not needed: directory={}",
         aside);
-  }
-
-  private static void sync(Path directory) throws IOException {
-    try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-      channel.force(true);
-    }
   }
 }

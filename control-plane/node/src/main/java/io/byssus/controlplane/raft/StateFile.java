@@ -1,12 +1,11 @@
 package io.byssus.controlplane.raft;
 
+import io.byssus.clustermap.AtomicFile;
 import io.byssus.proto.internal.v1.ControlSnapshot;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.zip.CRC32C;
 
 /** A snapshot's one file: the CRC-32C of the rest, 4 bytes, and the {@link ControlSnapshot}. */
@@ -17,18 +16,8 @@ final class StateFile {
   static void write(Path path, ControlSnapshot snapshot) throws IOException {
     byte[] body = snapshot.toByteArray();
     ByteBuffer content = ByteBuffer.allocate(Integer.BYTES + body.length);
-    content.putInt(crc(body)).put(body).flip();
-    try (FileChannel file =
-        FileChannel.open(
-            path,
-            StandardOpenOption.CREATE,
-            StandardOpenOption.TRUNCATE_EXISTING,
-            StandardOpenOption.WRITE)) {
-      while (content.hasRemaining()) {
-        file.write(content);
-      }
-      file.force(true);
-    }
+    content.putInt(crc(body)).put(body);
+    AtomicFile.write(path, content.array());
   }
 
   /**

@@ -2,14 +2,11 @@ package io.byssus.runtime.certs;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.byssus.clustermap.AtomicFile;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFileAttributeView;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.PrivateKey;
 import java.security.cert.CertificateEncodingException;
 import java.security.cert.X509Certificate;
@@ -50,28 +47,13 @@ final class PemFiles {
 
   private static void write(Path file, String content, String permissions) throws IOException {
     try {
-      replace(file, content, permissions);
+      Path directory = file.toAbsolutePath().getParent();
+      if (!Files.isDirectory(directory)) {
+        Files.createDirectories(directory);
+      }
+      AtomicFile.write(file, content.getBytes(US_ASCII), permissions);
     } catch (FileSystemException e) {
       throw new IOException("cannot write " + file + ": " + e, e);
-    }
-  }
-
-  private static void replace(Path file, String content, String permissions) throws IOException {
-    Path directory = file.toAbsolutePath().getParent();
-    if (!Files.isDirectory(directory)) {
-      Files.createDirectories(directory);
-    }
-    // A temporary file is created with mode 0600, so a key is never readable by others.
-    Path temporary = Files.createTempFile(directory, "." + file.getFileName(), ".tmp");
-    try {
-      Files.writeString(
-          temporary, content, US_ASCII, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
-      if (Files.getFileAttributeView(temporary, PosixFileAttributeView.class) != null) {
-        Files.setPosixFilePermissions(temporary, PosixFilePermissions.fromString(permissions));
-      }
-      Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
-    } finally {
-      Files.deleteIfExists(temporary);
     }
   }
 }

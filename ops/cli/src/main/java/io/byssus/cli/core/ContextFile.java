@@ -4,14 +4,15 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.byssus.clustermap.AtomicFile;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.runtime.config.HostPort;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
@@ -175,14 +176,8 @@ public final class ContextFile {
         lock.lock();
         ObjectNode tree = tree();
         change.accept(tree);
-        // Only its owner can read or write a temporary file.
-        Path next = Files.createTempFile(target.getParent(), "config", ".unfinished");
-        try {
-          Files.writeString(next, tree.toPrettyString() + "\n", StandardOpenOption.SYNC);
-          Files.move(next, target, StandardCopyOption.ATOMIC_MOVE);
-        } finally {
-          Files.deleteIfExists(next);
-        }
+        AtomicFile.write(
+            target, (tree.toPrettyString() + "\n").getBytes(StandardCharsets.UTF_8), "rw-------");
       }
     } catch (IOException e) {
       throw new ByssusException(

@@ -1,16 +1,15 @@
 package io.byssus.cli.export;
 
+import io.byssus.clustermap.AtomicFile;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
-import java.nio.file.CopyOption;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.UUID;
@@ -95,12 +94,13 @@ public final class UnfinishedFile implements AutoCloseable {
       return;
     }
     channel.force(true);
-    // Only a move that replaces can be atomic; the other one looks before it moves.
-    CopyOption[] options =
-        replace
-            ? new CopyOption[] {StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING}
-            : new CopyOption[] {};
-    Files.move(part, target, options);
+    if (replace) {
+      AtomicFile.rename(part, target);
+    } else {
+      // An atomic move would replace a file that has been created in the meantime.
+      Files.move(part, target);
+      AtomicFile.syncDirectory(target.toAbsolutePath().getParent());
+    }
   }
 
   @Override

@@ -3,10 +3,10 @@ package io.byssus.cli.imports;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.byssus.clustermap.AtomicFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Optional;
 
 /** Keeps in a file how far an import has come. */
@@ -49,9 +49,7 @@ public final class ResumeFile {
 
   /** Replaces the content, whole or not at all. */
   public void save(Content content) throws IOException {
-    Path next = Path.of(file + ".unfinished");
-    Files.write(next, JSON.writeValueAsBytes(content));
-    Files.move(next, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+    AtomicFile.write(file, JSON.writeValueAsBytes(content));
   }
 
   /** The import is complete. */

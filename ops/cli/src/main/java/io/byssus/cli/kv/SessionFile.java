@@ -4,10 +4,11 @@ import io.byssus.client.Consistency;
 import io.byssus.client.ReadOptions;
 import io.byssus.client.Session;
 import io.byssus.client.WriteOptions;
+import io.byssus.clustermap.AtomicFile;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import picocli.CommandLine.Option;
 
 /**
@@ -51,8 +52,6 @@ public final class SessionFile {
     if (file == null) {
       return;
     }
-    Path next = Path.of(file + ".unfinished");
-    Files.writeString(next, session.export() + "\n");
-    Files.move(next, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+    AtomicFile.write(file, (session.export() + "\n").getBytes(StandardCharsets.UTF_8));
   }
 }
