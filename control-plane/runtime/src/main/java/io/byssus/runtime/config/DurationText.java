@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /** Durations as people write them: a whole number and a unit. */
-final class DurationText {
+public final class DurationText {
   private static final Pattern SHAPE = Pattern.compile("([0-9]{1,9})(ms|s|m|h|d)");
 
   private static final Map<String, ChronoUnit> UNITS = new LinkedHashMap<>();
@@ -23,7 +23,8 @@ final class DurationText {
 
   private DurationText() {}
 
-  static Optional<Duration> parse(String text) {
+  /** Parses text such as {@code 500ms} or {@code 7d}; empty if it is not a duration. */
+  public static Optional<Duration> parse(String text) {
     var match = SHAPE.matcher(text);
     return match.matches()
         ? Optional.of(Duration.of(Long.parseLong(match.group(1)), UNITS.get(match.group(2))))
@@ -31,7 +32,7 @@ final class DurationText {
   }
 
   /** In the largest unit that divides it; parts of a millisecond are dropped. */
-  static String write(Duration duration) {
+  public static String write(Duration duration) {
     long millis = duration.toMillis();
     for (var unit : UNITS.entrySet()) {
       long size = unit.getValue().getDuration().toMillis();

@@ -2,11 +2,12 @@ package io.byssus.cli.access;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.byssus.cli.core.ClientCommand;
-import io.byssus.cli.core.DurationText;
+import io.byssus.cli.core.DurationConverter;
 import io.byssus.cli.core.ExitCodes;
 import io.byssus.cli.core.Output;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.access.CreatedToken;
+import io.byssus.runtime.config.DurationText;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -36,7 +37,7 @@ final class TokenCreateCommand extends ClientCommand {
       names = "--lifetime",
       paramLabel = "TIME",
       defaultValue = "90d",
-      converter = DurationText.class,
+      converter = DurationConverter.class,
       description = "How long the token is valid: 1s to 3650d. Default: ${DEFAULT-VALUE}.")
   private Duration lifetime;
 
@@ -56,7 +57,7 @@ final class TokenCreateCommand extends ClientCommand {
           .err()
           .printf(
               "token:%s is created with the id %s, valid for %s; it cannot be shown again%n",
-              name, token.id(), DurationText.show(lifetime));
+              name, token.id(), DurationText.write(lifetime));
     }
     return ExitCodes.OK;
   }

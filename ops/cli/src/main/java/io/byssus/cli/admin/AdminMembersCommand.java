@@ -3,7 +3,7 @@ package io.byssus.cli.admin;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.byssus.cli.core.ClientCommand;
-import io.byssus.cli.core.DurationText;
+import io.byssus.cli.core.DurationConverter;
 import io.byssus.cli.core.ExitCodes;
 import io.byssus.cli.core.Output;
 import io.byssus.cli.core.Streams;
@@ -111,7 +111,7 @@ final class AdminMembersCommand {
         names = "--wait",
         paramLabel = "TIME",
         defaultValue = "1m",
-        converter = DurationText.class,
+        converter = DurationConverter.class,
         description =
             "How long to wait for the change, which continues after that time (default:"
                 + " ${DEFAULT-VALUE}).")

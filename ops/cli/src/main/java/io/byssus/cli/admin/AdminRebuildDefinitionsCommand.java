@@ -3,7 +3,7 @@ package io.byssus.cli.admin;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.byssus.cli.core.ClientCommand;
-import io.byssus.cli.core.DurationText;
+import io.byssus.cli.core.DurationConverter;
 import io.byssus.cli.core.ExitCodes;
 import io.byssus.cli.core.Output;
 import io.byssus.cli.definitions.GenerationWait;
@@ -38,7 +38,7 @@ final class AdminRebuildDefinitionsCommand extends ClientCommand {
       names = "--wait",
       paramLabel = "TIME",
       defaultValue = "1h",
-      converter = DurationText.class,
+      converter = DurationConverter.class,
       description =
           "Wait for at most TIME (default: ${DEFAULT-VALUE}) until all new generations serve reads."
               + " Exit code 4 on timeout; the builds continue. Exit code 2 if a definition cannot"

@@ -1,10 +1,10 @@
 package io.byssus.cli.admin;
 
-import io.byssus.cli.core.DurationText;
 import io.byssus.cli.core.TransferProgress;
 import io.byssus.cli.text.ByteCount;
 import io.byssus.client.backups.BackupDescription;
 import io.byssus.client.backups.BackupStatus;
+import io.byssus.runtime.config.DurationText;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,7 +47,7 @@ final class BackupFacts {
           "; %s trimmed, log-history %s"
               .formatted(
                   TransferProgress.records(status.trimmedRecords()),
-                  DurationText.show(status.logHistory())));
+                  DurationText.write(status.logHistory())));
     }
     return text.toString();
   }

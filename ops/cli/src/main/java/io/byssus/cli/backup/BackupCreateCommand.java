@@ -1,7 +1,7 @@
 package io.byssus.cli.backup;
 
 import io.byssus.cli.admin.ClusterOperationCommand;
-import io.byssus.cli.core.DurationText;
+import io.byssus.cli.core.DurationConverter;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.operations.OperationDescription;
 import java.time.Duration;
@@ -23,7 +23,7 @@ final class BackupCreateCommand extends ClusterOperationCommand {
   @Option(
       names = "--keep",
       paramLabel = "TIME",
-      converter = DurationText.class,
+      converter = DurationConverter.class,
       description =
           "How long the backup is kept, as in 12h or 90d. Default: the control plane's"
               + " backup-keep")

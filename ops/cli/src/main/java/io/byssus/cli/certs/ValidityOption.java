@@ -1,6 +1,6 @@
 package io.byssus.cli.certs;
 
-import io.byssus.cli.core.DurationText;
+import io.byssus.cli.core.DurationConverter;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.runtime.certs.CertificateTree;
@@ -13,7 +13,7 @@ final class ValidityOption {
   @Option(
       names = "--valid-for",
       paramLabel = "TIME",
-      converter = DurationText.class,
+      converter = DurationConverter.class,
       description =
           "The validity of new certificates, as in 12h or 90d. Default: 365d; a renewed certificate"
               + " keeps the length of its validity")

@@ -53,7 +53,7 @@ public abstract class ClusterOptions {
       names = "--timeout",
       paramLabel = "TIME",
       defaultValue = "10s",
-      converter = DurationText.class,
+      converter = DurationConverter.class,
       description = "The request timeout, as in 500ms, 5s or 2m. Default: ${DEFAULT-VALUE}")
   private Duration timeout;
 

@@ -12,7 +12,7 @@ public final class ConsistencyText implements ITypeConverter<Consistency> {
   @Override
   public Consistency convert(String text) {
     if (text.startsWith(BOUNDED)) {
-      Duration staleness = new DurationText().convert(text.substring(BOUNDED.length()));
+      Duration staleness = new DurationConverter().convert(text.substring(BOUNDED.length()));
       return Consistency.bounded(staleness);
     }
     return switch (text) {

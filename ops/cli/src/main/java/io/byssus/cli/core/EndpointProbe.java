@@ -1,6 +1,7 @@
 package io.byssus.cli.core;
 
 import io.byssus.clustermap.Threads;
+import io.byssus.runtime.config.DurationText;
 import io.byssus.runtime.config.HostPort;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -44,7 +45,7 @@ final class EndpointProbe {
       CompletionService<Look> looks = new ExecutorCompletionService<>(threads);
       Map<HostPort, String> problems = new LinkedHashMap<>();
       for (HostPort endpoint : endpoints) {
-        problems.put(endpoint, "no answer within " + DurationText.show(limit));
+        problems.put(endpoint, "no answer within " + DurationText.write(limit));
         looks.submit(() -> new Look(endpoint, problem(endpoint, limit)));
       }
       long end = System.nanoTime() + limit.toNanos();
@@ -81,7 +82,7 @@ final class EndpointProbe {
               (int) Math.max(1, Math.min(Integer.MAX_VALUE, limit.toMillis())));
           return Optional.empty();
         } catch (SocketTimeoutException e) {
-          problem = "no answer within " + DurationText.show(limit);
+          problem = "no answer within " + DurationText.write(limit);
         } catch (IOException e) {
           problem = lowerCase(String.valueOf(e.getMessage()));
         }

@@ -11,7 +11,7 @@ public final class PastInstantText implements ITypeConverter<Instant> {
   public Instant convert(String text) {
     try {
       return text.matches("\\d+[a-z]+")
-          ? Clock.systemUTC().instant().minus(new DurationText().convert(text))
+          ? Clock.systemUTC().instant().minus(new DurationConverter().convert(text))
           : new InstantText().convert(text);
     } catch (TypeConversionException e) {
       throw new TypeConversionException(

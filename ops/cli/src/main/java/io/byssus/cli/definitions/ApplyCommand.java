@@ -2,7 +2,7 @@ package io.byssus.cli.definitions;
 
 import io.byssus.cli.core.Connection;
 import io.byssus.cli.core.DefinitionFiles;
-import io.byssus.cli.core.DurationText;
+import io.byssus.cli.core.DurationConverter;
 import io.byssus.cli.core.ExitCodes;
 import io.byssus.cli.core.Output;
 import io.byssus.cli.core.Subcommand;
@@ -52,7 +52,7 @@ public final class ApplyCommand extends Subcommand {
       paramLabel = "TIME",
       arity = "0..1",
       fallbackValue = "1h",
-      converter = DurationText.class,
+      converter = DurationConverter.class,
       description =
           "Wait for at most TIME (default: ${FALLBACK-VALUE}) until the results of all definitions"
               + " can be read, and show progress. Exit code 4 on timeout; the build continues. Exit"

@@ -1,6 +1,6 @@
 package io.byssus.cli.kv;
 
-import io.byssus.cli.core.DurationText;
+import io.byssus.cli.core.DurationConverter;
 import io.byssus.cli.core.InstantText;
 import io.byssus.client.OperationOptions;
 import java.time.Duration;
@@ -18,7 +18,7 @@ public final class LifetimeOptions {
     @Option(
         names = "--ttl",
         paramLabel = "TIME",
-        converter = DurationText.class,
+        converter = DurationConverter.class,
         description = "The record expires this long after the write, as in 30s, 10m or 7d.")
     private Duration ttl;
 

@@ -2,7 +2,7 @@ package io.byssus.cli.mq;
 
 import com.google.common.base.Ascii;
 import io.byssus.cli.core.ClientCommand;
-import io.byssus.cli.core.DurationText;
+import io.byssus.cli.core.DurationConverter;
 import io.byssus.cli.core.ExitCodes;
 import io.byssus.cli.core.Output;
 import io.byssus.cli.text.MergeQueueText;
@@ -101,7 +101,7 @@ final class MqEnqueueCommand extends ClientCommand {
       paramLabel = "TIME",
       arity = "0..1",
       fallbackValue = "1d",
-      converter = DurationText.class,
+      converter = DurationConverter.class,
       description = "Wait for the outcome, for at most TIME. Default TIME: one day.")
   private Duration wait;
 

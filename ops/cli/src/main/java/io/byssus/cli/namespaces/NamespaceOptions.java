@@ -1,7 +1,7 @@
 package io.byssus.cli.namespaces;
 
 import io.byssus.cli.core.ConsistencyText;
-import io.byssus.cli.core.DurationText;
+import io.byssus.cli.core.DurationConverter;
 import io.byssus.client.Consistency;
 import io.byssus.client.admin.NamespaceSettings;
 import io.byssus.client.admin.ReadDefaults;
@@ -118,7 +118,9 @@ final class NamespaceOptions {
       @Override
       public DurationOrNone convert(String text) {
         return new DurationOrNone(
-            text.equals(NONE) ? Optional.empty() : Optional.of(new DurationText().convert(text)));
+            text.equals(NONE)
+                ? Optional.empty()
+                : Optional.of(new DurationConverter().convert(text)));
       }
     }
   }

@@ -1,7 +1,6 @@
 package io.byssus.cli.namespaces;
 
 import io.byssus.cli.core.ClientCommand;
-import io.byssus.cli.core.DurationText;
 import io.byssus.cli.core.ExitCodes;
 import io.byssus.cli.core.Output;
 import io.byssus.cli.text.Table;
@@ -10,6 +9,7 @@ import io.byssus.client.admin.NamespaceDescription;
 import io.byssus.client.admin.NamespaceSettings;
 import io.byssus.client.admin.NamespaceSizes;
 import io.byssus.client.admin.ReadDefaults;
+import io.byssus.runtime.config.DurationText;
 import java.time.Duration;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -82,6 +82,6 @@ final class NamespacesDescribeCommand extends ClientCommand {
   }
 
   private static String told(Duration duration) {
-    return DurationText.show(duration);
+    return DurationText.write(duration);
   }
 }

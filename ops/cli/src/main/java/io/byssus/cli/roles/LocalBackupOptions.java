@@ -1,6 +1,6 @@
 package io.byssus.cli.roles;
 
-import io.byssus.cli.core.DurationText;
+import io.byssus.cli.core.DurationConverter;
 import io.byssus.cli.core.S3Options;
 import io.byssus.cli.core.StoreUrlText;
 import io.byssus.cluster.ClusterFailure;
@@ -37,14 +37,14 @@ final class LocalBackupOptions {
   @Option(
       names = "--backup-every",
       paramLabel = "TIME",
-      converter = DurationText.class,
+      converter = DurationConverter.class,
       description = "The interval between backups. Default: the previous value, initially 6h")
   private Duration backupEvery;
 
   @Option(
       names = "--log-history",
       paramLabel = "TIME",
-      converter = DurationText.class,
+      converter = DurationConverter.class,
       description =
           "How long the log keeps a write at least; a namespace can be restored to any time within"
               + " this period. Default: the previous value, initially 24h")

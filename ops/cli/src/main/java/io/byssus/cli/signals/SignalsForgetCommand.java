@@ -1,7 +1,7 @@
 package io.byssus.cli.signals;
 
 import io.byssus.cli.core.ClientCommand;
-import io.byssus.cli.core.DurationText;
+import io.byssus.cli.core.DurationConverter;
 import io.byssus.cli.core.ExitCodes;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.NamespaceNotFoundException;
@@ -40,7 +40,7 @@ final class SignalsForgetCommand extends ClientCommand {
       names = "--wait",
       paramLabel = "TIME",
       defaultValue = "2m",
-      converter = DurationText.class,
+      converter = DurationConverter.class,
       description =
           "How long to wait for the users' results to disappear from reads. Default:"
               + " ${DEFAULT-VALUE}.")
