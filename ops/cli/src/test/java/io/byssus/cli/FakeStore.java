@@ -30,6 +30,7 @@ import java.util.Comparator;
 import java.util.SortedMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 
 /** A dispatcher that keeps what is streamed to it, in one shard, and gives it back. */
 final class FakeStore implements AutoCloseable {
@@ -42,10 +43,13 @@ final class FakeStore implements AutoCloseable {
   /** The namespaces there are. */
   final FakeNamespaces namespaces = new FakeNamespaces();
 
-  /** How many more writes the log takes. */
-  final AtomicInteger room = new AtomicInteger(Integer.MAX_VALUE);
+  /**
+   * Selects the partition keys whose writes the log refuses. A limit on the number of writes would
+   * refuse different records in each run, because writes of different records arrive in any order.
+   */
+  volatile Predicate<String> refused = key -> false;
 
-  /** How many it has taken. */
+  /** The number of writes that the log has accepted. */
   final AtomicInteger written = new AtomicInteger();
 
   private final Server server;
@@ -71,7 +75,7 @@ final class FakeStore implements AutoCloseable {
 
   private WriteResult write(StreamedWrite write) {
     WriteResult.Builder result = WriteResult.newBuilder().setNumber(write.getNumber());
-    if (room.getAndDecrement() <= 0) {
+    if (refused.test(write.getPartitionKey().toStringUtf8())) {
       return result
           .setError(WriteError.newBuilder().setReason("LOG_REFUSED").setMessage("the log is full"))
           .build();

@@ -12,6 +12,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -114,19 +117,21 @@ class ImportCommandTest {
   void anImportThatTheLogDoesNotTakeStopsAndGoesOnWhereItWas() throws IOException {
     String input = file("t.csv", "key,value\n" + rows(0, 5_000));
     Path progress = folder.resolve("progress");
-    store.room.set(2_500);
+    store.refused = key -> Integer.parseInt(key) >= 2_500;
     run(6, input, "--resume", progress.toString());
     assertEquals(2_500, store.written.get());
-    assertTrue(errors(1).startsWith("the import stopped; 2,500 records are written, "), errors(1));
-    assertTrue(
-        errors(1)
-            .endsWith(
-                " failed, for example at line 2502. Run the same command to resume after"
-                    + " record 2,000"),
-        errors(1));
+    Matcher report =
+        Pattern.compile(
+                "the import stopped; 2,500 records are written, [\\d,]+ failed, for example at line"
+                    + " (\\d+)\\. Run the same command to resume after record 2,000")
+            .matcher(errors(1));
+    assertTrue(report.matches(), errors(1));
+    // Any refused row can fail first. Row 0 is in line 2.
+    int row = Integer.parseInt(report.group(1)) - 2;
+    assertTrue(row >= 2_500 && row < 5_000, errors(1));
     assertTrue(errors(2).startsWith("byssus: "), errors(2));
 
-    store.room.set(Integer.MAX_VALUE);
+    store.refused = key -> false;
     run(0, input, "--resume", progress.toString());
     assertEquals("resuming after 2,000 records", errors(1));
     assertEquals(2_500 + 3_000, store.written.get());
@@ -135,11 +140,31 @@ class ImportCommandTest {
   }
 
   @Test
+  void aResumedImportRepeatsAFailedWriteThatLaterWritesHaveOvertaken() throws IOException {
+    String input = file("t.csv", "key,value\n" + rows(0, 5_000));
+    String progress = folder.resolve("progress").toString();
+    store.refused = "1200"::equals;
+    run(6, input, "--resume", progress);
+    assertTrue(
+        errors(1)
+            .endsWith(
+                ", 1 failed, for example at line 1202. Run the same command to resume after"
+                    + " record 1,000"),
+        errors(1));
+
+    store.refused = key -> false;
+    run(0, input, "--resume", progress);
+    assertEquals(
+        IntStream.range(0, 5_000).mapToObj(i -> i + "/=v" + i).collect(Collectors.toSet()),
+        Set.copyOf(records()));
+  }
+
+  @Test
   void theProgressOfAnotherInputOrNamespaceIsRefused() throws IOException {
     String progress = folder.resolve("progress").toString();
-    store.room.set(1_500);
+    store.refused = key -> Integer.parseInt(key) >= 1_500;
     run(6, file("t.csv", "key,value\n" + rows(0, 5_000)), "--resume", progress);
-    store.room.set(Integer.MAX_VALUE);
+    store.refused = key -> false;
     run(2, file("t.csv", "key,value\n" + rows(1, 5_000)), "--resume", progress);
     assertTrue(command.errors().contains("differ from those imported before"));
     command.expect(0, store.address(), "admin", "namespaces", "create", "other");
