@@ -94,7 +94,8 @@ final class ConnectPluginIT {
       producer.send(new ProducerRecord<>("shop.Lines", 0, null, "{\"v\":\"without key\"}")).get();
       send(producer, 10, "{\"v\":2}");
       await(() -> "{\"v\":2}".equals(rows(client).get("10/1")) && rows(client).size() == 48);
-      assertEquals("{\"v\":1}", rows(client).get("7/1"));
+      // Writes of different keys take effect in any order.
+      await(() -> "{\"v\":1}".equals(rows(client).get("7/1")));
       assertTrue(client.namespace("shop-lines").get(Key.of("9", "1"), LINEARIZABLE).isEmpty());
       List<String> letters =
           topics.await("letters", 2).stream()

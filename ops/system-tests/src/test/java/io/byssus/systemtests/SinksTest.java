@@ -120,9 +120,17 @@ final class SinksTest {
                 record(0, "{\"op\":\"u\",\"after\":null,\"too_large\":3000000}"),
                 record(1, "{\"op\":\"c\",\"after\":{\"id\":1}}")));
         await(() -> client.namespace(NAMESPACE).get(Key.of("1"), LINEARIZABLE).isPresent());
-        assertEquals(
-            "{\"byssus_error\":\"ROW_TOO_LARGE\",\"bytes\":3000000,\"limit\":1048576}",
-            client.namespace(NAMESPACE).get(Key.of("0"), LINEARIZABLE).orElseThrow().valueUtf8());
+        // Writes of different rows take effect in any order.
+        String tooLarge =
+            "{\"byssus_error\":\"ROW_TOO_LARGE\",\"bytes\":3000000,\"limit\":1048576}";
+        await(
+            () ->
+                tooLarge.equals(
+                    client
+                        .namespace(NAMESPACE)
+                        .get(Key.of("0"), LINEARIZABLE)
+                        .orElseThrow()
+                        .valueUtf8()));
         await(() -> warnings(run, "byssus changes dead-letters mirror") == 1);
 
         // A later table with the same name, which sorts first, must not ask for the served name.

@@ -68,10 +68,14 @@ final class SignalsManualTest {
       }
       send("bookings", "\"guest\":\"eve\"", nowMs);
       await(() -> assertEquals(List.of(2, 1, 1, 1, 2, 2), counts("ada")));
+      await(() -> assertEquals(List.of(2, 1, 1, 1, 2, 2), counts("bob")));
       await(() -> assertEquals(List.of(2, 1, 1, 0, 2, 2), counts("eve")));
-      assertEquals(
-          List.of("{\"listing\":7,\"price\":80}", "{\"listing\":7,\"price\":95.5}"),
-          values("clicked", "ada"));
+      // A click can be processed before its listing, which then corrects the result.
+      await(
+          () ->
+              assertEquals(
+                  List.of("{\"listing\":7,\"price\":80}", "{\"listing\":7,\"price\":95.5}"),
+                  values("clicked", "ada")));
 
       forget(cluster, "ada");
       assertEquals(List.of(0, 0, 0, 0, 0, 0), counts("ada"));
