@@ -25,6 +25,7 @@
     <module>ops/testkit</module>
     <module>ops/kafka</module>
     <module>ops/mariadb</module>
+    <module>ops/databases</module>
     <module>ops/opensearch</module>
     <module>proto</module>
     <module>client-sdk/cluster-map</module>
@@ -181,6 +182,11 @@
       <dependency>
         <groupId>io.byssus</groupId>
         <artifactId>byssus-testkit</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.byssus</groupId>
+        <artifactId>byssus-embedded-databases</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

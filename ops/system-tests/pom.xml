@@ -165,6 +165,11 @@
       <artifactId>byssus-fakes</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.byssus</groupId>
+      <artifactId>byssus-embedded-databases</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

@@ -45,5 +45,10 @@
       <artifactId>byssus-fakes</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.byssus</groupId>
+      <artifactId>byssus-embedded-databases</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

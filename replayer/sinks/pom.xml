@@ -98,5 +98,10 @@
       <artifactId>byssus-embedded-opensearch</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.byssus</groupId>
+      <artifactId>byssus-embedded-databases</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

@@ -100,5 +100,10 @@
       <artifactId>byssus-embedded-mariadb</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.byssus</groupId>
+      <artifactId>byssus-embedded-databases</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

@@ -17,7 +17,8 @@ import org.opentest4j.TestAbortedException;
  * skipped with a message, or fails if the environment has {@code CI=true}.
  *
  * <p>Executables are searched for in the folder that {@code ops/install-test-programs} fills, then
- * on the {@code PATH}.
+ * on the {@code PATH}. A property such as {@code -Dbyssus.postgresql=FOLDER} selects the
+ * executables of another version.
  */
 @SuppressWarnings("ImmutableEnumChecker") // List.of is immutable.
 public enum Program {
@@ -47,6 +48,10 @@ public enum Program {
 
   /** Returns the path of one of the program's executables, or ends the calling test. */
   public String require(String executable) {
+    String folder = System.getProperty("byssus." + installerName());
+    if (folder != null) {
+      return folder + "/" + executable;
+    }
     try {
       return require(executable, System.getenv());
     } catch (TestAbortedException e) {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.byssus.databases.RedisProcess;
 import io.byssus.ports.FreePorts;
 import io.byssus.runtime.config.HostPort;
 import io.byssus.tables.KeyExpression;
@@ -13,7 +14,7 @@ import io.byssus.tables.RowKey;
 import io.byssus.tables.TableName;
 import io.byssus.tables.TableRecord;
 import io.byssus.tables.origin.Tls;
-import io.byssus.testkit.RedisProcess;
+import io.byssus.testkit.Program;
 import io.byssus.testkit.TestCertificate;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -59,7 +60,7 @@ class RedisTargetTest implements SinkTargetContract {
 
   @BeforeAll
   static void start() throws Exception {
-    server = RedisProcess.start();
+    server = RedisProcess.start(Program.REDIS.require());
     port = server.port();
     direct = new JedisPooled(new HostAndPort("127.0.0.1", port));
   }
@@ -192,9 +193,9 @@ class RedisTargetTest implements SinkTargetContract {
 
   @Test
   void connectionsToADemotedPrimaryAreClosed() throws Exception {
-    try (RedisProcess demoted = RedisProcess.start();
+    try (RedisProcess demoted = RedisProcess.start(Program.REDIS.require());
         Jedis admin = new Jedis("127.0.0.1", demoted.port());
-        RedisProcess promoted = RedisProcess.start();
+        RedisProcess promoted = RedisProcess.start(Program.REDIS.require());
         SinkTarget sink = target(demoted.port(), SinkSpec.RedisMode.WRITE, 1)) {
       sink.write(PARTITION, new RowChanges(List.of(row("a", 0)))).join();
       assertTrue(admin.clientList().contains("byssus-sink-cache"));
@@ -256,15 +257,11 @@ class RedisTargetTest implements SinkTargetContract {
   }
 
   private static RedisProcess clusterNode(Path state, int bus) throws IOException {
-    return RedisProcess.start(
-        port ->
-            List.of(
-                "--cluster-enabled",
-                "yes",
-                "--cluster-port",
-                "" + bus,
-                "--cluster-config-file",
-                state.toString()));
+    String file = state.toString();
+    var options =
+        List.of(
+            "--cluster-enabled", "yes", "--cluster-port", "" + bus, "--cluster-config-file", file);
+    return RedisProcess.start(Program.REDIS.require(), port -> options);
   }
 
   @Test
@@ -276,6 +273,7 @@ class RedisTargetTest implements SinkTargetContract {
     var write = SinkSpec.RedisMode.WRITE;
     try (RedisProcess secure =
             RedisProcess.start(
+                Program.REDIS.require(),
                 port ->
                     List.of(
                         "--port",
@@ -320,14 +318,14 @@ class RedisTargetTest implements SinkTargetContract {
             throw new IllegalStateException("not now");
           }
         };
-    RedisProcess first = RedisProcess.start(any -> options);
+    RedisProcess first = RedisProcess.start(Program.REDIS.require(), any -> options);
     try (first;
         var redis = new RedisServer(spec, file -> "", "cache");
         var client = new Jedis("127.0.0.1", own)) {
       new RedisRestarts(redis, "cache", 1, repair).check();
       client.save();
     }
-    RedisProcess second = RedisProcess.start(any -> options);
+    RedisProcess second = RedisProcess.start(Program.REDIS.require(), any -> options);
     var redis = new RedisServer(spec, file -> "", "cache");
     var restarts = new RedisRestarts(redis, "cache", 1, repair);
     try (second;

@@ -6,8 +6,9 @@ import io.byssus.client.Namespace;
 import io.byssus.client.WriteOptions;
 import io.byssus.client.admin.ConflictRule;
 import io.byssus.client.admin.NamespaceSettings;
+import io.byssus.databases.PostgresProcess;
 import io.byssus.tables.TableName;
-import io.byssus.testkit.PostgresProcess;
+import io.byssus.testkit.Program;
 import io.byssus.testkit.dynamodb.DynamoDbServer;
 import io.byssus.testkit.dynamodb.FakeDynamoDb;
 import java.io.IOException;
@@ -57,7 +58,7 @@ sealed interface Store extends AutoCloseable {
     Postgres(Path data, Path secrets) throws IOException, SQLException {
       this.data = data;
       Files.writeString(secrets.resolve("postgres"), PostgresProcess.CAPTURE_PASSWORD);
-      server = PostgresProcess.start(data);
+      server = PostgresProcess.start(Program.POSTGRESQL.require(), data);
       server.execute("CREATE TABLE entries (id integer PRIMARY KEY, n bigint NOT NULL)");
     }
 
@@ -104,7 +105,7 @@ sealed interface Store extends AutoCloseable {
     }
 
     void startAgain() throws IOException {
-      server = PostgresProcess.start(data, server.port());
+      server = PostgresProcess.start(Program.POSTGRESQL.require(), data, server.port());
     }
 
     @Override

@@ -3,12 +3,12 @@ package io.byssus.systemtests.docs;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
+import io.byssus.databases.RedisProcess;
 import io.byssus.mariadb.DatabaseServer;
 import io.byssus.mariadb.EmbeddedMariaDb;
 import io.byssus.systemtests.CliProcess;
 import io.byssus.systemtests.SourceTree;
 import io.byssus.testkit.Program;
-import io.byssus.testkit.RedisProcess;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -75,7 +75,7 @@ final class ExamplesTest {
     Path tmp = Files.createDirectories(folder.resolve("tmp"));
     Path directory = Files.createDirectories(folder.resolve("clone"));
     Path scratch = Files.createDirectories(folder.resolve("scratch"));
-    RedisProcess redis = closeLater(RedisProcess.start());
+    RedisProcess redis = closeLater(RedisProcess.start(Program.REDIS.require()));
     CliProcess local = closeLater(CliProcess.local(scratch, tmp.resolve("byssus")));
     DatabaseServer database = closeLater(EmbeddedMariaDb.start(folder.resolve("mariadb")));
     // The manual creates this user, with the privileges that it documents.

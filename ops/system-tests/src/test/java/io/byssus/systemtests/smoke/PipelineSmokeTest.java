@@ -12,12 +12,13 @@ import io.byssus.client.ByssusClientException;
 import io.byssus.client.ScanAll;
 import io.byssus.client.ScanAllCursor;
 import io.byssus.client.StoredRecord;
+import io.byssus.databases.RedisProcess;
 import io.byssus.mariadb.EmbeddedMariaDb;
 import io.byssus.systemtests.TestCluster;
 import io.byssus.systemtests.TestClusterExtension;
 import io.byssus.systemtests.Topics;
 import io.byssus.systemtests.views.Orders;
-import io.byssus.testkit.RedisProcess;
+import io.byssus.testkit.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -134,7 +135,7 @@ final class PipelineSmokeTest {
   /** Separate, because it is skipped if Redis is not installed. The tests change different rows. */
   @Test
   void changedRowsReachRedisThroughTheView() throws Exception {
-    try (RedisProcess server = RedisProcess.start();
+    try (RedisProcess server = RedisProcess.start(Program.REDIS.require());
         JedisPooled redis = new JedisPooled("127.0.0.1", server.port())) {
       client.definitions().apply(REDIS_SINK.formatted(server.port()));
       Map<String, JsonNode> before = database.documents("orders");

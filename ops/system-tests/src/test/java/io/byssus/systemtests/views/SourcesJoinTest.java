@@ -9,9 +9,10 @@ import io.byssus.client.Key;
 import io.byssus.client.Namespace;
 import io.byssus.client.admin.NamespaceSettings;
 import io.byssus.cluster.NodeRole;
+import io.byssus.databases.PostgresProcess;
 import io.byssus.mariadb.EmbeddedMariaDb;
 import io.byssus.systemtests.TestCluster;
-import io.byssus.testkit.PostgresProcess;
+import io.byssus.testkit.Program;
 import io.byssus.testkit.Seed;
 import io.byssus.testkit.dynamodb.DynamoDbServer;
 import io.byssus.testkit.dynamodb.FakeDynamoDb;
@@ -111,7 +112,9 @@ final class SourcesJoinTest {
     Files.writeString(secrets.resolve("mariadb"), EmbeddedMariaDb.CAPTURE_PASSWORD);
     Files.writeString(secrets.resolve("access-key"), DynamoDbServer.ACCESS_KEY);
     Files.writeString(secrets.resolve("secret-key"), DynamoDbServer.SECRET_KEY);
-    try (var postgres = PostgresProcess.start(cluster.directory().resolve("postgres"));
+    try (var postgres =
+            PostgresProcess.start(
+                Program.POSTGRESQL.require(), cluster.directory().resolve("postgres"));
         var mariaDb = EmbeddedMariaDb.start(cluster.directory().resolve("mariadb"));
         var dynamoDb = FakeDynamoDb.start();
         ByssusClient client = cluster.client().build()) {

@@ -5,11 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.byssus.databases.PostgresProcess;
 import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.RowKey;
 import io.byssus.tables.SnapshotRequest;
 import io.byssus.tables.TableName;
-import io.byssus.testkit.PostgresProcess;
+import io.byssus.testkit.Program;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.Statement;
@@ -29,7 +30,7 @@ class PostgresCaptureTest {
 
   @BeforeAll
   static void startServer(@TempDir Path folder) throws Exception {
-    server = PostgresProcess.start(folder.resolve("data"));
+    server = PostgresProcess.start(Program.POSTGRESQL.require(), folder.resolve("data"));
     server.execute(PostgresDifferentialTest.SETUP);
   }
 

@@ -6,9 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.changes.postgres.RandomTable.Ddl;
 import io.byssus.changes.source.Capture.Written;
+import io.byssus.databases.PostgresProcess;
 import io.byssus.tables.SnapshotRequest;
 import io.byssus.tables.TableName;
-import io.byssus.testkit.PostgresProcess;
+import io.byssus.testkit.Program;
 import io.byssus.testkit.RandomRuns;
 import io.byssus.testkit.Seed;
 import java.nio.file.Path;
@@ -55,7 +56,7 @@ class PostgresDifferentialTest {
 
   @Test
   void mirrorsEqualTheirTables() throws Exception {
-    server = PostgresProcess.start(folder.resolve("data"));
+    server = PostgresProcess.start(Program.POSTGRESQL.require(), folder.resolve("data"));
     try {
       server.execute(SETUP);
       // The text of values must not depend on these.
@@ -175,7 +176,9 @@ class PostgresDifferentialTest {
       // A sequence may repeat numbers whose WAL was not flushed.
       server.administer("CHECKPOINT");
       server.close();
-      server = PostgresProcess.start(folder.resolve("data"), server.port());
+      server =
+          PostgresProcess.start(
+              Program.POSTGRESQL.require(), folder.resolve("data"), server.port());
       connect();
     }
 

@@ -6,12 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.clustermap.Threads;
+import io.byssus.databases.PostgresProcess;
 import io.byssus.runtime.config.HostPort;
 import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.ChangeTopics;
 import io.byssus.tables.origin.Tls;
 import io.byssus.tables.postgres.PostgresOrigin;
-import io.byssus.testkit.PostgresProcess;
+import io.byssus.testkit.Program;
 import io.byssus.testkit.TestCertificate;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Files;
@@ -39,7 +40,7 @@ class PostgresServerTest {
 
   @BeforeEach
   void startCapture() throws Exception {
-    server = PostgresProcess.start(folder.resolve("data"));
+    server = PostgresProcess.start(Program.POSTGRESQL.require(), folder.resolve("data"));
     server.execute(
         PostgresDifferentialTest.SETUP,
         "CREATE TABLE other (large text)",
@@ -269,7 +270,9 @@ class PostgresServerTest {
 
   private void restart(String data, String... settings) throws Exception {
     server.close();
-    server = PostgresProcess.start(folder.resolve(data), server.port(), settings);
+    server =
+        PostgresProcess.start(
+            Program.POSTGRESQL.require(), folder.resolve(data), server.port(), settings);
   }
 
   private String slot(String expression) throws Exception {

@@ -8,11 +8,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.sun.management.ThreadMXBean;
 import io.byssus.changes.source.Capture.Written;
 import io.byssus.clustermap.Threads;
+import io.byssus.databases.PostgresProcess;
 import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.SnapshotRequest;
 import io.byssus.tables.TableName;
 import io.byssus.tables.postgres.PostgresOrigin;
-import io.byssus.testkit.PostgresProcess;
+import io.byssus.testkit.Program;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -39,7 +40,7 @@ class PostgresSnapshotTest {
 
   @BeforeAll
   static void startServer(@TempDir Path folder) throws Exception {
-    server = PostgresProcess.start(folder.resolve("data"));
+    server = PostgresProcess.start(Program.POSTGRESQL.require(), folder.resolve("data"));
     server.execute(PostgresDifferentialTest.SETUP);
   }
 

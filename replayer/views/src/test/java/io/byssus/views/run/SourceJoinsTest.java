@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.byssus.databases.PostgresProcess;
 import io.byssus.definitions.yaml.Definitions;
 import io.byssus.runtime.config.ConfigException;
 import io.byssus.sinks.RowChange;
@@ -12,7 +13,7 @@ import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.RowKey;
 import io.byssus.tables.SourceDatabases;
 import io.byssus.tables.TableRecord;
-import io.byssus.testkit.PostgresProcess;
+import io.byssus.testkit.Program;
 import io.byssus.testkit.dynamodb.DynamoDbServer;
 import io.byssus.testkit.dynamodb.FakeDynamoDb;
 import io.byssus.views.pipeline.ViewLayout;
@@ -42,7 +43,7 @@ final class SourceJoinsTest {
 
   @BeforeAll
   static void start(@TempDir Path directory) throws Exception {
-    postgres = PostgresProcess.start(directory.resolve("data"));
+    postgres = PostgresProcess.start(Program.POSTGRESQL.require(), directory.resolve("data"));
     postgres.execute(
         "CREATE COLLATION anycase (provider = icu, locale = 'und-u-ks-level2', deterministic ="
             + " false)",

@@ -1,0 +1,60 @@
+package io.byssus.databases;
+
+import io.byssus.ports.FreePorts;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.IntFunction;
+
+/** A Redis server without persistence, on a free loopback port. */
+public final class RedisProcess implements AutoCloseable {
+  private static final String READY = "Ready to accept connections";
+
+  private final GuardedProcess process;
+  private final int port;
+
+  private RedisProcess(GuardedProcess process, int port) {
+    this.process = process;
+    this.port = port;
+  }
+
+  /** Starts a server with the given {@code redis-server}, and waits until it is ready. */
+  public static RedisProcess start(String executable) throws IOException {
+    return start(executable, port -> List.of());
+  }
+
+  /**
+   * As {@link #start(String)}.
+   *
+   * @param options more options of the server, given its port; they override the usual ones
+   */
+  public static RedisProcess start(String executable, IntFunction<List<String>> options)
+      throws IOException {
+    int port = FreePorts.nextUntilExit();
+    List<String> command =
+        new ArrayList<>(
+            List.of(executable, "--bind", "127.0.0.1", "--port", "" + port, "--save", ""));
+    command.addAll(options.apply(port));
+    Path log = Files.createTempFile("redis-", ".log");
+    try {
+      return new RedisProcess(
+          GuardedProcess.start(
+              command, "KILL", log, () -> GuardedProcess.read(log).contains(READY)),
+          port);
+    } finally {
+      Files.delete(log);
+    }
+  }
+
+  /** The port on 127.0.0.1. */
+  public int port() {
+    return port;
+  }
+
+  @Override
+  public void close() {
+    process.close();
+  }
+}
