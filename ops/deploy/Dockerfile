@@ -4,8 +4,10 @@
 #
 # BASE needs Java 17 or newer, glibc, libstdc++, sh, sed and grep.
 ARG BASE=eclipse-temurin:17-jre
+# JDK only prepares the files: its jar tool removes RocksDB's libraries for other systems.
+ARG JDK=eclipse-temurin:17-jdk
 
-FROM ${BASE} AS files
+FROM ${JDK} AS files
 COPY . /distribution
 RUN sh /distribution/deploy/copy-image-files /opt/byssus
 

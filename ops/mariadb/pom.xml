@@ -45,7 +45,8 @@
     </dependency>
   </dependencies>
 
-  <!-- The server's binaries, of this system alone: those of all three have 400 MB. -->
+  <!-- The server's binaries for this system only (149 MB). The launcher builds with -Dbyssus.mariadb.skip and fetches
+       them on first need. A test scope would not do: Maven resolves it even if the tests are skipped. -->
   <profiles>
     <profile>
       <id>mariadb-linux</id>
@@ -54,6 +55,9 @@
           <name>linux</name>
           <arch>amd64</arch>
         </os>
+        <property>
+          <name>!byssus.mariadb.skip</name>
+        </property>
       </activation>
       <dependencies>
         <dependency>
@@ -71,6 +75,9 @@
           <family>mac</family>
           <arch>aarch64</arch>
         </os>
+        <property>
+          <name>!byssus.mariadb.skip</name>
+        </property>
       </activation>
       <dependencies>
         <dependency>

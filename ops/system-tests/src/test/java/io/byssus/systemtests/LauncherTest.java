@@ -65,6 +65,8 @@ class LauncherTest {
       echo "$*" >> "%1$s/mvn-calls"
       [ ! -f "%1$s/mvn-fails" ] || exit 1
       [ ! -f "%1$s/mvn-takes-its-time" ] || sleep 2
+      mkdir -p ops/mariadb/target
+      printf %%s "%1$s/mariadb server.jar" > ops/mariadb/target/mariadb.classpath
       mkdir -p ops/distribution/target/byssus-1.0/lib
       cp "%1$s/command.jar" "ops/distribution/target/byssus-1.0/lib/command.jar"
       """;
@@ -173,6 +175,27 @@ class LauncherTest {
     future(Files.writeString(source, "class New {}"));
     run(checkout.resolve("byssus"), "demo");
     assertEquals(2, builds());
+  }
+
+  @Test
+  void onlyCommandsThatStartMariaDbFetchItAndOnlyOnce() throws Exception {
+    Path launcher = checkout.resolve("byssus");
+    Path server = Files.createFile(temp.resolve("mariadb server.jar"));
+    Files.createDirectories(checkout.resolve("ops/mariadb"));
+    age(Files.writeString(checkout.resolve("ops/mariadb/pom.xml"), "<project/>"));
+    for (String command : List.of("local", "demo", "changes tail", "bench --case get")) {
+      assertFalse(run(launcher, command.split(" ", -1)).line("from").contains("mariadb"), command);
+    }
+    assertEquals(1, builds());
+    assertTrue(Files.readString(temp.resolve("mvn-calls")).contains("-Dbyssus.mariadb.skip=true"));
+    for (String command : List.of("demo changes", "demo console", "bench --case=views-fan-out")) {
+      assertTrue(
+          run(launcher, command.split(" ", -1)).line("from").endsWith(":" + server), command);
+    }
+    assertEquals(2, builds());
+    Files.delete(server);
+    run(launcher, "demo", "views");
+    assertEquals(3, builds());
   }
 
   @Test
