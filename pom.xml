@@ -40,7 +40,7 @@
     <module>control-plane/state</module>
     <module>control-plane/node</module>
     <module>replayer/wal</module>
-    <module>ops/fakes</module>
+    <module>replayer/fakes</module>
     <module>replayer/definitions</module>
     <module>replayer/tables</module>
     <module>replayer/parquet</module>

@@ -12,7 +12,7 @@
   </parent>
 
   <artifactId>byssus-fakes</artifactId>
-  <name>ops/fakes</name>
+  <name>replayer/fakes</name>
   <description>Implementations of Byssus interfaces that only tests use</description>
 
   <properties>
