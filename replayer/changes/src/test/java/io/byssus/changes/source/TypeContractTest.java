@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.byssus.testkit.Program;
 import io.byssus.changes.dynamodb.DynamoDbCapture;
+import io.byssus.databases.PostgresProcess;
 import io.byssus.mariadb.DatabaseServer;
 import io.byssus.runtime.config.HostPort;
 import io.byssus.tables.ChangeSourceSpec;
@@ -16,7 +16,7 @@ import io.byssus.tables.origin.ColumnType.Kind;
 import io.byssus.tables.origin.Origin;
 import io.byssus.tables.postgres.PostgresOrigin;
 import io.byssus.tables.postgres.PostgresType;
-import io.byssus.databases.PostgresProcess;
+import io.byssus.testkit.Program;
 import io.byssus.testkit.dynamodb.FakeDynamoDb;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -176,7 +176,8 @@ final class TypeContractTest {
 
   @Test
   void postgresCapturesWhatItDeclares(@TempDir Path directory) throws Exception {
-    try (var server = PostgresProcess.start(Program.POSTGRESQL.require(), directory.resolve("data"))) {
+    try (var server =
+        PostgresProcess.start(Program.POSTGRESQL.require(), directory.resolve("data"))) {
       server.execute(
           "CREATE SCHEMA contract",
           "CREATE TYPE mood AS ENUM ('ok')",
