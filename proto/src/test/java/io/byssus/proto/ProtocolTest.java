@@ -140,7 +140,7 @@ class ProtocolTest {
             .forEach(line -> broken.add(list.getFileName() + ": " + line));
       }
     }
-    assertTrue(releases >= 2, "the lists of d1b5257 and 262c6f7 are missing");
+    assertTrue(releases >= 3, "the list of d1b5257, 262c6f7 or 7d6f1294 is missing");
     assertEquals(Set.of(), broken, "these lines were released and are no longer true");
   }
 

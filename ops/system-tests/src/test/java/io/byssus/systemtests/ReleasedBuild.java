@@ -1,26 +1,49 @@
 package io.byssus.systemtests;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.WRITE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.testkit.Program;
 import java.io.IOException;
-import java.lang.ProcessBuilder.Redirect;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * An earlier release, built from this repository's history: once, into this module's build folder.
+ * An earlier release, built from this repository's history into this module's build folder. The
+ * first caller builds it; other threads and processes wait for that build and reuse it.
  *
  * <p>{@code -Dbyssus.released.COMMIT=DIR} uses an existing build instead. {@code DIR} is an
  * unmodified git checkout of that commit in which {@code mvn package} has run.
  */
 public final class ReleasedBuild {
-  private static final long BUILD_MINUTES = 10;
+  private static final long BUILD_MINUTES = 20;
   private static final String CONNECT_PLUGIN = "replayer/connect-sink";
+
+  /** Turns off everything that does not produce the jars. A release ignores unknown properties. */
+  private static final List<String> ONLY_JARS =
+      List.of(
+          "-Dmaven.test.skip=true",
+          "-Dmaven.source.skip=true",
+          "-Dmaven.javadoc.skip=true",
+          "-Dmaven.antrun.skip=true",
+          "-Dmaven.gitcommitid.skip=true",
+          "-Denforcer.skip=true",
+          "-Dbyssus.tar.skip=true",
+          "-Dmaven.compiler.failOnWarning=false",
+          "-Dcompiler.lint=-Xlint:none",
+          // Error Prone: 7d6f1294 selects it as the compiler, 262c6f7 as a compiler argument.
+          "-Dmaven.compiler.compilerId=javac",
+          "-Derrorprone.plugin=-Xlint:none");
 
   private ReleasedBuild() {}
 
@@ -43,7 +66,7 @@ public final class ReleasedBuild {
   }
 
   /** The built source tree of a release. */
-  public static Path root(String commit) throws Exception {
+  public static synchronized Path root(String commit) throws Exception {
     Program.GIT.require();
     String existing = System.getProperty("byssus.released." + commit);
     if (existing != null) {
@@ -53,9 +76,13 @@ public final class ReleasedBuild {
     }
     Path sources = Path.of("target", "released", commit).toAbsolutePath();
     Path built = sources.resolve("built");
-    if (!Files.exists(built)) {
-      build(commit, sources);
-      Files.createFile(built);
+    Path lockFile = Files.createDirectories(sources.getParent()).resolve(commit + ".lock");
+    try (FileChannel channel = FileChannel.open(lockFile, CREATE, WRITE);
+        FileLock lock = channel.lock()) {
+      if (!Files.exists(built)) {
+        build(commit, sources);
+        Files.createFile(built);
+      }
     }
     return sources;
   }
@@ -69,23 +96,20 @@ public final class ReleasedBuild {
     Path root = SourceTree.find().root();
     run(root, List.of("git", "archive", "--output", archive.toString(), commit));
     run(sources, List.of("tar", "-xf", archive.toString()));
-    run(
-        sources,
-        List.of(
-            "mvn",
-            "-q",
-            "-B",
-            "-ntp",
-            "-Dmaven.repo.local=" + System.getProperty("localRepository"),
-            "-Dmaven.test.skip=true",
-            "-Dbyssus.tar.skip=true",
-            "-Dmaven.gitcommitid.skip=true",
-            "-pl",
-            Stream.of(distributionModule(sources), CONNECT_PLUGIN)
-                .filter(module -> Files.isDirectory(sources.resolve(module)))
-                .collect(Collectors.joining(",")),
-            "-am",
-            "package"));
+    Files.delete(archive);
+    List<String> maven = new ArrayList<>(List.of("mvn", "-q", "-B", "-ntp"));
+    maven.addAll(ONLY_JARS);
+    // Set by Surefire and Failsafe. The enclosing build has downloaded most dependencies there.
+    String repository = System.getProperty("localRepository");
+    if (repository != null) {
+      maven.add("-Dmaven.repo.local=" + repository);
+    }
+    String modules =
+        Stream.of(distributionModule(sources), CONNECT_PLUGIN)
+            .filter(module -> Files.isDirectory(sources.resolve(module)))
+            .collect(Collectors.joining(","));
+    maven.addAll(List.of("-pl", modules, "-am", "package"));
+    run(sources, maven);
   }
 
   /** Releases up to 262c6f7 pack the distribution in {@code ops/cli}. */
@@ -95,18 +119,22 @@ public final class ReleasedBuild {
 
   private static void run(Path where, List<String> command)
       throws IOException, InterruptedException {
-    Process process =
+    Path log = Files.createTempFile("byssus-released-", ".log");
+    ProcessBuilder builder =
         new ProcessBuilder(command)
             .directory(where.toFile())
             .redirectErrorStream(true)
-            .redirectOutput(Redirect.INHERIT)
-            .start();
+            .redirectOutput(log.toFile());
+    builder.environment().merge("MAVEN_OPTS", "-Xmx1g", (own, heap) -> heap + " " + own);
+    Process process = builder.start();
     try {
-      assertEquals(
-          true, process.waitFor(BUILD_MINUTES, TimeUnit.MINUTES), command + " does not end");
-      assertEquals(0, process.exitValue(), command + " failed in " + where);
+      boolean ended = process.waitFor(BUILD_MINUTES, TimeUnit.MINUTES);
+      String output = new String(Files.readAllBytes(log), UTF_8);
+      assertTrue(ended, command + " does not end:\n" + output);
+      assertEquals(0, process.exitValue(), command + " failed in " + where + ":\n" + output);
     } finally {
       process.destroyForcibly();
+      Files.delete(log);
     }
   }
 }

@@ -29,7 +29,8 @@ import java.util.stream.Collectors;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A release runs a definition of every kind and is killed. This build continues on the same data
@@ -37,7 +38,6 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("slow")
 final class DefinitionsUpgradeTest {
-  private static final String RELEASE = "262c6f7";
   private static final String CURRENT = TestJvm.classPath();
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
   private static final Quota QUOTA = new Quota(4_321, false, 1L << 30);
@@ -67,9 +67,10 @@ final class DefinitionsUpgradeTest {
   private ByssusClient client;
   private Workload workload;
 
-  @Test
-  void everyKindOfDefinitionContinuesAfterAnUpgrade() throws Exception {
-    String released = ReleasedBuild.classPath(RELEASE);
+  @ParameterizedTest
+  @ValueSource(strings = {"262c6f7", "7d6f1294"})
+  void everyKindOfDefinitionContinuesAfterAnUpgrade(String release) throws Exception {
+    String released = ReleasedBuild.classPath(release);
     TestCluster.with(
         "definitions-upgrade",
         4,
@@ -83,13 +84,13 @@ final class DefinitionsUpgradeTest {
               Workload running = new Workload(cluster, opened)) {
             client = opened;
             workload = running;
-            runRelease(released);
+            runRelease(release, released);
             upgradeAndCompare();
           }
         });
   }
 
-  private void runRelease(String released) throws Exception {
+  private void runRelease(String release, String released) throws Exception {
     workload.sql(
         "CREATE DATABASE shop",
         "CREATE TABLE shop.customers (id INT PRIMARY KEY, name VARCHAR(40) CHARACTER SET utf8mb4)",
@@ -98,7 +99,7 @@ final class DefinitionsUpgradeTest {
         "INSERT INTO shop.orders VALUES (10, 1, 1.50), (20, 2, 20), (30, 2, NULL)");
     client.definitions().apply(workload.definitions());
     assertEquals(
-        releasedKinds(),
+        releasedKinds(release),
         client.definitions().list().stream()
             .map(DefinitionDescription::kind)
             .collect(Collectors.toSet()),
@@ -209,8 +210,8 @@ final class DefinitionsUpgradeTest {
     assertEquals(List.of("one", "two", "three"), workload.copiedLines());
   }
 
-  private static Set<String> releasedKinds() throws Exception {
-    return PublicApi.recorded(RELEASE).subjects().stream()
+  private static Set<String> releasedKinds(String release) throws Exception {
+    return PublicApi.recorded(release).subjects().stream()
         .filter(subject -> subject.matches(SettingFacts.DEFINITION + "\\w+"))
         .map(subject -> subject.substring(SettingFacts.DEFINITION.length()))
         .collect(Collectors.toSet());

@@ -13,7 +13,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The released SDK writes through this dispatcher, and this SDK through the released one. */
 @Tag("slow")
@@ -25,9 +26,10 @@ final class WriteCompatibilityTest {
   private static final String NAMESPACE_LINE =
       "> [true, false, true, INVALID_REQUEST, 2200, 101, 99, batch, false, false]";
 
-  @Test
-  void writesHaveTheSameResultsAcrossReleases() throws Exception {
-    String released = ReleasedBuild.classPath("262c6f7");
+  @ParameterizedTest
+  @ValueSource(strings = {"262c6f7", "7d6f1294"})
+  void writesHaveTheSameResultsAcrossReleases(String release) throws Exception {
+    String released = ReleasedBuild.classPath(release);
     TestCluster.with(
         "write-compatibility",
         4,
