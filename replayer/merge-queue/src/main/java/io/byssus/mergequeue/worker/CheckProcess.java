@@ -32,6 +32,9 @@ final class CheckProcess {
    * Takes an id and the command. The command runs in the foreground, because a shell makes
    * background commands ignore SIGINT. The first line of input shows that the prefix forwards it.
    * Daemons that have left the session are found by the id in their environment.
+   *
+   * <p>A worker that was started with {@code nohup} or {@code &} passes on ignored signals. A shell
+   * can neither trap nor reset those, so {@code env} resets them if it supports that.
    */
   private static final String SUPERVISOR =
       """
@@ -43,7 +46,8 @@ final class CheckProcess {
         ( (trap "" INT TERM HUP
            read -r line && { read -r line; kill -s KILL -- -$$ $$; }) <&3 >/dev/null 2>&1 & )
         export BYSSUS_CHECK_ID="$1" GIT_CONFIG_GLOBAL="$PWD/%s"
-        exec sh -c "$2" 3<&-' sh "$1" "$2")
+        reset=$(env --default-signal echo env --default-signal 2>/dev/null)
+        exec $reset sh -c "$2" 3<&-' sh "$1" "$2")
       status=$?
       exec 2>/dev/null
       kill -s KILL -- "-$session"

@@ -126,6 +126,14 @@ final class CheckIsolationTest {
     assertEquals("one\ntwo\nthree", check(command, CheckIsolation.NONE));
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"INT", "QUIT", "HUP"})
+  void aCheckDoesNotInheritAnIgnoredSignal(String signal) throws Exception {
+    var ignoring = new CheckIsolation("trap '' " + signal + "; env", List.of());
+    assertEquals(
+        "caught", check("trap 'echo caught' %1$s; kill -%1$s $$".formatted(signal), ignoring));
+  }
+
   @Test
   void aPrefixThatDropsStandardInputDoesNotEndTheCheck() throws Exception {
     assertEquals(
