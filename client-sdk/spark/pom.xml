@@ -21,8 +21,8 @@
     <spark.version>4.1.4</spark.version>
     <iceberg.version>1.12.0</iceberg.version>
     <test.heap>1g</test.heap>
-    <!-- As spark-submit sets it; Iceberg reads Parquet by Arrow. -->
-    <test.jvm.module>--add-opens=java.base/java.nio=ALL-UNNAMED</test.jvm.module>
+    <!-- The options that spark-submit sets; ModuleOptionsTest compares them with Spark's list. -->
+    <test.jvm.module>@src/test/jvm.options</test.jvm.module>
     <shaded>io.byssus.spark.shaded</shaded>
   </properties>
 

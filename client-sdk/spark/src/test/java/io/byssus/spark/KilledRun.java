@@ -14,7 +14,6 @@ final class KilledRun {
           "-Xmx768m",
           "-XX:+UseSerialGC",
           "-XX:TieredStopAtLevel=1",
-          "--add-opens=java.base/java.nio=ALL-UNNAMED",
           "-Dspark.master=local[2]",
           "-Dspark.ui.enabled=false",
           "-Dspark.driver.host=127.0.0.1",

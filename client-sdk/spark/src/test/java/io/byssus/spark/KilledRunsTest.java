@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.spark.launcher.JavaModuleOptions;
 import org.apache.spark.sql.RuntimeConfig;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -77,6 +78,7 @@ class KilledRunsTest {
   private static int run(Path folder, String step) throws Exception {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    command.addAll(List.of(JavaModuleOptions.defaultModuleOptionArray()));
     command.addAll(KilledRun.FLAGS);
     command.add("-Djava.io.tmpdir=" + Stage.folder(""));
     command.add(KilledRun.class.getName());

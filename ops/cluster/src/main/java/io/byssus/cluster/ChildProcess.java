@@ -1,10 +1,7 @@
 package io.byssus.cluster;
 
 import java.io.IOException;
-import java.io.RandomAccessFile;
 import java.lang.ProcessBuilder.Redirect;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -25,7 +22,6 @@ import java.util.concurrent.TimeUnit;
  */
 public final class ChildProcess implements AutoCloseable {
   private static final Duration KILL_LIMIT = Duration.ofSeconds(10);
-  private static final int TAIL_BYTES = 64 * 1024;
 
   private final String name;
   private final Path log;
@@ -141,20 +137,9 @@ public final class ChildProcess implements AutoCloseable {
     kill();
   }
 
-  /** The end of its output: at most so many lines. */
+  /** The end of its output; see {@link LogTail#read}. */
   public String logTail(int lines) {
-    if (!Files.exists(log)) {
-      return "";
-    }
-    try (RandomAccessFile file = new RandomAccessFile(log.toFile(), "r")) {
-      byte[] tail = new byte[(int) Math.min(TAIL_BYTES, file.length())];
-      file.seek(file.length() - tail.length);
-      file.readFully(tail);
-      List<String> all = new String(tail, StandardCharsets.UTF_8).lines().toList();
-      return String.join("\n", all.subList(Math.max(0, all.size() - lines), all.size()));
-    } catch (IOException e) {
-      return "(" + log + " cannot be read: " + e.getMessage() + ")";
-    }
+    return LogTail.read(log, lines);
   }
 
   private synchronized void signal(String signal) throws IOException {

@@ -54,12 +54,15 @@ final class ConsoleDemo {
   void run(Path temporary) throws IOException, InterruptedException {
     try (ThrowAwayFolder folder = ThrowAwayFolder.create(temporary, "byssus-demo-");
         ExitCleanUp untilDone = new ExitCleanUp(this::interrupt, folder)) {
+      ClusterProcesses cluster =
+          parts.closeAtStop("cluster", new ClusterProcesses(configure(folder.path())));
       try {
-        start(folder.path());
+        start(cluster, folder.path());
         new CountDownLatch(1).await();
       } catch (RuntimeException | IOException e) {
         // Ctrl-C has closed the parts that the start was using.
         if (!interrupted.get()) {
+          screen.print(cluster.logTails(DemoCluster.LOG_LINES));
           throw e;
         }
       } finally {
@@ -73,10 +76,9 @@ final class ConsoleDemo {
     parts.stop();
   }
 
-  private void start(Path folder) throws IOException, InterruptedException {
+  private void start(ClusterProcesses cluster, Path folder)
+      throws IOException, InterruptedException {
     screen.step("Start a cluster with 3 servers, a replayer and a directory for backups");
-    ClusterProcesses cluster =
-        parts.closeAtStop("cluster", new ClusterProcesses(configure(folder)));
     new StartStep(screen, summary).start(cluster, SERVERS);
     List<String> dispatchers = cluster.addresses(NodeRole.DISPATCHER);
     ByssusClient client = parts.closeAtStop("client", Patience.client(dispatchers));

@@ -13,7 +13,7 @@ import java.util.function.UnaryOperator;
  * returns, and also when the JVM is asked to end before.
  */
 final class DemoCluster {
-  private static final int LOG_LINES = 25;
+  static final int LOG_LINES = 25;
 
   private final DemoScreen screen;
   private final String main;
@@ -54,7 +54,7 @@ final class DemoCluster {
       Summary summary = new Summary();
       try {
         steps.run(cluster, folder.path(), summary);
-      } catch (RuntimeException e) {
+      } catch (RuntimeException | IOException e) {
         screen.print(cluster.logTails(LOG_LINES));
         throw e;
       }

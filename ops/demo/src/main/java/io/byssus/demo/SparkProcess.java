@@ -1,19 +1,17 @@
 package io.byssus.demo;
 
+import io.byssus.cluster.LogTail;
 import java.io.BufferedReader;
 import java.io.BufferedWriter;
-import java.io.File;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.OutputStreamWriter;
 import java.io.Writer;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * Spark as a process of its own, on its own jars and the packed data sources. Takes commands line
@@ -23,11 +21,12 @@ final class SparkProcess implements AutoCloseable {
   /** Where the modules of the checkout lie; the launcher builds them and passes the folder. */
   private static final String MODULES = "BYSSUS_SPARK_MODULES";
 
+  private static final int LOG_LINES = 40;
+
   private static final List<String> FLAGS =
       List.of(
           "-Xmx1g",
           "-XX:+UseParallelGC",
-          "--add-opens=java.base/java.nio=ALL-UNNAMED",
           "-Duser.timezone=UTC",
           "-Dspark.master=local[2]",
           "-Dspark.ui.enabled=false",
@@ -66,6 +65,9 @@ final class SparkProcess implements AutoCloseable {
     }
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    SparkInstallation installation = new SparkInstallation(Path.of(modules));
+    String classPath = installation.classPath();
+    command.addAll(installation.moduleOptions());
     command.addAll(FLAGS);
     // It is killed in the end, and cannot remove its files itself.
     command.add("-Djava.io.tmpdir=" + folder);
@@ -75,36 +77,20 @@ final class SparkProcess implements AutoCloseable {
     Path log = folder.resolve("spark.log");
     ProcessBuilder builder =
         new ProcessBuilder(command).redirectError(Redirect.appendTo(log.toFile()));
-    builder.environment().put("CLASSPATH", classPath(Path.of(modules)));
+    builder.environment().put("CLASSPATH", classPath);
     SparkProcess spark = new SparkProcess(builder.start(), log);
     spark.answer();
     return spark;
   }
 
-  private static String classPath(Path modules) throws IOException {
-    Path example = modules.resolve("spark-example").resolve("target");
-    try (Stream<Path> built = Files.list(modules.resolve("spark").resolve("target"))) {
-      Path packed =
-          built
-              .filter(file -> file.toString().endsWith("-plugin.jar"))
-              .findFirst()
-              .orElseThrow(
-                  () ->
-                      new CheckFailed(
-                          "the Spark plugin (client-sdk/spark) has not been built; run './byssus"
-                              + " demo ingestion' in a source checkout to build it"));
-      return String.join(
-          File.pathSeparator,
-          example.resolve("classes").toString(),
-          packed.toString(),
-          Files.readString(example.resolve("spark.classpath")).strip());
-    }
-  }
-
   /** Does one command; its answer, line by line. */
   List<String> ask(String command) throws IOException {
-    commands.write(command + "\n");
-    commands.flush();
+    try {
+      commands.write(command + "\n");
+      commands.flush();
+    } catch (IOException e) {
+      throw new CheckFailed(exitMessage(), e);
+    }
     return answer();
   }
 
@@ -116,10 +102,11 @@ final class SparkProcess implements AutoCloseable {
       }
       lines.add(line);
     }
-    List<String> logged = Files.readAllLines(log);
-    throw new CheckFailed(
-        "Spark exited: "
-            + String.join("\n", logged.subList(Math.max(0, logged.size() - 25), logged.size())));
+    throw new CheckFailed(exitMessage());
+  }
+
+  private String exitMessage() {
+    return "Spark exited; last lines of its log:\n" + LogTail.read(log, LOG_LINES);
   }
 
   @Override

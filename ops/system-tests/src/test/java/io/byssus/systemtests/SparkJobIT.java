@@ -11,8 +11,8 @@ import io.byssus.cluster.ChildProcess;
 import io.byssus.cluster.LocalCluster;
 import io.byssus.cluster.LocalClusterConfig;
 import io.byssus.cluster.NodeRole;
+import io.byssus.demo.SparkInstallation;
 import io.byssus.testkit.TestJvm;
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,7 +20,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
-import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
@@ -32,7 +31,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** The packed data sources on Spark's own jars, where no library has the version that ours need. */
 @Tag("slow")
 final class SparkJobIT {
-  private static final Path MODULES = Path.of("..", "..", "client-sdk");
+  private static final SparkInstallation SPARK =
+      new SparkInstallation(Path.of("..", "..", "client-sdk"));
   private static final Duration LIMIT = Duration.ofMinutes(5);
 
   @TempDir Path data;
@@ -71,9 +71,9 @@ final class SparkJobIT {
   /** Starts a main class or source file in a local Spark that has the packed data sources. */
   static void start(ChildProcess job, Path folder, String... mainAndArguments) throws IOException {
     List<String> command = TestJvm.command(512);
+    command.addAll(SPARK.moduleOptions());
     command.addAll(
         List.of(
-            "--add-opens=java.base/java.nio=ALL-UNNAMED",
             "-Djava.io.tmpdir=" + folder,
             "-Dspark.master=local[2]",
             "-Dspark.ui.enabled=false",
@@ -81,7 +81,7 @@ final class SparkJobIT {
             "-Dspark.driver.bindAddress=127.0.0.1",
             "-Dspark.sql.shuffle.partitions=2"));
     command.addAll(List.of(mainAndArguments));
-    job.start(command, Map.of("CLASSPATH", classPath()));
+    job.start(command, Map.of("CLASSPATH", SPARK.classPath()));
   }
 
   /** Colours thrice for each key, the last one counts; clicks with copies, some an hour later. */
@@ -101,19 +101,6 @@ final class SparkJobIT {
             "{\"id\":%d,\"time\":\"1995-08-01T%d:00:00Z\"}".formatted(i % 100, 12 + i / 130);
         producer.send(new ProducerRecord<>("web.clicks", event));
       }
-    }
-  }
-
-  private static String classPath() throws IOException {
-    Path example = MODULES.resolve("spark-example").resolve("target");
-    try (Stream<Path> built = Files.list(MODULES.resolve("spark").resolve("target"))) {
-      Path packed =
-          built.filter(jar -> jar.toString().endsWith("-plugin.jar")).findFirst().orElseThrow();
-      return String.join(
-          File.pathSeparator,
-          example.resolve("classes").toString(),
-          packed.toString(),
-          Files.readString(example.resolve("spark.classpath")).strip());
     }
   }
 }

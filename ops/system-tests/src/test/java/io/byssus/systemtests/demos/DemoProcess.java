@@ -1,0 +1,88 @@
+package io.byssus.systemtests.demos;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.byssus.cli.ByssusMain;
+import io.byssus.cluster.ChildProcess;
+import io.byssus.testkit.TestJvm;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+
+/** {@code byssus demo} in its own JVM, on the test class path instead of the launcher's build. */
+final class DemoProcess implements AutoCloseable {
+  private static final Duration TIMEOUT = Duration.ofMinutes(15);
+  private static final Duration STOP_TIMEOUT = Duration.ofMinutes(2);
+  private static final int LOG_LINES = 400;
+
+  /** Reduces the CPU time of every JVM that the demo starts. */
+  private static final String JVM_OPTIONS =
+      "-XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote";
+
+  private final ChildProcess process;
+  private final Path temporary;
+
+  DemoProcess(Path folder, String demo) throws IOException {
+    temporary = Files.createDirectory(folder.resolve("tmp"));
+    process = new ChildProcess("demo " + demo, folder.resolve("demo.log"));
+    List<String> command = TestJvm.command(1024);
+    command.addAll(
+        List.of("-Djava.io.tmpdir=" + temporary, ByssusMain.class.getName(), "demo", demo));
+    process.start(
+        command,
+        Map.of(
+            "CLASSPATH", System.getProperty("java.class.path"),
+            "JAVA_TOOL_OPTIONS", JVM_OPTIONS,
+            "BYSSUS_SPARK_MODULES", Path.of("../../client-sdk").toAbsolutePath().toString()));
+  }
+
+  /** Runs a demo to its end, and asserts that its checks pass and that it removes its files. */
+  static void assertPasses(Path folder, String demo) throws IOException {
+    try (DemoProcess run = new DemoProcess(folder, demo)) {
+      run.awaitOutput("All checks passed");
+      Awaitility.await("the demo exits").atMost(STOP_TIMEOUT).until(() -> !run.process.isAlive());
+      assertEquals(0, run.process.exitCode().orElseThrow(), run::output);
+      run.assertFilesAreRemoved();
+    }
+  }
+
+  /** Waits until the demo has printed a text, and returns its output. */
+  String awaitOutput(String text) {
+    Awaitility.await()
+        .atMost(TIMEOUT)
+        .pollInterval(Duration.ofMillis(500))
+        .untilAsserted(() -> assertTrue(!process.isAlive() || output().contains(text), output()));
+    String output = output();
+    assertTrue(output.contains(text), output);
+    return output;
+  }
+
+  /** Sends SIGTERM, and asserts that the demo exits and removes its files. */
+  void assertStops() throws IOException {
+    assertTrue(process.stop(STOP_TIMEOUT), this::output);
+    assertFilesAreRemoved();
+  }
+
+  private void assertFilesAreRemoved() throws IOException {
+    try (Stream<Path> files = Files.list(temporary)) {
+      assertEquals(
+          List.of(),
+          files.filter(file -> file.getFileName().toString().startsWith("byssus-demo-")).toList());
+    }
+  }
+
+  private String output() {
+    return process.logTail(LOG_LINES);
+  }
+
+  @Override
+  public void close() {
+    process.stop(STOP_TIMEOUT);
+  }
+}
