@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
  * and commit the two files that it writes:
  *
  * <pre>
- * mvn package -Pfaults -pl ops/system-tests -am -Dtest=PublicApiTest \
+ * mvn package -Dtest.selected=slow -pl ops/system-tests -am -Dtest=PublicApiTest \
  *     -Dsurefire.failIfNoSpecifiedTests=false -Dbyssus.record=COMMIT
  * </pre>
  */

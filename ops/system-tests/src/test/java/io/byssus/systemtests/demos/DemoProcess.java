@@ -37,7 +37,7 @@ final class DemoProcess implements AutoCloseable {
     process.start(
         command,
         Map.of(
-            "CLASSPATH", System.getProperty("java.class.path"),
+            "CLASSPATH", TestJvm.classPath(),
             "JAVA_TOOL_OPTIONS", JVM_OPTIONS,
             "BYSSUS_SPARK_MODULES", Path.of("../../client-sdk").toAbsolutePath().toString()));
   }
