@@ -1,36 +1,31 @@
 package io.byssus.controlplane.access;
 
 import io.byssus.controlplane.leader.Leadership;
-import io.byssus.controlplane.state.ControlPlaneState;
-import io.byssus.controlplane.state.Decision;
 import io.byssus.model.ByssusException;
 import io.byssus.model.Formats;
 import io.byssus.proto.access.v1.AccessServiceGrpc;
-import io.byssus.proto.access.v1.ApplyRolesRequest;
-import io.byssus.proto.access.v1.CreateTokenRequest;
-import io.byssus.proto.access.v1.DeleteRoleRequest;
-import io.byssus.proto.access.v1.DescribeAccessRequest;
 import io.byssus.proto.access.v1.DescribeAccessResponse;
 import io.byssus.proto.access.v1.OidcProvider;
 import io.byssus.proto.access.v1.PolicyChange;
-import io.byssus.proto.access.v1.RevokeTokenRequest;
 import io.byssus.proto.access.v1.SetOidcRequest;
 import io.byssus.proto.internal.v1.ChangePolicyCommand;
 import io.byssus.proto.internal.v1.ControlCommand;
 import io.byssus.proto.internal.v1.OidcKeys;
 import io.byssus.proto.internal.v1.Policy;
 import io.byssus.proto.internal.v1.StoredToken;
+import io.byssus.runtime.Rpcs;
+import io.grpc.BindableService;
 import io.grpc.Context;
 import io.grpc.Deadline;
-import io.grpc.stub.ServerCallStreamObserver;
-import io.grpc.stub.StreamObserver;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.Status;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /** Changes and describes the access policy. Only the leader serves it; dispatchers serve WhoAmI. */
-public final class AccessService extends AccessServiceGrpc.AccessServiceImplBase {
-  private static final Duration COMMIT_TIMEOUT = Duration.ofSeconds(10);
+public final class AccessService implements BindableService {
   private static final Duration CONFIRMATION_TIMEOUT = Duration.ofSeconds(3);
 
   private final Leadership leadership;
@@ -42,38 +37,42 @@ public final class AccessService extends AccessServiceGrpc.AccessServiceImplBase
   }
 
   @Override
-  public void applyRoles(ApplyRolesRequest request, StreamObserver<PolicyChange> out) {
-    change(ChangePolicyCommand.newBuilder().setApplyRoles(request), out);
+  public ServerServiceDefinition bindService() {
+    return Rpcs.of(AccessServiceGrpc.getServiceDescriptor())
+        .async(
+            AccessServiceGrpc.getWhoAmIMethod(),
+            request ->
+                CompletableFuture.failedFuture(
+                    Status.UNIMPLEMENTED
+                        .withDescription("only dispatchers serve WhoAmI")
+                        .asRuntimeException()))
+        .async(
+            AccessServiceGrpc.getApplyRolesMethod(),
+            request -> change(ChangePolicyCommand.newBuilder().setApplyRoles(request)))
+        .async(
+            AccessServiceGrpc.getDeleteRoleMethod(),
+            request -> change(ChangePolicyCommand.newBuilder().setDeleteRole(request)))
+        .async(
+            AccessServiceGrpc.getCreateTokenMethod(),
+            request -> change(ChangePolicyCommand.newBuilder().setCreateToken(request)))
+        .async(
+            AccessServiceGrpc.getRevokeTokenMethod(),
+            request -> change(ChangePolicyCommand.newBuilder().setRevokeToken(request)))
+        .async(AccessServiceGrpc.getSetOidcMethod(), this::setOidc)
+        .unary(AccessServiceGrpc.getDescribeAccessMethod(), request -> describeAccess())
+        .build();
   }
 
-  @Override
-  public void deleteRole(DeleteRoleRequest request, StreamObserver<PolicyChange> out) {
-    change(ChangePolicyCommand.newBuilder().setDeleteRole(request), out);
-  }
-
-  @Override
-  public void createToken(CreateTokenRequest request, StreamObserver<PolicyChange> out) {
-    change(ChangePolicyCommand.newBuilder().setCreateToken(request), out);
-  }
-
-  @Override
-  public void revokeToken(RevokeTokenRequest request, StreamObserver<PolicyChange> out) {
-    change(ChangePolicyCommand.newBuilder().setRevokeToken(request), out);
-  }
-
-  @Override
-  public void setOidc(SetOidcRequest request, StreamObserver<PolicyChange> out) {
+  private CompletableFuture<PolicyChange> setOidc(SetOidcRequest request) {
     ChangePolicyCommand.Builder change = ChangePolicyCommand.newBuilder();
     OidcKeys.Builder oidc = change.getSetOidcBuilder();
     if (request.hasProvider()) {
       oidc.setProvider(request.getProvider());
       // The leader contacts only a provider that the rules accept.
-      if (leadership.foresee(command(change)) instanceof Decision.Rejected rejected) {
-        throw rejected.reason();
-      }
+      leadership.term().requireAccepted(command(change));
       oidc.setKeys(firstKeys(request.getProvider()));
     }
-    change(change, out);
+    return change(change);
   }
 
   private static String firstKeys(OidcProvider provider) {
@@ -89,9 +88,7 @@ public final class AccessService extends AccessServiceGrpc.AccessServiceImplBase
     }
   }
 
-  @Override
-  public void describeAccess(
-      DescribeAccessRequest request, StreamObserver<DescribeAccessResponse> out) {
+  private DescribeAccessResponse describeAccess() {
     Policy policy = leadership.require().policy();
     DescribeAccessResponse.Builder response =
         DescribeAccessResponse.newBuilder()
@@ -101,27 +98,18 @@ public final class AccessService extends AccessServiceGrpc.AccessServiceImplBase
     if (policy.hasOidc()) {
       response.setOidc(policy.getOidc());
     }
-    out.onNext(response.build());
-    out.onCompleted();
+    return response.build();
   }
 
-  private void change(ChangePolicyCommand.Builder change, StreamObserver<PolicyChange> out) {
-    ControlPlaneState after = leadership.submit(command(change), COMMIT_TIMEOUT);
-    // With a handler, a response to a cancelled call is dropped instead of throwing.
-    ((ServerCallStreamObserver<PolicyChange>) out).setOnCancelHandler(() -> {});
-    var unused =
-        nodes
-            .confirmation(after, confirmationTimeout())
-            .thenAccept(
-                result -> {
-                  out.onNext(result);
-                  out.onCompleted();
-                });
+  private CompletableFuture<PolicyChange> change(ChangePolicyCommand.Builder change) {
+    return nodes.confirmation(leadership.submit(command(change)), confirmationTimeout());
   }
 
   /** A member halts on a field that it does not know, so a newer caller's fields are removed. */
-  private ControlCommand command(ChangePolicyCommand.Builder change) {
-    return Formats.asOf(Formats.HIGHEST, leadership.command().setChangePolicy(change).build());
+  private static ControlCommand.Builder command(ChangePolicyCommand.Builder change) {
+    return Formats.asOf(
+        Formats.HIGHEST, ControlCommand.newBuilder().setChangePolicy(change).build())
+        .toBuilder();
   }
 
   /** The response must arrive before the deadline; a retried deletion would find nothing. */

@@ -7,7 +7,9 @@ import io.byssus.proto.internal.v1.GetPolicyRequest;
 import io.byssus.proto.internal.v1.GetPolicyResponse;
 import io.byssus.proto.internal.v1.Node;
 import io.byssus.proto.internal.v1.PolicyServiceGrpc;
-import io.grpc.stub.StreamObserver;
+import io.byssus.runtime.Rpcs;
+import io.grpc.BindableService;
+import io.grpc.ServerServiceDefinition;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +23,7 @@ import java.util.stream.Stream;
 /**
  * Serves the access policy to dispatchers and servers, and records which revision each enforces.
  */
-public final class PolicyService extends PolicyServiceGrpc.PolicyServiceImplBase {
+public final class PolicyService implements BindableService {
   private final Supplier<ControlPlaneState> leaderState;
   private final Map<String, Long> enforced = new ConcurrentHashMap<>();
   private final Set<Wait> waits = ConcurrentHashMap.newKeySet();
@@ -36,9 +38,10 @@ public final class PolicyService extends PolicyServiceGrpc.PolicyServiceImplBase
   }
 
   @Override
-  public void getPolicy(GetPolicyRequest request, StreamObserver<GetPolicyResponse> out) {
-    out.onNext(poll(request));
-    out.onCompleted();
+  public ServerServiceDefinition bindService() {
+    return Rpcs.of(PolicyServiceGrpc.getServiceDescriptor())
+        .unary(PolicyServiceGrpc.getGetPolicyMethod(), this::poll)
+        .build();
   }
 
   GetPolicyResponse poll(GetPolicyRequest request) {

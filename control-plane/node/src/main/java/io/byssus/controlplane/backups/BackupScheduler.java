@@ -1,5 +1,6 @@
 package io.byssus.controlplane.backups;
 
+import io.byssus.controlplane.leader.LeaderTerm;
 import io.byssus.controlplane.state.BackupRules;
 import io.byssus.controlplane.state.Catalog;
 import io.byssus.controlplane.state.ComparisonRules;
@@ -37,19 +38,19 @@ final class BackupScheduler {
   private static final Logger log = LoggerFactory.getLogger(BackupScheduler.class);
   private static final int SNAPSHOTS_PER_COMMAND = 256;
 
-  private final Leader leader;
+  private final LeaderTerm term;
   private final BackupConfig config;
   private final ObjectStore store;
   private final SnapshotTasks tasks;
   private final StoreHealth health;
 
   BackupScheduler(
-      Leader leader,
+      LeaderTerm term,
       BackupConfig config,
       ObjectStore store,
       SnapshotTasks tasks,
       StoreHealth health) {
-    this.leader = leader;
+    this.term = term;
     this.config = config;
     this.store = store;
     this.tasks = tasks;
@@ -73,7 +74,7 @@ final class BackupScheduler {
       }
     }
     endOperations(state, backups);
-    for (StoredBackup backup : BackupRules.obsolete(state, leader.clock().millis())) {
+    for (StoredBackup backup : BackupRules.obsolete(state, term.millis())) {
       if (!backup.getStored() || !lastIsDamaged(state.catalog())) {
         change(backup, Step.REMOVE);
       }
@@ -91,10 +92,10 @@ final class BackupScheduler {
     Catalog catalog = state.catalog();
     boolean replacesDamaged =
         catalog.backups().stream().allMatch(StoredBackup::getStored) && lastIsDamaged(catalog);
-    if (!replacesDamaged && !BackupRules.isDue(state, config.every(), leader.clock().millis())) {
+    if (!replacesDamaged && !BackupRules.isDue(state, config.every(), term.millis())) {
       return state;
     }
-    return leader.submit(
+    return term.submit(
         ControlCommand.newBuilder()
             .setStartBackup(
                 StartBackupCommand.newBuilder()
@@ -124,8 +125,8 @@ final class BackupScheduler {
     String previous =
         state.catalog().newest(shard.getShard()).map(ShardSnapshot::getServer).orElse("");
     List<String> servers = new ArrayList<>();
-    leader
-        .lastReports(state.image(), shard)
+    new ReplicaReports(state.image(), term.reports())
+        .last(shard)
         .forEach(
             (server, report) -> {
               if (!report.getBuilding()
@@ -161,7 +162,7 @@ final class BackupScheduler {
       return state;
     }
     ControlPlaneState after =
-        leader.submit(
+        term.submit(
             ControlCommand.newBuilder()
                 .setRecordSnapshots(RecordSnapshotsCommand.newBuilder().addAllSnapshots(found)));
     found.forEach(snapshot -> tasks.forget(snapshot.getShard()));
@@ -188,7 +189,7 @@ final class BackupScheduler {
           .get(backup.getOperation())
           .ifPresent(
               operation ->
-                  leader.end(
+                  term.endOperation(
                       operation,
                       false,
                       e.getMessage() + "; check the store, and run 'byssus backup create' again",
@@ -209,7 +210,7 @@ final class BackupScheduler {
     for (Operation operation : OperationKind.BACKUP.running(state)) {
       long number = StoreOperations.number(operation, "number");
       if (state.catalog().backup(number).filter(StoredBackup::getStored).isPresent()) {
-        leader.end(
+        term.endOperation(
             operation,
             true,
             "backup %d is stored at %s".formatted(number, backups.url(number)),
@@ -252,7 +253,7 @@ final class BackupScheduler {
   }
 
   private ControlPlaneState change(StoredBackup backup, Step step) {
-    return leader.submit(
+    return term.submit(
         ControlCommand.newBuilder()
             .setChangeBackup(
                 ChangeBackupCommand.newBuilder().setNumber(backup.getNumber()).setStep(step)));

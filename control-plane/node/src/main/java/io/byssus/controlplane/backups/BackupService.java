@@ -1,6 +1,7 @@
 package io.byssus.controlplane.backups;
 
 import com.google.protobuf.Message;
+import io.byssus.controlplane.leader.Leadership;
 import io.byssus.controlplane.state.ControlPlaneState;
 import io.byssus.controlplane.state.DefinitionRecovery;
 import io.byssus.controlplane.state.OperationKind;
@@ -14,16 +15,10 @@ import io.byssus.proto.admin.v1.CreateBackupRequest;
 import io.byssus.proto.admin.v1.CreateBackupResponse;
 import io.byssus.proto.admin.v1.DeleteBackupRequest;
 import io.byssus.proto.admin.v1.DeleteBackupResponse;
-import io.byssus.proto.admin.v1.GetBackupStatusRequest;
-import io.byssus.proto.admin.v1.GetBackupStatusResponse;
-import io.byssus.proto.admin.v1.ListBackupsRequest;
 import io.byssus.proto.admin.v1.ListBackupsResponse;
-import io.byssus.proto.admin.v1.RebuildDefinitionsRequest;
 import io.byssus.proto.admin.v1.RebuildDefinitionsResponse;
 import io.byssus.proto.admin.v1.RecoverLogRequest;
 import io.byssus.proto.admin.v1.RecoverLogResponse;
-import io.byssus.proto.admin.v1.RestoreClusterRequest;
-import io.byssus.proto.admin.v1.RestoreClusterResponse;
 import io.byssus.proto.admin.v1.RestoreNamespaceRequest;
 import io.byssus.proto.admin.v1.RestoreNamespaceResponse;
 import io.byssus.proto.admin.v1.VerifyBackupRequest;
@@ -33,30 +28,47 @@ import io.byssus.proto.internal.v1.ControlCommand;
 import io.byssus.proto.internal.v1.RebuildDefinitionsCommand;
 import io.byssus.proto.internal.v1.StartBackupCommand;
 import io.byssus.proto.operations.v1.Operation;
+import io.byssus.runtime.Rpcs;
 import io.byssus.snapshots.BackupStore;
-import io.grpc.stub.StreamObserver;
+import io.grpc.BindableService;
+import io.grpc.ServerServiceDefinition;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 
 /** The public API for backups and recovery. Only the leader serves it. */
-final class BackupService extends BackupServiceGrpc.BackupServiceImplBase {
-  private final Leader leader;
+public final class BackupService implements BindableService {
+  private final Leadership leadership;
   private final BackupConfig config;
-  private final BackupHost host;
   private final Duration generationGrace;
 
-  BackupService(Leader leader, BackupConfig config, BackupHost host, Duration generationGrace) {
-    this.leader = leader;
+  public BackupService(Leadership leadership, BackupConfig config, Duration generationGrace) {
+    this.leadership = leadership;
     this.config = config;
-    this.host = host;
     this.generationGrace = generationGrace;
   }
 
   @Override
-  public void createBackup(CreateBackupRequest request, StreamObserver<CreateBackupResponse> out) {
+  public ServerServiceDefinition bindService() {
+    return Rpcs.of(BackupServiceGrpc.getServiceDescriptor())
+        .unary(BackupServiceGrpc.getCreateBackupMethod(), this::createBackup)
+        .unary(BackupServiceGrpc.getListBackupsMethod(), request -> listBackups())
+        .unary(BackupServiceGrpc.getDeleteBackupMethod(), this::deleteBackup)
+        .unary(BackupServiceGrpc.getVerifyBackupMethod(), this::verifyBackup)
+        .unary(BackupServiceGrpc.getRestoreNamespaceMethod(), this::restoreNamespace)
+        .unary(BackupServiceGrpc.getRecoverLogMethod(), this::recoverLog)
+        .unary(
+            BackupServiceGrpc.getRestoreClusterMethod(),
+            request -> task().work().restore().poll(request))
+        .unary(BackupServiceGrpc.getRebuildDefinitionsMethod(), request -> rebuildDefinitions())
+        .unary(
+            BackupServiceGrpc.getGetBackupStatusMethod(), request -> task().status(initialised()))
+        .build();
+  }
+
+  private CreateBackupResponse createBackup(CreateBackupRequest request) {
     try {
-      host.requireCurrentCatalog(initialised());
+      task().requireCurrentCatalog(initialised());
     } catch (IOException e) {
       throw new ByssusException(ErrorCode.STORE_UNAVAILABLE, e.getMessage(), e);
     }
@@ -65,88 +77,67 @@ final class BackupService extends BackupServiceGrpc.BackupServiceImplBase {
         submit(
             ControlCommand.newBuilder()
                 .setStartBackup(StartBackupCommand.newBuilder().setKeepMs(keepMs)));
-    send(
-        out,
-        CreateBackupResponse.newBuilder()
-            .setNumber(after.catalog().lastBackup())
-            .setOperation(after.operations().get(after.operations().last()).orElseThrow())
-            .build());
+    return CreateBackupResponse.newBuilder()
+        .setNumber(after.catalog().lastBackup())
+        .setOperation(after.operations().get(after.operations().last()).orElseThrow())
+        .build();
   }
 
-  @Override
-  public void listBackups(ListBackupsRequest request, StreamObserver<ListBackupsResponse> out) {
+  private ListBackupsResponse listBackups() {
     ControlPlaneState state = initialised();
-    BackupStore store = host.backups(state);
-    send(
-        out,
-        ListBackupsResponse.newBuilder()
-            .addAllBackups(state.catalog().backups().stream().map(store::describe).toList())
-            .build());
+    BackupStore store = task().backups(state);
+    return ListBackupsResponse.newBuilder()
+        .addAllBackups(state.catalog().backups().stream().map(store::describe).toList())
+        .build();
   }
 
-  @Override
-  public void deleteBackup(DeleteBackupRequest request, StreamObserver<DeleteBackupResponse> out) {
+  private DeleteBackupResponse deleteBackup(DeleteBackupRequest request) {
     submit(
         ControlCommand.newBuilder()
             .setChangeBackup(
                 ChangeBackupCommand.newBuilder()
                     .setNumber(request.getNumber())
                     .setStep(ChangeBackupCommand.Step.REMOVE)));
-    send(out, DeleteBackupResponse.getDefaultInstance());
+    return DeleteBackupResponse.getDefaultInstance();
   }
 
-  @Override
-  public void verifyBackup(VerifyBackupRequest request, StreamObserver<VerifyBackupResponse> out) {
+  private VerifyBackupResponse verifyBackup(VerifyBackupRequest request) {
     ControlPlaneState after = submit(ControlCommand.newBuilder().setVerifyBackup(known(request)));
     Operation operation =
         after.operations().running(StoreOperations.verification(after, request)).orElseThrow();
-    send(out, VerifyBackupResponse.newBuilder().setOperation(operation).build());
+    return VerifyBackupResponse.newBuilder().setOperation(operation).build();
   }
 
-  @Override
-  public void restoreNamespace(
-      RestoreNamespaceRequest request, StreamObserver<RestoreNamespaceResponse> out) {
+  private RestoreNamespaceResponse restoreNamespace(RestoreNamespaceRequest request) {
     ControlPlaneState after =
         submit(ControlCommand.newBuilder().setRestoreNamespace(known(request)));
     Operation operation = RestoreRules.running(after, request).orElseThrow();
-    send(out, RestoreNamespaceResponse.newBuilder().setOperation(operation).build());
+    return RestoreNamespaceResponse.newBuilder().setOperation(operation).build();
   }
 
-  @Override
-  public void recoverLog(RecoverLogRequest request, StreamObserver<RecoverLogResponse> out) {
+  private RecoverLogResponse recoverLog(RecoverLogRequest request) {
     ControlPlaneState after = submit(ControlCommand.newBuilder().setRecoverLog(known(request)));
     Operation operation = OperationKind.RECOVER_LOG.running(after).get(0);
-    send(out, RecoverLogResponse.newBuilder().setOperation(operation).build());
+    return RecoverLogResponse.newBuilder().setOperation(operation).build();
   }
 
-  @Override
-  public void restoreCluster(
-      RestoreClusterRequest request, StreamObserver<RestoreClusterResponse> out) {
-    leader.required().get();
-    send(out, host.term().restore().poll(request));
-  }
-
-  @Override
-  public void rebuildDefinitions(
-      RebuildDefinitionsRequest request, StreamObserver<RebuildDefinitionsResponse> out) {
+  private RebuildDefinitionsResponse rebuildDefinitions() {
     List<String> frozen = DefinitionRecovery.frozen(initialised());
     if (!frozen.isEmpty()) {
-      leader.submit(
+      leadership.submit(
           ControlCommand.newBuilder()
               .setRebuildDefinitions(
                   RebuildDefinitionsCommand.newBuilder().setKeepMs(generationGrace.toMillis())));
     }
-    send(out, RebuildDefinitionsResponse.newBuilder().addAllDefinitions(frozen).build());
+    return RebuildDefinitionsResponse.newBuilder().addAllDefinitions(frozen).build();
   }
 
-  @Override
-  public void getBackupStatus(
-      GetBackupStatusRequest request, StreamObserver<GetBackupStatusResponse> out) {
-    send(out, host.status(initialised()));
+  private BackupTask task() {
+    return leadership.term().task(BackupTask.class);
   }
 
   private ControlPlaneState initialised() {
-    ControlPlaneState state = leader.required().get();
+    ControlPlaneState state = leadership.require();
     if (state.image().cluster().isEmpty()) {
       throw new ByssusException(
           ErrorCode.CLUSTER_NOT_READY, "the cluster is not initialised; run 'byssus admin init'");
@@ -155,17 +146,12 @@ final class BackupService extends BackupServiceGrpc.BackupServiceImplBase {
   }
 
   private ControlPlaneState submit(ControlCommand.Builder command) {
-    host.backups(initialised());
-    return leader.submit(command);
+    task().backups(initialised());
+    return leadership.submit(command);
   }
 
   /** A member halts on a command with an unknown field, which a newer client may have set. */
   private static <M extends Message> M known(M request) {
     return Formats.asOf(Formats.HIGHEST, request);
-  }
-
-  private static <T> void send(StreamObserver<T> out, T response) {
-    out.onNext(response);
-    out.onCompleted();
   }
 }

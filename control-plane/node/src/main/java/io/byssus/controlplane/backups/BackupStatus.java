@@ -51,7 +51,7 @@ final class BackupStatus {
   }
 
   GetBackupStatusResponse withStore(
-      ObjectStore store, BackupTerm term, LogTrimmer trimmer, long nowMs) {
+      ObjectStore store, StoreWork work, LogTrimmer trimmer, long nowMs) {
     status.setStoreUrl(store.url());
     if (state.format() < Formats.SNAPSHOTS) {
       add(
@@ -64,13 +64,13 @@ final class BackupStatus {
     Optional<StoredBackup> last = state.catalog().lastStored();
     last.map(new BackupStore(store, state.image().clusterId())::describe)
         .ifPresent(status::setLastBackup);
-    StoreHealth health = term.health();
+    StoreHealth health = work.health();
     health.outage().ifPresent(why -> add("store-unavailable", why, true));
     add(
         "snapshot-failed",
         "no snapshot for ",
-        term.scheduler().obstacles(state),
-        !term.tasks().errors().isEmpty());
+        work.scheduler().obstacles(state),
+        !work.tasks().errors().isEmpty());
     addDamage(health, last);
     addFrozen();
     addOverdue(last, nowMs);

@@ -1,5 +1,6 @@
 package io.byssus.controlplane.backups;
 
+import io.byssus.controlplane.leader.LeaderTerm;
 import io.byssus.controlplane.state.ControlPlaneState;
 import io.byssus.controlplane.state.OperationKind;
 import io.byssus.controlplane.state.StoreOperations;
@@ -15,14 +16,14 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /** Runs the operations that verify a backup, one at a time. A new leader starts each again. */
 final class BackupVerifier {
-  private final Leader leader;
+  private final LeaderTerm term;
   private final ObjectStore store;
   private final long bytesPerSecond;
   private final StoreHealth health;
   private final Map<Long, BackupVerification> running = new ConcurrentHashMap<>();
 
-  BackupVerifier(Leader leader, ObjectStore store, long bytesPerSecond, StoreHealth health) {
-    this.leader = leader;
+  BackupVerifier(LeaderTerm term, ObjectStore store, long bytesPerSecond, StoreHealth health) {
+    this.term = term;
     this.store = store;
     this.bytesPerSecond = bytesPerSecond;
     this.health = health;
@@ -43,7 +44,7 @@ final class BackupVerifier {
             Boolean.parseBoolean(operation.getArgumentsOrThrow("deep")));
     running.put(operation.getId(), verification);
     try {
-      boolean intact = verification.run(leader.whileRunning(operation).limitedTo(bytesPerSecond));
+      boolean intact = verification.run(term.whileRunning(operation).limitedTo(bytesPerSecond));
       // The audit then has each damaged snapshot replaced.
       verification
           .damagedShards()
@@ -51,11 +52,11 @@ final class BackupVerifier {
       if (!intact && verification.damagedShards().isEmpty()) {
         health.backupDamaged(number, verification.summary());
       }
-      leader.end(operation, intact, verification.summary(), verification.progress());
+      term.endOperation(operation, intact, verification.summary(), verification.progress());
     } catch (IOException e) {
       // If this member is stopping, the next leader starts the operation again.
       if (!Thread.currentThread().isInterrupted() && !(e instanceof InterruptedIOException)) {
-        leader.end(
+        term.endOperation(
             operation,
             false,
             e.getMessage() + "; verify again when the store is available",

@@ -1,10 +1,10 @@
 package io.byssus.controlplane.backups;
 
 import io.byssus.clustermap.ClusterImage;
+import io.byssus.controlplane.leader.LeaderTerm;
 import io.byssus.controlplane.log.LogProvisioner;
 import io.byssus.controlplane.state.ControlPlaneState;
 import io.byssus.controlplane.state.ControlPlaneStateMachine;
-import io.byssus.controlplane.state.Decision;
 import io.byssus.controlplane.state.LogSwitch;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
@@ -34,6 +34,7 @@ import java.util.List;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.IntSupplier;
 import org.apache.kafka.common.KafkaException;
 
 /**
@@ -42,11 +43,12 @@ import org.apache.kafka.common.KafkaException;
  * initialised only when every object has arrived with the right hash, so a failure changes nothing.
  */
 final class ClusterRestore {
-  private final Leader leader;
+  private final LeaderTerm term;
   private final StoreConfig storeConfig;
   private final ObjectStore store;
   private final LogProvisioner kafka;
   private final Path buffer;
+  private final IntSupplier commonFormat;
   private volatile Optional<Job> job = Optional.empty();
 
   private static final class Job {
@@ -66,18 +68,21 @@ final class ClusterRestore {
    * Prepares for requests.
    *
    * @param buffer a local file that holds one object at a time
+   * @param commonFormat the highest cluster format that every process supports
    */
   ClusterRestore(
-      Leader leader,
+      LeaderTerm term,
       StoreConfig storeConfig,
       ObjectStore store,
       LogProvisioner kafka,
-      Path buffer) {
-    this.leader = leader;
+      Path buffer,
+      IntSupplier commonFormat) {
+    this.term = term;
     this.storeConfig = storeConfig;
     this.store = store;
     this.kafka = kafka;
     this.buffer = buffer;
+    this.commonFormat = commonFormat;
   }
 
   /** Starts a restore or joins an equal one, and returns its progress. */
@@ -93,12 +98,12 @@ final class ClusterRestore {
         joined.map(running -> running.clusterId).orElse(UUID.nameUUIDFromBytes(name).toString());
     RestoreClusterResponse.Builder response =
         RestoreClusterResponse.newBuilder().setClusterId(clusterId);
-    ClusterImage image = leader.required().get().image();
+    ClusterImage image = term.state().image();
     if (image.cluster().isPresent()) {
       if (!image.clusterId().equals(clusterId)) {
         throw LogSwitch.alreadyInitialised();
       }
-      OperationProgress ready = leader.replicasReady(image);
+      OperationProgress ready = new ReplicaReports(image, term.reports()).ready();
       return response
           .setDone(ready.getDone() == ready.getTotal())
           .setProgress(
@@ -128,7 +133,7 @@ final class ClusterRestore {
       return;
     }
     try {
-      run(due.get(), state);
+      run(due.get());
     } catch (ByssusException e) {
       due.get().failure = Optional.of(e);
     } catch (DamagedObjectException e) {
@@ -157,7 +162,7 @@ final class ClusterRestore {
                 cause));
   }
 
-  private void run(Job running, ControlPlaneState state) throws IOException, InterruptedException {
+  private void run(Job running) throws IOException, InterruptedException {
     BackupUrl url = BackupUrl.parse(running.request.getBackupUrl());
     try (ObjectStore opened = storeConfig.withUrl(url.store()).open()) {
       BackupStore source = url.backupsIn(opened, "backup_url");
@@ -174,12 +179,9 @@ final class ClusterRestore {
               .setBackup(file.getBackup())
               .setState(file.getState());
       ControlCommand.Builder restore = ControlCommand.newBuilder().setRestoreCluster(command);
-      if (ControlPlaneStateMachine.decide(state, ControlPlaneStateMachine.sealed(restore.build()))
-          instanceof Decision.Rejected rejected) {
-        throw rejected.reason();
-      }
+      term.requireAccepted(restore);
       copy(running, source, file.getBackup().getSnapshotsList());
-      leader.submit(restore);
+      term.submit(restore);
     }
   }
 
@@ -215,7 +217,7 @@ final class ClusterRestore {
 
   /** Returns the new cluster's settings, after checking that Kafka can hold its log. */
   private InitClusterCommand examine(Job running, Cluster old) throws InterruptedException {
-    int format = leader.commonFormat().getAsInt();
+    int format = commonFormat.getAsInt();
     if (format < Formats.HIGHEST) {
       throw new ByssusException(
           ErrorCode.FORMAT_NOT_RAISED,
@@ -266,7 +268,7 @@ final class ClusterRestore {
             .build();
     Progress observer =
         bytes -> {
-          if (leader.leading().get().isEmpty() || job.orElse(null) != running) {
+          if (!term.isActive() || job.orElse(null) != running) {
             throw new ByssusException(ErrorCode.NOT_LEADER, "the restore no longer runs here");
           }
           running.progress =

@@ -3,6 +3,7 @@ package io.byssus.controlplane.backups;
 import io.byssus.controlplane.backups.ClusterLog.Presence;
 import io.byssus.controlplane.backups.OriginPlanner.Choice;
 import io.byssus.controlplane.backups.OriginPlanner.Take;
+import io.byssus.controlplane.leader.LeaderTerm;
 import io.byssus.controlplane.log.LogProvisioner;
 import io.byssus.controlplane.state.ControlPlaneState;
 import io.byssus.controlplane.state.DefinitionRecovery;
@@ -51,7 +52,7 @@ final class LogRecovery {
 
   private static final Duration UNSEAL_PERIOD = Duration.ofMinutes(1);
 
-  private final Leader leader;
+  private final LeaderTerm term;
   private final ObjectStore store;
   private final LogProvisioner kafka;
   private final SnapshotTasks tasks;
@@ -74,12 +75,12 @@ final class LogRecovery {
     }
   }
 
-  LogRecovery(Leader leader, ObjectStore store, LogProvisioner kafka, SnapshotTasks tasks) {
-    this.leader = leader;
+  LogRecovery(LeaderTerm term, ObjectStore store, LogProvisioner kafka, SnapshotTasks tasks) {
+    this.term = term;
     this.store = store;
     this.kafka = kafka;
     this.tasks = tasks;
-    this.unsealNanos = leader.nanos().getAsLong();
+    this.unsealNanos = term.nanos();
   }
 
   void turn(ControlPlaneState state) throws InterruptedException {
@@ -87,7 +88,7 @@ final class LogRecovery {
     long id = running.map(Operation::getId).orElse(0L);
     if (attempt.operation != id) {
       attempt = new Attempt(id);
-      unsealNanos = leader.nanos().getAsLong();
+      unsealNanos = term.nanos();
     }
     try {
       if (running.isEmpty()) {
@@ -111,7 +112,7 @@ final class LogRecovery {
 
   /** A recovery that failed or was cancelled has left the log sealed, as may a deposed leader. */
   private void unseal(ControlPlaneState state) {
-    if (leader.nanos().getAsLong() - unsealNanos < 0
+    if (term.nanos() - unsealNanos < 0
         || state.operations().newestFirst().stream()
             .noneMatch(operation -> OperationKind.of(operation) == OperationKind.RECOVER_LOG)) {
       return;
@@ -121,14 +122,14 @@ final class LogRecovery {
         log.info("The log accepts writes again after a recovery that did not replace it");
       }
     }
-    unsealNanos = leader.nanos().getAsLong() + UNSEAL_PERIOD.toNanos();
+    unsealNanos = term.nanos() + UNSEAL_PERIOD.toNanos();
   }
 
   private void prepare(ControlPlaneState state, Operation operation)
       throws IOException, InterruptedException {
     Cluster cluster = state.image().cluster().orElseThrow();
     OriginSurvey survey =
-        new OriginSurvey(leader, state, snapshot -> !attempt.intact.getOrDefault(snapshot, true));
+        new OriginSurvey(term, state, snapshot -> !attempt.intact.getOrDefault(snapshot, true));
     try (ClusterLog open = new ClusterLog(kafka, cluster)) {
       Presence presence = open.presence();
       if (presence == Presence.OTHER_KAFKA
@@ -161,7 +162,7 @@ final class LogRecovery {
         Optional<LogIdentity> next = createLog(operation, cluster);
         if (next.isPresent()
             && (presence != Presence.OURS
-                || (open.seal(leader.clock().millis()) && open.ranges().equals(survey.ranges())))) {
+                || (open.seal(term.millis()) && open.ranges().equals(survey.ranges())))) {
           attempt.outcome = survey.outcome(operation.getArgumentsOrThrow("prefer"));
           switchTo(next.get(), state, operation);
         }
@@ -170,15 +171,14 @@ final class LogRecovery {
   }
 
   private boolean isSealed(ClusterLog open) {
-    if (attempt.settledNanos.isEmpty() && open.seal(leader.clock().millis())) {
+    if (attempt.settledNanos.isEmpty() && open.seal(term.millis())) {
       long wait = open.isReplicated() ? REPLICATION_WAIT.toNanos() : 0;
-      attempt.settledNanos = OptionalLong.of(leader.nanos().getAsLong() + wait);
+      attempt.settledNanos = OptionalLong.of(term.nanos() + wait);
       attempt.progress = step("waiting for writes in flight");
       // The survey's reports are older than the seal.
       return false;
     }
-    return attempt.settledNanos.isPresent()
-        && leader.nanos().getAsLong() - attempt.settledNanos.getAsLong() >= 0;
+    return attempt.settledNanos.isPresent() && term.nanos() - attempt.settledNanos.getAsLong() >= 0;
   }
 
   /** Returns whether every shard's newest snapshot is its origin, and is intact. */
@@ -230,7 +230,7 @@ final class LogRecovery {
     if (!attempt.intact.containsKey(snapshot)) {
       try {
         new SnapshotStore(store, state.image().clusterId(), snapshot.getShard())
-            .verify(snapshot, true, leader.whileRunning(operation));
+            .verify(snapshot, true, term.whileRunning(operation));
         attempt.intact.put(snapshot, true);
       } catch (DamagedObjectException e) {
         log.error("A recovery cannot use a snapshot: {}", e.getMessage());
@@ -270,13 +270,13 @@ final class LogRecovery {
     for (ShardAssignment shard : state.image().shards()) {
       command.addOrigins(state.catalog().sequence(shard.getShard())).addEpochs(shard.getEpoch());
     }
-    leader.submit(ControlCommand.newBuilder().setSwitchLog(command));
+    term.submit(ControlCommand.newBuilder().setSwitchLog(command));
     attempt.choices = Map.of();
     log.warn("Replaced the log: topic={} {}", next.getTopic(), attempt.outcome);
   }
 
   private void awaitReplicas(ControlPlaneState state, Operation operation) {
-    OperationProgress ready = leader.replicasReady(state.image());
+    OperationProgress ready = new ReplicaReports(state.image(), term.reports()).ready();
     attempt.progress = ready;
     if (ready.getDone() < ready.getTotal()) {
       return;
@@ -288,7 +288,7 @@ final class LogRecovery {
           DefinitionRecovery.frozen(state).isEmpty()
               ? ""
               : " Definitions are frozen until you run 'byssus admin rebuild-definitions'.";
-      leader.end(
+      term.endOperation(
           operation,
           true,
           "The log is now topic %s. %sEarlier session tokens are invalid.%s"
@@ -313,7 +313,7 @@ final class LogRecovery {
   }
 
   private void fail(Operation operation, String error) {
-    leader.end(operation, false, error, OperationProgress.getDefaultInstance());
+    term.endOperation(operation, false, error, OperationProgress.getDefaultInstance());
   }
 
   private static OperationProgress step(String step) {

@@ -1,7 +1,9 @@
 package io.byssus.controlplane.backups;
 
 import io.byssus.controlplane.backups.LogReader.Head;
+import io.byssus.controlplane.leader.LeaderTerm;
 import io.byssus.controlplane.log.LogProvisioner;
+import io.byssus.controlplane.shards.ShardPlacement;
 import io.byssus.controlplane.state.Catalog;
 import io.byssus.controlplane.state.ControlPlaneState;
 import io.byssus.controlplane.state.FloorPlanner;
@@ -36,7 +38,7 @@ final class LogTrimmer {
   private static final Duration PERIOD = Duration.ofMinutes(1);
   private static final Duration FIRST_MEASUREMENT = Duration.ofSeconds(5);
 
-  private final Leader leader;
+  private final LeaderTerm term;
   private final BackupConfig config;
   private final LogProvisioner kafka;
   private final StoreHealth health;
@@ -51,27 +53,31 @@ final class LogTrimmer {
   /** The records in the log, those trimmed from it, and its bytes (0 if unknown). */
   record Size(long records, long trimmed, long bytes) {}
 
-  LogTrimmer(Leader leader, BackupConfig config, LogProvisioner kafka, StoreHealth health) {
-    this.leader = leader;
+  LogTrimmer(LeaderTerm term, BackupConfig config, LogProvisioner kafka, StoreHealth health) {
+    this.term = term;
     this.config = config;
     this.kafka = kafka;
     this.health = health;
     this.periodNanos = config.everyOrAtMost(PERIOD).toNanos();
-    this.nextNanos = leader.nanos().getAsLong() + config.everyOrAtMost(FIRST_MEASUREMENT).toNanos();
+    this.nextNanos = term.nanos() + config.everyOrAtMost(FIRST_MEASUREMENT).toNanos();
   }
 
   /** Audits the shards that are due, and raises the floors that can rise. */
   void raiseFloors(ControlPlaneState state, StoreAudit audit) throws IOException {
     audit.auditFiles(state);
-    long oldestKeptMs = leader.clock().millis() - config.logHistory().toMillis();
+    long oldestKeptMs = term.millis() - config.logHistory().toMillis();
+    ShardPlacement placement = term.task(ShardPlacement.class);
     FloorPlanner planner =
         new FloorPlanner(
-            state, leader.reports().get(), id -> leader.isLost(state.image(), id), oldestKeptMs);
+            state,
+            term.reports(),
+            id -> placement.isLost(state.image(), id, term.millis()),
+            oldestKeptMs);
     Map<Integer, List<ShardSnapshot>> candidates = new TreeMap<>();
     for (ShardAssignment assignment : state.image().shards()) {
       int shard = assignment.getShard();
       FloorPlanner.Plan plan = planner.plan(assignment);
-      long now = leader.nanos().getAsLong();
+      long now = term.nanos();
       boolean examines =
           !plan.candidates().isEmpty() && now - retryNanos.getOrDefault(shard, now) >= 0;
       if (examines || audit.isDue(state.catalog(), shard)) {
@@ -88,9 +94,7 @@ final class LogTrimmer {
       errors.remove("raise");
     }
     if (!candidates.isEmpty()) {
-      candidates
-          .keySet()
-          .forEach(shard -> retryNanos.put(shard, leader.nanos().getAsLong() + periodNanos));
+      candidates.keySet().forEach(shard -> retryNanos.put(shard, term.nanos() + periodNanos));
       withLog("raise", state, open -> raise(state, candidates, oldestKeptMs, open));
     }
   }
@@ -135,17 +139,17 @@ final class LogTrimmer {
         });
     if (floors.getSequencesCount() > 0) {
       // Only a committed floor is trimmed to: a restore may have begun meanwhile.
-      leader.submit(ControlCommand.newBuilder().setRaiseFloors(floors));
-      nextNanos = leader.nanos().getAsLong();
+      term.submit(ControlCommand.newBuilder().setRaiseFloors(floors));
+      nextNanos = term.nanos();
     }
   }
 
   /** Measures the log if that is due, after trimming it if {@code trims} is set. */
   void trimAndMeasure(ControlPlaneState state, boolean trims) {
-    if (leader.nanos().getAsLong() - nextNanos < 0) {
+    if (term.nanos() - nextNanos < 0) {
       return;
     }
-    nextNanos = leader.nanos().getAsLong() + periodNanos;
+    nextNanos = term.nanos() + periodNanos;
     withLog(
         "trim",
         state,
@@ -175,7 +179,7 @@ final class LogTrimmer {
       log.info("Trimmed the log: shards={}", before.size());
     }
     open.limitSegmentAge(config);
-    open.trimDeadLetters(leader.clock().millis() - config.deadLettersKeep().toMillis());
+    open.trimDeadLetters(term.millis() - config.deadLettersKeep().toMillis());
   }
 
   private void withLog(String step, ControlPlaneState state, Consumer<ClusterLog> action) {

@@ -6,6 +6,8 @@ import io.byssus.controlplane.backups.LogReader.Head;
 import io.byssus.controlplane.backups.LogReader.Place;
 import io.byssus.controlplane.backups.OriginPlanner.Choice;
 import io.byssus.controlplane.backups.OriginPlanner.Source;
+import io.byssus.controlplane.leader.LeaderTerm;
+import io.byssus.controlplane.shards.ShardPlacement;
 import io.byssus.controlplane.state.ControlPlaneState;
 import io.byssus.controlplane.state.FloorPlanner;
 import io.byssus.controlplane.state.LogSwitch;
@@ -51,15 +53,16 @@ final class OriginSurvey {
    *
    * @param damaged whether a snapshot has failed its verification
    */
-  OriginSurvey(Leader leader, ControlPlaneState state, Predicate<ShardSnapshot> damaged) {
+  OriginSurvey(LeaderTerm term, ControlPlaneState state, Predicate<ShardSnapshot> damaged) {
     this.state = state;
     ClusterImage image = state.image();
     this.incarnation = LogSwitch.incarnation(image.cluster().orElseThrow());
     for (ShardAssignment shard : image.shards()) {
-      Map<String, ReplicaReport> replicas = leader.replicas(image, shard);
+      Map<String, ReplicaReport> replicas =
+          new ReplicaReports(image, term.reports()).current(shard);
       Optional<String> silent =
           Pools.holders(shard).stream()
-              .filter(server -> isAwaited(leader, image, server, replicas.get(server)))
+              .filter(server -> isAwaited(term, image, server, replicas.get(server)))
               .findFirst();
       if (silent.isPresent()) {
         choices.put(
@@ -84,8 +87,8 @@ final class OriginSurvey {
 
   /** Whether a server may hold data whose position it has not reported. */
   private static boolean isAwaited(
-      Leader leader, ClusterImage image, String server, ReplicaReport report) {
-    if (leader.isLost(image, server)) {
+      LeaderTerm term, ClusterImage image, String server, ReplicaReport report) {
+    if (term.task(ShardPlacement.class).isLost(image, server, term.millis())) {
       return false;
     }
     Node node = image.node(server).orElseThrow();

@@ -1,6 +1,7 @@
 package io.byssus.controlplane.backups;
 
 import io.byssus.clustermap.Backoff;
+import io.byssus.controlplane.leader.LeaderTerm;
 import io.byssus.controlplane.state.Catalog;
 import io.byssus.proto.internal.v1.ShardSnapshot;
 import io.byssus.proto.internal.v1.SnapshotResult;
@@ -26,7 +27,7 @@ final class SnapshotTasks {
   private static final Duration MAX_RETRY = Duration.ofMinutes(10);
   private static final Duration SCRUB_PERIOD = Duration.ofDays(7);
 
-  private final Leader leader;
+  private final LeaderTerm term;
   private final Duration maxRetry;
   private final Duration period;
   private final Runnable onFailure;
@@ -46,8 +47,8 @@ final class SnapshotTasks {
     String error = "";
   }
 
-  SnapshotTasks(Leader leader, BackupConfig config, Runnable onFailure) {
-    this.leader = leader;
+  SnapshotTasks(LeaderTerm term, BackupConfig config, Runnable onFailure) {
+    this.term = term;
     this.maxRetry = config.everyOrAtMost(MAX_RETRY);
     this.period = config.every();
     this.onFailure = onFailure;
@@ -69,7 +70,7 @@ final class SnapshotTasks {
             .task
             .filter(task -> task.getSequence() == sequence && task.getAsIs() == asIs)
             .filter(task -> servers.contains(entry.server) && !(full && task.hasBase()));
-    boolean waits = entry.failures > 0 && leader.nanos().getAsLong() - entry.retryNanos < 0;
+    boolean waits = entry.failures > 0 && term.nanos() - entry.retryNanos < 0;
     if (entry.task.isPresent() || entry.uploaded.isPresent() || servers.isEmpty() || waits) {
       return;
     }
@@ -89,8 +90,7 @@ final class SnapshotTasks {
         .ifPresent(
             base ->
                 task.setBase(base)
-                    .setScrub(
-                        leader.clock().millis() - base.getScrubbedMs() > SCRUB_PERIOD.toMillis()));
+                    .setScrub(term.millis() - base.getScrubbedMs() > SCRUB_PERIOD.toMillis()));
     entry.task = Optional.of(task.build());
     entry.server = servers.get(entry.failures % servers.size());
   }
@@ -151,8 +151,7 @@ final class SnapshotTasks {
     entry.task = Optional.empty();
     entry.uploaded = Optional.empty();
     entry.failures++;
-    entry.retryNanos =
-        leader.nanos().getAsLong() + (rejected ? entry.afterRejection : entry.backoff).nextNanos();
+    entry.retryNanos = term.nanos() + (rejected ? entry.afterRejection : entry.backoff).nextNanos();
 
     entry.error = error;
     onFailure.run();

@@ -1,5 +1,5 @@
 /**
  * The leader's work with the object store: snapshots, backups, log trimming and recovery. Start
- * with {@link io.byssus.controlplane.backups.BackupHost}.
+ * with {@link io.byssus.controlplane.backups.BackupTask}.
  */
 package io.byssus.controlplane.backups;

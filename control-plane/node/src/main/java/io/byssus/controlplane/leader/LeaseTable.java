@@ -83,12 +83,7 @@ public final class LeaseTable {
 
   public LeaseTable(Duration lease, long nowNanos) {
     this.leaseNanos = lease.toNanos();
-    begin(nowNanos);
-  }
 
-  /** Forgets everything: at the beginning of a leadership. */
-  public synchronized void begin(long nowNanos) {
-    leases.clear();
     watchedSinceNanos = nowNanos;
     lastNanos = nowNanos;
   }

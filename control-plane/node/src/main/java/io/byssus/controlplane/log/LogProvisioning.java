@@ -1,60 +1,52 @@
 package io.byssus.controlplane.log;
 
-import io.byssus.clustermap.Threads;
+import io.byssus.controlplane.leader.LeaderTask;
+import io.byssus.controlplane.leader.LeaderTerm;
+import io.byssus.controlplane.state.ControlPlaneState;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
+import io.byssus.model.Formats;
 import io.byssus.proto.internal.v1.Cluster;
-import io.byssus.proto.internal.v1.LogIdentity;
+import io.byssus.proto.internal.v1.ControlCommand;
+import io.byssus.proto.internal.v1.LogReadyCommand;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BiConsumer;
-import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has the log created while this member leads a cluster without one: one attempt at a time, on a
- * thread of its own, with a pause between. Keeps why the last attempt failed, for those who wait.
+ * Creates the log if the cluster has none, and keeps the error of the last attempt for the callers
+ * that wait. Attempts and examinations exclude each other, so none sees a partly created log.
  */
-public final class LogProvisioning implements AutoCloseable {
+public final class LogProvisioning implements LeaderTask {
   private static final Logger log = LoggerFactory.getLogger(LogProvisioning.class);
-  private static final Duration PAUSE = Duration.ofSeconds(1);
+  private static final Duration INTERVAL = Duration.ofMillis(250);
+  private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
+  private final LeaderTerm term;
   private final LogProvisioner provisioner;
-  private final BiConsumer<Cluster, LogIdentity> ready;
-  private final LongSupplier nanos;
-  private final AtomicBoolean running = new AtomicBoolean();
-  private final ExecutorService thread = Threads.pool("log-provisioning", 1);
+  private final ExecutorService examiner;
   private volatile Optional<ByssusException> failure = Optional.empty();
-  private final Object attemptEnded = new Object();
   private long attempts;
-  private long lastAttemptNanos;
+  private long dueNanos;
 
-  /**
-   * Prepares for attempts.
-   *
-   * @param ready is given the log when it is, and the cluster that it was made for; may throw, and
-   *     is then called again after the next attempt
-   */
-  public LogProvisioning(
-      LogProvisioner provisioner, BiConsumer<Cluster, LogIdentity> ready, LongSupplier nanos) {
+  /** Creates the task; {@code examiner} runs the calls of {@link #examine}. */
+  public LogProvisioning(LeaderTerm term, LogProvisioner provisioner, ExecutorService examiner) {
+    this.term = term;
     this.provisioner = provisioner;
-    this.ready = ready;
-    this.nanos = nanos;
+    this.examiner = examiner;
+    this.dueNanos = term.nanos();
   }
 
-  /** Begins an attempt, unless one runs or has just failed. */
-  public void ensure(Cluster cluster) {
-    if (justFailed() || !running.compareAndSet(false, true)) {
-      return;
-    }
-    thread.execute(() -> attempt(cluster));
+  @Override
+  public List<Loop> loops() {
+    return List.of(new Loop("log-provisioning", INTERVAL, INTERVAL, this::step));
   }
 
   /**
@@ -66,7 +58,13 @@ public final class LogProvisioning implements AutoCloseable {
    */
   public int examine(Cluster cluster, boolean limitReplicas, Duration limit)
       throws InterruptedException {
-    Future<Integer> look = thread.submit(() -> provisioner.examine(cluster, limitReplicas));
+    Future<Integer> look =
+        examiner.submit(
+            () -> {
+              synchronized (provisioner) {
+                return provisioner.examine(cluster, limitReplicas);
+              }
+            });
     try {
       return look.get(Math.max(0, limit.toNanos()), TimeUnit.NANOSECONDS);
     } catch (TimeoutException e) {
@@ -93,29 +91,34 @@ public final class LogProvisioning implements AutoCloseable {
     }
   }
 
-  private boolean justFailed() {
-    synchronized (attemptEnded) {
-      return attempts > 0 && nanos.getAsLong() - lastAttemptNanos < PAUSE.toNanos();
+  private void step(ControlPlaneState state) throws InterruptedException {
+    if (state.image().cluster().isEmpty()
+        || state.image().logReady()
+        || term.nanos() - dueNanos < 0) {
+      return;
     }
-  }
-
-  private void attempt(Cluster cluster) {
+    Cluster cluster = state.image().cluster().orElseThrow();
     try {
-      ready.accept(cluster, provisioner.provision(cluster));
+      LogReadyCommand.Builder ready = LogReadyCommand.newBuilder();
+      synchronized (provisioner) {
+        ready.setLog(provisioner.provision(cluster));
+      }
+      if (term.state().format() > Formats.FIRST) {
+        // In the first format, the cluster's settings cannot change during an attempt.
+        ready.setMadeFor(cluster);
+      }
+      term.submit(ControlCommand.newBuilder().setLogReady(ready));
       failure = Optional.empty();
       log.info("The log is ready: topic={}", LogTopics.wal(cluster));
     } catch (ByssusException e) {
       tell(e);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
     } catch (RuntimeException | Error e) {
       tell(new ByssusException(ErrorCode.LOG_UNAVAILABLE, "the log cannot be created: " + e, e));
     } finally {
-      synchronized (attemptEnded) {
+      dueNanos = term.nanos() + RETRY_DELAY.toNanos();
+      synchronized (this) {
         attempts++;
-        lastAttemptNanos = nanos.getAsLong();
-        running.set(false);
-        attemptEnded.notifyAll();
+        notifyAll();
       }
     }
   }
@@ -138,25 +141,20 @@ public final class LogProvisioning implements AutoCloseable {
   }
 
   /** How many attempts have ended. */
-  public long attempts() {
-    synchronized (attemptEnded) {
-      return attempts;
-    }
+  public synchronized long attempts() {
+    return attempts;
   }
 
-  /** Waits for the end of an attempt after so many, or for the limit. */
-  public void awaitAttempt(long after, Duration limit) throws InterruptedException {
-    long end = nanos.getAsLong() + limit.toNanos();
-    synchronized (attemptEnded) {
-      for (long left = limit.toNanos(); attempts <= after && left > 0; ) {
-        TimeUnit.NANOSECONDS.timedWait(attemptEnded, left);
-        left = end - nanos.getAsLong();
-      }
+  /** Waits until more than {@code after} attempts have ended, the term ends, or the time is up. */
+  public synchronized void awaitAttempt(long after, Duration timeout) throws InterruptedException {
+    long end = term.nanos() + timeout.toNanos();
+    while (attempts <= after && term.isActive() && end - term.nanos() > 0) {
+      TimeUnit.NANOSECONDS.timedWait(this, end - term.nanos());
     }
   }
 
   @Override
-  public void close() {
-    Threads.stop("log-provisioning", thread, Duration.ofSeconds(5));
+  public synchronized void close() {
+    notifyAll();
   }
 }

@@ -3,24 +3,24 @@ package io.byssus.controlplane.members;
 import io.byssus.clustermap.PeerCredentials;
 import io.byssus.controlplane.config.ControlPlaneConfig;
 import io.byssus.controlplane.config.Member;
+import io.byssus.controlplane.leader.LeaderTask;
+import io.byssus.controlplane.leader.LeaderTerm;
 import io.byssus.controlplane.leader.Leadership;
 import io.byssus.controlplane.raft.HaltReason;
 import io.byssus.controlplane.raft.HaltSwitch;
 import io.byssus.controlplane.raft.RaftGroup;
 import io.byssus.controlplane.raft.ReplicatedState;
 import io.byssus.model.Formats;
-import io.byssus.proto.internal.v1.DescribeMemberRequest;
 import io.byssus.proto.internal.v1.DescribeMemberResponse;
 import io.byssus.proto.internal.v1.GroupFile;
 import io.byssus.proto.internal.v1.GroupMember;
 import io.byssus.proto.internal.v1.GroupServiceGrpc;
-import io.byssus.proto.internal.v1.OfferStateRequest;
 import io.byssus.proto.internal.v1.OfferStateResponse;
 import io.byssus.runtime.DataDirectory;
+import io.byssus.runtime.Rpcs;
 import io.byssus.runtime.ServiceLoop;
 import io.byssus.runtime.membership.WatchHub;
 import io.grpc.BindableService;
-import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
@@ -32,12 +32,14 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs this process's part in changes and recoveries of the group. Raft sends nothing to a member
- * that was removed, so each member also polls the others, and halts if it no longer belongs.
+ * that was removed, so each member also polls the others, and halts if it no longer belongs. The
+ * same loop takes a Raft snapshot after many commands.
  */
 public final class MemberHost implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(MemberHost.class);
   private static final Duration INTERVAL = Duration.ofSeconds(1);
   private static final int TURNS_PER_POLL = 10;
+  private static final long COMMANDS_PER_SNAPSHOT = 10_000;
 
   private final ControlPlaneConfig config;
   private final String instanceId;
@@ -47,7 +49,6 @@ public final class MemberHost implements AutoCloseable {
   private final GroupView view;
   private RaftGroup raft;
   private Leadership leadership;
-  private MemberLoop changes;
   private GroupRecovery recovery;
   private ServiceLoop loop;
   private long turns;
@@ -105,7 +106,7 @@ public final class MemberHost implements AutoCloseable {
   }
 
   /**
-   * Starts the loops, and a forced recovery if one is due.
+   * Starts the loop, and a forced recovery if one is due.
    *
    * @throws IOException if that recovery is refused
    */
@@ -113,19 +114,21 @@ public final class MemberHost implements AutoCloseable {
       throws IOException {
     raft = group;
     leadership = leader;
-    changes = new MemberLoop(view, raft, state, leadership);
     recovery =
         new GroupRecovery(view, raft, state, config.backups().store(), clock, System::nanoTime);
     if (view.file().getRecovering()) {
       recovery.begin(describe(), probe);
     }
-    changes.start();
+
     loop = ServiceLoop.named("group-view").interval(INTERVAL).build(() -> turn(watches)).start();
   }
 
   private void turn(WatchHub watches) throws IOException, InterruptedException, ExecutionException {
     if (halt.state().isPresent()) {
       return;
+    }
+    if (state.appliedSinceSnapshot() >= COMMANDS_PER_SNAPSHOT) {
+      var unused = raft.snapshot();
     }
     if (view.file().getRecovering()) {
       recovery.turn();
@@ -137,13 +140,12 @@ public final class MemberHost implements AutoCloseable {
       reason = Optional.of("was removed from the group");
     }
     if (reason.isPresent()) {
-      halt.halt(
+      leadership.halt(
           HaltReason.NOT_A_MEMBER,
           ("member %1$s %2$s. Stop %1$s and delete its data directory; it can then join as a new"
                   + " member (docs/operations/members.md)")
               .formatted(view.self().getId(), reason.get()),
           null);
-      raft.leave();
       watches.endStreams();
     }
   }
@@ -198,36 +200,39 @@ public final class MemberHost implements AutoCloseable {
     return recovery;
   }
 
+  /** The leader's part in changes of the group. */
+  public LeaderTask task(LeaderTerm term) {
+    return new MemberTask(term, view, raft);
+  }
+
   /** The public API. */
   public BindableService memberService() {
-    return new MemberService(view, leadership, changes, probe);
+    return new MemberService(view, leadership, probe);
   }
 
   /** The calls of other members and of nodes. */
   public BindableService groupService() {
-    return new GroupServiceGrpc.GroupServiceImplBase() {
-      @Override
-      public void describeMember(
-          DescribeMemberRequest request, StreamObserver<DescribeMemberResponse> out) {
-        halt.check();
-        out.onNext(describe());
-        out.onCompleted();
-      }
-
-      @Override
-      public void offerState(OfferStateRequest request, StreamObserver<OfferStateResponse> out) {
-        recovery.offer(request);
-        out.onNext(OfferStateResponse.getDefaultInstance());
-        out.onCompleted();
-      }
-    };
+    return () ->
+        Rpcs.of(GroupServiceGrpc.getServiceDescriptor())
+            .unary(
+                GroupServiceGrpc.getDescribeMemberMethod(),
+                request -> {
+                  halt.check();
+                  return describe();
+                })
+            .unary(
+                GroupServiceGrpc.getOfferStateMethod(),
+                request -> {
+                  recovery.offer(request);
+                  return OfferStateResponse.getDefaultInstance();
+                })
+            .build();
   }
 
   @Override
   public void close() {
     if (loop != null) {
       loop.close();
-      changes.close();
     }
   }
 }

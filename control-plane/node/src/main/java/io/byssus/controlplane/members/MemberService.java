@@ -4,14 +4,12 @@ import static io.byssus.proto.admin.v1.MemberState.MEMBER_JOINING;
 import static io.byssus.proto.admin.v1.MemberState.MEMBER_LEAVING;
 
 import io.byssus.controlplane.leader.Leadership;
-import io.byssus.controlplane.state.Decision;
 import io.byssus.controlplane.state.MemberPlanner;
 import io.byssus.controlplane.state.MemberRules;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.proto.admin.v1.AddMemberRequest;
 import io.byssus.proto.admin.v1.AddMemberResponse;
-import io.byssus.proto.admin.v1.ListMembersRequest;
 import io.byssus.proto.admin.v1.ListMembersResponse;
 import io.byssus.proto.admin.v1.MemberDescription;
 import io.byssus.proto.admin.v1.MemberServiceGrpc;
@@ -20,8 +18,10 @@ import io.byssus.proto.admin.v1.RemoveMemberResponse;
 import io.byssus.proto.internal.v1.DescribeMemberResponse;
 import io.byssus.proto.internal.v1.GroupMember;
 import io.byssus.runtime.Await;
+import io.byssus.runtime.Rpcs;
 import io.byssus.runtime.config.HostPort;
-import io.grpc.stub.StreamObserver;
+import io.grpc.BindableService;
+import io.grpc.ServerServiceDefinition;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -29,37 +29,42 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** Checks and records the operator's changes of the group; {@link MemberLoop} carries them out. */
-final class MemberService extends MemberServiceGrpc.MemberServiceImplBase {
+/** Checks and records the operator's changes of the group; {@link MemberTask} carries them out. */
+final class MemberService implements BindableService {
   // A member that has missed one heartbeat does not cause a refusal.
   private static final Duration DOWN_AFTER = Duration.ofSeconds(1);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
   private final GroupView view;
   private final Leadership leadership;
-  private final MemberLoop loop;
   private final MemberProbe probe;
 
-  MemberService(GroupView view, Leadership leadership, MemberLoop loop, MemberProbe probe) {
+  MemberService(GroupView view, Leadership leadership, MemberProbe probe) {
     this.view = view;
     this.leadership = leadership;
-    this.loop = loop;
     this.probe = probe;
   }
 
   @Override
-  public void listMembers(ListMembersRequest request, StreamObserver<ListMembersResponse> out) {
-    MemberPlanner planner = loop.planner();
+  public ServerServiceDefinition bindService() {
+    return Rpcs.of(MemberServiceGrpc.getServiceDescriptor())
+        .unary(MemberServiceGrpc.getListMembersMethod(), request -> listMembers())
+        .unary(MemberServiceGrpc.getAddMemberMethod(), this::addMember)
+        .unary(MemberServiceGrpc.getRemoveMemberMethod(), this::removeMember)
+        .build();
+  }
+
+  private ListMembersResponse listMembers() {
+    MemberPlanner planner = task().planner();
     ListMembersResponse.Builder response = ListMembersResponse.newBuilder();
     planner.members().stream()
         .sorted(Comparator.comparing(GroupMember::getId))
         .forEach(member -> response.addMembers(describe(member, planner)));
-    out.onNext(response.build());
-    out.onCompleted();
+    return response.build();
   }
 
-  @Override
-  public void addMember(AddMemberRequest request, StreamObserver<AddMemberResponse> out) {
+  private AddMemberResponse addMember(AddMemberRequest request) {
+    MemberTask task = task();
     int format = leadership.require().format();
     DescribeMemberResponse process = describeProcess(request.getAddress());
     GroupMember member = process.getFile().getSelf().toBuilder().setState(MEMBER_JOINING).build();
@@ -67,8 +72,8 @@ final class MemberService extends MemberServiceGrpc.MemberServiceImplBase {
         && !describeProcess(member.getAddress()).getInstanceId().equals(process.getInstanceId())) {
       throw cannotJoin(member, "its members setting has the address of another process");
     }
-    requireAccepted(member);
-    if (loop.planner().members().stream().noneMatch(each -> MemberRules.isSame(each, member))) {
+    task.requireAccepted(member);
+    if (task.planner().members().stream().noneMatch(each -> MemberRules.isSame(each, member))) {
       if (member.getIndex() == 0 || process.getLastLogIndex() != 0) {
         throw cannotJoin(
             member,
@@ -78,7 +83,7 @@ final class MemberService extends MemberServiceGrpc.MemberServiceImplBase {
       if (process.getHighestFormat() < format) {
         throw cannotJoin(member, "its release does not support cluster format " + format);
       }
-      MemberPlanner planner = await(each -> each.down().isEmpty() && joining(each).isEmpty());
+      MemberPlanner planner = await(task, each -> each.down().isEmpty() && joining(each).isEmpty());
       if (!joining(planner).isEmpty()) {
         throw cannotJoin(member, ids(joining(planner)) + " is still joining; wait, or remove it");
       }
@@ -86,11 +91,9 @@ final class MemberService extends MemberServiceGrpc.MemberServiceImplBase {
         throw cannotJoin(member, down(planner) + "; start or remove those members first");
       }
     }
-    loop.record(member);
+    task.record(member);
     GroupMember recorded = find(member.getId()).orElse(member);
-    out.onNext(
-        AddMemberResponse.newBuilder().setMember(describe(recorded, loop.planner())).build());
-    out.onCompleted();
+    return AddMemberResponse.newBuilder().setMember(describe(recorded, task.planner())).build();
   }
 
   private DescribeMemberResponse describeProcess(String address) {
@@ -117,8 +120,7 @@ final class MemberService extends MemberServiceGrpc.MemberServiceImplBase {
         "address", "is that of %s, which cannot join: %s".formatted(member.getId(), reason));
   }
 
-  @Override
-  public void removeMember(RemoveMemberRequest request, StreamObserver<RemoveMemberResponse> out) {
+  private RemoveMemberResponse removeMember(RemoveMemberRequest request) {
     Optional<GroupMember> found = find(request.getId());
     if (found.isPresent()) {
       remove(found.get());
@@ -127,33 +129,31 @@ final class MemberService extends MemberServiceGrpc.MemberServiceImplBase {
           ErrorCode.NOT_FOUND_IN_CLUSTER,
           "the control plane has no member with that id; its members are " + ids(view.members()));
     }
-    out.onNext(RemoveMemberResponse.newBuilder().setAlreadyRemoved(found.isEmpty()).build());
-    out.onCompleted();
+    return RemoveMemberResponse.newBuilder().setAlreadyRemoved(found.isEmpty()).build();
   }
 
   private void remove(GroupMember member) {
+    MemberTask task = task();
     GroupMember leaving = member.toBuilder().setState(MEMBER_LEAVING).build();
-    requireAccepted(leaving);
+    task.requireAccepted(leaving);
     Predicate<MemberPlanner> safe = planner -> planner.keepsMajorityWithout(member);
-    MemberPlanner planner = await(safe);
+    MemberPlanner planner = await(task, safe);
     if (!member.equals(leaving) && !safe.test(planner)) {
       throw ByssusException.invalid(
           "id",
           "must leave a majority of the remaining members up, but %s; start or remove those first"
               .formatted(down(planner)));
     }
-    loop.record(leaving);
+    task.record(leaving);
   }
 
-  private void requireAccepted(GroupMember change) {
-    if (leadership.foresee(loop.command(change)) instanceof Decision.Rejected rejected) {
-      throw rejected.reason();
-    }
+  private MemberTask task() {
+    return leadership.term().task(MemberTask.class);
   }
 
-  private MemberPlanner await(Predicate<MemberPlanner> condition) {
+  private static MemberPlanner await(MemberTask task, Predicate<MemberPlanner> condition) {
     try {
-      return Await.value(DOWN_AFTER, POLL_INTERVAL, loop::planner, condition);
+      return Await.value(DOWN_AFTER, POLL_INTERVAL, task::planner, condition);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new ByssusException(ErrorCode.SHUTTING_DOWN, "this member is stopping", e);
@@ -161,7 +161,7 @@ final class MemberService extends MemberServiceGrpc.MemberServiceImplBase {
   }
 
   private Optional<GroupMember> find(String id) {
-    return loop.planner().members().stream().filter(each -> each.getId().equals(id)).findFirst();
+    return task().planner().members().stream().filter(each -> each.getId().equals(id)).findFirst();
   }
 
   private static List<GroupMember> joining(MemberPlanner planner) {

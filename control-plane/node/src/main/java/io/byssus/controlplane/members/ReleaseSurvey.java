@@ -122,6 +122,15 @@ public final class ReleaseSurvey implements AutoCloseable {
     return releases;
   }
 
+  /** The highest format that every process supports, with which a new cluster starts. */
+  public int commonFormat(ClusterImage image) {
+    return lowest(releases(image));
+  }
+
+  static int lowest(List<Release> releases) {
+    return releases.stream().mapToInt(Release::lowestFormat).reduce(Formats.HIGHEST, Math::min);
+  }
+
   private Optional<Integer> ask(GroupMember member) {
     try {
       DescribeReleaseResponse release =

@@ -38,7 +38,6 @@ import java.util.Optional;
 
 /** What administrators may do with namespaces: each call is a command through Raft, or a look. */
 public final class NamespaceAdmin {
-  private static final Duration COMMIT_LIMIT = Duration.ofSeconds(5);
 
   private final Leadership leadership;
   private final Duration grace;
@@ -58,8 +57,7 @@ public final class NamespaceAdmin {
     NamespaceSpec spec = whole(request.getSpec());
     ClusterImage after =
         submit(
-            leadership
-                .command()
+            ControlCommand.newBuilder()
                 .setCreateNamespace(CreateNamespaceCommand.newBuilder().setSpec(spec)));
     return CreateNamespaceResponse.newBuilder()
         .setNamespace(described(after.namespace(spec.getName()).orElseThrow()))
@@ -72,8 +70,7 @@ public final class NamespaceAdmin {
         whole(request.getSpec()).toBuilder().setChangeRetentionMs(changeRetention(request)).build();
     ClusterImage after =
         submit(
-            leadership
-                .command()
+            ControlCommand.newBuilder()
                 .setUpdateNamespace(
                     UpdateNamespaceCommand.newBuilder()
                         .setSpec(spec)
@@ -116,8 +113,7 @@ public final class NamespaceAdmin {
   public DeleteNamespaceResponse delete(DeleteNamespaceRequest request) {
     ClusterImage after =
         submit(
-            leadership
-                .command()
+            ControlCommand.newBuilder()
                 .setDeleteNamespace(
                     DeleteNamespaceCommand.newBuilder()
                         .setName(request.getName())
@@ -130,8 +126,7 @@ public final class NamespaceAdmin {
   public UndeleteNamespaceResponse undelete(UndeleteNamespaceRequest request) {
     ClusterImage after =
         submit(
-            leadership
-                .command()
+            ControlCommand.newBuilder()
                 .setUndeleteNamespace(
                     UndeleteNamespaceCommand.newBuilder().setName(request.getName())));
     return UndeleteNamespaceResponse.newBuilder()
@@ -146,8 +141,7 @@ public final class NamespaceAdmin {
     }
     ClusterImage after =
         submit(
-            leadership
-                .command()
+            ControlCommand.newBuilder()
                 .setUndeleteNamespace(UndeleteNamespaceCommand.newBuilder().setNamespaceId(id)));
     return UndeleteNamespaceByIdResponse.newBuilder()
         .setNamespace(described(after.namespace(id).orElseThrow()))
@@ -165,7 +159,7 @@ public final class NamespaceAdmin {
   }
 
   private ClusterImage submit(ControlCommand.Builder command) {
-    return leadership.submit(command.build(), COMMIT_LIMIT).image();
+    return leadership.submit(command).image();
   }
 
   public ListNamespacesResponse list(ListNamespacesRequest request) {

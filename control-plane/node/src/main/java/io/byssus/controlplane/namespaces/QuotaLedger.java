@@ -17,32 +17,27 @@ import java.util.Map;
  * limits are shared by it. Another leader listens for a heartbeat's time before it gives anybody a
  * share: it would give the whole limit to the first who asks. Thread-safe.
  */
-public final class QuotaLedger {
+final class QuotaLedger {
   /** So much more than its last demand a process is given: it may grow until the next heartbeat. */
   private static final double ROOM_TO_GROW = 1.1;
 
   private final long heartbeatNanos;
   private final Map<Integer, Map<String, Demand>> demands = new HashMap<>();
-  private long tellsFromNanos;
+  private final long tellsFromNanos;
 
   private record Demand(double asked, double taken, long atNanos) {}
 
   /** What was asked for and taken of a namespace, by all processes, a second. */
   record Usage(long asked, long taken) {}
 
-  public QuotaLedger(Duration lease, long nowNanos) {
+  QuotaLedger(Duration lease, long nowNanos) {
     this.heartbeatNanos = lease.dividedBy(3).toNanos();
-    begin(nowNanos);
-  }
 
-  /** Forgets everything: at the beginning of a leadership. */
-  public synchronized void begin(long nowNanos) {
-    demands.clear();
     tellsFromNanos = nowNanos + heartbeatNanos;
   }
 
   /** Takes a process' demands, and answers its shares. */
-  public synchronized List<QuotaShare> exchange(
+  synchronized List<QuotaShare> exchange(
       ClusterImage image, String node, List<QuotaDemand> reported, long nowNanos) {
     List<QuotaShare> shares = new ArrayList<>();
     for (QuotaDemand demand : reported) {

@@ -2,8 +2,8 @@ package io.byssus.controlplane.namespaces;
 
 import io.byssus.clustermap.ClusterImage;
 import io.byssus.clustermap.Replacements;
+import io.byssus.controlplane.leader.LeaderTerm;
 import io.byssus.controlplane.leader.Leadership;
-import io.byssus.controlplane.placement.NodeReports;
 import io.byssus.controlplane.state.ReplacePlanner;
 import io.byssus.controlplane.state.ReplaceRules;
 import io.byssus.model.ByssusException;
@@ -20,14 +20,16 @@ import io.byssus.proto.admin.v1.RollBackNamespaceResponse;
 import io.byssus.proto.admin.v1.StartLoadRequest;
 import io.byssus.proto.admin.v1.StartLoadResponse;
 import io.byssus.proto.admin.v1.SwitchProgress;
+import io.byssus.proto.internal.v1.ControlCommand;
 import io.byssus.proto.internal.v1.NamespaceEntry;
 import io.byssus.proto.internal.v1.ReplaceCommand;
 import io.byssus.proto.internal.v1.ReplaceCommand.Step;
 import io.byssus.runtime.Await;
+import io.byssus.runtime.Rpcs;
+import io.grpc.BindableService;
 import io.grpc.Context;
 import io.grpc.Deadline;
-import io.grpc.stub.StreamObserver;
-import java.time.Clock;
+import io.grpc.ServerServiceDefinition;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -39,86 +41,82 @@ import org.slf4j.LoggerFactory;
  * The leader's side of a bulk replace. It keeps no state of its own: a switch advances only while
  * its caller repeats the call, on whichever member leads.
  */
-public final class ReplaceService extends ReplaceServiceGrpc.ReplaceServiceImplBase {
+public final class ReplaceService implements BindableService {
   private static final Logger log = LoggerFactory.getLogger(ReplaceService.class);
-  private static final Duration COMMIT_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration MAX_WAIT = Duration.ofSeconds(4);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(25);
 
   private final Leadership leadership;
-  private final Supplier<NodeReports> reports;
   private final Duration keep;
-  private final Clock clock;
 
   /**
    * @param keep how long staging and previous namespaces are kept
    */
-  public ReplaceService(
-      Leadership leadership, Supplier<NodeReports> reports, Duration keep, Clock clock) {
+  public ReplaceService(Leadership leadership, Duration keep) {
     this.leadership = leadership;
-    this.reports = reports;
     this.keep = keep;
-    this.clock = clock;
   }
 
   @Override
-  public void startLoad(StartLoadRequest request, StreamObserver<StartLoadResponse> caller) {
+  public ServerServiceDefinition bindService() {
+    return Rpcs.of(ReplaceServiceGrpc.getServiceDescriptor())
+        .unary(ReplaceServiceGrpc.getStartLoadMethod(), this::startLoad)
+        .unary(ReplaceServiceGrpc.getRenewLoadMethod(), this::renewLoad)
+        .unary(ReplaceServiceGrpc.getCommitLoadMethod(), this::commitLoad)
+        .unary(ReplaceServiceGrpc.getAbortLoadMethod(), this::abortLoad)
+        .unary(ReplaceServiceGrpc.getRollBackNamespaceMethod(), this::rollBackNamespace)
+        .build();
+  }
+
+  private StartLoadResponse startLoad(StartLoadRequest request) {
     ClusterImage image = submit(Step.START, request.getNamespace(), 0);
     NamespaceEntry staging = image.namespaces().stream().reduce((a, b) -> b).orElseThrow();
     // A dispatcher needs the entry to find the name whose permissions apply to the load's writes.
     await(() -> dispatcherBehind(staging));
-    respond(
-        caller,
-        StartLoadResponse.newBuilder()
-            .setStaging(NamespaceAdmin.described(staging))
-            .setKeepMs(keep.toMillis())
-            .build());
+    return StartLoadResponse.newBuilder()
+        .setStaging(NamespaceAdmin.described(staging))
+        .setKeepMs(keep.toMillis())
+        .build();
   }
 
-  @Override
-  public void renewLoad(RenewLoadRequest request, StreamObserver<RenewLoadResponse> caller) {
+  private RenewLoadResponse renewLoad(RenewLoadRequest request) {
     int id = request.getStagingId();
     ClusterImage image = submit(Step.RENEW, request.getNamespace(), id);
-    respond(
-        caller,
-        RenewLoadResponse.newBuilder()
-            .setStaging(NamespaceAdmin.described(image.namespace(id).orElseThrow()))
-            .setKeepMs(keep.toMillis())
-            .build());
+    return RenewLoadResponse.newBuilder()
+        .setStaging(NamespaceAdmin.described(image.namespace(id).orElseThrow()))
+        .setKeepMs(keep.toMillis())
+        .build();
   }
 
-  @Override
-  public void commitLoad(CommitLoadRequest request, StreamObserver<CommitLoadResponse> caller) {
+  private CommitLoadResponse commitLoad(CommitLoadRequest request) {
     String name = request.getNamespace();
     Optional<String> obstacle = await(() -> commit(name, request.getStagingId()));
-    respond(caller, CommitLoadResponse.newBuilder().setProgress(progress(name, obstacle)).build());
+    return CommitLoadResponse.newBuilder().setProgress(progress(name, obstacle)).build();
   }
 
   /** Takes the steps that are possible now, and returns what the next one waits for. */
   private Optional<String> commit(String name, int id) {
-    ClusterImage image = submit(Step.SEAL, name, id);
+    LeaderTerm term = leadership.term();
+    ClusterImage image = term.submit(command(Step.SEAL, name, id)).image();
     NamespaceEntry loaded = image.namespace(id).orElseThrow();
     if (Replacements.isStaging(loaded)) {
       Optional<String> obstacle =
-          ReplacePlanner.obstacle(image, loaded, reports.get(), clock.millis());
+          ReplacePlanner.obstacle(image, loaded, term.reports(), term.millis());
       if (obstacle.isPresent()) {
         return obstacle;
       }
-      loaded = submit(Step.SWITCH, name, id).namespace(id).orElseThrow();
+      loaded = term.submit(command(Step.SWITCH, name, id)).image().namespace(id).orElseThrow();
       log.info("Replaced a namespace: name={} id={}", name, id);
     }
     return dispatcherBehind(loaded);
   }
 
-  @Override
-  public void abortLoad(AbortLoadRequest request, StreamObserver<AbortLoadResponse> caller) {
+  private AbortLoadResponse abortLoad(AbortLoadRequest request) {
     submit(Step.ABORT, request.getNamespace(), request.getStagingId());
-    respond(caller, AbortLoadResponse.getDefaultInstance());
+    return AbortLoadResponse.getDefaultInstance();
   }
 
-  @Override
-  public void rollBackNamespace(
-      RollBackNamespaceRequest request, StreamObserver<RollBackNamespaceResponse> caller) {
+  private RollBackNamespaceResponse rollBackNamespace(RollBackNamespaceRequest request) {
     String name = request.getNamespace();
     ClusterImage before = leadership.require().image();
     ClusterImage after =
@@ -128,17 +126,16 @@ public final class ReplaceService extends ReplaceServiceGrpc.ReplaceServiceImplB
     if (changed) {
       log.info("Rolled a namespace back: name={} id={}", name, current.getRules().getNamespaceId());
     }
-    respond(
-        caller,
-        RollBackNamespaceResponse.newBuilder()
-            .setProgress(progress(name, await(() -> dispatcherBehind(current))))
-            .setChanged(changed)
-            .build());
+    return RollBackNamespaceResponse.newBuilder()
+        .setProgress(progress(name, await(() -> dispatcherBehind(current))))
+        .setChanged(changed)
+        .build();
   }
 
   private Optional<String> dispatcherBehind(NamespaceEntry entry) {
-    ClusterImage image = leadership.require().image();
-    return ReplacePlanner.dispatcherBehind(image, entry, reports.get(), clock.millis());
+    LeaderTerm term = leadership.term();
+    return ReplacePlanner.dispatcherBehind(
+        term.state().image(), entry, term.reports(), term.millis());
   }
 
   private SwitchProgress progress(String name, Optional<String> obstacle) {
@@ -154,15 +151,17 @@ public final class ReplaceService extends ReplaceServiceGrpc.ReplaceServiceImplB
   }
 
   private ClusterImage submit(Step step, String name, int id) {
-    var command =
-        ReplaceCommand.newBuilder()
-            .setStep(step)
-            .setName(name)
-            .setNamespaceId(id)
-            .setKeepMs(keep.toMillis());
-    return leadership
-        .submit(leadership.command().setReplace(command).build(), COMMIT_TIMEOUT)
-        .image();
+    return leadership.submit(command(step, name, id)).image();
+  }
+
+  private ControlCommand.Builder command(Step step, String name, int id) {
+    return ControlCommand.newBuilder()
+        .setReplace(
+            ReplaceCommand.newBuilder()
+                .setStep(step)
+                .setName(name)
+                .setNamespaceId(id)
+                .setKeepMs(keep.toMillis()));
   }
 
   /** Waits for at most half of the call's time, and returns the obstacle that remains. */
@@ -184,10 +183,5 @@ public final class ReplaceService extends ReplaceServiceGrpc.ReplaceServiceImplB
       Thread.currentThread().interrupt();
       throw new ByssusException(ErrorCode.SHUTTING_DOWN, "this member is stopping", e);
     }
-  }
-
-  private static <T> void respond(StreamObserver<T> caller, T response) {
-    caller.onNext(response);
-    caller.onCompleted();
   }
 }

@@ -35,11 +35,6 @@ public final class SlowDrops {
    */
   public record SlowDrop(int namespaceId, NamespaceState state, List<String> why, int obstacles) {}
 
-  /** Forgets what it has seen: while another leads. */
-  public void begin() {
-    tellAtNanos.clear();
-  }
-
   /** The namespaces to be told of now. */
   public List<SlowDrop> due(ClusterImage image, long nowMs, NodeReports reports, long nowNanos) {
     List<NamespaceEntry> going =

@@ -2,9 +2,10 @@ package io.byssus.controlplane.node;
 
 import io.byssus.clustermap.ClusterImage;
 import io.byssus.clustermap.Pools;
-import io.byssus.controlplane.leader.LeaseTable;
+import io.byssus.controlplane.leader.LeaderTerm;
 import io.byssus.controlplane.members.GroupView;
 import io.byssus.controlplane.members.ReleaseSurvey;
+import io.byssus.controlplane.placement.NodeReports;
 import io.byssus.controlplane.replayers.ListPage;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
@@ -35,7 +36,6 @@ import java.util.function.Supplier;
 final class ClusterDescriptions {
   private final GroupView view;
   private final Supplier<Set<String>> membersAlive;
-  private final LeaseTable leases;
   private final ReleaseSurvey survey;
 
   /**
@@ -43,11 +43,9 @@ final class ClusterDescriptions {
    *
    * @param membersAlive the ids of the members that the leader reaches
    */
-  ClusterDescriptions(
-      GroupView view, Supplier<Set<String>> membersAlive, LeaseTable leases, ReleaseSurvey survey) {
+  ClusterDescriptions(GroupView view, Supplier<Set<String>> membersAlive, ReleaseSurvey survey) {
     this.view = view;
     this.membersAlive = membersAlive;
-    this.leases = leases;
     this.survey = survey;
   }
 
@@ -124,13 +122,15 @@ final class ClusterDescriptions {
         .build();
   }
 
-  ListShardsResponse shards(ClusterImage image, ListShardsRequest request, long nowNanos) {
+  ListShardsResponse shards(LeaderTerm term, ListShardsRequest request) {
+    ClusterImage image = term.state().image();
+    NodeReports reports = term.reports();
     int last = lastShard(request.getPageToken());
     ListPage<ShardDescription> page =
         ListPage.of(
             image.shards().stream()
                 .filter(shard -> shard.getShard() > last)
-                .map(shard -> shard(image, shard, nowNanos))
+                .map(shard -> shard(image, shard, reports))
                 .iterator(),
             request.getPageSize(),
             shard -> Integer.toString(shard.getShard()));
@@ -149,7 +149,7 @@ final class ClusterDescriptions {
     }
   }
 
-  private ShardDescription shard(ClusterImage image, ShardAssignment shard, long nowNanos) {
+  private ShardDescription shard(ClusterImage image, ShardAssignment shard, NodeReports reports) {
     ShardDescription.Builder described =
         ShardDescription.newBuilder()
             .setShard(shard.getShard())
@@ -158,12 +158,12 @@ final class ClusterDescriptions {
             .setFeedOwner(image.feedOwner(shard.getShard()).orElse(""));
     for (String nodeId : shard.getReplicasList()) {
       described.addReplicas(
-          replica(image, nodeId, shard.getShard(), nowNanos).toBuilder()
+          replica(image, nodeId, shard.getShard(), reports).toBuilder()
               .setLeaving(shard.getLeavingList().contains(nodeId)));
     }
     for (String nodeId : shard.getStandbyList()) {
       described.addStandby(
-          replica(image, nodeId, shard.getShard(), nowNanos).toBuilder()
+          replica(image, nodeId, shard.getShard(), reports).toBuilder()
               .setLeaving(shard.getStandbyLeavingList().contains(nodeId)));
     }
     if (shard.hasMismatch()) {
@@ -173,12 +173,13 @@ final class ClusterDescriptions {
   }
 
   /** A node that is down, or has not reported to this leader yet, leaves the state unspecified. */
-  private ReplicaDescription replica(ClusterImage image, String nodeId, int shard, long nowNanos) {
+  private ReplicaDescription replica(
+      ClusterImage image, String nodeId, int shard, NodeReports reports) {
     ReplicaReport report =
         image
             .node(nodeId)
             .filter(Node::getUp)
-            .flatMap(node -> leases.report(node, shard, nowNanos))
+            .flatMap(node -> reports.replica(node, shard))
             .orElse(ReplicaReport.getDefaultInstance());
     return ReplicaDescription.newBuilder()
         .setNodeId(nodeId)

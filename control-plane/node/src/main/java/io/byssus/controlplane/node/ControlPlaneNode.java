@@ -2,28 +2,31 @@ package io.byssus.controlplane.node;
 
 import com.alipay.sofa.jraft.storage.RaftMetaStorage;
 import io.byssus.clustermap.ClusterIdHeader;
-import io.byssus.clustermap.ClusterImage;
+import io.byssus.clustermap.Threads;
 import io.byssus.controlplane.access.AccessService;
-import io.byssus.controlplane.access.OidcKeyLoop;
+import io.byssus.controlplane.access.OidcKeyTask;
 import io.byssus.controlplane.access.PolicyService;
-import io.byssus.controlplane.backups.BackupHost;
-import io.byssus.controlplane.backups.Leader;
+import io.byssus.controlplane.backups.BackupMetrics;
+import io.byssus.controlplane.backups.BackupService;
+import io.byssus.controlplane.backups.BackupTask;
 import io.byssus.controlplane.config.ControlPlaneConfig;
+import io.byssus.controlplane.leader.LeaderTask;
+import io.byssus.controlplane.leader.LeaderTerm;
 import io.byssus.controlplane.leader.Leadership;
-import io.byssus.controlplane.leader.LeaseTable;
 import io.byssus.controlplane.log.LogProvisioner;
 import io.byssus.controlplane.log.LogProvisioning;
-import io.byssus.controlplane.log.LogSettingsLoop;
+import io.byssus.controlplane.log.LogSettingsTask;
 import io.byssus.controlplane.log.TopicAdmin;
 import io.byssus.controlplane.members.GroupView;
 import io.byssus.controlplane.members.MemberHost;
 import io.byssus.controlplane.members.ReleaseSurvey;
-import io.byssus.controlplane.members.UpgradeLoop;
+import io.byssus.controlplane.members.UpgradeTask;
 import io.byssus.controlplane.namespaces.NamespaceAdmin;
-import io.byssus.controlplane.namespaces.QuotaAdmin;
-import io.byssus.controlplane.namespaces.QuotaLedger;
+import io.byssus.controlplane.namespaces.QuotaTask;
 import io.byssus.controlplane.namespaces.ReplaceService;
-import io.byssus.controlplane.pools.PoolHost;
+import io.byssus.controlplane.pools.ComparisonSchedule;
+import io.byssus.controlplane.pools.PoolService;
+import io.byssus.controlplane.pools.PoolTask;
 import io.byssus.controlplane.raft.GuardedRaftServices;
 import io.byssus.controlplane.raft.HaltSwitch;
 import io.byssus.controlplane.raft.RaftGroup;
@@ -32,30 +35,30 @@ import io.byssus.controlplane.raft.VoteGate;
 import io.byssus.controlplane.replayers.DefinitionStoreService;
 import io.byssus.controlplane.replayers.OperationStoreService;
 import io.byssus.controlplane.replayers.ReplayerWork;
-import io.byssus.controlplane.shards.PlacementAdmin;
 import io.byssus.controlplane.shards.ShardPlacement;
-import io.byssus.model.Formats;
-import io.byssus.proto.internal.v1.Cluster;
-import io.byssus.proto.internal.v1.ControlCommand;
 import io.byssus.proto.internal.v1.ControlPlaneServiceGrpc;
-import io.byssus.proto.internal.v1.LogIdentity;
-import io.byssus.proto.internal.v1.LogReadyCommand;
-import io.byssus.proto.internal.v1.Node;
 import io.byssus.runtime.DataDirectory;
 import io.byssus.runtime.Readiness;
 import io.byssus.runtime.ServiceLoop;
 import io.byssus.runtime.config.HostPort;
 import io.byssus.runtime.membership.WatchHub;
 import io.byssus.runtime.node.NodeRuntime;
+import io.byssus.snapshots.ObjectStore;
+import io.byssus.snapshots.StoreConfig;
 import io.grpc.BindableService;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
+import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
-import java.util.UUID;
+import java.util.concurrent.ExecutorService;
+import java.util.function.Function;
+import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 
@@ -67,8 +70,8 @@ public final class ControlPlaneNode implements AutoCloseable {
   // Enough for a watcher that was away for some minutes; beyond it is sent the whole map.
   private static final int HISTORY_CHANGES = 20_000;
   private static final int MOST_CALLS = 16_384;
-  private static final Duration LONGEST_TURN = Duration.ofMillis(500);
-  private static final Duration COMMIT_LIMIT = Duration.ofSeconds(10);
+
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration READINESS_PAUSE = Duration.ofMillis(100);
 
   private final NodeRuntime node;
@@ -115,18 +118,6 @@ public final class ControlPlaneNode implements AutoCloseable {
     node.warnIfUnprotected(config.raftListen());
     MemberHost members = new MemberHost(data, config, node.security().credentials(), state, halt);
     votes = new VoteGate(RaftGroup.peer(members.view().self()));
-    LeaseTable leases = new LeaseTable(config.lease(), nanos.getAsLong());
-    ShardPlacement placement =
-        new ShardPlacement(leases, config.replaceAfter(), config.balanceAfter(), nanos);
-    QuotaLedger quotas = new QuotaLedger(config.lease(), nanos.getAsLong());
-    TrafficHistory traffic = new TrafficHistory(clock, config.lease());
-    state.onLeadership(
-        term -> {
-          traffic.begin();
-          leases.begin(nanos.getAsLong());
-          quotas.begin(nanos.getAsLong());
-          placement.begin();
-        });
     WatchHub watches =
         node.closeAtStop("watches", new WatchHub(state, this::followsALeader, nanos));
     ControlPlaneMetrics.register(metrics, state, votes, halt, watches);
@@ -144,63 +135,24 @@ public final class ControlPlaneNode implements AutoCloseable {
                 state,
                 new GuardedRaftServices(
                     votes, node.security().credentials(), halt, haltProcess, disk)));
-    Leadership leadership = new Leadership(group, state, halt, clock, watches::furthest);
+    Leadership leadership =
+        new Leadership(group, state, halt, config.lease(), clock, nanos, watches::furthest);
     node.closeAtStop("members", members).start(group, leadership, watches, clock);
-    ReplayerWork replayers = new ReplayerWork(leases, config.generationGrace(), placement, nanos);
-    LogProvisioner logProvisioner =
+    LogProvisioner kafka =
         new LogProvisioner(config.kafkaBootstrap(), config.kafkaProperties(), clock, nanos);
-    LogProvisioning logProvisioning =
-        node.closeAtStop("log provisioning", logProvisioning(logProvisioner, leadership));
-    node.closeAtStop("log settings", new LogSettingsLoop(logProvisioner, this::ledLog, metrics))
-        .start();
-    LeaderLoop loop =
-        node.closeAtStop(
-            "leader loop", leaderLoop(leadership, leases, placement, replayers, logProvisioning));
-    loop.start(shorter(LONGEST_TURN, config.lease().dividedBy(4)));
     ReleaseSurvey releases =
-        new ReleaseSurvey(members.view(), node.security().credentials(), node.isUnprotected());
-    UpgradeLoop upgrade =
         node.closeAtStop(
-            "upgrade loop",
-            new UpgradeLoop(state, leadership, releases, config.finishUpgradeAfter(), nanos));
-    upgrade.start();
-    BackupHost backups =
-        node.closeAtStop(
-            "backups",
-            new BackupHost(
-                leader(leadership, leases, upgrade),
-                config.backups(),
-                logProvisioner,
-                data.resolve("restore-buffer"),
-                metrics));
-    state.onLeadership(term -> backups.begin());
-    backups.start();
-    PoolHost pools =
-        node.closeAtStop(
-            "pools",
-            new PoolHost(
-                leader(leadership, leases, upgrade),
-                config.compareEvery(),
-                config.backups().store().isPresent(),
-                metrics));
-    state.onLeadership(term -> pools.begin());
-    pools.start();
+            "release survey",
+            new ReleaseSurvey(members.view(), node.security().credentials(), node.isUnprotected()));
+    startLeaderTasks(leadership, members, kafka, releases, data, metrics);
     PolicyService policy = new PolicyService(leadership::require);
-    node.closeAtStop("OIDC keys", new OidcKeyLoop(leadership, state, nanos).start());
     AdminService admin =
         new AdminService(
             leadership,
-            state,
-            logProvisioning,
-            new ClusterDescriptions(members.view(), group::alive, leases, releases),
+            new ClusterDescriptions(members.view(), group::alive, releases),
             new NamespaceAdmin(leadership, config.namespaceGrace()),
-            new PlacementAdmin(leadership, placement),
-            new QuotaAdmin(leadership, quotas, nanos),
-            new TopicAdmin(leadership, logProvisioner),
-            traffic,
-            upgrade,
-            UUID::randomUUID,
-            nanos);
+            new TopicAdmin(leadership, kafka),
+            releases);
     node.closeAtStop(
         "gRPC",
         node.listen(
@@ -211,35 +163,20 @@ public final class ControlPlaneNode implements AutoCloseable {
                 .service(members.groupService())
                 .service(ofThisCluster(policy, watches))
                 .serviceOnOwnPool(
-                    ofThisCluster(
-                        new ReplaceService(
-                            leadership,
-                            () -> leases.reports(nanos.getAsLong()),
-                            config.namespaceGrace(),
-                            clock),
-                        watches))
+                    ofThisCluster(new ReplaceService(leadership, config.namespaceGrace()), watches))
                 .service(ofThisCluster(new AccessService(leadership, policy), watches))
-                .service(ofThisCluster(new DefinitionStoreService(leadership, replayers), watches))
                 .service(
                     ofThisCluster(
-                        new OperationStoreService(leadership, replayers, backups, pools), watches))
-                .service(ofThisCluster(pools.service(), watches))
-                .service(ofThisCluster(backups.service(config.generationGrace()), watches))
+                        new DefinitionStoreService(leadership, config.generationGrace()), watches))
+                .service(ofThisCluster(new OperationStoreService(leadership), watches))
+                .service(ofThisCluster(new PoolService(leadership), watches))
+                .service(
+                    ofThisCluster(
+                        new BackupService(leadership, config.backups(), config.generationGrace()),
+                        watches))
                 .service(
                     new ControlPlaneService(
-                        leadership,
-                        leases,
-                        placement,
-                        quotas,
-                        traffic,
-                        backups,
-                        pools,
-                        releases,
-                        config.lease(),
-                        watches,
-                        halt,
-                        members.recovery(),
-                        nanos))
+                        leadership, releases, config.lease(), watches, halt, members.recovery()))
                 .endless(ControlPlaneServiceGrpc.getWatchMethod())));
     // Before the port closes, so that watchers are told to go on elsewhere.
     node.closeAtStop("watch streams", watches::endStreams);
@@ -252,23 +189,41 @@ public final class ControlPlaneNode implements AutoCloseable {
             .start());
   }
 
-  private Leader leader(Leadership leadership, LeaseTable leases, UpgradeLoop upgrade) {
-    return new Leader(
-        () -> leads() && halt.state().isEmpty() ? Optional.of(state.state()) : Optional.empty(),
-        leadership::require,
-        command -> leadership.submit(command, COMMIT_LIMIT),
-        () -> leases.reports(nanos.getAsLong()),
-        upgrade::commonFormat,
-        server -> isLost(server, leases),
-        clock,
-        nanos);
-  }
-
-  /** After an outage of the whole cluster, a server that is still starting is not lost. */
-  private boolean isLost(Node server, LeaseTable leases) {
-    Duration down = Duration.ofMillis(clock.millis() - server.getSinceMs());
-    return !server.getUp()
-        && shorter(down, leases.watched(nanos.getAsLong())).compareTo(config.replaceAfter()) >= 0;
+  /** Lists all of the leader's work. The resources that it uses outlive the terms. */
+  private void startLeaderTasks(
+      Leadership leadership,
+      MemberHost members,
+      LogProvisioner kafka,
+      ReleaseSurvey releases,
+      DataDirectory data,
+      MeterRegistry metrics) {
+    Optional<ObjectStore> store = config.backups().store().map(StoreConfig::open);
+    store.ifPresent(opened -> node.closeAtStop("object store", opened));
+    ExecutorService examiner = Threads.pool("log-examiner", 1);
+    node.closeAtStop("log examiner", () -> Threads.stop("log-examiner", examiner, STOP_TIMEOUT));
+    Counter changedSettings = LogSettingsTask.counter(metrics);
+    BackupMetrics backupMetrics = new BackupMetrics(metrics, leadership, store.isPresent());
+    ComparisonSchedule comparisons = new ComparisonSchedule(config.compareEvery());
+    comparisons.register(leadership, metrics);
+    Path buffer = data.resolve("restore-buffer");
+    IntSupplier format = () -> releases.commonFormat(state.image());
+    Function<LeaderTerm, List<LeaderTask>> tasks =
+        term ->
+            List.of(
+                new MaintenanceTask(term, leadership, config.lease()),
+                new ShardPlacement(
+                    term.leases(), config.replaceAfter(), config.balanceAfter(), nanos),
+                new ReplayerWork(term, config.generationGrace()),
+                new QuotaTask(term, config.lease()),
+                new TrafficHistory(clock, config.lease()),
+                new LogProvisioning(term, kafka, examiner),
+                new LogSettingsTask(kafka, changedSettings),
+                members.task(term),
+                new UpgradeTask(term, releases, config.finishUpgradeAfter()),
+                new OidcKeyTask(term),
+                new BackupTask(term, config.backups(), store, kafka, buffer, format, backupMetrics),
+                new PoolTask(term, comparisons, store.isPresent()));
+    node.closeAtStop("leader tasks", leadership).start(tasks);
   }
 
   /** Nodes name their cluster in what they ask of the other service. */
@@ -284,48 +239,6 @@ public final class ControlPlaneNode implements AutoCloseable {
     return id.isEmpty() && !leads ? Optional.empty() : Optional.of(id);
   }
 
-  /** The cluster whose log this member looks after, once it has one. */
-  private Optional<Cluster> ledLog() {
-    ClusterImage image = state.image();
-    return state.leaderTerm() != 0 && image.logReady() ? image.cluster() : Optional.empty();
-  }
-
-  private LogProvisioning logProvisioning(LogProvisioner logProvisioner, Leadership leadership) {
-    return new LogProvisioning(
-        logProvisioner,
-        (cluster, log) -> leadership.submit(logReady(leadership, cluster, log), COMMIT_LIMIT),
-        nanos);
-  }
-
-  private static ControlCommand logReady(
-      Leadership leadership, Cluster madeFor, LogIdentity identity) {
-    LogReadyCommand.Builder ready = LogReadyCommand.newBuilder().setLog(identity);
-    if (leadership.require().format() > Formats.FIRST) {
-      // Before, nobody can have changed the cluster's settings meanwhile.
-      ready.setMadeFor(madeFor);
-    }
-    return leadership.command().setLogReady(ready).build();
-  }
-
-  private LeaderLoop leaderLoop(
-      Leadership leadership,
-      LeaseTable leases,
-      ShardPlacement placement,
-      ReplayerWork replayers,
-      LogProvisioning logProvisioning) {
-    return new LeaderLoop(
-        state,
-        group,
-        leadership,
-        halt,
-        leases,
-        placement,
-        replayers,
-        logProvisioning,
-        clock,
-        nanos);
-  }
-
   private void followGroup(MemberHost members) {
     Readiness readiness = node.readiness();
     if (halt.state().isPresent()) {
@@ -338,10 +251,6 @@ public final class ControlPlaneNode implements AutoCloseable {
   private boolean followsALeader() {
     RaftGroup joined = group;
     return joined != null && joined.leader().isPresent() && halt.state().isEmpty();
-  }
-
-  private static Duration shorter(Duration a, Duration b) {
-    return a.compareTo(b) < 0 ? a : b;
   }
 
   /** Where it answers gRPC. */

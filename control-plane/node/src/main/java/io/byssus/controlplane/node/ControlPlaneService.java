@@ -1,32 +1,25 @@
 package io.byssus.controlplane.node;
 
 import io.byssus.clustermap.ClusterImage;
-import io.byssus.controlplane.backups.BackupHost;
+import io.byssus.controlplane.backups.BackupTask;
+import io.byssus.controlplane.leader.LeaderTerm;
 import io.byssus.controlplane.leader.Leadership;
 import io.byssus.controlplane.leader.LeaseTable;
 import io.byssus.controlplane.leader.ReplayerReport;
 import io.byssus.controlplane.members.GroupRecovery;
 import io.byssus.controlplane.members.ReleaseSurvey;
-import io.byssus.controlplane.namespaces.QuotaLedger;
-import io.byssus.controlplane.pools.PoolHost;
 import io.byssus.controlplane.raft.HaltSwitch;
-import io.byssus.controlplane.shards.ShardPlacement;
-import io.byssus.controlplane.state.ControlPlaneState;
 import io.byssus.controlplane.state.Decision;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.model.Formats;
-import io.byssus.proto.admin.v1.NodeRole;
 import io.byssus.proto.internal.v1.ChangeNodeCommand;
 import io.byssus.proto.internal.v1.ControlCommand;
 import io.byssus.proto.internal.v1.ControlPlaneServiceGrpc;
 import io.byssus.proto.internal.v1.DeregisterNodeCommand;
 import io.byssus.proto.internal.v1.DeregisterNodeRequest;
 import io.byssus.proto.internal.v1.DeregisterNodeResponse;
-import io.byssus.proto.internal.v1.DescribeReleaseRequest;
 import io.byssus.proto.internal.v1.DescribeReleaseResponse;
-import io.byssus.proto.internal.v1.FindSnapshotsRequest;
-import io.byssus.proto.internal.v1.FindSnapshotsResponse;
 import io.byssus.proto.internal.v1.HeartbeatRequest;
 import io.byssus.proto.internal.v1.HeartbeatResponse;
 import io.byssus.proto.internal.v1.Node;
@@ -35,73 +28,65 @@ import io.byssus.proto.internal.v1.RegisterNodeRequest;
 import io.byssus.proto.internal.v1.RegisterNodeResponse;
 import io.byssus.proto.internal.v1.WatchRequest;
 import io.byssus.proto.internal.v1.WatchResponse;
+import io.byssus.runtime.Rpcs;
 import io.byssus.runtime.membership.NodeLease;
 import io.byssus.runtime.membership.WatchHub;
+import io.grpc.BindableService;
+import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.ServerCallStreamObserver;
-import io.grpc.stub.StreamObserver;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** What nodes ask. Watching is served by every member, the rest by the leader. */
-final class ControlPlaneService extends ControlPlaneServiceGrpc.ControlPlaneServiceImplBase {
+final class ControlPlaneService implements BindableService {
   private static final Logger log = LoggerFactory.getLogger(ControlPlaneService.class);
-  private static final Duration COMMIT_LIMIT = Duration.ofSeconds(5);
 
   private final Leadership leadership;
-  private final LeaseTable leases;
-  private final ShardPlacement placement;
-  private final QuotaLedger quotas;
-  private final TrafficHistory traffic;
-  private final BackupHost backups;
-  private final PoolHost pools;
   private final ReleaseSurvey releases;
   private final Duration lease;
   private final WatchHub watches;
   private final HaltSwitch halt;
   private final GroupRecovery recovery;
-  private final LongSupplier nanos;
 
   ControlPlaneService(
       Leadership leadership,
-      LeaseTable leases,
-      ShardPlacement placement,
-      QuotaLedger quotas,
-      TrafficHistory traffic,
-      BackupHost backups,
-      PoolHost pools,
       ReleaseSurvey releases,
       Duration lease,
       WatchHub watches,
       HaltSwitch halt,
-      GroupRecovery recovery,
-      LongSupplier nanos) {
+      GroupRecovery recovery) {
     this.leadership = leadership;
-    this.leases = leases;
-    this.placement = placement;
-    this.quotas = quotas;
-    this.traffic = traffic;
-    this.backups = backups;
-    this.pools = pools;
     this.releases = releases;
     this.lease = lease;
     this.watches = watches;
     this.halt = halt;
     this.recovery = recovery;
-    this.nanos = nanos;
   }
 
   @Override
-  public void registerNode(
-      RegisterNodeRequest request, StreamObserver<RegisterNodeResponse> answer) {
+  public ServerServiceDefinition bindService() {
+    return Rpcs.of(ControlPlaneServiceGrpc.getServiceDescriptor())
+        .unary(ControlPlaneServiceGrpc.getRegisterNodeMethod(), this::registerNode)
+        .unary(ControlPlaneServiceGrpc.getHeartbeatMethod(), this::heartbeat)
+        .unary(ControlPlaneServiceGrpc.getDeregisterNodeMethod(), this::deregisterNode)
+        .unary(ControlPlaneServiceGrpc.getDescribeReleaseMethod(), request -> describeRelease())
+        .unary(
+            ControlPlaneServiceGrpc.getFindSnapshotsMethod(),
+            request -> leadership.term().task(BackupTask.class).find(request))
+        .serverStream(ControlPlaneServiceGrpc.getWatchMethod(), this::watch)
+        .build();
+  }
+
+  private RegisterNodeResponse registerNode(RegisterNodeRequest request) {
     Node node = request.getNode();
     recovery.heard(node.getNodeId(), request.getHighestFormat(), 0);
-    int format = leadership.require().format();
+    LeaderTerm term = leadership.term();
+    int format = term.state().format();
     if (Formats.reported(request.getHighestFormat()) < format) {
       throw ByssusException.invalid(
           "highest_format",
@@ -111,38 +96,36 @@ final class ControlPlaneService extends ControlPlaneServiceGrpc.ControlPlaneServ
               + Formats.reported(request.getHighestFormat())
               + ": this node runs an older release; upgrade it");
     }
-    ControlCommand command =
-        leadership
-            .command()
+    ControlCommand.Builder command =
+        ControlCommand.newBuilder()
             .setRegisterNode(
-                RegisterNodeCommand.newBuilder().setNode(node).setClusterId(request.getClusterId()))
-            .build();
-    if (leadership.foresee(command) instanceof Decision.Rejected rejected) {
-      throw refusal(rejected.reason(), node.getNodeId());
+                RegisterNodeCommand.newBuilder()
+                    .setNode(node)
+                    .setClusterId(request.getClusterId()));
+    if (term.foresee(command) instanceof Decision.Rejected rejected) {
+      throw refusal(term, rejected.reason(), node.getNodeId());
     }
     // Before the commit: a node that is up in the map must not be found without its lease.
-    leases.grant(node.getNodeId(), node.getInstanceId(), nanos.getAsLong());
+    term.leases().grant(node.getNodeId(), node.getInstanceId(), term.nanos());
     releases.reported(node.getNodeId(), node.getInstanceId(), request.getHighestFormat());
-    long revision = leadership.submit(command, COMMIT_LIMIT).image().revision();
+    long revision = term.submit(command).image().revision();
     log.info("Node registered: node={} address={}", node.getNodeId(), node.getAddress());
-    answer.onNext(
-        RegisterNodeResponse.newBuilder()
-            .setLeaseMs(lease.toMillis())
-            .setRevision(revision)
-            .build());
-    answer.onCompleted();
+    return RegisterNodeResponse.newBuilder()
+        .setLeaseMs(lease.toMillis())
+        .setRevision(revision)
+        .build();
   }
 
   /**
    * A node id that is in use may only wait for the end of its own former life's lease. So the
    * caller is told what it needs to find out which it is.
    */
-  private ByssusException refusal(ByssusException reason, String nodeId) {
-    Optional<Node> holder = leadership.require().image().node(nodeId).filter(Node::getUp);
+  private static ByssusException refusal(LeaderTerm term, ByssusException reason, String nodeId) {
+    Optional<Node> holder = term.state().image().node(nodeId).filter(Node::getUp);
     if (reason.code() != ErrorCode.NODE_ID_IN_USE || holder.isEmpty()) {
       return reason;
     }
-    LeaseTable.Standing lease = leases.standing(holder.get(), nanos.getAsLong());
+    LeaseTable.Standing lease = term.leases().standing(holder.get(), term.nanos());
     String leftMs = Long.toString(lease.left().toMillis());
     Map<String, String> metadata = new HashMap<>();
     metadata.put(NodeLease.LEFT_MS, leftMs);
@@ -160,11 +143,11 @@ final class ControlPlaneService extends ControlPlaneServiceGrpc.ControlPlaneServ
         reason);
   }
 
-  @Override
-  public void heartbeat(HeartbeatRequest request, StreamObserver<HeartbeatResponse> answer) {
+  private HeartbeatResponse heartbeat(HeartbeatRequest request) {
     recovery.heard(
         request.getNodeId(), request.getHighestFormat(), request.getDefinitionsRevision());
-    ClusterImage image = leadership.require().image();
+    LeaderTerm term = leadership.term();
+    ClusterImage image = term.state().image();
     Node node =
         image
             .node(request.getNodeId())
@@ -179,90 +162,57 @@ final class ControlPlaneService extends ControlPlaneServiceGrpc.ControlPlaneServ
                             + request.getNodeId()
                             + " is not registered with the control plane, or another process has"
                             + " registered with the same node id"));
-    leases.grant(
-        node.getNodeId(),
-        node.getInstanceId(),
-        nanos.getAsLong(),
-        request.getMapRevision(),
-        request.getReplicasList(),
-        request.getKeptCopiesList(),
-        new ReplayerReport(
-            request.getDefinitionsRevision(),
-            request.getGenerationsList(),
-            request.getOperationsList()));
+    term.leases()
+        .grant(
+            node.getNodeId(),
+            node.getInstanceId(),
+            term.nanos(),
+            request.getMapRevision(),
+            request.getReplicasList(),
+            request.getKeptCopiesList(),
+            new ReplayerReport(
+                request.getDefinitionsRevision(),
+                request.getGenerationsList(),
+                request.getOperationsList()));
     releases.reported(node.getNodeId(), node.getInstanceId(), request.getHighestFormat());
-    traffic.record(request);
     releases.reportedPorts(node.getNodeId(), request.getUnprotected());
     if (!node.getUp()) {
       log.info("Node rejoined: node={} address={}", node.getNodeId(), node.getAddress());
-      leadership.submit(
-          leadership
-              .command()
+      term.submit(
+          ControlCommand.newBuilder()
               .setChangeNode(
                   ChangeNodeCommand.newBuilder()
                       .setNodeId(node.getNodeId())
                       .setInstanceId(node.getInstanceId())
-                      .setUp(true))
-              .build(),
-          COMMIT_LIMIT);
+                      .setUp(true)));
     }
     HeartbeatResponse.Builder response =
-        HeartbeatResponse.newBuilder()
-            .setLeaseMs(lease.toMillis())
-            .addAllSpareCopies(
-                placement.spare(image, node.getNodeId(), request.getKeptCopiesList()))
-            .addAllQuotaShares(
-                quotas.exchange(
-                    image, node.getNodeId(), request.getQuotaDemandsList(), nanos.getAsLong()));
-    ControlPlaneState state = leadership.require();
-    response.addAllOperations(state.operations().runningOn(node.getNodeId()));
-    if (node.getRole() == NodeRole.REPLAYER) {
-      response.setDefinitionsRevision(state.definitions().revision());
-    } else if (node.getRole() == NodeRole.SERVER) {
-      backups.exchange(state, request, response);
-      pools.exchange(request, response);
-    }
-    answer.onNext(response.build());
-    answer.onCompleted();
+        HeartbeatResponse.newBuilder().setLeaseMs(lease.toMillis());
+    term.heartbeat(node, request, response);
+    return response.build();
   }
 
-  @Override
-  public void deregisterNode(
-      DeregisterNodeRequest request, StreamObserver<DeregisterNodeResponse> answer) {
-    leadership.submit(
-        leadership
-            .command()
+  private DeregisterNodeResponse deregisterNode(DeregisterNodeRequest request) {
+    LeaderTerm term = leadership.term();
+    term.submit(
+        ControlCommand.newBuilder()
             .setDeregisterNode(
                 DeregisterNodeCommand.newBuilder()
                     .setNodeId(request.getNodeId())
-                    .setInstanceId(request.getInstanceId()))
-            .build(),
-        COMMIT_LIMIT);
-    leases.end(request.getNodeId(), request.getInstanceId());
+                    .setInstanceId(request.getInstanceId())));
+    term.leases().end(request.getNodeId(), request.getInstanceId());
     log.info("Node left: node={}", request.getNodeId());
-    answer.onNext(DeregisterNodeResponse.getDefaultInstance());
-    answer.onCompleted();
+    return DeregisterNodeResponse.getDefaultInstance();
   }
 
-  @Override
-  public void describeRelease(
-      DescribeReleaseRequest request, StreamObserver<DescribeReleaseResponse> answer) {
+  private DescribeReleaseResponse describeRelease() {
     halt.check();
-    answer.onNext(releases.describe());
-    answer.onCompleted();
+    return releases.describe();
   }
 
-  @Override
-  public void findSnapshots(
-      FindSnapshotsRequest request, StreamObserver<FindSnapshotsResponse> answer) {
-    answer.onNext(backups.find(request));
-    answer.onCompleted();
-  }
-
-  @Override
-  public void watch(WatchRequest request, StreamObserver<WatchResponse> steps) {
+  private void watch(WatchRequest request, ServerCallStreamObserver<WatchResponse> steps) {
     halt.check();
     recovery.refuseWatch();
-    watches.watch(request, (ServerCallStreamObserver<WatchResponse>) steps);
+    watches.watch(request, steps);
   }
 }

@@ -1,9 +1,13 @@
 package io.byssus.controlplane.node;
 
+import io.byssus.controlplane.leader.LeaderTask;
+import io.byssus.controlplane.state.ControlPlaneState;
 import io.byssus.proto.admin.v1.GetTrafficResponse;
 import io.byssus.proto.admin.v1.Traffic;
 import io.byssus.proto.admin.v1.TrafficSample;
 import io.byssus.proto.internal.v1.HeartbeatRequest;
+import io.byssus.proto.internal.v1.HeartbeatResponse;
+import io.byssus.proto.internal.v1.Node;
 import io.byssus.proto.internal.v1.TrafficCounts;
 import io.byssus.runtime.LatencyBuckets;
 import java.time.Duration;
@@ -21,7 +25,7 @@ import java.util.TreeMap;
  * evenly over the intervals that lie between them, so rates do not depend on when heartbeats
  * arrive. Thread-safe.
  */
-final class TrafficHistory {
+final class TrafficHistory implements LeaderTask {
   private static final int INTERVAL_MS = 5_000;
   private static final long HISTORY_MS = Duration.ofMinutes(15).toMillis();
   private static final double[] BOUNDS_MS =
@@ -34,7 +38,7 @@ final class TrafficHistory {
   /** By the time at which each begins. */
   private final NavigableMap<Long, Interval> intervals = new TreeMap<>();
 
-  private long completeFromMs;
+  private final long completeFromMs;
 
   private record Report(long ms, TrafficCounts reads, TrafficCounts writes) {}
 
@@ -43,15 +47,18 @@ final class TrafficHistory {
   TrafficHistory(InstantSource clock, Duration lease) {
     this.clock = clock;
     this.leaseMs = lease.toMillis();
-    begin();
-  }
 
-  /** Discards the history, at the beginning of a leadership. */
-  synchronized void begin() {
-    lastReports.clear();
-    intervals.clear();
     // A node's first heartbeat is only a baseline, and nodes send three per lease.
     completeFromMs = clock.millis() + leaseMs / 2;
+  }
+
+  @Override
+  public void heartbeat(
+      ControlPlaneState state,
+      Node node,
+      HeartbeatRequest request,
+      HeartbeatResponse.Builder response) {
+    record(request);
   }
 
   synchronized void record(HeartbeatRequest heartbeat) {

@@ -4,8 +4,8 @@ import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
 import io.byssus.clustermap.ClusterImage;
 import io.byssus.clustermap.Pools;
-import io.byssus.controlplane.backups.Leader;
 import io.byssus.controlplane.backups.ShardProblems;
+import io.byssus.controlplane.leader.LeaderTerm;
 import io.byssus.controlplane.state.ControlPlaneState;
 import io.byssus.controlplane.state.PoolReadiness;
 import io.byssus.controlplane.state.ShardVerdict;
@@ -52,11 +52,11 @@ final class Comparison {
    *
    * @return whether all shards have a result
    */
-  boolean turn(Leader leader, ControlPlaneState state, PoolReadiness readiness) {
-    ShardMismatches updates = advance(state.image(), readiness, leader.nanos().getAsLong());
+  boolean turn(LeaderTerm term, ControlPlaneState state, PoolReadiness readiness) {
+    ShardMismatches updates = advance(state.image(), readiness, term.nanos());
     // Without the lock, for which heartbeats would wait.
     if (updates.getShardsCount() > 0) {
-      leader.submit(
+      term.submit(
           ControlCommand.newBuilder().setPool(PoolCommand.newBuilder().setMismatches(updates)));
     }
     synchronized (this) {

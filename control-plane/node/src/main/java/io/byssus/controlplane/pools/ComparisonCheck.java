@@ -1,7 +1,7 @@
 package io.byssus.controlplane.pools;
 
 import io.byssus.clustermap.ClusterImage;
-import io.byssus.controlplane.backups.Leader;
+import io.byssus.controlplane.leader.LeaderTerm;
 import io.byssus.controlplane.state.ControlPlaneState;
 import io.byssus.controlplane.state.PoolReadiness;
 import io.byssus.controlplane.state.StoreOperations;
@@ -14,12 +14,12 @@ import java.util.List;
 
 /** Runs a {@code compare} operation. */
 final class ComparisonCheck implements ReplicaCheck {
-  private final Leader leader;
+  private final LeaderTerm term;
   private final Operation operation;
   private final Comparison comparison;
 
-  ComparisonCheck(Leader leader, Operation operation, ClusterImage image) {
-    this.leader = leader;
+  ComparisonCheck(LeaderTerm term, Operation operation, ClusterImage image) {
+    this.term = term;
     this.operation = operation;
     this.comparison =
         new Comparison(
@@ -31,10 +31,10 @@ final class ComparisonCheck implements ReplicaCheck {
   /** A difference is a result; a comparison that proves neither that nor equality has failed. */
   @Override
   public void turn(ControlPlaneState state, PoolReadiness readiness) {
-    if (comparison.turn(leader, state, readiness)) {
+    if (comparison.turn(term, state, readiness)) {
       OperationProgress progress = comparison.progress();
       boolean conclusive = progress.getProblems() > 0 || progress.getDone() == progress.getTotal();
-      leader.end(operation, conclusive, comparison.report(), progress);
+      term.endOperation(operation, conclusive, comparison.report(), progress);
     }
   }
 

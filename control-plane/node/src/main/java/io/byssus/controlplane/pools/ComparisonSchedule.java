@@ -2,7 +2,7 @@ package io.byssus.controlplane.pools;
 
 import io.byssus.clustermap.ClusterImage;
 import io.byssus.clustermap.Pools;
-import io.byssus.controlplane.backups.Leader;
+import io.byssus.controlplane.leader.Leadership;
 import io.byssus.controlplane.state.ControlPlaneState;
 import io.byssus.controlplane.state.OperationKind;
 import io.byssus.controlplane.state.StoreOperations;
@@ -16,14 +16,14 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Decides when all shards are compared, from the operations that are kept, and has the metrics. */
-final class ComparisonSchedule {
+public final class ComparisonSchedule {
   /** A new leader waits this long, because replicas are busy catching up after a restart. */
   private static final Duration MAX_INITIAL_DELAY = Duration.ofHours(1);
 
   private final Duration every;
 
   /** A schedule with a period; zero turns it off. */
-  ComparisonSchedule(Duration every) {
+  public ComparisonSchedule(Duration every) {
     this.every = every;
   }
 
@@ -62,36 +62,38 @@ final class ComparisonSchedule {
         .findFirst();
   }
 
-  void register(Leader leader, MeterRegistry registry) {
-    leader.gauge(
+  /** Registers the metrics. */
+  public void register(Leadership leadership, MeterRegistry registry) {
+    leadership.gauge(
         registry,
         "byssus.compare.mismatched.shards",
         "Shards whose replicas a comparison has found to differ; NaN unless this member is the"
             + " leader",
-        state -> state.image().shards().stream().filter(ShardAssignment::hasMismatch).count());
-    leader.gauge(
+        (term, state) ->
+            state.image().shards().stream().filter(ShardAssignment::hasMismatch).count());
+    leadership.gauge(
         registry,
         "byssus.compare.incomplete.shards",
         "Shards with a replica that the last comparison of all shards did not compare; NaN"
             + " without scheduled comparisons",
-        state ->
+        (term, state) ->
             !applies(state)
                 ? Double.NaN
                 : lastFinished(state)
                     .map(last -> last.getProgress().getTotal() - last.getProgress().getDone())
                     .orElse(0L)
                     .doubleValue());
-    leader.gauge(
+    leadership.gauge(
         registry,
         "byssus.compare.age.seconds",
         "Time since the last comparison of all shards finished, or since the first began; NaN"
             + " before that, and without scheduled comparisons",
-        state ->
+        (term, state) ->
             lastFinished(state)
                 .map(Operation::getEndedMs)
                 .or(() -> comparisons(state).map(Operation::getStartedMs).min(Long::compare))
                 .filter(since -> applies(state))
-                .map(since -> (leader.clock().millis() - since) / 1_000.0)
+                .map(since -> (term.millis() - since) / 1_000.0)
                 .orElse(Double.NaN));
   }
 }

@@ -2,8 +2,9 @@ package io.byssus.controlplane.pools;
 
 import io.byssus.clustermap.ClusterImage;
 import io.byssus.clustermap.Pools;
-import io.byssus.controlplane.backups.Leader;
 import io.byssus.controlplane.backups.ShardProblems;
+import io.byssus.controlplane.leader.LeaderTerm;
+import io.byssus.controlplane.leader.Leadership;
 import io.byssus.controlplane.placement.NodeReports;
 import io.byssus.controlplane.state.ComparisonRules;
 import io.byssus.controlplane.state.ControlPlaneState;
@@ -18,7 +19,6 @@ import io.byssus.proto.admin.v1.CompareReplicasRequest;
 import io.byssus.proto.admin.v1.CompareReplicasResponse;
 import io.byssus.proto.admin.v1.CutOverRequest;
 import io.byssus.proto.admin.v1.CutOverResponse;
-import io.byssus.proto.admin.v1.ListPoolsRequest;
 import io.byssus.proto.admin.v1.ListPoolsResponse;
 import io.byssus.proto.admin.v1.PoolDescription;
 import io.byssus.proto.admin.v1.PoolRole;
@@ -32,26 +32,40 @@ import io.byssus.proto.internal.v1.ControlCommand;
 import io.byssus.proto.internal.v1.Node;
 import io.byssus.proto.internal.v1.PoolCommand;
 import io.byssus.proto.operations.v1.Operation;
-import io.grpc.stub.StreamObserver;
+import io.byssus.runtime.Rpcs;
+import io.grpc.BindableService;
+import io.grpc.ServerServiceDefinition;
 import java.util.List;
 import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The public API for pools and comparisons. Only the leader serves it. */
-final class PoolService extends PoolServiceGrpc.PoolServiceImplBase {
+public final class PoolService implements BindableService {
   private static final Logger log = LoggerFactory.getLogger(PoolService.class);
 
-  private final Leader leader;
+  private final Leadership leadership;
 
-  PoolService(Leader leader) {
-    this.leader = leader;
+  public PoolService(Leadership leadership) {
+    this.leadership = leadership;
   }
 
   @Override
-  public void listPools(ListPoolsRequest request, StreamObserver<ListPoolsResponse> out) {
-    ControlPlaneState state = leader.required().get();
-    PoolReadiness readiness = new PoolReadiness(state, leader.reports().get());
+  public ServerServiceDefinition bindService() {
+    return Rpcs.of(PoolServiceGrpc.getServiceDescriptor())
+        .unary(PoolServiceGrpc.getListPoolsMethod(), request -> listPools())
+        .unary(PoolServiceGrpc.getAddPoolMethod(), this::addPool)
+        .unary(PoolServiceGrpc.getCutOverMethod(), this::cutOver)
+        .unary(PoolServiceGrpc.getRetirePoolMethod(), this::retirePool)
+        .unary(PoolServiceGrpc.getCompareReplicasMethod(), this::compareReplicas)
+        .unary(PoolServiceGrpc.getRebuildReplicaMethod(), this::rebuildReplica)
+        .build();
+  }
+
+  private ListPoolsResponse listPools() {
+    LeaderTerm term = leadership.term();
+    ControlPlaneState state = term.state();
+    PoolReadiness readiness = new PoolReadiness(state, term.reports());
     ListPoolsResponse.Builder response = ListPoolsResponse.newBuilder();
     for (String pool : PoolRules.names(state.image())) {
       List<Node> servers = Pools.servers(state.image(), pool);
@@ -64,7 +78,7 @@ final class PoolService extends PoolServiceGrpc.PoolServiceImplBase {
               .setReadyShards(readiness.readyShards(pool))
               .setShardCount(state.image().cluster().map(Cluster::getShardCount).orElse(0)));
     }
-    send(out, response.build());
+    return response.build();
   }
 
   private static PoolRole role(ClusterImage image, String pool) {
@@ -74,19 +88,18 @@ final class PoolService extends PoolServiceGrpc.PoolServiceImplBase {
     return Pools.isStandby(image, pool) ? PoolRole.POOL_STANDBY : PoolRole.POOL_UNUSED;
   }
 
-  @Override
-  public synchronized void addPool(AddPoolRequest request, StreamObserver<AddPoolResponse> out) {
-    submit(PoolCommand.newBuilder().setAdd(request.getPool()));
+  private synchronized AddPoolResponse addPool(AddPoolRequest request) {
+    submit(leadership.term(), PoolCommand.newBuilder().setAdd(request.getPool()));
     log.info("Added the standby pool: pool={}", request.getPool());
-    send(out, AddPoolResponse.getDefaultInstance());
+    return AddPoolResponse.getDefaultInstance();
   }
 
   /** Changes of roles are serialised, so that each check still holds when its command applies. */
-  @Override
-  public synchronized void cutOver(CutOverRequest request, StreamObserver<CutOverResponse> out) {
-    ControlPlaneState state = leader.required().get();
+  private synchronized CutOverResponse cutOver(CutOverRequest request) {
+    LeaderTerm term = leadership.term();
+    ControlPlaneState state = term.state();
     if (Pools.isStandby(state.image(), request.getPool())) {
-      PoolReadiness readiness = readiness(state);
+      PoolReadiness readiness = readiness(term, state);
       Map<Integer, String> obstacles = readiness.againstCutOver(request.getForce());
       if (!obstacles.isEmpty()) {
         throw new ByssusException(
@@ -100,24 +113,24 @@ final class PoolService extends PoolServiceGrpc.PoolServiceImplBase {
                         : ""));
       }
     }
-    ClusterImage after = submit(PoolCommand.newBuilder().setCutOver(request.getPool())).image();
+    ClusterImage after =
+        submit(term, PoolCommand.newBuilder().setCutOver(request.getPool())).image();
     log.info("Cut over: serving-pool={} force={}", request.getPool(), request.getForce());
-    send(out, CutOverResponse.newBuilder().setStandbyPool(Pools.standby(after).orElse("")).build());
+    return CutOverResponse.newBuilder().setStandbyPool(Pools.standby(after).orElse("")).build();
   }
 
-  @Override
-  public synchronized void retirePool(
-      RetirePoolRequest request, StreamObserver<RetirePoolResponse> out) {
-    ControlPlaneState state = leader.required().get();
+  private synchronized RetirePoolResponse retirePool(RetirePoolRequest request) {
+    LeaderTerm term = leadership.term();
+    ControlPlaneState state = term.state();
     if (Pools.isStandby(state.image(), request.getPool())) {
-      List<Integer> shards = readiness(state).againstRetiring();
+      List<Integer> shards = readiness(term, state).againstRetiring();
       if (!shards.isEmpty()) {
         throw new ByssusException(
             ErrorCode.CLUSTER_NOT_READY,
             "the serving pool has no ready replica of %s, so pool %s may hold the only usable copy; 'byssus admin status' shows why"
                 .formatted(ShardProblems.names(shards), request.getPool()));
       }
-      List<Integer> disputed = readiness(state).disputed();
+      List<Integer> disputed = readiness(term, state).disputed();
       if (!disputed.isEmpty() && !request.getForce()) {
         throw new ByssusException(
             ErrorCode.CLUSTER_NOT_READY,
@@ -126,15 +139,15 @@ final class PoolService extends PoolServiceGrpc.PoolServiceImplBase {
                 .formatted(ShardProblems.names(disputed), request.getPool()));
       }
     }
-    submit(PoolCommand.newBuilder().setRetire(request.getPool()));
+    submit(term, PoolCommand.newBuilder().setRetire(request.getPool()));
     log.info("Retired a pool: pool={}", request.getPool());
-    send(out, RetirePoolResponse.getDefaultInstance());
+    return RetirePoolResponse.getDefaultInstance();
   }
 
   /** Callers retry the error, which lasts until every server has sent a new leader a heartbeat. */
-  private PoolReadiness readiness(ControlPlaneState state) {
-    NodeReports reports = leader.reports().get();
-    if (!PoolHost.haveReported(state.image(), reports)) {
+  private static PoolReadiness readiness(LeaderTerm term, ControlPlaneState state) {
+    NodeReports reports = term.reports();
+    if (!PoolTask.haveReported(state.image(), reports)) {
       throw new ByssusException(
           ErrorCode.CONTROL_PLANE_UNAVAILABLE,
           "a server has not reported to the control plane's leader yet; try again");
@@ -142,32 +155,27 @@ final class PoolService extends PoolServiceGrpc.PoolServiceImplBase {
     return new PoolReadiness(state, reports);
   }
 
-  @Override
-  public void compareReplicas(
-      CompareReplicasRequest request, StreamObserver<CompareReplicasResponse> out) {
+  private CompareReplicasResponse compareReplicas(CompareReplicasRequest request) {
     ControlPlaneState after =
-        submit(PoolCommand.newBuilder().setCompare(Formats.asOf(Formats.HIGHEST, request)));
+        submit(
+            leadership.term(),
+            PoolCommand.newBuilder().setCompare(Formats.asOf(Formats.HIGHEST, request)));
     Operation operation =
         after.operations().running(ComparisonRules.operation(request)).orElseThrow();
-    send(out, CompareReplicasResponse.newBuilder().setOperation(operation).build());
+    return CompareReplicasResponse.newBuilder().setOperation(operation).build();
   }
 
-  @Override
-  public synchronized void rebuildReplica(
-      RebuildReplicaRequest request, StreamObserver<RebuildReplicaResponse> out) {
+  private synchronized RebuildReplicaResponse rebuildReplica(RebuildReplicaRequest request) {
     ControlPlaneState after =
-        submit(PoolCommand.newBuilder().setRebuild(Formats.asOf(Formats.HIGHEST, request)));
+        submit(
+            leadership.term(),
+            PoolCommand.newBuilder().setRebuild(Formats.asOf(Formats.HIGHEST, request)));
     Operation operation =
         after.operations().running(ComparisonRules.operation(request)).orElseThrow();
-    send(out, RebuildReplicaResponse.newBuilder().setOperation(operation).build());
+    return RebuildReplicaResponse.newBuilder().setOperation(operation).build();
   }
 
-  private ControlPlaneState submit(PoolCommand.Builder command) {
-    return leader.submit(ControlCommand.newBuilder().setPool(command));
-  }
-
-  private static <T> void send(StreamObserver<T> out, T response) {
-    out.onNext(response);
-    out.onCompleted();
+  private static ControlPlaneState submit(LeaderTerm term, PoolCommand.Builder command) {
+    return term.submit(ControlCommand.newBuilder().setPool(command));
   }
 }

@@ -1,7 +1,7 @@
 package io.byssus.controlplane.pools;
 
 import io.byssus.clustermap.Pools;
-import io.byssus.controlplane.backups.Leader;
+import io.byssus.controlplane.leader.LeaderTerm;
 import io.byssus.controlplane.state.ComparisonRules;
 import io.byssus.controlplane.state.ControlPlaneState;
 import io.byssus.controlplane.state.PoolReadiness;
@@ -20,7 +20,7 @@ import java.util.Optional;
  * set its data aside, waits for the new replica, and compares the shard.
  */
 final class RebuildCheck implements ReplicaCheck {
-  private final Leader leader;
+  private final LeaderTerm term;
   private final Operation operation;
   private final boolean hasStore;
   private final int number;
@@ -31,8 +31,8 @@ final class RebuildCheck implements ReplicaCheck {
   private volatile boolean setAside;
   private volatile String step = "starting";
 
-  RebuildCheck(Leader leader, Operation operation, boolean hasStore) {
-    this.leader = leader;
+  RebuildCheck(LeaderTerm term, Operation operation, boolean hasStore) {
+    this.term = term;
     this.operation = operation;
     this.hasStore = hasStore;
     this.number = (int) StoreOperations.number(operation, "shard");
@@ -44,7 +44,7 @@ final class RebuildCheck implements ReplicaCheck {
   public void turn(ControlPlaneState state, PoolReadiness readiness) {
     ShardAssignment shard = state.image().shard(number).orElseThrow();
     if (!Pools.holders(shard).contains(server)) {
-      leader.end(
+      term.endOperation(
           operation,
           false,
           "server %s no longer holds shard %d; run 'byssus admin compare --shard %2$d'"
@@ -56,11 +56,11 @@ final class RebuildCheck implements ReplicaCheck {
       step = obstacle.orElse("waiting for server " + server + " to set its replica aside");
     } else if (!comparing) {
       // The flag was set before these reports were read, so they describe the new replica.
-      PoolReadiness now = new PoolReadiness(state, leader.reports().get());
+      PoolReadiness now = new PoolReadiness(state, term.reports());
       comparing = now.isCurrent(number, server);
       step = server + " " + now.fault(number, server).orElse("has built its new replica");
-    } else if (comparison.turn(leader, state, readiness)) {
-      leader.end(
+    } else if (comparison.turn(term, state, readiness)) {
+      term.endOperation(
           operation,
           true,
           "rebuilt shard %d on %s\n%s".formatted(number, server, comparison.report()),

@@ -1,5 +1,5 @@
 /**
  * The leader's work with pools of servers, and the comparison and rebuilding of replicas. Start
- * with {@link io.byssus.controlplane.pools.PoolHost}.
+ * with {@link io.byssus.controlplane.pools.PoolTask}.
  */
 package io.byssus.controlplane.pools;

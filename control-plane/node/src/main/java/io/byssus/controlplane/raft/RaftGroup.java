@@ -42,6 +42,7 @@ import java.util.stream.Collectors;
 public final class RaftGroup implements AutoCloseable {
   static final String GROUP = "control-plane";
 
+  private static final long ANY_TERM = -1;
   private static final int SNAPSHOT_SECONDS = 300;
   private static final int TIMER_THREADS = 2;
   private static final int RPC_THREADS = 6;
@@ -152,8 +153,13 @@ public final class RaftGroup implements AutoCloseable {
 
   /** Has a command committed and applied; fails where this member does not lead. */
   public CompletableFuture<Outcome> propose(ControlCommand command) {
+    return propose(command, ANY_TERM);
+  }
+
+  /** Proposes a command that fails with NOT_LEADER unless this member leads in the given term. */
+  public CompletableFuture<Outcome> propose(ControlCommand command, long term) {
     Proposal proposal = new Proposal();
-    node.apply(new Task(ByteBuffer.wrap(command.toByteArray()), proposal));
+    node.apply(new Task(ByteBuffer.wrap(command.toByteArray()), proposal, term));
     return proposal.outcome();
   }
 

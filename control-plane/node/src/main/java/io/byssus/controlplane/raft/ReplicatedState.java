@@ -127,10 +127,13 @@ public final class ReplicatedState extends StateMachineAdapter implements Watche
 
   /**
    * Calls back with the term that this member begins to lead, before {@link #leaderTerm} says so;
-   * or with 0 when it has stopped to.
+   * or with 0 when it has stopped to. Calls back at once if this member already leads.
    */
-  public void onLeadership(LongConsumer listener) {
+  public synchronized void onLeadership(LongConsumer listener) {
     leadershipListeners.add(listener);
+    if (leaderTerm != 0) {
+      listener.accept(leaderTerm);
+    }
   }
 
   @Override

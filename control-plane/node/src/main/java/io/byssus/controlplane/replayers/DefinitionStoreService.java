@@ -1,9 +1,9 @@
 package io.byssus.controlplane.replayers;
 
+import io.byssus.controlplane.leader.LeaderTerm;
 import io.byssus.controlplane.leader.Leadership;
 import io.byssus.controlplane.state.ControlPlaneState;
 import io.byssus.controlplane.state.ControlPlaneStateMachine;
-import io.byssus.controlplane.state.Decision;
 import io.byssus.controlplane.state.DefinitionKey;
 import io.byssus.controlplane.state.Definitions;
 import io.byssus.controlplane.state.GenerationPlanner;
@@ -31,31 +31,42 @@ import io.byssus.proto.internal.v1.StoreDefinitionsCommand;
 import io.byssus.proto.internal.v1.StoreDefinitionsRequest;
 import io.byssus.proto.internal.v1.StoreDefinitionsResponse;
 import io.byssus.proto.internal.v1.StoredDefinition;
-import io.grpc.stub.StreamObserver;
+import io.byssus.runtime.Rpcs;
+import io.grpc.BindableService;
+import io.grpc.ServerServiceDefinition;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
 /** Keeps definitions for dispatchers and replayers. All of it is the leader's. */
-public final class DefinitionStoreService
-    extends DefinitionStoreServiceGrpc.DefinitionStoreServiceImplBase {
-  private static final Duration COMMIT_LIMIT = Duration.ofSeconds(5);
+public final class DefinitionStoreService implements BindableService {
   private static final int USUAL_PAGE = 1_000;
 
   /** What a replayer says of a generation is cut short, so that a definition fits an answer. */
   private static final int MOST_STATUS_BYTES = 64 * 1024;
 
   private final Leadership leadership;
-  private final ReplayerWork replayers;
+  private final Duration keep;
 
-  public DefinitionStoreService(Leadership leadership, ReplayerWork replayers) {
+  /** Creates the service, which keeps a generation that no longer serves for {@code keep}. */
+  public DefinitionStoreService(Leadership leadership, Duration keep) {
     this.leadership = leadership;
-    this.replayers = replayers;
+    this.keep = keep;
   }
 
   @Override
-  public void storeDefinitions(
-      StoreDefinitionsRequest request, StreamObserver<StoreDefinitionsResponse> answer) {
+  public ServerServiceDefinition bindService() {
+    return Rpcs.of(DefinitionStoreServiceGrpc.getServiceDescriptor())
+        .unary(DefinitionStoreServiceGrpc.getStoreDefinitionsMethod(), this::storeDefinitions)
+        .unary(DefinitionStoreServiceGrpc.getRemoveDefinitionMethod(), this::removeDefinition)
+        .unary(DefinitionStoreServiceGrpc.getRevertDefinitionMethod(), this::revertDefinition)
+        .unary(
+            DefinitionStoreServiceGrpc.getListStoredDefinitionsMethod(),
+            this::listStoredDefinitions)
+        .build();
+  }
+
+  private StoreDefinitionsResponse storeDefinitions(StoreDefinitionsRequest request) {
     ControlPlaneState before = leadership.require();
     List<DefinitionText> texts =
         request.getDefinitionsList().stream()
@@ -65,16 +76,16 @@ public final class DefinitionStoreService
                         ? text.toBuilder().clearAuthor().build()
                         : text)
             .toList();
-    ControlCommand command =
-        leadership
-            .command()
+    ControlCommand.Builder command =
+        ControlCommand.newBuilder()
             .setStoreDefinitions(
                 StoreDefinitionsCommand.newBuilder()
                     .addAllDefinitions(texts)
-                    .setKeepMs(replayers.keep().toMillis()))
-            .build();
+                    .setKeepMs(keep.toMillis()));
     ControlPlaneState after =
-        request.getValidateOnly() ? foreseen(before, command) : submit(command);
+        request.getValidateOnly()
+            ? ControlPlaneStateMachine.replay(before, leadership.term().requireAccepted(command))
+            : leadership.submit(command);
     StoreDefinitionsResponse.Builder response = StoreDefinitionsResponse.newBuilder();
     for (DefinitionText text : request.getDefinitionsList()) {
       DefinitionKey key = new DefinitionKey(text.getKind(), text.getName());
@@ -83,20 +94,7 @@ public final class DefinitionStoreService
               .setDefinition(described(request.getValidateOnly() ? before : after, key))
               .setChange(change(wanted(before, key), wanted(after, key))));
     }
-    answer.onNext(response.build());
-    answer.onCompleted();
-  }
-
-  private ControlPlaneState foreseen(ControlPlaneState before, ControlCommand command) {
-    Decision decision = leadership.foresee(command);
-    if (decision instanceof Decision.Rejected rejected) {
-      throw rejected.reason();
-    }
-    return ControlPlaneStateMachine.replay(before, decision.changes());
-  }
-
-  private ControlPlaneState submit(ControlCommand command) {
-    return leadership.submit(command, COMMIT_LIMIT);
+    return response.build();
   }
 
   private static Optional<Integer> wanted(ControlPlaneState state, DefinitionKey key) {
@@ -123,51 +121,40 @@ public final class DefinitionStoreService
         .build();
   }
 
-  @Override
-  public void removeDefinition(
-      RemoveDefinitionRequest request, StreamObserver<RemoveDefinitionResponse> answer) {
-    submit(
-        leadership
-            .command()
+  private RemoveDefinitionResponse removeDefinition(RemoveDefinitionRequest request) {
+    leadership.submit(
+        ControlCommand.newBuilder()
             .setRemoveDefinition(
                 RemoveDefinitionCommand.newBuilder()
                     .setKind(request.getKind())
-                    .setName(request.getName()))
-            .build());
-    answer.onNext(RemoveDefinitionResponse.getDefaultInstance());
-    answer.onCompleted();
+                    .setName(request.getName())));
+    return RemoveDefinitionResponse.getDefaultInstance();
   }
 
-  @Override
-  public void revertDefinition(
-      RevertDefinitionRequest request, StreamObserver<RevertDefinitionResponse> answer) {
+  private RevertDefinitionResponse revertDefinition(RevertDefinitionRequest request) {
     ControlPlaneState after =
-        submit(
-            leadership
-                .command()
+        leadership.submit(
+            ControlCommand.newBuilder()
                 .setRevertDefinition(
                     RevertDefinitionCommand.newBuilder()
                         .setKind(request.getKind())
                         .setName(request.getName())
                         .setGeneration(request.getGeneration())
-                        .setKeepMs(replayers.keep().toMillis()))
-                .build());
-    answer.onNext(
-        RevertDefinitionResponse.newBuilder()
-            .setDefinition(
-                after
-                    .definitions()
-                    .get(new DefinitionKey(request.getKind(), request.getName()))
-                    .orElseThrow())
-            .build());
-    answer.onCompleted();
+                        .setKeepMs(keep.toMillis())));
+    return RevertDefinitionResponse.newBuilder()
+        .setDefinition(
+            after
+                .definitions()
+                .get(new DefinitionKey(request.getKind(), request.getName()))
+                .orElseThrow())
+        .build();
   }
 
-  @Override
-  public void listStoredDefinitions(
-      ListStoredDefinitionsRequest request, StreamObserver<ListStoredDefinitionsResponse> answer) {
-    ControlPlaneState state = leadership.require();
-    GenerationReports reports = replayers.generations(state);
+  private ListStoredDefinitionsResponse listStoredDefinitions(
+      ListStoredDefinitionsRequest request) {
+    LeaderTerm term = leadership.term();
+    ControlPlaneState state = term.state();
+    GenerationReports reports = term.task(ReplayerWork.class).generations(state);
     ListPage<StoredDefinition> page =
         ListPage.of(
             state.definitions().after(last(request.getPageToken())).stream()
@@ -177,13 +164,11 @@ public final class DefinitionStoreService
                 .iterator(),
             request.getPageSize() == 0 ? USUAL_PAGE : request.getPageSize(),
             definition -> definition.getKind() + "/" + definition.getName());
-    answer.onNext(
-        ListStoredDefinitionsResponse.newBuilder()
-            .addAllDefinitions(page.items())
-            .setNextPageToken(page.token())
-            .setRevision(state.definitions().revision())
-            .build());
-    answer.onCompleted();
+    return ListStoredDefinitionsResponse.newBuilder()
+        .addAllDefinitions(page.items())
+        .setNextPageToken(page.token())
+        .setRevision(state.definitions().revision())
+        .build();
   }
 
   private static DefinitionKey last(String token) {

@@ -1,8 +1,7 @@
 package io.byssus.controlplane.replayers;
 
-import io.byssus.controlplane.backups.BackupHost;
+import io.byssus.controlplane.leader.LeaderTerm;
 import io.byssus.controlplane.leader.Leadership;
-import io.byssus.controlplane.pools.PoolHost;
 import io.byssus.controlplane.state.ControlPlaneState;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
@@ -18,72 +17,61 @@ import io.byssus.proto.internal.v1.StartOperationRequest;
 import io.byssus.proto.internal.v1.StartOperationResponse;
 import io.byssus.proto.operations.v1.Operation;
 import io.byssus.proto.operations.v1.OperationState;
-import io.grpc.stub.StreamObserver;
-import java.time.Duration;
+import io.byssus.runtime.Rpcs;
+import io.grpc.BindableService;
+import io.grpc.ServerServiceDefinition;
 import java.util.Collection;
 
 /** Keeps operations for dispatchers. All of it is the leader's. */
-public final class OperationStoreService
-    extends OperationStoreServiceGrpc.OperationStoreServiceImplBase {
-  private static final Duration COMMIT_LIMIT = Duration.ofSeconds(5);
+public final class OperationStoreService implements BindableService {
   private static final int USUAL_PAGE = 100;
 
   private final Leadership leadership;
-  private final ReplayerWork replayers;
-  private final BackupHost backups;
-  private final PoolHost pools;
 
-  public OperationStoreService(
-      Leadership leadership, ReplayerWork replayers, BackupHost backups, PoolHost pools) {
+  public OperationStoreService(Leadership leadership) {
     this.leadership = leadership;
-    this.replayers = replayers;
-    this.backups = backups;
-    this.pools = pools;
   }
 
   @Override
-  public void startOperation(
-      StartOperationRequest request, StreamObserver<StartOperationResponse> answer) {
-    ControlCommand command =
-        leadership
-            .command()
+  public ServerServiceDefinition bindService() {
+    return Rpcs.of(OperationStoreServiceGrpc.getServiceDescriptor())
+        .unary(OperationStoreServiceGrpc.getStartOperationMethod(), this::startOperation)
+        .unary(
+            OperationStoreServiceGrpc.getListStoredOperationsMethod(), this::listStoredOperations)
+        .unary(
+            OperationStoreServiceGrpc.getCancelStoredOperationMethod(), this::cancelStoredOperation)
+        .build();
+  }
+
+  private StartOperationResponse startOperation(StartOperationRequest request) {
+    ControlCommand.Builder command =
+        ControlCommand.newBuilder()
             .setStartOperation(
-                StartOperationCommand.newBuilder().setOperation(request.getOperation()))
-            .build();
-    ControlPlaneState after = leadership.submit(command, COMMIT_LIMIT);
+                StartOperationCommand.newBuilder().setOperation(request.getOperation()));
+    ControlPlaneState after = leadership.submit(command);
     // The state right after this command: nothing can have ended the operation yet.
-    answer.onNext(
-        StartOperationResponse.newBuilder()
-            .setOperation(after.operations().running(request.getOperation()).orElseThrow())
-            .build());
-    answer.onCompleted();
+    return StartOperationResponse.newBuilder()
+        .setOperation(after.operations().running(request.getOperation()).orElseThrow())
+        .build();
   }
 
-  @Override
-  public void listStoredOperations(
-      ListStoredOperationsRequest request, StreamObserver<ListStoredOperationsResponse> answer) {
-    ControlPlaneState state = leadership.require();
+  private ListStoredOperationsResponse listStoredOperations(ListStoredOperationsRequest request) {
+    LeaderTerm term = leadership.term();
+    ControlPlaneState state = term.state();
     ListPage<Operation> page =
         ListPage.of(
             listed(state, request).stream()
                 .filter(
                     operation ->
                         !request.getRunningOnly() || operation.getState() == OperationState.RUNNING)
-                .map(operation -> withProgress(state, operation))
+                .map(operation -> term.withProgress(state, operation))
                 .iterator(),
             request.getPageSize() == 0 ? USUAL_PAGE : request.getPageSize(),
             operation -> Long.toString(operation.getId()));
-    answer.onNext(
-        ListStoredOperationsResponse.newBuilder()
-            .addAllOperations(page.items())
-            .setNextPageToken(page.token())
-            .build());
-    answer.onCompleted();
-  }
-
-  private Operation withProgress(ControlPlaneState state, Operation operation) {
-    return pools.withProgress(
-        backups.withProgress(state, replayers.withProgress(state.image(), operation)));
+    return ListStoredOperationsResponse.newBuilder()
+        .addAllOperations(page.items())
+        .setNextPageToken(page.token())
+        .build();
   }
 
   private static Collection<Operation> listed(
@@ -103,31 +91,28 @@ public final class OperationStoreService
     }
   }
 
-  @Override
-  public void cancelStoredOperation(
-      CancelStoredOperationRequest request, StreamObserver<CancelStoredOperationResponse> answer) {
-    ControlPlaneState before = leadership.require();
+  private CancelStoredOperationResponse cancelStoredOperation(
+      CancelStoredOperationRequest request) {
+    LeaderTerm term = leadership.term();
+    ControlPlaneState before = term.state();
     EndOperationCommand.Builder end =
         EndOperationCommand.newBuilder().setId(request.getId()).setState(OperationState.CANCELLED);
     before
         .operations()
         .get(request.getId())
-        .map(running -> withProgress(before, running))
+        .map(running -> term.withProgress(before, running))
         .ifPresent(running -> end.setProgress(running.getProgress()));
-    ControlPlaneState after =
-        leadership.submit(leadership.command().setEndOperation(end).build(), COMMIT_LIMIT);
-    answer.onNext(
-        CancelStoredOperationResponse.newBuilder()
-            .setOperation(
-                after
-                    .operations()
-                    .get(request.getId())
-                    .orElseThrow(
-                        () ->
-                            new ByssusException(
-                                ErrorCode.NOT_FOUND_IN_CLUSTER,
-                                "operation " + request.getId() + " is no longer retained")))
-            .build());
-    answer.onCompleted();
+    ControlPlaneState after = term.submit(ControlCommand.newBuilder().setEndOperation(end));
+    return CancelStoredOperationResponse.newBuilder()
+        .setOperation(
+            after
+                .operations()
+                .get(request.getId())
+                .orElseThrow(
+                    () ->
+                        new ByssusException(
+                            ErrorCode.NOT_FOUND_IN_CLUSTER,
+                            "operation " + request.getId() + " is no longer retained")))
+        .build();
   }
 }

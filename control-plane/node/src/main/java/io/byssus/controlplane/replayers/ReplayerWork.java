@@ -1,9 +1,9 @@
 package io.byssus.controlplane.replayers;
 
 import io.byssus.clustermap.ClusterImage;
-import io.byssus.controlplane.leader.LeaseTable;
+import io.byssus.controlplane.leader.LeaderTask;
+import io.byssus.controlplane.leader.LeaderTerm;
 import io.byssus.controlplane.leader.ReplayerReport;
-import io.byssus.controlplane.shards.ShardPlacement;
 import io.byssus.controlplane.state.ControlPlaneState;
 import io.byssus.controlplane.state.GenerationPlanner;
 import io.byssus.controlplane.state.GenerationReports;
@@ -11,43 +11,40 @@ import io.byssus.controlplane.state.OperationPlanner;
 import io.byssus.proto.admin.v1.NodeRole;
 import io.byssus.proto.internal.v1.ControlCommand;
 import io.byssus.proto.internal.v1.GenerationReport;
+import io.byssus.proto.internal.v1.HeartbeatRequest;
+import io.byssus.proto.internal.v1.HeartbeatResponse;
 import io.byssus.proto.internal.v1.Node;
 import io.byssus.proto.internal.v1.OperationReport;
 import io.byssus.proto.operations.v1.Operation;
+import io.byssus.proto.operations.v1.OperationProgress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.LongSupplier;
 
-/** What replayers report to the leader, and what follows from it. */
-public final class ReplayerWork {
-  private final LeaseTable leases;
-  private final Duration keep;
+/** Advances generations and operations by what replayers and servers report in heartbeats. */
+public final class ReplayerWork implements LeaderTask {
+  private final LeaderTerm term;
   private final GenerationPlanner generations;
-  private final ShardPlacement placement;
-  private final LongSupplier nanos;
 
-  /**
-   * The work that is reported with the leases.
-   *
-   * @param keep for how long a generation that no longer serves is kept
-   * @param placement does the operations that are about the cluster and no replayer's
-   */
-  public ReplayerWork(
-      LeaseTable leases, Duration keep, ShardPlacement placement, LongSupplier nanos) {
-    this.leases = leases;
-    this.keep = keep;
+  /** Creates the task, which keeps a generation that no longer serves for {@code keep}. */
+  public ReplayerWork(LeaderTerm term, Duration keep) {
+    this.term = term;
     this.generations = new GenerationPlanner(keep);
-    this.placement = placement;
-    this.nanos = nanos;
   }
 
-  /** For how long a generation that no longer serves is kept. */
-  Duration keep() {
-    return keep;
+  @Override
+  public void heartbeat(
+      ControlPlaneState state,
+      Node node,
+      HeartbeatRequest request,
+      HeartbeatResponse.Builder response) {
+    response.addAllOperations(state.operations().runningOn(node.getNodeId()));
+    if (node.getRole() == NodeRole.REPLAYER) {
+      response.setDefinitionsRevision(state.definitions().revision());
+    }
   }
 
   /** What can be moved on: commands without their times. */
@@ -70,17 +67,18 @@ public final class ReplayerWork {
     return new GenerationReports(byNode, complete);
   }
 
-  /** An operation with how far it is. */
-  Operation withProgress(ClusterImage image, Operation operation) {
-    return placement.withProgress(image, OperationPlanner.withReport(operation, operations(image)));
+  @Override
+  public Optional<OperationProgress> progress(ControlPlaneState state, Operation operation) {
+    return OperationPlanner.report(operation, operations(state.image()))
+        .map(OperationReport::getProgress);
   }
 
   /** What the replayers and servers that are up last reported of operations. */
   private Map<String, List<OperationReport>> operations(ClusterImage image) {
     Map<String, List<OperationReport>> byNode = new HashMap<>();
     for (Node node : image.nodes()) {
-      leases
-          .work(node, nanos.getAsLong())
+      term.leases()
+          .work(node, term.nanos())
           .filter(report -> node.getUp())
           .ifPresent(report -> byNode.put(node.getNodeId(), report.operations()));
     }
@@ -91,7 +89,7 @@ public final class ReplayerWork {
     Map<String, Optional<ReplayerReport>> replayers = new HashMap<>();
     for (Node node : image.nodes()) {
       if (node.getRole() == NodeRole.REPLAYER && node.getUp()) {
-        replayers.put(node.getNodeId(), leases.work(node, nanos.getAsLong()));
+        replayers.put(node.getNodeId(), term.leases().work(node, term.nanos()));
       }
     }
     return replayers;

@@ -1,6 +1,7 @@
 package io.byssus.controlplane.shards;
 
 import io.byssus.clustermap.ClusterImage;
+import io.byssus.controlplane.leader.LeaderTerm;
 import io.byssus.controlplane.leader.Leadership;
 import io.byssus.controlplane.placement.PoolViews;
 import io.byssus.controlplane.placement.Rebalancer;
@@ -22,22 +23,18 @@ import io.byssus.proto.internal.v1.Node;
 import io.byssus.proto.internal.v1.ShardAssignment;
 import io.byssus.proto.internal.v1.StartOperationCommand;
 import io.byssus.proto.operations.v1.Operation;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
 /** What administrators ask of the placement of shards: operations that the leader does itself. */
 public final class PlacementAdmin {
-  private static final Duration COMMIT_LIMIT = Duration.ofSeconds(5);
   private static final int MOST_PLANNED = 10_000;
 
   private final Leadership leadership;
-  private final ShardPlacement placement;
 
-  public PlacementAdmin(Leadership leadership, ShardPlacement placement) {
+  public PlacementAdmin(Leadership leadership) {
     this.leadership = leadership;
-    this.placement = placement;
   }
 
   public MoveShardResponse move(MoveShardRequest request) {
@@ -77,33 +74,32 @@ public final class PlacementAdmin {
 
   private synchronized Operation start(OperationKind kind, Map<String, String> arguments) {
     Operation asked = kind.with(arguments);
-    endIfOver(asked);
-    ControlCommand command =
-        leadership
-            .command()
-            .setStartOperation(StartOperationCommand.newBuilder().setOperation(asked))
-            .build();
+    LeaderTerm term = leadership.term();
+    endIfOver(term, asked);
+    ControlCommand.Builder command =
+        ControlCommand.newBuilder()
+            .setStartOperation(StartOperationCommand.newBuilder().setOperation(asked));
     // The state right after this command: nothing can have ended the operation yet.
-    return leadership.submit(command, COMMIT_LIMIT).operations().running(asked).orElseThrow();
+    return term.submit(command).operations().running(asked).orElseThrow();
   }
 
   /**
    * A request equal to a running operation joins it and changes nothing. An operation that was
    * undone or has finished is still running until the leader's next turn, so it is ended here.
    */
-  private void endIfOver(Operation asked) {
-    ControlPlaneState state = leadership.require();
+  private static void endIfOver(LeaderTerm term, Operation asked) {
+    ControlPlaneState state = term.state();
     state
         .operations()
         .running(asked)
-        .flatMap(earlier -> placement.end(state.image(), earlier))
-        .ifPresent(
-            end -> leadership.submit(leadership.command().mergeFrom(end).build(), COMMIT_LIMIT));
+        .flatMap(earlier -> term.task(ShardPlacement.class).end(state.image(), earlier))
+        .ifPresent(end -> term.submit(end.toBuilder()));
   }
 
   public PlanRebalanceResponse planned() {
-    ClusterImage image = PoolViews.serving(leadership.require().image());
-    List<Rebalancer.Move> moves = placement.rebalancing(image, MOST_PLANNED);
+    LeaderTerm term = leadership.term();
+    ClusterImage image = PoolViews.serving(term.state().image());
+    List<Rebalancer.Move> moves = term.task(ShardPlacement.class).rebalancing(image, MOST_PLANNED);
     Map<String, Integer> before = new HashMap<>();
     for (ShardAssignment shard : image.shards()) {
       shard.getReplicasList().forEach(id -> before.merge(id, 1, Integer::sum));

@@ -2,6 +2,7 @@ package io.byssus.controlplane.shards;
 
 import io.byssus.clustermap.ClusterImage;
 import io.byssus.clustermap.Pools;
+import io.byssus.controlplane.leader.LeaderTask;
 import io.byssus.controlplane.leader.LeaseTable;
 import io.byssus.controlplane.placement.GivenUpBuilds;
 import io.byssus.controlplane.placement.MeasuredLoads;
@@ -15,9 +16,13 @@ import io.byssus.controlplane.state.ControlPlaneState;
 import io.byssus.controlplane.state.OperationKind;
 import io.byssus.controlplane.state.PoolRules;
 import io.byssus.proto.internal.v1.ControlCommand;
+import io.byssus.proto.internal.v1.HeartbeatRequest;
+import io.byssus.proto.internal.v1.HeartbeatResponse;
 import io.byssus.proto.internal.v1.KeptCopy;
+import io.byssus.proto.internal.v1.Node;
 import io.byssus.proto.internal.v1.PlannedShard;
 import io.byssus.proto.operations.v1.Operation;
+import io.byssus.proto.operations.v1.OperationProgress;
 import io.byssus.proto.operations.v1.OperationState;
 import java.time.Duration;
 import java.util.HashMap;
@@ -30,7 +35,7 @@ import java.util.function.LongSupplier;
  * The leader's planner with all that it remembers: what servers reported, what they have to do, and
  * which builds came to nothing. Thread-safe.
  */
-public final class ShardPlacement {
+public final class ShardPlacement implements LeaderTask {
   private final LeaseTable leases;
   private final PlacementPlanner planner;
   private final Duration replaceAfter;
@@ -59,10 +64,19 @@ public final class ShardPlacement {
     return replaceAfter;
   }
 
-  /** Forgets everything: at the beginning of a leadership. */
-  public synchronized void begin() {
-    givenUpByPool.clear();
-    loads.begin();
+  /**
+   * Whether a server has been down for so long that nothing waits for it. Only time in this term
+   * counts, so a server that is still starting after an outage of the whole cluster is not lost.
+   */
+  public boolean isLost(ClusterImage image, String server, long nowMs) {
+    return image
+        .node(server)
+        .map(
+            node ->
+                !node.getUp()
+                    && nowMs - node.getSinceMs() >= replaceAfter.toMillis()
+                    && leases.watched(nanos.getAsLong()).compareTo(replaceAfter) >= 0)
+        .orElse(true);
   }
 
   /** The shards that must change now. */
@@ -129,18 +143,28 @@ public final class ShardPlacement {
         .map(end -> ControlCommand.newBuilder().setEndOperation(end).build());
   }
 
-  /** An operation with how far it is, where it is about the cluster. */
-  public Operation withProgress(ClusterImage image, Operation operation) {
-    return ClusterProgress.withProgress(image, leases.reports(nanos.getAsLong()), operation);
+  @Override
+  public Optional<OperationProgress> progress(ControlPlaneState state, Operation operation) {
+    return Optional.of(operation)
+        .filter(ShardPlacement::runsHere)
+        .map(
+            running ->
+                ClusterProgress.of(state.image(), leases.reports(nanos.getAsLong()), running));
   }
 
-  /** The shards of which a server may delete the copy that it has kept. */
-  public List<Integer> spare(ClusterImage image, String nodeId, List<KeptCopy> copies) {
+  /** Lists the kept copies that the server may delete. */
+  @Override
+  public void heartbeat(
+      ControlPlaneState state,
+      Node node,
+      HeartbeatRequest request,
+      HeartbeatResponse.Builder response) {
+    List<KeptCopy> copies = request.getKeptCopiesList();
     NodeReports reports = leases.reports(nanos.getAsLong());
-    ClusterImage pool = copies.isEmpty() ? image : PoolViews.around(image, nodeId);
-    return copies.stream()
-        .filter(copy -> PlacementPlanner.isSpare(pool, reports, nodeId, copy))
-        .map(KeptCopy::getShard)
-        .toList();
+    ClusterImage pool =
+        copies.isEmpty() ? state.image() : PoolViews.around(state.image(), node.getNodeId());
+    copies.stream()
+        .filter(copy -> PlacementPlanner.isSpare(pool, reports, node.getNodeId(), copy))
+        .forEach(copy -> response.addSpareCopies(copy.getShard()));
   }
 }

@@ -2,10 +2,13 @@ package io.byssus.controlplane.backups;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.byssus.controlplane.placement.NodeReports;
+import io.byssus.controlplane.leader.LeaderTerm;
+import io.byssus.controlplane.raft.HaltSwitch;
 import io.byssus.controlplane.state.ControlPlaneState;
 import io.byssus.controlplane.state.ControlPlaneStateMachine;
 import io.byssus.controlplane.state.Decision;
+import io.byssus.model.ByssusException;
+import io.byssus.model.ErrorCode;
 import io.byssus.model.Formats;
 import io.byssus.proto.admin.v1.NamespaceSpec;
 import io.byssus.proto.admin.v1.NodeRole;
@@ -39,7 +42,6 @@ import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
@@ -47,18 +49,21 @@ import java.util.concurrent.TimeUnit;
  * A leader on the real state machine and a directory store. Its cluster has two shards, each on the
  * servers s0 and s1. The test moves the clock, and acts for the servers.
  */
-final class TestLeader implements NodeReports {
+final class TestLeader implements LeaderTerm.Group {
   static final String CLUSTER = "11111111-2222-4333-8444-555555555555";
   static final List<String> SERVERS = List.of("s0", "s1");
   static final BackupConfig CONFIG = BackupConfig.DEFAULT;
 
+  /** Longer than any time that a test skips, so that the servers' reports stay valid. */
+  private static final Duration LEASE = Duration.ofDays(3_650);
+
   final ObjectStore store;
-  final Leader leader;
 
   /** The halted replicas, as SERVER/SHARD. */
   final Set<String> halted = new HashSet<>();
 
   ControlPlaneState state = ControlPlaneState.initial();
+  LeaderTerm leader;
   SnapshotTasks tasks;
   StoreHealth health;
   BackupScheduler scheduler;
@@ -70,18 +75,8 @@ final class TestLeader implements NodeReports {
   TestLeader(Path directory) throws IOException {
     this.directory = directory;
     this.store = store("store");
-    this.leader =
-        new Leader(
-            () -> Optional.of(state),
-            () -> state,
-            this::commit,
-            () -> this,
-            () -> Formats.HIGHEST,
-            server -> false,
-            new TestClock(),
-            () -> TimeUnit.MILLISECONDS.toNanos(nowMs));
-    initialise();
     newTerm();
+    initialise();
   }
 
   private final class TestClock extends Clock {
@@ -101,9 +96,19 @@ final class TestLeader implements NodeReports {
     }
   }
 
-  private ControlPlaneState commit(ControlCommand command) {
-    Decision decision =
-        ControlPlaneStateMachine.decide(state, ControlPlaneStateMachine.sealed(command));
+  @Override
+  public ControlPlaneState state() {
+    return state;
+  }
+
+  @Override
+  public ByssusException notLeader() {
+    return new ByssusException(ErrorCode.NOT_LEADER, "the term has ended");
+  }
+
+  @Override
+  public ControlPlaneState commit(long term, ControlCommand command) {
+    Decision decision = ControlPlaneStateMachine.decide(state, command);
     if (decision instanceof Decision.Rejected rejected) {
       throw rejected.reason();
     }
@@ -151,10 +156,18 @@ final class TestLeader implements NodeReports {
 
   /** Continues as a newly elected leader, which has only the replicated state. */
   void newTerm() {
+    leader =
+        new LeaderTerm(
+            1,
+            this,
+            new HaltSwitch(),
+            LEASE,
+            new TestClock(),
+            () -> TimeUnit.MILLISECONDS.toNanos(nowMs));
     tasks = new SnapshotTasks(leader, CONFIG, () -> failures++);
     health = new StoreHealth();
     scheduler = new BackupScheduler(leader, CONFIG, store, tasks, health);
-    audit = new StoreAudit(store, health, CONFIG, leader.nanos());
+    audit = new StoreAudit(store, health, CONFIG, leader::nanos);
   }
 
   void advance(Duration time) {
@@ -162,6 +175,16 @@ final class TestLeader implements NodeReports {
   }
 
   void turn() throws IOException {
+    for (String server : SERVERS) {
+      leader
+          .leases()
+          .grant(
+              server,
+              server,
+              leader.nanos(),
+              state.image().revision(),
+              List.of(replica(server, 0), replica(server, 1)));
+    }
     scheduler.turn(state);
   }
 
@@ -252,27 +275,13 @@ final class TestLeader implements NodeReports {
         .toList();
   }
 
-  @Override
-  public Optional<Long> mapRevision(Node node) {
-    return Optional.of(state.image().revision());
-  }
-
-  @Override
-  public Optional<ReplicaReport> replica(Node node, int shard) {
-    return Optional.of(
-        ReplicaReport.newBuilder()
-            .setShard(shard)
-            .setEpoch(1)
-            .setState(
-                halted.contains(node.getNodeId() + "/" + shard)
-                    ? ReplicaState.HALTED
-                    : ReplicaState.CAUGHT_UP)
-            .build());
-  }
-
-  @Override
-  public boolean keepsWholeCopy(Node node, int shard) {
-    return false;
+  private ReplicaReport replica(String server, int shard) {
+    return ReplicaReport.newBuilder()
+        .setShard(shard)
+        .setEpoch(1)
+        .setState(
+            halted.contains(server + "/" + shard) ? ReplicaState.HALTED : ReplicaState.CAUGHT_UP)
+        .build();
   }
 
   static void assertContains(String expected, String text) {

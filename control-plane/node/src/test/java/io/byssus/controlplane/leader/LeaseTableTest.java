@@ -16,7 +16,7 @@ final class LeaseTableTest {
   // A clock that is about to overflow, as nanoTime may be.
   private static final long START = Long.MAX_VALUE - 50;
 
-  private final LeaseTable leases = new LeaseTable(Duration.ofNanos(100), START);
+  private LeaseTable leases = new LeaseTable(Duration.ofNanos(100), START);
   private long looked = START;
 
   private static Node node(String instance, boolean up) {
@@ -80,7 +80,7 @@ final class LeaseTableTest {
     assertEquals(List.of(), expiredAt(node, START));
     assertEquals(List.of(), expiredAt(node, START + 99));
     assertEquals(List.of(node), expiredAt(node, START + 100));
-    leases.begin(START + 100);
+    leases = new LeaseTable(Duration.ofNanos(100), START + 100);
     assertEquals(List.of(), expiredAt(node, START + 100), "as a new leader does");
   }
 

@@ -30,7 +30,7 @@ class QuotaLedgerTest {
               .build());
 
   private long nanos = Duration.ofSeconds(3).toNanos();
-  private final QuotaLedger ledger = new QuotaLedger(Duration.ofSeconds(6), 0);
+  private QuotaLedger ledger = new QuotaLedger(Duration.ofSeconds(6), 0);
 
   private List<Long> asks(String node, long units) {
     QuotaDemand demand =
@@ -74,7 +74,7 @@ class QuotaLedgerTest {
 
   @Test
   void aNewLeaderListensFirst() {
-    ledger.begin(nanos);
+    ledger = new QuotaLedger(Duration.ofSeconds(6), nanos);
     assertEquals(List.of(), asks("a", 9_000));
     asks("b", 9_000);
     nanos += Duration.ofSeconds(2).toNanos();

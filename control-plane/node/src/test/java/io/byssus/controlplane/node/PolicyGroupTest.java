@@ -8,7 +8,8 @@ import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.jwk.Curve;
 import com.nimbusds.jose.jwk.JWKSet;
 import com.nimbusds.jose.jwk.gen.ECKeyGenerator;
-import io.byssus.controlplane.access.OidcKeyLoop;
+import io.byssus.controlplane.access.OidcKeyTask;
+import io.byssus.controlplane.leader.LeaderTerm;
 import io.byssus.controlplane.leader.Leadership;
 import io.byssus.model.ApiTokens;
 import io.byssus.model.Formats;
@@ -26,6 +27,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -67,17 +69,26 @@ final class PolicyGroupTest {
     return group.node(group.awaitLeader());
   }
 
-  private Leadership leadership() {
+  /** The leader's current term, without tasks. */
+  private LeaderTerm term(LongSupplier nanos) {
     ControlPlaneNode node = leader();
-    return new Leadership(
-        node.group(), node.replicated(), node.halted(), Clock.systemUTC(), () -> 0);
+    Leadership leadership =
+        new Leadership(
+            node.group(),
+            node.replicated(),
+            node.halted(),
+            TestGroup.LEASE,
+            Clock.systemUTC(),
+            nanos,
+            () -> 0);
+    leadership.start(term -> List.of());
+    return leadership.term();
   }
 
   private Policy submit(Consumer<ControlCommand.Builder> fill) {
-    Leadership leadership = leadership();
-    ControlCommand.Builder command = leadership.command();
+    ControlCommand.Builder command = ControlCommand.newBuilder();
     fill.accept(command);
-    return leadership.submit(command.build(), TestGroup.LIMIT).policy();
+    return term(System::nanoTime).submit(command).policy();
   }
 
   private Policy createToken(String name) {
@@ -148,22 +159,23 @@ final class PolicyGroupTest {
           .until(() -> policyOf(leader()).getOidcKeys().equals(first));
 
       AtomicLong nanos = new AtomicLong();
-      OidcKeyLoop loop = new OidcKeyLoop(leadership(), leader().replicated(), nanos::get);
+      LeaderTerm term = term(nanos::get);
+      OidcKeyTask task = new OidcKeyTask(term);
       Policy before = policyOf(leader());
-      loop.step();
+      task.step(term.state());
       assertEquals(before, policyOf(leader()));
 
       server.respond(503, "");
       nanos.addAndGet(Duration.ofMinutes(5).toNanos());
-      loop.step();
+      task.step(term.state());
       assertEquals(before, policyOf(leader()));
 
       String second = publishNewKey(server);
       nanos.addAndGet(Duration.ofMinutes(4).toNanos());
-      loop.step();
+      task.step(term.state());
       assertEquals(before, policyOf(leader()));
       nanos.addAndGet(Duration.ofMinutes(1).toNanos());
-      loop.step();
+      task.step(term.state());
       assertEquals(second, policyOf(leader()).getOidcKeys());
     }
   }

@@ -18,7 +18,7 @@ class TrafficHistoryTest {
 
   private long nowMs;
   private final InstantSource clock = () -> Instant.ofEpochMilli(nowMs);
-  private final TrafficHistory history = new TrafficHistory(clock, Duration.ofSeconds(9));
+  private TrafficHistory history = new TrafficHistory(clock, Duration.ofSeconds(9));
 
   private void report(long second, String node, long reads) {
     nowMs = second * 1_000;
@@ -73,7 +73,7 @@ class TrafficHistoryTest {
       report(second, "s1", second);
     }
     assertEquals(180, rates().size());
-    history.begin();
+    history = new TrafficHistory(clock, Duration.ofSeconds(9));
     assertEquals(List.of(), rates());
   }
 }

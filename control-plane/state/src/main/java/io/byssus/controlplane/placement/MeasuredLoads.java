@@ -40,13 +40,6 @@ public final class MeasuredLoads implements IntToDoubleFunction {
     }
   }
 
-  /** Forgets everything: at the beginning of a leadership. */
-  public void begin() {
-    loads.clear();
-    counted = Map.of();
-    countedNanos = Optional.empty();
-  }
-
   /** Measures once the time has come; may be called at each turn. */
   public void look(ClusterImage image, NodeReports reports, long nowNanos) {
     if (countedNanos.filter(last -> nowNanos - last < PERIOD.toNanos()).isPresent()) {

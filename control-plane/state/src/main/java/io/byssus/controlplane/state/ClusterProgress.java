@@ -16,12 +16,9 @@ import java.util.Optional;
 public final class ClusterProgress {
   private ClusterProgress() {}
 
-  /** An operation with how far it is; one that has ended, or is about a definition, as it is. */
-  public static Operation withProgress(
+  /** The progress of a running placement operation. */
+  public static OperationProgress of(
       ClusterImage cluster, NodeReports reports, Operation operation) {
-    if (!ClusterOperations.isOne(operation) || !Operations.runs(operation)) {
-      return operation;
-    }
     ClusterImage image = ClusterOperations.pool(cluster, operation);
     OperationProgress.Builder progress = operation.getProgress().toBuilder();
     switch (OperationKind.of(operation)) {
@@ -52,7 +49,7 @@ public final class ClusterProgress {
             why ->
                 progress.setStep(
                     progress.getStep().isEmpty() ? why : progress.getStep() + "; " + why));
-    return operation.toBuilder().setProgress(progress).build();
+    return progress.build();
   }
 
   private static String moveStep(ReplicaReport target) {

@@ -115,17 +115,8 @@ public final class OperationPlanner {
             });
   }
 
-  /** An operation with what the node that does it last reported. */
-  public static Operation withReport(
-      Operation operation, Map<String, List<OperationReport>> reports) {
-    return Optional.of(operation)
-        .filter(Operations::runs)
-        .flatMap(running -> report(running, reports))
-        .map(report -> operation.toBuilder().setProgress(report.getProgress()).build())
-        .orElse(operation);
-  }
-
-  private static Optional<OperationReport> report(
+  /** What the node to which an operation is assigned last reported of it. */
+  public static Optional<OperationReport> report(
       Operation operation, Map<String, List<OperationReport>> reports) {
     return reports.getOrDefault(operation.getNodeId(), List.of()).stream()
         .filter(report -> report.getId() == operation.getId())

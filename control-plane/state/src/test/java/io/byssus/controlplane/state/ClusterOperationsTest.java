@@ -103,8 +103,7 @@ class ClusterOperationsTest {
     }
     live.settle(1);
     Operation last = live.state().operations().newestFirst().iterator().next();
-    String step =
-        ClusterProgress.withProgress(live.image(), live.reports(), last).getProgress().getStep();
+    String step = ClusterProgress.of(live.image(), live.reports(), last).getStep();
     assertTrue(step.endsWith("replica(s) left to move; waiting for another server to join"), step);
   }
 

@@ -4,10 +4,10 @@ import io.byssus.controlplane.state.ControlPlaneState;
 import io.byssus.model.Formats;
 
 /**
- * The leader's work with the store during one Raft term. Each term starts with a new instance. The
- * audit finds missing objects again at once, and the weekly scrub finds corrupt ones.
+ * The parts of a {@link BackupTask} that exist only with an object store. In a new term, the audit
+ * finds missing objects again at once, and the weekly scrub finds corrupt ones.
  */
-record BackupTerm(
+record StoreWork(
     SnapshotTasks tasks,
     StoreHealth health,
     BackupScheduler scheduler,

@@ -8,8 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.byssus.clustermap.ClusterImage;
 import io.byssus.controlplane.leader.Leadership;
 import io.byssus.controlplane.leader.LeaseTable;
-import io.byssus.controlplane.log.LogProvisioner;
-import io.byssus.controlplane.log.LogProvisioning;
 import io.byssus.controlplane.raft.HaltReason;
 import io.byssus.controlplane.replayers.ReplayerWork;
 import io.byssus.controlplane.shards.ShardPlacement;
@@ -30,9 +28,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -46,7 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Timeout(60)
 @Tag("integration")
-final class LeaderLoopTest {
+final class MaintenanceTaskTest {
   private static final Duration LONG = Duration.ofHours(5);
   private static final Duration LEASE = Duration.ofSeconds(4);
   private static final Duration TURN = Duration.ofSeconds(1);
@@ -55,10 +51,10 @@ final class LeaderLoopTest {
   @TempDir Path directory;
   private TestGroup group;
   private ControlPlaneNode node;
-  private LogProvisioning logProvisioning;
-  private LeaderLoop loop;
-
-  private final LeaseTable leases = new LeaseTable(LEASE, 0);
+  private Leadership leadership;
+  private MaintenanceTask task;
+  private LeaseTable leases;
+  private boolean clockFails;
   private long nanos;
   // The wall clock is months ahead of what wrote the map.
   private final Clock clock =
@@ -68,12 +64,7 @@ final class LeaderLoopTest {
   void start() throws Exception {
     group = new TestGroup(directory, 1, "127.0.0.1:1", LONG, LONG).startAll();
     node = group.node(0);
-    logProvisioning =
-        new LogProvisioning(
-            new LogProvisioner("127.0.0.1:1", Map.of(), clock, () -> nanos),
-            (cluster, log) -> {},
-            () -> nanos);
-    loop = loop(() -> nanos);
+    newTerm();
     apply(
         command()
             .setInitCluster(
@@ -96,7 +87,7 @@ final class LeaderLoopTest {
                               .setRole(NodeRole.SERVER)
                               .setAddress("127.0.0.1:7401"))));
     }
-    loop.turn();
+    task.step();
     assertEquals(6, image().shards().size());
   }
 
@@ -104,24 +95,32 @@ final class LeaderLoopTest {
 
   @AfterEach
   void stop() throws Exception {
-    loop.close();
-    logProvisioning.close();
+    leadership.close();
     group.close();
   }
 
-  private LeaderLoop loop(LongSupplier time) {
-    ShardPlacement placement = new ShardPlacement(leases, REPLACE_AFTER, REPLACE_AFTER, time);
-    return new LeaderLoop(
-        node.replicated(),
-        node.group(),
-        new Leadership(node.group(), node.replicated(), node.halted(), clock, () -> 0),
-        node.halted(),
-        leases,
-        placement,
-        new ReplayerWork(leases, REPLACE_AFTER, placement, time),
-        logProvisioning,
-        clock,
-        time);
+  /** Continues as a newly elected leader, in which only the test runs the maintenance. */
+  private void newTerm() {
+    if (leadership != null) {
+      leadership.close();
+    }
+    leadership =
+        new Leadership(
+            node.group(), node.replicated(), node.halted(), LEASE, clock, this::time, () -> 0);
+    leadership.start(
+        term ->
+            List.of(
+                new ShardPlacement(term.leases(), REPLACE_AFTER, REPLACE_AFTER, this::time),
+                new ReplayerWork(term, REPLACE_AFTER)));
+    leases = leadership.term().leases();
+    task = new MaintenanceTask(leadership.term(), leadership, LEASE);
+  }
+
+  private long time() {
+    if (clockFails) {
+      throw new StackOverflowError("as the test wants it");
+    }
+    return nanos;
   }
 
   private static ControlCommand.Builder command() {
@@ -162,7 +161,7 @@ final class LeaderLoopTest {
       for (String server : heard) {
         leases.grant(server, "i-" + server, nanos, image().revision(), caughtUp(server));
       }
-      loop.turn();
+      task.step();
     }
   }
 
@@ -183,8 +182,8 @@ final class LeaderLoopTest {
   void aNewLeaderCountsTheGraceFromItsOwnBeginning() throws Exception {
     List<List<String>> before = replicas();
     down("s0");
-    leases.begin(nanos);
-    loop.turn();
+    newTerm();
+    task.step();
     turns(REPLACE_AFTER.minus(TURN), "s1", "s2", "s3");
     assertEquals(before, replicas(), "by the map's time it has been down for months");
     turns(LEASE, "s1", "s2", "s3");
@@ -194,12 +193,12 @@ final class LeaderLoopTest {
   @Test
   void aLeaderThatStoodStillGivesEveryoneAWholeLeaseAndAWholeGrace() throws Exception {
     down("s0");
-    leases.begin(nanos);
+    newTerm();
     turns(REPLACE_AFTER.minus(TURN), "s1", "s2", "s3");
     List<List<String>> before = replicas();
 
     nanos += LEASE.multipliedBy(100).toNanos();
-    loop.turn();
+    task.step();
     assertTrue(up("s1") && up("s2") && up("s3"), "nobody could be heard meanwhile");
     turns(LEASE.minus(TURN), "s1", "s2");
     assertTrue(up("s3"));
@@ -227,12 +226,8 @@ final class LeaderLoopTest {
 
   @Test
   void anErrorInATurnHaltsTheMemberByNameAndEndsItsLeadership() {
-    LeaderLoop failing =
-        loop(
-            () -> {
-              throw new StackOverflowError("as the test wants it");
-            });
-    failing.turn();
+    clockFails = true;
+    task.step();
     assertEquals(HaltReason.LEADER_LOOP_FAILED, node.halted().state().orElseThrow().reason());
     await().atMost(TestGroup.LIMIT).until(() -> !node.leads());
   }

@@ -8,16 +8,17 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import io.byssus.clustermap.ClusterImage;
 import io.byssus.kafka.EmbeddedKafka;
 import io.byssus.kafka.KafkaAdmin;
 import io.byssus.proto.internal.v1.Cluster;
+import io.byssus.proto.internal.v1.ClusterMap;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.Config;
@@ -36,7 +37,7 @@ import org.slf4j.LoggerFactory;
 /** The looks at a log on a real broker, taken by the test. */
 @Timeout(60)
 @Tag("integration")
-final class LogSettingsLoopTest {
+final class LogSettingsTaskTest {
   private static final String LOG = "kept.wal";
   private static final String DEAD_LETTERS = "kept.wal.dead-letter";
 
@@ -49,8 +50,8 @@ final class LogSettingsLoopTest {
 
   private final SimpleMeterRegistry metrics = new SimpleMeterRegistry();
   private final ListAppender<ILoggingEvent> warnings = new ListAppender<>();
-  private Optional<Cluster> led = Optional.of(cluster);
-  private LogSettingsLoop loop;
+  private Cluster led = cluster;
+  private LogSettingsTask task;
 
   @BeforeAll
   static void makeLog() throws Exception {
@@ -81,7 +82,7 @@ final class LogSettingsLoopTest {
   void listen() throws Exception {
     set(LOG, Map.of("min.insync.replicas", "2"));
     set(DEAD_LETTERS, Map.of("min.insync.replicas", "2"));
-    loop = new LogSettingsLoop(provisioner, () -> led, metrics);
+    task = new LogSettingsTask(provisioner, LogSettingsTask.counter(metrics));
     warnings.start();
     logger().addAppender(warnings);
   }
@@ -89,11 +90,10 @@ final class LogSettingsLoopTest {
   @AfterEach
   void close() throws Exception {
     logger().detachAppender(warnings);
-    loop.close();
   }
 
   private static Logger logger() {
-    return (Logger) LoggerFactory.getLogger(LogSettingsLoop.class);
+    return (Logger) LoggerFactory.getLogger(LogSettingsTask.class);
   }
 
   private static void set(String topic, Map<String, String> settings) throws Exception {
@@ -127,13 +127,17 @@ final class LogSettingsLoopTest {
         .toList();
   }
 
+  private void check() throws InterruptedException {
+    task.check(ClusterImage.of(ClusterMap.newBuilder().setCluster(led).build()));
+  }
+
   private double counted() {
     return metrics.get("byssus.control.log.settings.changed").counter().count();
   }
 
   @Test
   void whatWouldLoseDataIsSetBackAndToldByTopicSettingAndValue() throws Exception {
-    loop.look();
+    check();
     assertEquals(List.of(), told(), "nothing was changed");
     Map<String, String> harmful =
         Map.of(
@@ -145,7 +149,7 @@ final class LogSettingsLoopTest {
             "unclean.leader.election.enable", "true");
     set(LOG, harmful);
     set(DEAD_LETTERS, Map.of("retention.ms", "1"));
-    loop.look();
+    check();
     awaitSetting(LOG, "retention.ms", "-1");
     awaitSetting(LOG, "retention.bytes", "-1");
     awaitSetting(LOG, "cleanup.policy", "delete");
@@ -159,15 +163,15 @@ final class LogSettingsLoopTest {
           String named = "topic=" + LOG + " setting=" + name + " value=" + value + " ";
           assertTrue(told().stream().anyMatch(line -> line.contains(named)), told()::toString);
         });
-    loop.look();
+    check();
     assertEquals(7, counted(), "all is well again");
   }
 
   @Test
   void whatSomebodyMayHaveMeantIsToldEveryTimeAndLeft() throws Exception {
     set(LOG, Map.of("min.insync.replicas", "1"));
-    loop.look();
-    loop.look();
+    check();
+    check();
     assertEquals(2, counted());
     assertTrue(
         told().get(1).contains("min.insync.replicas value=1 must-be=2 and was NOT restored"));
@@ -177,7 +181,7 @@ final class LogSettingsLoopTest {
   @Test
   void settingsThatLoseNothingAreTheOperators() throws Exception {
     set(LOG, Map.of("max.message.bytes", "8000000", "index.interval.bytes", "4096"));
-    loop.look();
+    check();
     assertEquals(List.of(), told());
     awaitSetting(LOG, "max.message.bytes", "8000000");
   }
@@ -185,16 +189,14 @@ final class LogSettingsLoopTest {
   @Test
   void aTopicThatIsNotTheLogIsLeftAlone() throws Exception {
     set(LOG, Map.of("retention.ms", "604800000"));
-    led =
-        Optional.of(
-            cluster.toBuilder().setLog(cluster.getLog().toBuilder().setTopicId("another")).build());
-    loop.look();
-    led = Optional.empty();
-    loop.look();
+    led = cluster.toBuilder().setLog(cluster.getLog().toBuilder().setTopicId("another")).build();
+    check();
+    led = cluster.toBuilder().clearLog().build();
+    check();
     assertEquals(0, counted());
     awaitSetting(LOG, "retention.ms", "604800000");
-    led = Optional.of(cluster);
-    loop.look();
+    led = cluster;
+    check();
     awaitSetting(LOG, "retention.ms", "-1");
   }
 }

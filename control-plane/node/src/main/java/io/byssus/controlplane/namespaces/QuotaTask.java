@@ -1,42 +1,50 @@
 package io.byssus.controlplane.namespaces;
 
 import io.byssus.clustermap.ClusterImage;
-import io.byssus.controlplane.leader.Leadership;
+import io.byssus.controlplane.leader.LeaderTask;
+import io.byssus.controlplane.leader.LeaderTerm;
+import io.byssus.controlplane.state.ControlPlaneState;
 import io.byssus.proto.admin.v1.GetQuotaUsageRequest;
 import io.byssus.proto.admin.v1.GetQuotaUsageResponse;
 import io.byssus.proto.admin.v1.SetQuotaRequest;
 import io.byssus.proto.admin.v1.SetQuotaResponse;
+import io.byssus.proto.internal.v1.ControlCommand;
+import io.byssus.proto.internal.v1.HeartbeatRequest;
+import io.byssus.proto.internal.v1.HeartbeatResponse;
 import io.byssus.proto.internal.v1.NamespaceEntry;
+import io.byssus.proto.internal.v1.Node;
 import io.byssus.proto.internal.v1.SetQuotaCommand;
 import java.time.Duration;
-import java.util.function.LongSupplier;
 
-/** What administrators ask of quotas. */
-public final class QuotaAdmin {
-  private static final Duration COMMIT_LIMIT = Duration.ofSeconds(5);
-
-  private final Leadership leadership;
+/** Shares each namespace's quota among the nodes, and serves the calls that set and read quotas. */
+public final class QuotaTask implements LeaderTask {
+  private final LeaderTerm term;
   private final QuotaLedger ledger;
-  private final LongSupplier nanos;
 
-  public QuotaAdmin(Leadership leadership, QuotaLedger ledger, LongSupplier nanos) {
-    this.leadership = leadership;
-    this.ledger = ledger;
-    this.nanos = nanos;
+  public QuotaTask(LeaderTerm term, Duration lease) {
+    this.term = term;
+    this.ledger = new QuotaLedger(lease, term.nanos());
+  }
+
+  @Override
+  public void heartbeat(
+      ControlPlaneState state,
+      Node node,
+      HeartbeatRequest request,
+      HeartbeatResponse.Builder response) {
+    response.addAllQuotaShares(
+        ledger.exchange(
+            state.image(), node.getNodeId(), request.getQuotaDemandsList(), term.nanos()));
   }
 
   public SetQuotaResponse set(SetQuotaRequest request) {
     ClusterImage after =
-        leadership
-            .submit(
-                leadership
-                    .command()
+        term.submit(
+                ControlCommand.newBuilder()
                     .setSetQuota(
                         SetQuotaCommand.newBuilder()
                             .setNamespace(request.getNamespace())
-                            .setQuota(request.getQuota()))
-                    .build(),
-                COMMIT_LIMIT)
+                            .setQuota(request.getQuota())))
             .image();
     return SetQuotaResponse.newBuilder()
         .setNamespace(NamespaceAdmin.described(entry(after, request.getNamespace())))
@@ -44,8 +52,8 @@ public final class QuotaAdmin {
   }
 
   public GetQuotaUsageResponse usage(GetQuotaUsageRequest request) {
-    NamespaceEntry entry = entry(leadership.require().image(), request.getNamespace());
-    QuotaLedger.Usage usage = ledger.usage(entry.getRules().getNamespaceId(), nanos.getAsLong());
+    NamespaceEntry entry = entry(term.state().image(), request.getNamespace());
+    QuotaLedger.Usage usage = ledger.usage(entry.getRules().getNamespaceId(), term.nanos());
     GetQuotaUsageResponse.Builder answer =
         GetQuotaUsageResponse.newBuilder()
             .setAskedPerSecond(usage.asked())

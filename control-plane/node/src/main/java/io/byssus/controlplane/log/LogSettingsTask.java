@@ -1,14 +1,13 @@
 package io.byssus.controlplane.log;
 
+import io.byssus.clustermap.ClusterImage;
+import io.byssus.controlplane.leader.LeaderTask;
 import io.byssus.controlplane.log.LogSettings.Changed;
 import io.byssus.model.ByssusException;
-import io.byssus.proto.internal.v1.Cluster;
-import io.byssus.runtime.ServiceLoop;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
-import java.util.Optional;
-import java.util.function.Supplier;
+import java.util.List;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,44 +17,40 @@ import org.slf4j.LoggerFactory;
  * everything is rebuilt from the log, and a retention that somebody sets on all topics would have
  * Kafka delete it.
  */
-public final class LogSettingsLoop implements AutoCloseable {
-  private static final Logger log = LoggerFactory.getLogger(LogSettingsLoop.class);
+public final class LogSettingsTask implements LeaderTask {
+  private static final Logger log = LoggerFactory.getLogger(LogSettingsTask.class);
 
   /** Kafka looks every five minutes for what it may delete. */
   private static final Duration PAUSE = Duration.ofMinutes(1);
 
   private final LogProvisioner kafka;
-  private final Supplier<Optional<Cluster>> led;
   private final Counter found;
-  private final ServiceLoop loop =
-      ServiceLoop.named("log-settings").initialDelay(PAUSE).interval(PAUSE).build(this::look);
 
-  /**
-   * @param led the cluster whose log this member looks after: empty while another leads, or there
-   *     is no log
-   */
-  public LogSettingsLoop(
-      LogProvisioner kafka, Supplier<Optional<Cluster>> led, MeterRegistry registry) {
+  /** Creates the task; {@code found} comes from {@link #counter}. */
+  public LogSettingsTask(LogProvisioner kafka, Counter found) {
     this.kafka = kafka;
-    this.led = led;
-    this.found =
-        Counter.builder("byssus.control.log.settings.changed")
-            .description(
-                "The number of times that a setting of the log's Kafka topics was found changed to"
-                    + " a value that risks data loss")
-            .register(registry);
+    this.found = found;
   }
 
-  public void start() {
-    loop.start();
+  /** Registers the task's metric, which outlives a term. */
+  public static Counter counter(MeterRegistry registry) {
+    return Counter.builder("byssus.control.log.settings.changed")
+        .description(
+            "The number of times that a setting of the log's Kafka topics was found changed to"
+                + " a value that risks data loss")
+        .register(registry);
   }
 
-  /** Checks the settings once. */
-  void look() throws InterruptedException {
+  @Override
+  public List<Loop> loops() {
+    return List.of(new Loop("log-settings", PAUSE, PAUSE, state -> check(state.image())));
+  }
+
+  /** Checks the settings once, if the cluster has a log. */
+  void check(ClusterImage image) throws InterruptedException {
     try {
-      Optional<Cluster> cluster = led.get();
-      if (cluster.isPresent()) {
-        kafka.restoreSettings(cluster.get()).forEach(this::tell);
+      if (image.logReady()) {
+        kafka.restoreSettings(image.cluster().orElseThrow()).forEach(this::tell);
       }
     } catch (ByssusException e) {
       if (e.getCause() instanceof AuthorizationException) {
@@ -83,10 +78,5 @@ public final class LogSettingsLoop implements AutoCloseable {
             .keptBecause()
             .map(why -> "and was NOT restored, because " + why)
             .orElse("and was restored"));
-  }
-
-  @Override
-  public void close() {
-    loop.close();
   }
 }

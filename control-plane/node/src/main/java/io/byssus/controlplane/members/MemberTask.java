@@ -1,18 +1,17 @@
 package io.byssus.controlplane.members;
 
-import io.byssus.controlplane.leader.Leadership;
+import io.byssus.controlplane.leader.LeaderTask;
+import io.byssus.controlplane.leader.LeaderTerm;
 import io.byssus.controlplane.raft.RaftGroup;
-import io.byssus.controlplane.raft.ReplicatedState;
-import io.byssus.controlplane.state.ControlPlaneStateMachine;
 import io.byssus.controlplane.state.MemberPlanner;
 import io.byssus.model.ByssusException;
+import io.byssus.model.ErrorCode;
 import io.byssus.model.Formats;
 import io.byssus.proto.internal.v1.ChangeMemberCommand;
 import io.byssus.proto.internal.v1.Cluster;
 import io.byssus.proto.internal.v1.ControlCommand;
 import io.byssus.proto.internal.v1.GroupMember;
 import io.byssus.proto.internal.v1.RaiseFormatCommand;
-import io.byssus.runtime.ServiceLoop;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -24,29 +23,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Makes the leader's Raft configuration follow the recorded members, one step at a time. */
-final class MemberLoop implements AutoCloseable {
-  private static final Logger log = LoggerFactory.getLogger(MemberLoop.class);
+final class MemberTask implements LeaderTask {
+  private static final Logger log = LoggerFactory.getLogger(MemberTask.class);
   private static final Duration INTERVAL = Duration.ofMillis(200);
-  private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
   private static final Duration NO_OP_INTERVAL = Duration.ofSeconds(3);
-  private static final Duration COMMIT_TIMEOUT = Duration.ofSeconds(5);
 
   private final GroupView view;
   private final RaftGroup raft;
-  private final ReplicatedState state;
-  private final Leadership leadership;
-  private final ServiceLoop loop;
+  private final LeaderTerm term;
 
-  MemberLoop(GroupView view, RaftGroup raft, ReplicatedState state, Leadership leadership) {
+  MemberTask(LeaderTerm term, GroupView view, RaftGroup raft) {
+    this.term = term;
     this.view = view;
     this.raft = raft;
-    this.state = state;
-    this.leadership = leadership;
-    this.loop = ServiceLoop.named("member-loop").interval(INTERVAL).build(this::turn);
   }
 
-  void start() {
-    loop.start();
+  @Override
+  public List<Loop> loops() {
+    return List.of(new Loop("member-loop", Duration.ZERO, INTERVAL, state -> step()));
   }
 
   /**
@@ -56,8 +50,7 @@ final class MemberLoop implements AutoCloseable {
    */
   MemberPlanner planner() {
     List<GroupMember> members =
-        leadership
-            .require()
+        term.state()
             .image()
             .cluster()
             .filter(Cluster::hasGroup)
@@ -66,24 +59,26 @@ final class MemberLoop implements AutoCloseable {
     return raft.planner(members);
   }
 
-  ControlCommand command(GroupMember member) {
-    return leadership
-        .command()
+  private ControlCommand.Builder command(GroupMember member) {
+    return ControlCommand.newBuilder()
         .setChangeMember(
             ChangeMemberCommand.newBuilder()
                 .setMember(member)
-                .addAllFounders(view.file().getFoundersList()))
-        .build();
+                .addAllFounders(view.file().getFoundersList()));
+  }
+
+  /** Throws the rejection that {@link #record} would throw. */
+  void requireAccepted(GroupMember member) {
+    term.requireAccepted(command(member));
   }
 
   /** Commits a member's new state. */
   void record(GroupMember member) {
-    leadership.submit(command(member), COMMIT_TIMEOUT);
-    loop.wakeUp();
+    term.submit(command(member));
   }
 
-  private void turn() throws InterruptedException {
-    if (state.leaderTerm() == 0 || view.group().getVersion() == 0) {
+  private void step() throws InterruptedException {
+    if (view.group().getVersion() == 0) {
       return;
     }
     try {
@@ -91,9 +86,8 @@ final class MemberLoop implements AutoCloseable {
       if (step.isPresent()) {
         run(step.get());
       }
-    } catch (ByssusException | ExecutionException e) {
-      log.info("A change of members was not completed and will be retried: {}", e.getMessage());
-      loop.pause(RETRY_INTERVAL);
+    } catch (ExecutionException e) {
+      throw new ByssusException(ErrorCode.CONTROL_PLANE_UNAVAILABLE, e.getCause().getMessage(), e);
     }
   }
 
@@ -124,13 +118,8 @@ final class MemberLoop implements AutoCloseable {
             RaiseFormatCommand.newBuilder().setFormat(Formats.MEMBERS).build();
         var unused =
             raft.propose(
-                ControlPlaneStateMachine.sealed(leadership.command().setRaiseFormat(noOp).build()));
+                term.sealed(ControlCommand.newBuilder().setRaiseFormat(noOp)), term.number());
       }
     }
-  }
-
-  @Override
-  public void close() {
-    loop.close();
   }
 }

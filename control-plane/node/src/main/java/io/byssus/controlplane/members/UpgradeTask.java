@@ -1,0 +1,128 @@
+package io.byssus.controlplane.members;
+
+import io.byssus.clustermap.ClusterImage;
+import io.byssus.controlplane.leader.LeaderTask;
+import io.byssus.controlplane.leader.LeaderTerm;
+import io.byssus.controlplane.members.ReleaseSurvey.Release;
+import io.byssus.model.ByssusException;
+import io.byssus.model.ErrorCode;
+import io.byssus.model.Formats;
+import io.byssus.proto.admin.v1.FinishUpgradeResponse;
+import io.byssus.proto.internal.v1.ControlCommand;
+import io.byssus.proto.internal.v1.RaiseFormatCommand;
+import java.time.Duration;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Raises the cluster's format after an upgrade: when an operator says so, or by itself when every
+ * process has known the higher format for long enough. A cluster without namespaces has nothing to
+ * go back for, so its format is raised at once.
+ */
+public final class UpgradeTask implements LeaderTask {
+  private static final Logger log = LoggerFactory.getLogger(UpgradeTask.class);
+  private static final Duration PAUSE = Duration.ofSeconds(2);
+  private static final int TURNS_PER_SURVEY = 5;
+
+  private final LeaderTerm term;
+  private final ReleaseSurvey survey;
+  private final Duration finishAfter;
+  private OptionalLong completeSinceNanos = OptionalLong.empty();
+  private long turns;
+
+  /**
+   * Creates the task.
+   *
+   * @param finishAfter for how long every process must have been of the new release before the
+   *     format is raised without an operator
+   */
+  public UpgradeTask(LeaderTerm term, ReleaseSurvey survey, Duration finishAfter) {
+    this.term = term;
+    this.survey = survey;
+    this.finishAfter = finishAfter;
+  }
+
+  @Override
+  public List<Loop> loops() {
+    return List.of(new Loop("upgrade-loop", PAUSE, PAUSE, state -> step(state.image())));
+  }
+
+  /** Raises the format if that is due. */
+  private void step(ClusterImage image) {
+    if (turns++ % TURNS_PER_SURVEY == 0) {
+      // Also without an upgrade, so that 'admin status' can name members with unprotected ports.
+      survey.releases(image);
+    }
+    if (image.cluster().isEmpty()
+        || image.format() == Formats.HIGHEST
+        || survey.commonFormat(image) <= image.format()) {
+      completeSinceNanos = OptionalLong.empty();
+      return;
+    }
+    long now = term.nanos();
+    boolean noticed = completeSinceNanos.isEmpty();
+    long since = completeSinceNanos.orElse(now);
+    completeSinceNanos = OptionalLong.of(since);
+    if (image.namespaces().isEmpty() || now - since >= finishAfter.toNanos()) {
+      finish();
+    } else if (noticed) {
+      log.info(
+          "All processes run the new release; the upgrade will be finished automatically in {} s,"
+              + " or when you run 'byssus admin finish-upgrade'. After that, a downgrade is not"
+              + " possible: format={}",
+          finishAfter.toSeconds(),
+          image.format());
+    }
+  }
+
+  /**
+   * Raises the format to the highest that every process knows.
+   *
+   * @throws ByssusException FORMAT_NOT_RAISED where a process is of an older release than this one,
+   *     and keeps the format where it is
+   */
+  public FinishUpgradeResponse finish() {
+    ClusterImage before = term.state().image();
+    List<Release> releases = survey.releases(before);
+    int common = ReleaseSurvey.lowest(releases);
+    if (common <= before.format() && before.format() < Formats.HIGHEST) {
+      throw new ByssusException(
+          ErrorCode.FORMAT_NOT_RAISED,
+          "the upgrade cannot be finished: the cluster's storage format stays "
+              + before.format()
+              + ", because not every process supports a higher one: "
+              + releases.stream()
+                  .filter(release -> release.lowestFormat() <= before.format())
+                  .map(UpgradeTask::described)
+                  .collect(Collectors.joining(", "))
+              + "; upgrade or start these processes, then run 'byssus admin finish-upgrade' again");
+    }
+    int after =
+        term.submit(
+                ControlCommand.newBuilder()
+                    .setRaiseFormat(RaiseFormatCommand.newBuilder().setFormat(common)))
+            .format();
+    if (after != before.format()) {
+      log.info(
+          "The upgrade is finished, and the cluster uses a new storage format version: from={}"
+              + " to={}",
+          before.format(),
+          after);
+    }
+    return FinishUpgradeResponse.newBuilder()
+        .setFormat(after)
+        .setPreviousFormat(before.format())
+        .build();
+  }
+
+  private static String described(Release release) {
+    return release.id()
+        + release
+            .format()
+            .map(format -> " supports format " + format)
+            .orElse(" is down, or runs a release that is too old to report its format");
+  }
+}
