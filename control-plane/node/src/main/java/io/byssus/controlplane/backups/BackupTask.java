@@ -16,8 +16,6 @@ import io.byssus.proto.admin.v1.NodeRole;
 import io.byssus.proto.internal.v1.FindSnapshotsRequest;
 import io.byssus.proto.internal.v1.FindSnapshotsResponse;
 import io.byssus.proto.internal.v1.HeartbeatRequest;
-import io.byssus.proto.internal.v1.HeartbeatResponse;
-import io.byssus.proto.internal.v1.Node;
 import io.byssus.proto.internal.v1.ShardSnapshot;
 import io.byssus.proto.operations.v1.Operation;
 import io.byssus.proto.operations.v1.OperationProgress;
@@ -179,21 +177,18 @@ public final class BackupTask implements LeaderTask {
 
   /** Reads what a server reports of snapshots, and adds its work to the response. */
   @Override
-  public void heartbeat(
-      ControlPlaneState state,
-      Node node,
-      HeartbeatRequest request,
-      HeartbeatResponse.Builder response) {
-    if (work.isEmpty() || node.getRole() != NodeRole.SERVER) {
+  public void heartbeat(Heartbeat beat) {
+    if (work.isEmpty() || beat.node().getRole() != NodeRole.SERVER) {
       return;
     }
+    String server = beat.node().getNodeId();
+    HeartbeatRequest request = beat.request();
     request.getDamagedObjectsList().stream()
-        .filter(damaged -> state.image().shard(damaged.getShard()).isPresent())
+        .filter(damaged -> beat.state().image().shard(damaged.getShard()).isPresent())
         .forEach(each -> health.reported(each.getShard(), each.getObject(), each.getCorrupt()));
-    response
-        .addAllSnapshotTasks(
-            work().tasks().exchange(node.getNodeId(), request.getSnapshotResultsList()))
-        .addAllDiscardedReplicas(work().recovery().discarded(state, node.getNodeId()));
+    beat.response()
+        .addAllSnapshotTasks(work().tasks().exchange(server, request.getSnapshotResultsList()))
+        .addAllDiscardedReplicas(work().recovery().discarded(beat.state(), server));
   }
 
   /** Returns the snapshots from which a server builds a replica, or restores a namespace. */

@@ -32,17 +32,20 @@ public interface LeaderTask {
    */
   record Loop(String name, Duration initialDelay, Duration interval, Step step) {}
 
+  /** A node's heartbeat, the state in which it is processed, and the response so far. */
+  record Heartbeat(
+      ControlPlaneState state,
+      Node node,
+      HeartbeatRequest request,
+      HeartbeatResponse.Builder response) {}
+
   /** The task's loops; none if it only serves requests. */
   default List<Loop> loops() {
     return List.of();
   }
 
   /** Reads a node's heartbeat, and adds the node's work to the response. */
-  default void heartbeat(
-      ControlPlaneState state,
-      Node node,
-      HeartbeatRequest request,
-      HeartbeatResponse.Builder response) {}
+  default void heartbeat(Heartbeat beat) {}
 
   /** The progress of a running operation; empty if this task does not follow it. */
   default Optional<OperationProgress> progress(ControlPlaneState state, Operation operation) {

@@ -189,8 +189,8 @@ public final class LeaderTerm {
    * Passes a heartbeat to every task, and fails if the term ends before the response is complete.
    */
   public void heartbeat(Node node, HeartbeatRequest request, HeartbeatResponse.Builder response) {
-    ControlPlaneState state = state();
-    tasks.forEach(task -> task.heartbeat(state, node, request, response));
+    LeaderTask.Heartbeat beat = new LeaderTask.Heartbeat(state(), node, request, response);
+    tasks.forEach(task -> task.heartbeat(beat));
     state();
   }
 

@@ -2,6 +2,7 @@ package io.byssus.controlplane.leader;
 
 import io.byssus.clustermap.ClusterImage;
 import io.byssus.controlplane.placement.NodeReports;
+import io.byssus.proto.internal.v1.HeartbeatRequest;
 import io.byssus.proto.internal.v1.KeptCopy;
 import io.byssus.proto.internal.v1.Node;
 import io.byssus.proto.internal.v1.ReplicaReport;
@@ -41,45 +42,22 @@ public final class LeaseTable {
    * A lease.
    *
    * @param heardNanos when the node last asked for it; empty where it asked another leader
-   * @param mapRevision the revision of the map that the node works by; empty before its first
-   *     report
-   * @param replicas what it reported, by shard
-   * @param wholeCopies the shards that it does not hold any more and has whole copies of
-   * @param work what it reported, where it is a replayer
+   * @param report the node's last heartbeat; empty before its first one in this term
    */
   private record Lease(
-      String instanceId,
-      long endNanos,
-      Optional<Long> heardNanos,
-      Optional<Long> mapRevision,
-      Map<Integer, ReplicaReport> replicas,
-      Set<Integer> wholeCopies,
-      ReplayerReport work) {
+      String instanceId, long endNanos, Optional<Long> heardNanos, Optional<Report> report) {
     boolean holds(String instance, long nowNanos) {
       return instanceId.equals(instance) && endNanos - nowNanos > 0;
     }
 
     Lease until(long newEndNanos) {
-      return new Lease(
-          instanceId, newEndNanos, heardNanos, mapRevision, replicas, wholeCopies, work);
-    }
-
-    Lease renewed(long newEndNanos, long nowNanos) {
-      return new Lease(
-          instanceId, newEndNanos, Optional.of(nowNanos), mapRevision, replicas, wholeCopies, work);
-    }
-
-    static Lease unheard(String instanceId, long endNanos, Optional<Long> heardNanos) {
-      return new Lease(
-          instanceId,
-          endNanos,
-          heardNanos,
-          Optional.empty(),
-          Map.of(),
-          Set.of(),
-          ReplayerReport.NONE);
+      return new Lease(instanceId, newEndNanos, heardNanos, report);
     }
   }
+
+  /** A heartbeat, with its replicas by shard and the shards of which it keeps a whole copy. */
+  private record Report(
+      HeartbeatRequest heartbeat, Map<Integer, ReplicaReport> replicas, Set<Integer> wholeCopies) {}
 
   public LeaseTable(Duration lease, long nowNanos) {
     this.leaseNanos = lease.toNanos();
@@ -111,51 +89,32 @@ public final class LeaseTable {
 
   /** Gives or renews a lease, keeping what the same instance reported. */
   public synchronized void grant(String nodeId, String instanceId, long nowNanos) {
-    notice(nowNanos);
-    long end = nowNanos + leaseNanos;
-    leases.compute(
+    renew(
         nodeId,
-        (id, present) ->
-            present != null && present.instanceId.equals(instanceId)
-                ? present.renewed(end, nowNanos)
-                : Lease.unheard(instanceId, end, Optional.of(nowNanos)));
+        instanceId,
+        nowNanos,
+        Optional.ofNullable(leases.get(nodeId))
+            .filter(present -> present.instanceId.equals(instanceId))
+            .flatMap(Lease::report));
   }
 
-  /** Gives or renews a lease, with a new report of a server or dispatcher. */
-  public void grant(
-      String nodeId,
-      String instanceId,
-      long nowNanos,
-      long mapRevision,
-      List<ReplicaReport> replicas) {
-    grant(nodeId, instanceId, nowNanos, mapRevision, replicas, List.of(), ReplayerReport.NONE);
+  /** Gives or renews a lease, and replaces the node's report. */
+  public void grant(HeartbeatRequest heartbeat, long nowNanos) {
+    Map<Integer, ReplicaReport> replicas = new HashMap<>();
+    heartbeat.getReplicasList().forEach(report -> replicas.put(report.getShard(), report));
+    Set<Integer> wholeCopies =
+        heartbeat.getKeptCopiesList().stream()
+            .filter(KeptCopy::getWhole)
+            .map(KeptCopy::getShard)
+            .collect(Collectors.toUnmodifiableSet());
+    Report report = new Report(heartbeat, replicas, wholeCopies);
+    renew(heartbeat.getNodeId(), heartbeat.getInstanceId(), nowNanos, Optional.of(report));
   }
 
-  /** Gives or renews a lease, with a new report. */
-  public synchronized void grant(
-      String nodeId,
-      String instanceId,
-      long nowNanos,
-      long mapRevision,
-      List<ReplicaReport> replicas,
-      List<KeptCopy> copies,
-      ReplayerReport work) {
+  private synchronized void renew(
+      String nodeId, String instanceId, long nowNanos, Optional<Report> report) {
     notice(nowNanos);
-    Map<Integer, ReplicaReport> byShard = new HashMap<>();
-    replicas.forEach(report -> byShard.put(report.getShard(), report));
-    leases.put(
-        nodeId,
-        new Lease(
-            instanceId,
-            nowNanos + leaseNanos,
-            Optional.of(nowNanos),
-            Optional.of(mapRevision),
-            byShard,
-            copies.stream()
-                .filter(KeptCopy::getWhole)
-                .map(KeptCopy::getShard)
-                .collect(Collectors.toUnmodifiableSet()),
-            work));
+    leases.put(nodeId, new Lease(instanceId, nowNanos + leaseNanos, Optional.of(nowNanos), report));
   }
 
   /** Ends the lease of an instance. */
@@ -184,7 +143,8 @@ public final class LeaseTable {
   }
 
   private Lease anotherLeaders(Node node, long nowNanos) {
-    return Lease.unheard(node.getInstanceId(), nowNanos + leaseNanos, Optional.empty());
+    return new Lease(
+        node.getInstanceId(), nowNanos + leaseNanos, Optional.empty(), Optional.empty());
   }
 
   /**
@@ -216,30 +176,15 @@ public final class LeaseTable {
         && lease.endNanos - nowNanos <= 0;
   }
 
-  /** What a node last said of its replica of a shard; empty where its lease does not hold. */
-  public synchronized Optional<ReplicaReport> report(Node node, int shard, long nowNanos) {
-    return held(node, nowNanos).map(lease -> lease.replicas.get(shard));
+  /** A node's last heartbeat; empty if it has sent none, or its lease does not hold. */
+  public Optional<HeartbeatRequest> heartbeat(Node node, long nowNanos) {
+    return report(node, nowNanos).map(Report::heartbeat);
   }
 
-  private synchronized boolean keepsWholeCopy(Node node, int shard, long nowNanos) {
-    return held(node, nowNanos).filter(lease -> lease.wholeCopies.contains(shard)).isPresent();
-  }
-
-  /** The revision of the map by which a node works; empty where its lease does not hold. */
-  synchronized Optional<Long> mapRevision(Node node, long nowNanos) {
-    return held(node, nowNanos).flatMap(lease -> lease.mapRevision);
-  }
-
-  /** What a replayer last reported; empty where it has not, or its lease does not hold. */
-  public synchronized Optional<ReplayerReport> work(Node node, long nowNanos) {
-    return held(node, nowNanos)
-        .filter(lease -> lease.mapRevision.isPresent())
-        .map(lease -> lease.work);
-  }
-
-  private Optional<Lease> held(Node node, long nowNanos) {
+  private synchronized Optional<Report> report(Node node, long nowNanos) {
     return Optional.ofNullable(leases.get(node.getNodeId()))
-        .filter(lease -> lease.holds(node.getInstanceId(), nowNanos));
+        .filter(lease -> lease.holds(node.getInstanceId(), nowNanos))
+        .flatMap(Lease::report);
   }
 
   /** What the nodes last reported, as of a time. */
@@ -247,17 +192,19 @@ public final class LeaseTable {
     return new NodeReports() {
       @Override
       public Optional<Long> mapRevision(Node node) {
-        return LeaseTable.this.mapRevision(node, nowNanos);
+        return heartbeat(node, nowNanos).map(HeartbeatRequest::getMapRevision);
       }
 
       @Override
       public Optional<ReplicaReport> replica(Node node, int shard) {
-        return report(node, shard, nowNanos);
+        return report(node, nowNanos).map(report -> report.replicas.get(shard));
       }
 
       @Override
       public boolean keepsWholeCopy(Node node, int shard) {
-        return LeaseTable.this.keepsWholeCopy(node, shard, nowNanos);
+        return report(node, nowNanos)
+            .filter(report -> report.wholeCopies.contains(shard))
+            .isPresent();
       }
     };
   }

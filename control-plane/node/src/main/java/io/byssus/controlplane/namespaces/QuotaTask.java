@@ -3,16 +3,12 @@ package io.byssus.controlplane.namespaces;
 import io.byssus.clustermap.ClusterImage;
 import io.byssus.controlplane.leader.LeaderTask;
 import io.byssus.controlplane.leader.LeaderTerm;
-import io.byssus.controlplane.state.ControlPlaneState;
 import io.byssus.proto.admin.v1.GetQuotaUsageRequest;
 import io.byssus.proto.admin.v1.GetQuotaUsageResponse;
 import io.byssus.proto.admin.v1.SetQuotaRequest;
 import io.byssus.proto.admin.v1.SetQuotaResponse;
 import io.byssus.proto.internal.v1.ControlCommand;
-import io.byssus.proto.internal.v1.HeartbeatRequest;
-import io.byssus.proto.internal.v1.HeartbeatResponse;
 import io.byssus.proto.internal.v1.NamespaceEntry;
-import io.byssus.proto.internal.v1.Node;
 import io.byssus.proto.internal.v1.SetQuotaCommand;
 import java.time.Duration;
 
@@ -27,14 +23,11 @@ public final class QuotaTask implements LeaderTask {
   }
 
   @Override
-  public void heartbeat(
-      ControlPlaneState state,
-      Node node,
-      HeartbeatRequest request,
-      HeartbeatResponse.Builder response) {
-    response.addAllQuotaShares(
-        ledger.exchange(
-            state.image(), node.getNodeId(), request.getQuotaDemandsList(), term.nanos()));
+  public void heartbeat(Heartbeat beat) {
+    var demands = beat.request().getQuotaDemandsList();
+    String node = beat.node().getNodeId();
+    beat.response()
+        .addAllQuotaShares(ledger.exchange(beat.state().image(), node, demands, term.nanos()));
   }
 
   public SetQuotaResponse set(SetQuotaRequest request) {

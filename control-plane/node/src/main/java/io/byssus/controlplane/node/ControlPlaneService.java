@@ -5,7 +5,6 @@ import io.byssus.controlplane.backups.BackupTask;
 import io.byssus.controlplane.leader.LeaderTerm;
 import io.byssus.controlplane.leader.Leadership;
 import io.byssus.controlplane.leader.LeaseTable;
-import io.byssus.controlplane.leader.ReplayerReport;
 import io.byssus.controlplane.members.GroupRecovery;
 import io.byssus.controlplane.members.ReleaseSurvey;
 import io.byssus.controlplane.raft.HaltSwitch;
@@ -162,18 +161,7 @@ final class ControlPlaneService implements BindableService {
                             + request.getNodeId()
                             + " is not registered with the control plane, or another process has"
                             + " registered with the same node id"));
-    term.leases()
-        .grant(
-            node.getNodeId(),
-            node.getInstanceId(),
-            term.nanos(),
-            request.getMapRevision(),
-            request.getReplicasList(),
-            request.getKeptCopiesList(),
-            new ReplayerReport(
-                request.getDefinitionsRevision(),
-                request.getGenerationsList(),
-                request.getOperationsList()));
+    term.leases().grant(request, term.nanos());
     releases.reported(node.getNodeId(), node.getInstanceId(), request.getHighestFormat());
     releases.reportedPorts(node.getNodeId(), request.getUnprotected());
     if (!node.getUp()) {

@@ -1,13 +1,10 @@
 package io.byssus.controlplane.node;
 
 import io.byssus.controlplane.leader.LeaderTask;
-import io.byssus.controlplane.state.ControlPlaneState;
 import io.byssus.proto.admin.v1.GetTrafficResponse;
 import io.byssus.proto.admin.v1.Traffic;
 import io.byssus.proto.admin.v1.TrafficSample;
 import io.byssus.proto.internal.v1.HeartbeatRequest;
-import io.byssus.proto.internal.v1.HeartbeatResponse;
-import io.byssus.proto.internal.v1.Node;
 import io.byssus.proto.internal.v1.TrafficCounts;
 import io.byssus.runtime.LatencyBuckets;
 import java.time.Duration;
@@ -53,12 +50,8 @@ final class TrafficHistory implements LeaderTask {
   }
 
   @Override
-  public void heartbeat(
-      ControlPlaneState state,
-      Node node,
-      HeartbeatRequest request,
-      HeartbeatResponse.Builder response) {
-    record(request);
+  public void heartbeat(Heartbeat beat) {
+    record(beat.request());
   }
 
   synchronized void record(HeartbeatRequest heartbeat) {

@@ -11,9 +11,6 @@ import io.byssus.controlplane.state.PoolRules;
 import io.byssus.proto.admin.v1.CompareReplicasRequest;
 import io.byssus.proto.admin.v1.NodeRole;
 import io.byssus.proto.internal.v1.ControlCommand;
-import io.byssus.proto.internal.v1.HeartbeatRequest;
-import io.byssus.proto.internal.v1.HeartbeatResponse;
-import io.byssus.proto.internal.v1.Node;
 import io.byssus.proto.internal.v1.PoolCommand;
 import io.byssus.proto.operations.v1.Operation;
 import io.byssus.proto.operations.v1.OperationProgress;
@@ -85,13 +82,9 @@ public final class PoolTask implements LeaderTask {
   }
 
   @Override
-  public void heartbeat(
-      ControlPlaneState state,
-      Node node,
-      HeartbeatRequest request,
-      HeartbeatResponse.Builder response) {
-    if (node.getRole() == NodeRole.SERVER) {
-      checks.values().forEach(check -> check.exchange(request, response));
+  public void heartbeat(Heartbeat beat) {
+    if (beat.node().getRole() == NodeRole.SERVER) {
+      checks.values().forEach(check -> check.exchange(beat.request(), beat.response()));
     }
   }
 

@@ -3,7 +3,6 @@ package io.byssus.controlplane.replayers;
 import io.byssus.clustermap.ClusterImage;
 import io.byssus.controlplane.leader.LeaderTask;
 import io.byssus.controlplane.leader.LeaderTerm;
-import io.byssus.controlplane.leader.ReplayerReport;
 import io.byssus.controlplane.state.ControlPlaneState;
 import io.byssus.controlplane.state.GenerationPlanner;
 import io.byssus.controlplane.state.GenerationReports;
@@ -12,7 +11,6 @@ import io.byssus.proto.admin.v1.NodeRole;
 import io.byssus.proto.internal.v1.ControlCommand;
 import io.byssus.proto.internal.v1.GenerationReport;
 import io.byssus.proto.internal.v1.HeartbeatRequest;
-import io.byssus.proto.internal.v1.HeartbeatResponse;
 import io.byssus.proto.internal.v1.Node;
 import io.byssus.proto.internal.v1.OperationReport;
 import io.byssus.proto.operations.v1.Operation;
@@ -36,14 +34,10 @@ public final class ReplayerWork implements LeaderTask {
   }
 
   @Override
-  public void heartbeat(
-      ControlPlaneState state,
-      Node node,
-      HeartbeatRequest request,
-      HeartbeatResponse.Builder response) {
-    response.addAllOperations(state.operations().runningOn(node.getNodeId()));
-    if (node.getRole() == NodeRole.REPLAYER) {
-      response.setDefinitionsRevision(state.definitions().revision());
+  public void heartbeat(Heartbeat beat) {
+    beat.response().addAllOperations(beat.state().operations().runningOn(beat.node().getNodeId()));
+    if (beat.node().getRole() == NodeRole.REPLAYER) {
+      beat.response().setDefinitionsRevision(beat.state().definitions().revision());
     }
   }
 
@@ -59,10 +53,12 @@ public final class ReplayerWork implements LeaderTask {
     long revision = state.definitions().revision();
     Map<String, List<GenerationReport>> byNode = new HashMap<>();
     boolean complete = true;
-    for (Map.Entry<String, Optional<ReplayerReport>> replayer :
-        replayers(state.image()).entrySet()) {
-      complete &= replayer.getValue().filter(r -> r.definitionsRevision() == revision).isPresent();
-      replayer.getValue().ifPresent(report -> byNode.put(replayer.getKey(), report.generations()));
+    for (Node node : state.image().nodes()) {
+      if (node.getRole() == NodeRole.REPLAYER && node.getUp()) {
+        Optional<HeartbeatRequest> last = term.leases().heartbeat(node, term.nanos());
+        complete &= last.filter(report -> report.getDefinitionsRevision() == revision).isPresent();
+        last.ifPresent(report -> byNode.put(node.getNodeId(), report.getGenerationsList()));
+      }
     }
     return new GenerationReports(byNode, complete);
   }
@@ -78,20 +74,10 @@ public final class ReplayerWork implements LeaderTask {
     Map<String, List<OperationReport>> byNode = new HashMap<>();
     for (Node node : image.nodes()) {
       term.leases()
-          .work(node, term.nanos())
+          .heartbeat(node, term.nanos())
           .filter(report -> node.getUp())
-          .ifPresent(report -> byNode.put(node.getNodeId(), report.operations()));
+          .ifPresent(report -> byNode.put(node.getNodeId(), report.getOperationsList()));
     }
     return byNode;
-  }
-
-  private Map<String, Optional<ReplayerReport>> replayers(ClusterImage image) {
-    Map<String, Optional<ReplayerReport>> replayers = new HashMap<>();
-    for (Node node : image.nodes()) {
-      if (node.getRole() == NodeRole.REPLAYER && node.getUp()) {
-        replayers.put(node.getNodeId(), term.leases().work(node, term.nanos()));
-      }
-    }
-    return replayers;
   }
 }

@@ -16,10 +16,7 @@ import io.byssus.controlplane.state.ControlPlaneState;
 import io.byssus.controlplane.state.OperationKind;
 import io.byssus.controlplane.state.PoolRules;
 import io.byssus.proto.internal.v1.ControlCommand;
-import io.byssus.proto.internal.v1.HeartbeatRequest;
-import io.byssus.proto.internal.v1.HeartbeatResponse;
 import io.byssus.proto.internal.v1.KeptCopy;
-import io.byssus.proto.internal.v1.Node;
 import io.byssus.proto.internal.v1.PlannedShard;
 import io.byssus.proto.operations.v1.Operation;
 import io.byssus.proto.operations.v1.OperationProgress;
@@ -154,17 +151,14 @@ public final class ShardPlacement implements LeaderTask {
 
   /** Lists the kept copies that the server may delete. */
   @Override
-  public void heartbeat(
-      ControlPlaneState state,
-      Node node,
-      HeartbeatRequest request,
-      HeartbeatResponse.Builder response) {
-    List<KeptCopy> copies = request.getKeptCopiesList();
+  public void heartbeat(Heartbeat beat) {
+    String server = beat.node().getNodeId();
+    List<KeptCopy> copies = beat.request().getKeptCopiesList();
     NodeReports reports = leases.reports(nanos.getAsLong());
-    ClusterImage pool =
-        copies.isEmpty() ? state.image() : PoolViews.around(state.image(), node.getNodeId());
+    ClusterImage image = beat.state().image();
+    ClusterImage pool = copies.isEmpty() ? image : PoolViews.around(image, server);
     copies.stream()
-        .filter(copy -> PlacementPlanner.isSpare(pool, reports, node.getNodeId(), copy))
-        .forEach(copy -> response.addSpareCopies(copy.getShard()));
+        .filter(copy -> PlacementPlanner.isSpare(pool, reports, server, copy))
+        .forEach(copy -> beat.response().addSpareCopies(copy.getShard()));
   }
 }

@@ -16,6 +16,7 @@ import io.byssus.proto.admin.v1.ReplicaState;
 import io.byssus.proto.internal.v1.AssignShardsCommand;
 import io.byssus.proto.internal.v1.ControlCommand;
 import io.byssus.proto.internal.v1.CreateNamespaceCommand;
+import io.byssus.proto.internal.v1.HeartbeatRequest;
 import io.byssus.proto.internal.v1.InitClusterCommand;
 import io.byssus.proto.internal.v1.Node;
 import io.byssus.proto.internal.v1.RegisterNodeCommand;
@@ -179,11 +180,13 @@ final class TestLeader implements LeaderTerm.Group {
       leader
           .leases()
           .grant(
-              server,
-              server,
-              leader.nanos(),
-              state.image().revision(),
-              List.of(replica(server, 0), replica(server, 1)));
+              HeartbeatRequest.newBuilder()
+                  .setNodeId(server)
+                  .setInstanceId(server)
+                  .setMapRevision(state.image().revision())
+                  .addAllReplicas(List.of(replica(server, 0), replica(server, 1)))
+                  .build(),
+              leader.nanos());
     }
     scheduler.turn(state);
   }

@@ -207,11 +207,7 @@ final class LeaderTermTest {
                 List.of(
                     new LeaderTask() {
                       @Override
-                      public void heartbeat(
-                          ControlPlaneState state,
-                          Node node,
-                          HeartbeatRequest request,
-                          HeartbeatResponse.Builder response) {
+                      public void heartbeat(Heartbeat beat) {
                         term.end();
                       }
                     }));

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.clustermap.ClusterImage;
 import io.byssus.proto.internal.v1.ClusterMap;
+import io.byssus.proto.internal.v1.HeartbeatRequest;
 import io.byssus.proto.internal.v1.Node;
 import io.byssus.proto.internal.v1.ReplicaReport;
 import java.time.Duration;
@@ -21,6 +22,15 @@ final class LeaseTableTest {
 
   private static Node node(String instance, boolean up) {
     return Node.newBuilder().setNodeId("s1").setInstanceId(instance).setUp(up).build();
+  }
+
+  private static HeartbeatRequest heartbeat(List<ReplicaReport> replicas) {
+    return HeartbeatRequest.newBuilder()
+        .setNodeId("s1")
+        .setInstanceId("a")
+        .setMapRevision(7)
+        .addAllReplicas(replicas)
+        .build();
   }
 
   private static ClusterImage image(Node node) {
@@ -55,7 +65,7 @@ final class LeaseTableTest {
     assertEquals(standing(60, Optional.empty()), leases.standing(node, START + 40));
     leases.grant("s1", "a", START + 40);
     assertEquals(standing(70, Optional.of(30L)), leases.standing(node, START + 70));
-    leases.grant("s1", "a", START + 80, 7, List.of());
+    leases.grant(heartbeat(List.of()), START + 80);
     assertEquals(standing(90, Optional.of(10L)), leases.standing(node, START + 90));
     assertEquals(
         standing(0, Optional.of(110L)), leases.standing(node, expiredThrough(node, START + 190)));
@@ -117,17 +127,17 @@ final class LeaseTableTest {
   void reportsAreKnownWhileTheLeaseHoldsAndSurviveARepeatedRegistration() {
     ReplicaReport report = ReplicaReport.newBuilder().setShard(3).setLagRecords(9).build();
     Node node = node("a", true);
-    leases.grant("s1", "a", START, 7, List.of(report));
+    leases.grant(heartbeat(List.of(report)), START);
     leases.grant("s1", "a", START + 10);
-    assertEquals(Optional.of(report), leases.report(node, 3, START + 109));
-    assertEquals(Optional.of(7L), leases.mapRevision(node, START + 109));
-    assertTrue(leases.mapRevision(node, START + 110).isEmpty());
-    assertTrue(leases.report(node, 4, START + 109).isEmpty());
-    assertTrue(leases.report(node, 3, START + 110).isEmpty());
-    assertTrue(leases.report(node("b", true), 3, START + 20).isEmpty());
+    assertEquals(Optional.of(report), leases.reports(START + 109).replica(node, 3));
+    assertEquals(Optional.of(7L), leases.reports(START + 109).mapRevision(node));
+    assertTrue(leases.reports(START + 110).mapRevision(node).isEmpty());
+    assertTrue(leases.reports(START + 109).replica(node, 4).isEmpty());
+    assertTrue(leases.reports(START + 110).replica(node, 3).isEmpty());
+    assertTrue(leases.reports(START + 20).replica(node("b", true), 3).isEmpty());
     leases.end("s1", "b");
-    assertTrue(leases.report(node, 3, START + 20).isPresent());
+    assertTrue(leases.reports(START + 20).replica(node, 3).isPresent());
     leases.end("s1", "a");
-    assertTrue(leases.report(node, 3, START + 20).isEmpty());
+    assertTrue(leases.reports(START + 20).replica(node, 3).isEmpty());
   }
 }

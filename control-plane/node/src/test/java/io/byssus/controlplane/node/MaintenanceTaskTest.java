@@ -15,6 +15,7 @@ import io.byssus.proto.admin.v1.NodeRole;
 import io.byssus.proto.admin.v1.ReplicaState;
 import io.byssus.proto.internal.v1.ChangeNodeCommand;
 import io.byssus.proto.internal.v1.ControlCommand;
+import io.byssus.proto.internal.v1.HeartbeatRequest;
 import io.byssus.proto.internal.v1.InitClusterCommand;
 import io.byssus.proto.internal.v1.LogIdentity;
 import io.byssus.proto.internal.v1.LogReadyCommand;
@@ -159,7 +160,14 @@ final class MaintenanceTaskTest {
     while (nanos - end < 0) {
       nanos += TURN.toNanos();
       for (String server : heard) {
-        leases.grant(server, "i-" + server, nanos, image().revision(), caughtUp(server));
+        leases.grant(
+            HeartbeatRequest.newBuilder()
+                .setNodeId(server)
+                .setInstanceId("i-" + server)
+                .setMapRevision(image().revision())
+                .addAllReplicas(caughtUp(server))
+                .build(),
+            nanos);
       }
       task.step();
     }

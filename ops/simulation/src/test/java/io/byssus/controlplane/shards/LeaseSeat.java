@@ -5,6 +5,7 @@ import io.byssus.controlplane.leader.LeaseTable;
 import io.byssus.controlplane.placement.NodeReports;
 import io.byssus.controlplane.state.ControlPlaneState;
 import io.byssus.proto.internal.v1.ControlCommand;
+import io.byssus.proto.internal.v1.HeartbeatRequest;
 import io.byssus.proto.internal.v1.Node;
 import io.byssus.proto.internal.v1.PlannedShard;
 import io.byssus.proto.internal.v1.ReplicaReport;
@@ -49,14 +50,21 @@ public final class LeaseSeat {
     leases.grant(nodeId, instanceId, nowNanos);
   }
 
-  /** See {@link LeaseTable#grant(String, String, long, long, List)}. */
+  /** See {@link LeaseTable#grant(HeartbeatRequest, long)}. */
   public void grant(
       String nodeId,
       String instanceId,
       long nowNanos,
       long mapRevision,
       List<ReplicaReport> replicas) {
-    leases.grant(nodeId, instanceId, nowNanos, mapRevision, replicas);
+    leases.grant(
+        HeartbeatRequest.newBuilder()
+            .setNodeId(nodeId)
+            .setInstanceId(instanceId)
+            .setMapRevision(mapRevision)
+            .addAllReplicas(replicas)
+            .build(),
+        nowNanos);
   }
 
   /** See {@link LeaseTable#reports}. */
