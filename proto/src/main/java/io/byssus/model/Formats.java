@@ -40,7 +40,7 @@ public final class Formats {
   public static final int MEMBERS = 3;
 
   /** The highest format that this release reads, and writes once the cluster has reached it. */
-  public static final int HIGHEST = 3;
+  public static final int HIGHEST = 4;
 
   private Formats() {}
 

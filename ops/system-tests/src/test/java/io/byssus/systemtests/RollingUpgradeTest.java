@@ -14,6 +14,7 @@ import io.byssus.client.ReadOptions;
 import io.byssus.client.StoredRecord;
 import io.byssus.cluster.ClusterProcesses;
 import io.byssus.cluster.NodeRole;
+import io.byssus.cluster.ProcessesConfig;
 import io.byssus.model.ErrorCode;
 import io.byssus.model.Formats;
 import io.byssus.systemtests.backup.ClusterOperator;
@@ -28,10 +29,12 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** From earlier releases to this one, process by process, while clients write. */
 @Tag("slow")
@@ -52,7 +55,7 @@ final class RollingUpgradeTest {
   @Test
   void nothingIsLostAndThereIsAWayBackUntilTheUpgradeIsFinished() throws Exception {
     Step none = (cluster, operator) -> {};
-    run("d1b5257", Formats.FIRST, none, none, none);
+    run("d1b5257", Formats.FIRST, config -> config, none, none, none);
   }
 
   @Test
@@ -60,15 +63,33 @@ final class RollingUpgradeTest {
     run(
         "262c6f7",
         2,
+        config -> config,
         (cluster, operator) -> configureStore(cluster),
         RollingUpgradeTest::assertNothingIsStoredOrTrimmed,
-        (cluster, operator) -> {
-          operator.awaitTrimmed();
-          operator.awaitHealthyBackups();
-          operator.loseDisk("server-1");
-          operator.start("server-1");
-          operator.awaitSettled();
-        });
+        RollingUpgradeTest::assertAServerRecoversFromTheStore);
+  }
+
+  @Test
+  void backupsAndTrimmingContinueDuringAnUpgrade(@TempDir Path store) throws Exception {
+    run(
+        "7d6f1294",
+        3,
+        config ->
+            config
+                .withStore(Map.of("url", store.toUri().toString()))
+                .withBackups(BACKUP_PERIOD.multipliedBy(5), BACKUP_PERIOD),
+        (cluster, operator) -> operator.awaitHealthyBackups(),
+        RollingUpgradeTest::assertAServerRecoversFromTheStore,
+        (cluster, operator) -> operator.awaitHealthyBackups());
+  }
+
+  private static void assertAServerRecoversFromTheStore(
+      TestCluster cluster, ClusterOperator operator) throws Exception {
+    operator.awaitTrimmed();
+    operator.awaitHealthyBackups();
+    operator.loseDisk("server-1");
+    operator.start("server-1");
+    operator.awaitSettled();
   }
 
   private void configureStore(TestCluster cluster) throws IOException {
@@ -104,17 +125,24 @@ final class RollingUpgradeTest {
    * Upgrades a release's cluster, partly downgrades it, upgrades it again and finishes the upgrade.
    *
    * @param format the release's cluster format
+   * @param settings adds settings that the release supports
    * @param prepare runs before the first process is upgraded
    * @param unfinished runs when every process is upgraded for the second time
    * @param finished runs after the upgrade is finished
    */
-  private void run(String release, int format, Step prepare, Step unfinished, Step finished)
+  private void run(
+      String release,
+      int format,
+      UnaryOperator<ProcessesConfig> settings,
+      Step prepare,
+      Step unfinished,
+      Step finished)
       throws Exception {
     String released = ReleasedBuild.classPath(release);
     TestCluster.with(
         "upgrade",
         8,
-        config -> config.withNodes(3, 3, 2).withClassPath(released),
+        config -> settings.apply(config.withNodes(3, 3, 2).withClassPath(released)),
         cluster -> {
           cluster.createNamespace("counted");
           cluster.createNamespace("deleted");
