@@ -18,6 +18,8 @@
   <properties>
     <!-- See ClassDataArchive in ops/testkit. -->
     <test.jvm.module>-Dtest.class-data=${test.class-data}</test.jvm.module>
+    <!-- Some tests run the nodes of their cluster in the test JVM. -->
+    <test.heap>1g</test.heap>
     <test.slow.forks>5</test.slow.forks>
   </properties>
 

@@ -17,6 +17,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A throw-away cluster whose nodes are processes of their own, for the demo and for tests that kill
@@ -30,6 +32,7 @@ import java.util.function.BooleanSupplier;
  * <p>Thread-safe.
  */
 public final class ClusterProcesses implements AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(ClusterProcesses.class);
   private static final String KAFKA_MAIN = "io.byssus.kafka.EmbeddedKafkaMain";
   private static final Duration POLL = Duration.ofMillis(50);
   private static final int TAIL_LINES = 30;
@@ -38,6 +41,7 @@ public final class ClusterProcesses implements AutoCloseable {
   private final FreePorts ports = new FreePorts();
   private final Map<String, ClusterNode> nodes = new LinkedHashMap<>();
   private final Map<String, ChildProcess> processes = new LinkedHashMap<>();
+  private final Map<String, AutoCloseable> embedded = new ConcurrentHashMap<>();
   private final Map<String, String> classPaths = new ConcurrentHashMap<>();
   private final Optional<BrokerGroup> brokers;
   private final ClusterSecurity security;
@@ -61,7 +65,9 @@ public final class ClusterProcesses implements AutoCloseable {
         String name = alone ? role.command() : role.command() + "-" + number;
         ClusterNode node = ClusterNode.place(name, role, config.directory(), ports);
         nodes.put(name, config.advertisesOtherPorts() ? node.behindOtherPorts(ports) : node);
-        processes.put(name, new ChildProcess(name, config.directory().resolve(name + ".log")));
+        if (!config.embedded().contains(role)) {
+          processes.put(name, new ChildProcess(name, config.directory().resolve(name + ".log")));
+        }
       }
     }
     List<ClusterNode> all = List.copyOf(nodes.values());
@@ -101,9 +107,21 @@ public final class ClusterProcesses implements AutoCloseable {
     return Set.copyOf(nodes.keySet());
   }
 
-  /** A node's process, to be killed, suspended or looked at. */
+  /**
+   * Returns a node's process.
+   *
+   * @throws IllegalArgumentException if the node is {@linkplain ProcessesConfig#withEmbedded
+   *     embedded}
+   */
   public ChildProcess process(String node) {
-    return processes.get(node(node).name());
+    if (isEmbedded(node)) {
+      throw new IllegalArgumentException(node + " is embedded and has no process of its own");
+    }
+    return processes.get(node);
+  }
+
+  private boolean isEmbedded(String node) {
+    return !processes.containsKey(node(node).name());
   }
 
   /** Where others are told to reach a node: host:port. */
@@ -162,11 +180,36 @@ public final class ClusterProcesses implements AutoCloseable {
     if (brokers.isPresent()) {
       brokers.get().startController(jvm(NodeRole.KAFKA));
     }
-    for (Map.Entry<String, ChildProcess> node : processes.entrySet()) {
-      if (!node.getValue().isAlive()) {
-        start(node.getKey());
+    for (String node : nodes.keySet()) {
+      if (!isRunning(node)) {
+        start(node);
       }
     }
+  }
+
+  private boolean isRunning(String node) {
+    return isEmbedded(node) ? embedded.containsKey(node) : process(node).isAlive();
+  }
+
+  /**
+   * Stops a node gracefully. Kills a process that has not exited within the timeout.
+   *
+   * @return whether the node stopped within the timeout
+   */
+  public boolean stop(String node, Duration timeout) {
+    if (!isEmbedded(node)) {
+      return process(node).stop(timeout);
+    }
+    long start = System.nanoTime();
+    try {
+      AutoCloseable running = embedded.remove(node);
+      if (running != null) {
+        running.close();
+      }
+    } catch (Exception e) {
+      throw new IllegalStateException(node + " failed to stop", e);
+    }
+    return System.nanoTime() - start <= timeout.toNanos();
   }
 
   /** Starts a node, also again after its end; returns at once. */
@@ -181,6 +224,10 @@ public final class ClusterProcesses implements AutoCloseable {
    */
   public void start(String name, Map<String, String> properties) throws IOException {
     ClusterNode node = node(name);
+    if (isEmbedded(name) && properties.isEmpty()) {
+      embedded.put(name, EmbeddedNode.start(node, e -> log.error("{} has failed", name, e)));
+      return;
+    }
     Map<String, String> all = new LinkedHashMap<>();
     all.putAll(config.properties().getOrDefault(node.role(), Map.of()));
     all.putAll(properties);
@@ -282,7 +329,6 @@ public final class ClusterProcesses implements AutoCloseable {
   private void awaitServing(String name, BooleanSupplier timeIsUp, String why)
       throws InterruptedException {
     ClusterNode node = node(name);
-    ChildProcess process = process(name);
     try (HealthProbe health = new HealthProbe(node.listenAddress(), security.admin(name))) {
       KafkaProbe kafka = new KafkaProbe(node.listenAddress());
       Await.until(
@@ -292,12 +338,12 @@ public final class ClusterProcesses implements AutoCloseable {
             if (node.role() == NodeRole.KAFKA ? kafka.serving() : health.serving()) {
               return true;
             }
-            if (!process.isAlive()) {
+            if (!isRunning(name)) {
               throw new ClusterFailure(
-                  name + " exited unexpectedly" + exit(process) + tail(process));
+                  name + " exited unexpectedly" + exit(process(name)) + tail(name));
             }
             if (timeIsUp.getAsBoolean()) {
-              throw new ClusterFailure(name + " has not become ready " + why + tail(process));
+              throw new ClusterFailure(name + " has not become ready " + why + tail(name));
             }
             return false;
           });
@@ -317,10 +363,16 @@ public final class ClusterProcesses implements AutoCloseable {
   /** Kills every process. Nothing is left to be flushed: the cluster is thrown away. */
   @Override
   public void close() {
+    List<Runnable> steps = new ArrayList<>();
+    // Embedded nodes stop first and in reverse order, while the nodes that they use still run.
+    nodes.keySet().stream()
+        .filter(this::isEmbedded)
+        .forEach(node -> steps.add(0, () -> stop(node, Duration.ZERO)));
+    allProcesses().forEach(process -> steps.add(process::kill));
     List<RuntimeException> failures = new ArrayList<>();
-    for (ChildProcess process : allProcesses()) {
+    for (Runnable step : steps) {
       try {
-        process.kill();
+        step.run();
       } catch (RuntimeException e) {
         failures.add(e);
       }
@@ -372,7 +424,11 @@ public final class ClusterProcesses implements AutoCloseable {
         : "";
   }
 
-  private static String tail(ChildProcess process) {
+  private String tail(String node) {
+    if (isEmbedded(node)) {
+      return "";
+    }
+    ChildProcess process = process(node);
     return "; last lines of " + process.log() + ":\n" + process.logTail(TAIL_LINES);
   }
 }

@@ -3,27 +3,17 @@ package io.byssus.cluster;
 import io.byssus.clustermap.ClusterImage;
 import io.byssus.clustermap.ClusterMapWatcher;
 import io.byssus.clustermap.ControlPlaneClient;
-import io.byssus.controlplane.config.ControlPlaneConfig;
-import io.byssus.controlplane.node.ControlPlaneNode;
-import io.byssus.dispatcher.DispatcherConfig;
-import io.byssus.dispatcher.DispatcherMain;
 import io.byssus.kafka.EmbeddedKafka;
 import io.byssus.ports.FreePorts;
 import io.byssus.proto.admin.v1.AdminServiceGrpc;
 import io.byssus.proto.admin.v1.InitClusterRequest;
 import io.byssus.proto.internal.v1.ShardAssignment;
-import io.byssus.replayer.ReplayerConfig;
-import io.byssus.replayer.ReplayerMain;
 import io.byssus.runtime.Await;
 import io.byssus.runtime.DataDirectory;
 import io.byssus.runtime.ProcessLifecycle;
 import io.byssus.runtime.Readiness;
 import io.byssus.runtime.SecurityMode;
 import io.byssus.runtime.certs.Authority;
-import io.byssus.runtime.config.ConfigReader;
-import io.byssus.runtime.node.NodeProcess;
-import io.byssus.server.ServerConfig;
-import io.byssus.server.ServerMain;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -192,10 +182,7 @@ public final class LocalCluster implements AutoCloseable {
     Files.createDirectories(config.data().resolve(NodeSettings.PLUGINS));
     Files.createDirectories(config.data().resolve(NodeSettings.SECRETS));
     progress.accept("the control plane to start");
-    Path controlPlane = file(NodeRole.CONTROL_PLANE, 1, store.controlPlaneSettings());
-    parts.closeAtStop(
-        "control plane",
-        ControlPlaneNode.start(ConfigReader.read(controlPlane, ControlPlaneConfig::read)));
+    startNode(NodeRole.CONTROL_PLANE, 1, store.controlPlaneSettings());
     startNodes(shape, store, config.httpPort().isPresent());
     InitClusterRequest settings = settings(shape);
     try (ControlPlaneClient client = connectToControlPlane()) {
@@ -221,25 +208,15 @@ public final class LocalCluster implements AutoCloseable {
     serverSettings.putAll(store.serverSettings());
     for (int number = 1; number <= shape.servers(); number++) {
       progress.accept("server " + number + " of " + shape.servers() + " to start");
-      ServerConfig server =
-          ConfigReader.read(file(NodeRole.SERVER, number, serverSettings), ServerConfig::read);
-      startNode(name(NodeRole.SERVER, number), () -> ServerMain.start(server));
+      startNode(NodeRole.SERVER, number, serverSettings);
     }
     progress.accept("the dispatcher to start");
     Map<String, Object> dispatcherSettings =
         http ? Map.of(NodeSettings.HTTP, NodeSettings.OWN_ADDRESS) : Map.of();
-    DispatcherConfig dispatcher =
-        DispatcherConfig.read(file(NodeRole.DISPATCHER, 1, dispatcherSettings));
-    startNode("dispatcher", () -> DispatcherMain.start(dispatcher));
+    startNode(NodeRole.DISPATCHER, 1, dispatcherSettings);
     endpoint = addresses(NodeRole.DISPATCHER).get(0);
     httpUrl = Optional.of(node(NodeRole.DISPATCHER, 1).httpUrl(security)).filter(url -> http);
-    ReplayerConfig replayer = ReplayerConfig.read(file(NodeRole.REPLAYER, 1, Map.of()));
-    startNode("replayer", () -> ReplayerMain.start(replayer));
-  }
-
-  /** A node restarts when a recovery replaces the log. */
-  private void startNode(String name, NodeProcess.Starter starter) throws IOException {
-    parts.closeAtStop(name, NodeProcess.embed(name, starter, onFault));
+    startNode(NodeRole.REPLAYER, 1, Map.of());
   }
 
   private static void refuseTaken(int port, String hint) throws IOException {
@@ -283,14 +260,15 @@ public final class LocalCluster implements AutoCloseable {
     return Files.exists(folder.resolve(folder)) ? data : data.toAbsolutePath();
   }
 
-  /** Writes the configuration of a node, and tells where. */
-  private Path file(NodeRole role, int number, Map<String, Object> more) throws IOException {
+  /** Writes the configuration of a node, and starts it. */
+  private void startNode(NodeRole role, int number, Map<String, Object> more) throws IOException {
     ClusterNode node = node(role, number);
     Files.createDirectories(node.data());
     Map<String, Object> own = new LinkedHashMap<>(more);
     own.putAll(ClusterSecurity.settings(mode));
-    return Files.writeString(
+    Files.writeString(
         node.configuration(), NodeSettings.yaml(node, nodes, security.complete(node, own)));
+    parts.closeAtStop(node.name(), EmbeddedNode.start(node, onFault));
   }
 
   private ClusterNode node(NodeRole role, int number) {

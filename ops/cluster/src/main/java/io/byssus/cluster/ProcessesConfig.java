@@ -9,6 +9,7 @@ import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -31,6 +32,7 @@ import java.util.function.Consumer;
  *     proxy must forward to each; see {@link ClusterProcesses#listenAddress}
  * @param classPath the nodes' initial class path, by default that of this JVM; see {@link
  *     ClusterProcesses#runFrom}
+ * @param embedded the roles whose nodes run in this JVM instead of their own
  */
 public record ProcessesConfig(
     Path directory,
@@ -44,7 +46,8 @@ public record ProcessesConfig(
     Map<NodeRole, JvmShape> jvms,
     int brokers,
     boolean advertisesOtherPorts,
-    String classPath) {
+    String classPath,
+    Set<NodeRole> embedded) {
 
   /** Checks the numbers. */
   public ProcessesConfig {
@@ -64,13 +67,14 @@ public record ProcessesConfig(
     settings = Map.copyOf(settings);
     properties = Map.copyOf(properties);
     jvms = Map.copyOf(jvms);
+    embedded = Set.copyOf(embedded);
   }
 
   /** Returns the defaults: 3 control-plane members, 3 servers, 1 dispatcher and 1 broker. */
   public static ProcessesConfig usual(Path directory, String main) {
     String classPath = System.getProperty("java.class.path");
     return new ProcessesConfig(
-        directory, main, 3, 3, 1, 0, Map.of(), Map.of(), Map.of(), 1, false, classPath);
+        directory, main, 3, 3, 1, 0, Map.of(), Map.of(), Map.of(), 1, false, classPath, Set.of());
   }
 
   /** Returns a copy with the given numbers of nodes. */
@@ -154,6 +158,15 @@ public record ProcessesConfig(
     return copy(next -> next.classPath = classPath);
   }
 
+  /**
+   * Returns a copy in which the nodes of the given roles run in this JVM. They start in a fraction
+   * of the time, but cannot be killed or suspended, and have no log file, JVM options or system
+   * properties of their own. Kafka can be embedded only with one broker.
+   */
+  public ProcessesConfig withEmbedded(NodeRole... roles) {
+    return copy(next -> next.embedded = Set.of(roles));
+  }
+
   int count(NodeRole role) {
     return switch (role) {
       case KAFKA -> brokers;
@@ -179,7 +192,8 @@ public record ProcessesConfig(
         next.jvms,
         next.brokers,
         next.advertisesOtherPorts,
-        next.classPath);
+        next.classPath,
+        next.embedded);
   }
 
   private static <V> Map<NodeRole, Map<String, V>> with(
@@ -208,5 +222,6 @@ public record ProcessesConfig(
     int brokers = brokers();
     boolean advertisesOtherPorts = advertisesOtherPorts();
     String classPath = classPath();
+    Set<NodeRole> embedded = embedded();
   }
 }

@@ -3,6 +3,7 @@ package io.byssus.ports;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.DatagramSocket;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.SocketException;
@@ -28,7 +29,7 @@ import java.util.List;
  * <p>Thread-safe.
  */
 public final class FreePorts implements AutoCloseable {
-  private static final String HOST = "127.0.0.1";
+  private static final InetAddress HOST = InetAddress.getLoopbackAddress();
   private static final int MIN_PORT = 20_000;
   private static final int PORT_COUNT = 12_000;
   private static final int MILLIS_PER_PORT = 25;

@@ -39,7 +39,12 @@ final class BrokerFaultsTest {
       new TestClusterExtension(
           "broker-faults",
           SHARDS,
-          config -> config.withNodes(1, 2, 1).withThreeBrokers().withOtherPortsAdvertised());
+          config ->
+              config
+                  .withNodes(1, 2, 1)
+                  .withEmbedded(NodeRole.CONTROL_PLANE, NodeRole.SERVER, NodeRole.DISPATCHER)
+                  .withThreeBrokers()
+                  .withOtherPortsAdvertised());
 
   @Test
   void aBrokerCutOffFromItsControllerHoldsWritesUpForSecondsAndHidesNothingFromReads()

@@ -9,6 +9,7 @@ import io.byssus.client.Key;
 import io.byssus.client.admin.MemberDescription;
 import io.byssus.client.backups.BackupDescription;
 import io.byssus.cluster.ClusterProcesses;
+import io.byssus.cluster.NodeRole;
 import io.byssus.cluster.ProcessesConfig;
 import io.byssus.runtime.SecurityMode;
 import io.byssus.systemtests.backup.ClusterOperator;
@@ -60,6 +61,7 @@ final class LostMajorityTest {
     try {
       return config
           .withNodes(3, 1, 1)
+          .withEmbedded(NodeRole.KAFKA, NodeRole.DISPATCHER)
           .withSecurity(SecurityMode.ENFORCE)
           .withStore(config.directory().resolve("store"))
           .withSetting(CONTROL_PLANE, "lease", "3s")

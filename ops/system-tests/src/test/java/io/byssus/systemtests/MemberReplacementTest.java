@@ -13,6 +13,7 @@ import io.byssus.client.Key;
 import io.byssus.client.admin.MemberDescription;
 import io.byssus.client.admin.NamespaceDescription;
 import io.byssus.cluster.ClusterProcesses;
+import io.byssus.cluster.NodeRole;
 import io.byssus.runtime.Await;
 import io.byssus.runtime.ServiceLoop;
 import io.byssus.testkit.Seed;
@@ -84,7 +85,7 @@ final class MemberReplacementTest {
     TestCluster.with(
         "released-members",
         2,
-        config -> config.withNodes(3, 1, 1).withClassPath(released),
+        config -> config.withNodes(3, 1, 1).withEmbedded(NodeRole.KAFKA).withClassPath(released),
         cluster -> {
           try (ByssusClient client = cluster.client().adminDeadline(TIMEOUT).build()) {
             begin(cluster, client);

@@ -60,7 +60,11 @@ final class ReplayerLoginTest {
     TestCluster.with(
         "login",
         2,
-        config -> config.withNodes(1, 1, 1).withThreeBrokers(),
+        config ->
+            config
+                .withNodes(1, 1, 1)
+                .withEmbedded(NodeRole.CONTROL_PLANE, NodeRole.SERVER, NodeRole.DISPATCHER)
+                .withThreeBrokers(),
         cluster -> {
           try (Topics topics = new Topics(cluster.kafka());
               EmbeddedMariaDb database =

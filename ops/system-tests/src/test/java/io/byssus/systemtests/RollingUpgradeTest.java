@@ -142,7 +142,9 @@ final class RollingUpgradeTest {
     TestCluster.with(
         "upgrade",
         8,
-        config -> settings.apply(config.withNodes(3, 3, 2).withClassPath(released)),
+        config ->
+            settings.apply(
+                config.withNodes(3, 3, 2).withEmbedded(NodeRole.KAFKA).withClassPath(released)),
         cluster -> {
           cluster.createNamespace("counted");
           cluster.createNamespace("deleted");

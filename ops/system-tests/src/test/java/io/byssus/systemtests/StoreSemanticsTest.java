@@ -58,7 +58,7 @@ final class StoreSemanticsTest {
 
   @RegisterExtension static final TestClusterExtension SHARED = TestClusterExtension.shared();
 
-  /** For the tests of the faults tier. */
+  /** For the tests of the tier slow. */
   @RegisterExtension
   static final TestClusterExtension OWN =
       new TestClusterExtension(
@@ -67,6 +67,7 @@ final class StoreSemanticsTest {
           config ->
               config
                   .withNodes(1, 2, 2)
+                  .withEmbedded(NodeRole.KAFKA, NodeRole.CONTROL_PLANE)
                   .withSetting(NodeRole.CONTROL_PLANE, "namespace-grace", GRACE.toSeconds() + "s"));
 
   @Test
@@ -227,7 +228,7 @@ final class StoreSemanticsTest {
   @ValueSource(booleans = {false, true})
   @Tag("slow")
   void manyScansInOneCallReadWhatSingleOnesDo(boolean directReads) {
-    TestCluster cluster = SHARED.cluster();
+    TestCluster cluster = OWN.cluster();
     String name = "many-" + directReads;
     cluster.createNamespace(name);
     try (ByssusClient client = cluster.client().directReads(directReads).build()) {

@@ -41,7 +41,7 @@ public final class TestClusterExtension
   private TestCluster cluster;
 
   /** A cluster for one class. */
-  TestClusterExtension(String name, int shards, UnaryOperator<ProcessesConfig> shape) {
+  public TestClusterExtension(String name, int shards, UnaryOperator<ProcessesConfig> shape) {
     this(name, shards, shape, false, true);
   }
 

@@ -55,7 +55,7 @@ final class TlsChangesTest {
     TestCluster.with(
         "tls-modes",
         2,
-        config -> config.withNodes(3, 2, 2),
+        config -> config.withNodes(3, 2, 2).withEmbedded(NodeRole.KAFKA),
         cluster -> {
           createNamespace(cluster, NAMESPACE);
           SteadyLoad plaintext = new SteadyLoad(patient(cluster.client()), NAMESPACE, "plaintext");
@@ -91,7 +91,11 @@ final class TlsChangesTest {
     TestCluster.with(
         "tls-rotation",
         2,
-        config -> config.withNodes(3, 2, 1).withSecurity(SecurityMode.ENFORCE),
+        config ->
+            config
+                .withNodes(3, 2, 1)
+                .withEmbedded(NodeRole.KAFKA)
+                .withSecurity(SecurityMode.ENFORCE),
         cluster -> {
           createNamespace(cluster, NAMESPACE);
           CertificateTree tree = cluster.processes().security().certificates();

@@ -121,6 +121,8 @@ final class TopicReplicationTest {
         config ->
             config
                 .withNodes(1, 1, 1)
+                .withEmbedded(
+                    NodeRole.CONTROL_PLANE, NodeRole.SERVER, NodeRole.DISPATCHER, NodeRole.REPLAYER)
                 .withReplayers(1)
                 .withThreeBrokers()
                 .withSetting(NodeRole.KAFKA, "auto.create.topics.enable", true),

@@ -9,6 +9,7 @@ import io.byssus.client.Namespace;
 import io.byssus.client.Scan;
 import io.byssus.client.status.TrafficSample;
 import io.byssus.client.status.TrafficSample.Traffic;
+import io.byssus.cluster.NodeRole;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -29,7 +30,11 @@ final class TrafficTest {
     TestCluster.with(
         "traffic",
         4,
-        config -> config.withNodes(1, 1, 2),
+        config ->
+            config
+                .withNodes(1, 1, 2)
+                .withEmbedded(
+                    NodeRole.KAFKA, NodeRole.CONTROL_PLANE, NodeRole.SERVER, NodeRole.DISPATCHER),
         cluster -> {
           try (ByssusClient client = cluster.client().build()) {
             cluster.createNamespace("counted");

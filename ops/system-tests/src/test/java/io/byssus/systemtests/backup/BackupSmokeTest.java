@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.client.backups.RecoveryPreference;
 import io.byssus.client.operations.OperationDescription;
+import io.byssus.cluster.NodeRole;
 import io.byssus.systemtests.TestCluster;
 import io.byssus.systemtests.faults.JournaledLoad;
 import io.byssus.testkit.Seed;
@@ -29,7 +30,10 @@ final class BackupSmokeTest {
         SHARDS,
         config ->
             ClusterOperator.withSchedule(
-                ClusterOperator.withDirectoryStore(config.withNodes(1, 1, 1)), PERIOD, PERIOD),
+                ClusterOperator.withDirectoryStore(
+                    config.withNodes(1, 1, 1).withEmbedded(NodeRole.KAFKA, NodeRole.DISPATCHER)),
+                PERIOD,
+                PERIOD),
         cluster -> {
           try (ClusterOperator operator = new ClusterOperator(cluster);
               JournaledLoad load = new JournaledLoad(cluster, "records", 400, 1_000, seed)) {

@@ -18,6 +18,7 @@ import io.byssus.client.WriteResult;
 import io.byssus.client.backups.RecoveryPreference;
 import io.byssus.client.operations.OperationDescription;
 import io.byssus.client.operations.OperationState;
+import io.byssus.cluster.NodeRole;
 import io.byssus.model.ErrorCode;
 import io.byssus.systemtests.Replicas;
 import io.byssus.systemtests.TestCluster;
@@ -72,7 +73,9 @@ final class LogRecoveryTest {
     TestCluster.with(
         "log-recovery",
         2,
-        config -> ClusterOperator.withDirectoryStore(config.withNodes(1, 2, 1)),
+        config ->
+            ClusterOperator.withDirectoryStore(
+                config.withNodes(1, 2, 1).withEmbedded(NodeRole.CONTROL_PLANE)),
         started -> {
           cluster = started;
           cluster.createNamespace(NAMESPACE);

@@ -15,6 +15,7 @@ import io.byssus.client.WriteOptions;
 import io.byssus.client.admin.NamespaceSettings;
 import io.byssus.client.admin.ReplicaDescription;
 import io.byssus.client.backups.RecoveryPreference;
+import io.byssus.cluster.NodeRole;
 import io.byssus.model.ErrorCode;
 import io.byssus.model.Position;
 import io.byssus.systemtests.TestCluster;
@@ -43,7 +44,12 @@ final class RetainedChangesSurviveTest {
         1,
         config ->
             ClusterOperator.withSchedule(
-                ClusterOperator.withDirectoryStore(config.withNodes(1, 2, 1)), PERIOD, PERIOD),
+                ClusterOperator.withDirectoryStore(
+                    config
+                        .withNodes(1, 2, 1)
+                        .withEmbedded(NodeRole.KAFKA, NodeRole.CONTROL_PLANE, NodeRole.DISPATCHER)),
+                PERIOD,
+                PERIOD),
         cluster -> {
           try (ClusterOperator connected = new ClusterOperator(cluster)) {
             operator = connected;

@@ -53,7 +53,12 @@ final class StoreFaultsTest {
         SHARDS,
         config ->
             ClusterOperator.withSchedule(
-                    ClusterOperator.withDirectoryStore(config.withNodes(1, 2, 1)), PERIOD, HISTORY)
+                    ClusterOperator.withDirectoryStore(
+                        config
+                            .withNodes(1, 2, 1)
+                            .withEmbedded(NodeRole.KAFKA, NodeRole.DISPATCHER)),
+                    PERIOD,
+                    HISTORY)
                 // Otherwise a server that is down would prevent trimming, whatever the store does.
                 .withSetting(NodeRole.CONTROL_PLANE, "replace-after", "1s"),
         started -> {

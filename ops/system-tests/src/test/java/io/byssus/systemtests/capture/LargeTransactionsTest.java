@@ -11,6 +11,7 @@ import io.byssus.client.ReadOptions;
 import io.byssus.client.ScanAll;
 import io.byssus.client.ScanAllCursor;
 import io.byssus.client.StoredRecord;
+import io.byssus.cluster.NodeRole;
 import io.byssus.mariadb.EmbeddedMariaDb;
 import io.byssus.systemtests.TestCluster;
 import java.nio.file.Files;
@@ -39,7 +40,12 @@ final class LargeTransactionsTest {
     TestCluster.with(
         "large",
         4,
-        config -> config.withNodes(1, 1, 1).withReplayers(1),
+        config ->
+            config
+                .withNodes(1, 1, 1)
+                .withEmbedded(
+                    NodeRole.KAFKA, NodeRole.CONTROL_PLANE, NodeRole.SERVER, NodeRole.DISPATCHER)
+                .withReplayers(1),
         cluster -> {
           try (EmbeddedMariaDb database =
                   EmbeddedMariaDb.start(cluster.directory().resolve("mariadb"));

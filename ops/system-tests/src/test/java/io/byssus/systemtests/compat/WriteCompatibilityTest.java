@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.cluster.ClusterProcesses;
+import io.byssus.cluster.NodeRole;
 import io.byssus.systemtests.ReleasedBuild;
 import io.byssus.systemtests.TestCluster;
 import io.byssus.testkit.TestJvm;
@@ -33,7 +34,7 @@ final class WriteCompatibilityTest {
     TestCluster.with(
         "write-compatibility",
         4,
-        config -> config.withNodes(1, 1, 1).withClassPath(released),
+        config -> config.withNodes(1, 1, 1).withEmbedded(NodeRole.KAFKA).withClassPath(released),
         cluster -> {
           cluster.createNamespace("first");
           cluster.createNamespace("second");

@@ -72,6 +72,7 @@ final class ClusterEventsTest {
             config ->
                 config
                     .withNodes(1, 3, 1)
+                    .withEmbedded(NodeRole.KAFKA, NodeRole.CONTROL_PLANE, NodeRole.REPLAYER)
                     .withReplayers(1)
                     .withHttp()
                     .withSetting(NodeRole.SERVER, "labels", Map.of("place", HTML))

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.client.ByssusClient;
 import io.byssus.client.Key;
+import io.byssus.cluster.NodeRole;
 import io.byssus.mariadb.EmbeddedMariaDb;
 import io.byssus.systemtests.TestCluster;
 import java.nio.file.Files;
@@ -65,7 +66,18 @@ final class PipelinePagesTest {
   static void applyDefinitions() throws Exception {
     cluster =
         TestCluster.start(
-            "pipeline-pages", 2, config -> config.withNodes(1, 2, 1).withReplayers(1).withHttp());
+            "pipeline-pages",
+            2,
+            config ->
+                config
+                    .withNodes(1, 2, 1)
+                    .withEmbedded(
+                        NodeRole.KAFKA,
+                        NodeRole.CONTROL_PLANE,
+                        NodeRole.SERVER,
+                        NodeRole.DISPATCHER)
+                    .withReplayers(1)
+                    .withHttp());
     client = cluster.client().build();
     pipelines = cluster.processes().httpUrl("dispatcher-1") + "/#/pipelines";
     BROWSER.open(pipelines);

@@ -8,7 +8,7 @@ import io.byssus.client.ByssusClient;
 import io.byssus.client.MergeQueueClient;
 import io.byssus.client.mergequeue.NewChange;
 import io.byssus.client.mergequeue.QueuedChange;
-import io.byssus.cluster.ChildProcess;
+import io.byssus.cluster.NodeRole;
 import io.byssus.demo.MergeQueueProject;
 import io.byssus.demo.MergeQueueProject.Kind;
 import io.byssus.demo.MergeQueueProject.Proposal;
@@ -20,7 +20,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -29,7 +28,6 @@ import org.openqa.selenium.Keys;
 
 /** The Merge queue pages, with a real repository and a real worker. */
 @Tag("slow")
-@Order(TestClusterExtension.SHARED)
 final class QueuePagesTest {
   private static final String QUEUE = "console";
   private static final String HTML = "<img src=x onerror=alert(1)> &amp; <b>bold</b>";
@@ -51,7 +49,18 @@ final class QueuePagesTest {
       """;
 
   @RegisterExtension static final Browser BROWSER = new Browser();
-  @RegisterExtension static final TestClusterExtension EXTENSION = TestClusterExtension.shared();
+
+  @RegisterExtension
+  static final TestClusterExtension EXTENSION =
+      new TestClusterExtension(
+          "queue-pages",
+          2,
+          config ->
+              config
+                  .withNodes(1, 1, 1)
+                  .withReplayers(1)
+                  .withHttp()
+                  .withEmbedded(NodeRole.values()));
 
   @TempDir private Path folder;
 
@@ -59,12 +68,6 @@ final class QueuePagesTest {
   void anOperatorReordersAndPausesTheLineAndReadsTheLogOfAFailedCheck() throws Exception {
     Program.GIT.require();
     TestCluster cluster = EXTENSION.cluster();
-    // An earlier class may have killed the replayer to stop its definitions.
-    ChildProcess replayer = cluster.processes().process("replayer-1");
-    boolean stopped = !replayer.isAlive();
-    if (stopped) {
-      cluster.processes().start(replayer.name());
-    }
     var project =
         MergeQueueProject.create(
             folder.resolve("project.git"), List.of(Kind.BROKEN, Kind.PLAIN, Kind.PLAIN));
@@ -100,10 +103,6 @@ final class QueuePagesTest {
       BROWSER.awaitText("pre", "repository: " + project.repository());
       BROWSER.click("nav", "Pipelines");
       BROWSER.awaitText(".node", "MergeQueue", QUEUE, "Serving");
-    } finally {
-      if (stopped) {
-        replayer.kill();
-      }
     }
   }
 

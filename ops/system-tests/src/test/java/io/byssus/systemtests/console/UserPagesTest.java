@@ -3,6 +3,7 @@ package io.byssus.systemtests.console;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.byssus.client.ByssusClient;
+import io.byssus.cluster.NodeRole;
 import io.byssus.systemtests.TestCluster;
 import java.time.Duration;
 import java.time.Instant;
@@ -48,7 +49,14 @@ final class UserPagesTest {
   static void sendEvents() throws Exception {
     cluster =
         TestCluster.start(
-            "user-pages", 2, config -> config.withNodes(1, 2, 1).withReplayers(1).withHttp());
+            "user-pages",
+            2,
+            config ->
+                config
+                    .withNodes(1, 2, 1)
+                    .withEmbedded(NodeRole.values())
+                    .withReplayers(1)
+                    .withHttp());
     users = cluster.processes().httpUrl("dispatcher-1") + "/#/users";
     BROWSER.open(users);
     BROWSER.awaitText(".empty", "No signal, segment or session", "byssus apply -f FILE");

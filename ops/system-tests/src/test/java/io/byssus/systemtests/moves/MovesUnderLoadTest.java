@@ -32,7 +32,10 @@ final class MovesUnderLoadTest {
         "moves",
         SHARDS,
         config ->
-            config.withNodes(3, 4, 2).withSetting(NodeRole.CONTROL_PLANE, "replace-after", "10s"),
+            config
+                .withNodes(3, 4, 2)
+                .withEmbedded(NodeRole.KAFKA, NodeRole.CONTROL_PLANE, NodeRole.DISPATCHER)
+                .withSetting(NodeRole.CONTROL_PLANE, "replace-after", "10s"),
         cluster -> {
           cluster.createNamespace("moving");
           try (ByssusClient client = cluster.client().build();

@@ -6,6 +6,7 @@ import io.byssus.client.ByssusClient;
 import io.byssus.client.Key;
 import io.byssus.client.Namespace;
 import io.byssus.client.admin.NamespaceSettings;
+import io.byssus.cluster.NodeRole;
 import io.byssus.model.ShardHash;
 import io.byssus.systemtests.TestCluster;
 import io.byssus.systemtests.backup.ClusterOperator;
@@ -27,7 +28,14 @@ final class UnavailableShardTest {
 
   @Test
   void theOtherShardsAreFollowed() throws Exception {
-    TestCluster.with("unavailable-shard", SHARDS, config -> config.withNodes(1, 2, 1), this::check);
+    TestCluster.with(
+        "unavailable-shard",
+        SHARDS,
+        config ->
+            config
+                .withNodes(1, 2, 1)
+                .withEmbedded(NodeRole.KAFKA, NodeRole.CONTROL_PLANE, NodeRole.DISPATCHER),
+        this::check);
   }
 
   private void check(TestCluster cluster) throws Exception {

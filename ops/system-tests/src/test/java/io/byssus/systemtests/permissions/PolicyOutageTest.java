@@ -13,6 +13,7 @@ import io.byssus.client.access.AccessLevel;
 import io.byssus.client.access.CreatedToken;
 import io.byssus.client.access.Role;
 import io.byssus.cluster.ClusterProcesses;
+import io.byssus.cluster.NodeRole;
 import io.byssus.model.ApiTokens;
 import io.byssus.model.ErrorCode;
 import io.byssus.runtime.SecurityMode;
@@ -41,7 +42,12 @@ final class PolicyOutageTest {
     TestCluster.with(
         "policy",
         2,
-        shape -> shape.withNodes(1, 1, 1).withReplayers(0).withSecurity(SecurityMode.ENFORCE),
+        shape ->
+            shape
+                .withNodes(1, 1, 1)
+                .withEmbedded(NodeRole.KAFKA)
+                .withReplayers(0)
+                .withSecurity(SecurityMode.ENFORCE),
         this::run);
   }
 

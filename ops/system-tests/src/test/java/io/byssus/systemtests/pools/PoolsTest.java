@@ -87,6 +87,7 @@ final class PoolsTest {
         config ->
             config
                 .withNodes(1, 4, 2)
+                .withEmbedded(NodeRole.KAFKA, NodeRole.CONTROL_PLANE)
                 .withStore(Map.of("url", store.toUri().toString()))
                 .withBackups(Duration.ofHours(1), Duration.ofSeconds(1))
                 .withSetting(NodeRole.CONTROL_PLANE, "namespace-grace", "1s"),
@@ -250,6 +251,7 @@ final class PoolsTest {
         config ->
             config
                 .withNodes(1, 2, 1)
+                .withEmbedded(NodeRole.KAFKA, NodeRole.DISPATCHER)
                 .withSetting(NodeRole.SERVER, "pool", "blue")
                 .withSetting(NodeRole.CONTROL_PLANE, "compare-every", "5s"),
         () -> {

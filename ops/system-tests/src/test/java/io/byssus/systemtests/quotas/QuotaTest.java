@@ -12,6 +12,7 @@ import io.byssus.client.ReadOptions;
 import io.byssus.client.WriteOptions;
 import io.byssus.client.admin.Quota;
 import io.byssus.client.admin.QuotaUsage;
+import io.byssus.cluster.NodeRole;
 import io.byssus.systemtests.TestCluster;
 import io.byssus.testkit.proxy.FaultProxy;
 import io.byssus.testkit.proxy.ProxyLoop;
@@ -52,7 +53,10 @@ final class QuotaTest {
     TestCluster.with(
         "quota",
         4,
-        config -> config.withNodes(1, 2, 3),
+        config ->
+            config
+                .withNodes(1, 2, 3)
+                .withEmbedded(NodeRole.KAFKA, NodeRole.CONTROL_PLANE, NodeRole.SERVER),
         cluster -> {
           cluster.createNamespace("limited");
           cluster.createNamespace("free");
@@ -127,7 +131,11 @@ final class QuotaTest {
     TestCluster.with(
         "short-deadlines",
         4,
-        config -> config.withNodes(1, 2, 1),
+        config ->
+            config
+                .withNodes(1, 2, 1)
+                .withEmbedded(
+                    NodeRole.KAFKA, NodeRole.CONTROL_PLANE, NodeRole.SERVER, NodeRole.DISPATCHER),
         cluster -> {
           cluster.createNamespace("limited");
           ExecutorService threads = Executors.newCachedThreadPool();

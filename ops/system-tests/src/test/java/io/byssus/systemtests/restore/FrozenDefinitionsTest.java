@@ -77,6 +77,8 @@ final class FrozenDefinitionsTest {
         config ->
             config
                 .withNodes(1, 1, 1)
+                .withEmbedded(
+                    NodeRole.KAFKA, NodeRole.CONTROL_PLANE, NodeRole.SERVER, NodeRole.DISPATCHER)
                 .withReplayers(1)
                 .withStore(store)
                 .withSetting(NodeRole.CONTROL_PLANE, "generation-grace", "1s"),

@@ -60,6 +60,11 @@ final class RestoreDifferentialTest {
                     config ->
                         config
                             .withNodes(1, 2, 1)
+                            .withEmbedded(
+                                NodeRole.KAFKA,
+                                NodeRole.CONTROL_PLANE,
+                                NodeRole.SERVER,
+                                NodeRole.DISPATCHER)
                             .withSetting(NodeRole.CONTROL_PLANE, "lease", "3s")
                             .withStore(Map.of("url", "file:" + config.directory().resolve("store")))
                             .withBackups(Duration.ofHours(1), LOG_HISTORY),

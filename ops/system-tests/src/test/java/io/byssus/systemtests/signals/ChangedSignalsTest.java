@@ -9,6 +9,7 @@ import io.byssus.client.definitions.GenerationDescription;
 import io.byssus.client.definitions.PartDescription;
 import io.byssus.client.signals.Signal;
 import io.byssus.client.signals.SignalQuery;
+import io.byssus.cluster.NodeRole;
 import io.byssus.systemtests.TestCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -106,7 +107,7 @@ final class ChangedSignalsTest {
     TestCluster.with(
         "signals",
         4,
-        config -> config.withNodes(1, 1, 1).withReplayers(1),
+        config -> config.withNodes(1, 1, 1).withEmbedded(NodeRole.values()).withReplayers(1),
         cluster -> {
           try (ByssusClient client = cluster.client().build()) {
             List<String> old = events(0, OLD);

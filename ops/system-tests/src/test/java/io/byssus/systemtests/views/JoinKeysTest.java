@@ -68,7 +68,10 @@ final class JoinKeysTest {
   @Test
   void documentsEqualSqlThroughChangesARestartAndARepair() throws Exception {
     TestCluster.with(
-        "join-keys", 4, config -> config.withNodes(1, 1, 1).withReplayers(1), this::run);
+        "join-keys",
+        4,
+        config -> config.withNodes(1, 1, 1).withEmbedded(NodeRole.values()).withReplayers(1),
+        this::run);
   }
 
   private void run(TestCluster cluster) throws Exception {
@@ -95,7 +98,7 @@ final class JoinKeysTest {
       awaitEqual(client, database);
 
       String replayer = cluster.processes().nodes(NodeRole.REPLAYER).get(0);
-      cluster.processes().process(replayer).stop(Duration.ofMinutes(1));
+      cluster.processes().stop(replayer, Duration.ofMinutes(1));
       database.execute(
           "USE shop",
           "SET foreign_key_checks = 0",

@@ -51,7 +51,10 @@ final class LostOffsetsTest {
   @Test
   void viewsAndSinksProcessOnlyWhatChangedDuringTheStop() throws Exception {
     TestCluster.with(
-        "lost-offsets", 4, config -> config.withNodes(1, 1, 1).withReplayers(1), this::run);
+        "lost-offsets",
+        4,
+        config -> config.withNodes(1, 1, 1).withEmbedded(NodeRole.values()).withReplayers(1),
+        this::run);
   }
 
   private void run(TestCluster cluster) throws Exception {
@@ -73,7 +76,7 @@ final class LostOffsetsTest {
       var orders = new ViewNames("test", "orders", ViewsRun.serving(client, "orders").number());
       assertFalse(topics.committed(orders.pagers()).isEmpty());
 
-      assertTrue(cluster.processes().process(replayer).stop(Duration.ofMinutes(1)));
+      assertTrue(cluster.processes().stop(replayer, Duration.ofMinutes(1)));
       deleteGroups(topics);
       long before = viewRecords(topics);
       execute(
@@ -95,7 +98,7 @@ final class LostOffsetsTest {
       awaitEqual(client, database);
 
       // Offsets that expired under a release without the backup: a replay ends in the same state.
-      assertTrue(cluster.processes().process(replayer).stop(Duration.ofMinutes(1)));
+      assertTrue(cluster.processes().stop(replayer, Duration.ofMinutes(1)));
       deleteGroups(topics);
       topics.delete(topic -> isOfViewOrSink(topic) && topic.endsWith(".offsets"));
       before = viewRecords(topics);

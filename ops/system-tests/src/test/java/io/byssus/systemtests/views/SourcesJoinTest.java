@@ -101,6 +101,8 @@ final class SourcesJoinTest {
         config ->
             config
                 .withNodes(1, 1, 1)
+                .withEmbedded(
+                    NodeRole.KAFKA, NodeRole.CONTROL_PLANE, NodeRole.SERVER, NodeRole.DISPATCHER)
                 .withReplayers(1)
                 .withProperty(NodeRole.REPLAYER, "aws.disableEc2Metadata", "true"),
         this::run);
