@@ -129,7 +129,8 @@
          Skipping bytecode verification saves another 1.5 s each; the processes that tests start set their own flags. -->
     <test.heap>512m</test.heap>
     <test.log>WARN</test.log>
-    <test.compiler>-XX:TieredStopAtLevel=1</test.compiler>
+    <!-- That compiler's default code cache, 48 MB, is too small for Spark or a cluster, and causes recompilation. -->
+    <test.compiler>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</test.compiler>
     <test.verifier>-XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</test.verifier>
     <test.jvm.extra/>
     <test.jvm.module/>
@@ -153,7 +154,7 @@
     <test.deferred>false</test.deferred>
     <skipITs>${test.deferred}</skipITs>
     <runs>budget</runs>
-    <argLine>-Xmx${test.heap} ${test.compiler} ${test.verifier} -DBYSSUS_LOG_LEVEL=${test.log} -Druns=${runs} -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED -Dcom.google.protobuf.use_unsafe_pre22_gencode ${test.jvm.extra} ${test.jvm.tier} ${test.jvm.module}</argLine>
+    <argLine>-Xmx${test.heap} ${test.compiler} ${test.verifier} -DBYSSUS_LOG_LEVEL=${test.log} -Druns=${runs} -XX:+UseSerialGC -XX:MetaspaceSize=256m --enable-native-access=ALL-UNNAMED -Dcom.google.protobuf.use_unsafe_pre22_gencode ${test.jvm.extra} ${test.jvm.tier} ${test.jvm.module}</argLine>
   </properties>
 
   <dependencyManagement>

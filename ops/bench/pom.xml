@@ -139,6 +139,15 @@
   <build>
     <plugins>
       <plugin>
+        <artifactId>maven-failsafe-plugin</artifactId>
+        <configuration>
+          <environmentVariables>
+            <!-- Tests check that a case runs, not its speed, so its processes need no optimising compiler. -->
+            <JAVA_TOOL_OPTIONS>-XX:TieredStopAtLevel=1 ${test.verifier}</JAVA_TOOL_OPTIONS>
+          </environmentVariables>
+        </configuration>
+      </plugin>
+      <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
           <!-- Without -proc:none, because JMH is an annotation processor. -->
