@@ -99,7 +99,8 @@ final class CaptureProbes {
     return List.copyOf(committed.keySet());
   }
 
-  private static FutureTask<Void> begin(String name, Work work) {
+  /** Runs work on a new thread. */
+  static FutureTask<Void> begin(String name, Work work) {
     FutureTask<Void> task =
         new FutureTask<>(
             () -> {

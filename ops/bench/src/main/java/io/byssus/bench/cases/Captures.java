@@ -105,13 +105,13 @@ final class Captures {
 
   private static double rowsPerSecond(GrowingTable database, Arrival arrival, Duration length)
       throws Exception {
-    long before = database.rows();
-    long begin = System.nanoTime();
-    do {
-      database.insert(BATCH);
-      arrival.await(database.rows());
-    } while (System.nanoTime() - begin < length.toNanos());
-    return (database.rows() - before) / ((System.nanoTime() - begin) / 1e9);
+    return OneThread.perSecond(
+        () -> {
+          database.insert(BATCH);
+          arrival.await(database.rows());
+          return BATCH;
+        },
+        length);
   }
 
   private Running mirrored() throws Exception {
@@ -170,13 +170,12 @@ final class Captures {
   private <D extends GrowingTable> Bare<D> startBare(
       D database, JvmShape jvm, Function<String, List<String>> arguments) throws Exception {
     try {
-      ReadyProcess kafka =
-          start("kafka", stage.kafkaCommand(Files.createDirectories(stage.newFolder("kafka"))));
+      ReadyProcess kafka = stage.startKafka();
       try {
         JavaCommand connect =
             new JavaCommand(
                 jvm, Map.of(), BareConnectMain.class.getName(), arguments.apply(kafka.output()));
-        return new Bare<>(database, kafka, start("connect", connect));
+        return new Bare<>(database, kafka, stage.start("connect", connect));
       } catch (Exception e) {
         try (kafka) {
           throw e;
@@ -187,10 +186,6 @@ final class Captures {
         throw e;
       }
     }
-  }
-
-  private ReadyProcess start(String name, JavaCommand command) throws Exception {
-    return ReadyProcess.start(name, command, stage.newFolder(name + ".log"));
   }
 
   private Running bare() throws Exception {

@@ -2,6 +2,7 @@ package io.byssus.bench.cases;
 
 import io.byssus.bench.ceilings.BareDatabase;
 import io.byssus.bench.engine.Contender;
+import io.byssus.bench.engine.Running;
 import io.byssus.bench.load.Records;
 import io.byssus.bench.stage.Stage;
 import java.util.SplittableRandom;
@@ -49,7 +50,8 @@ final class Databases {
         "RocksDB " + what + " in process, one thread",
         () -> {
           BareDatabase database = stage.newDatabase();
-          return new OneThread(() -> read.from(database), database);
+          return Running.of(
+              length -> OneThread.perSecond(() -> read.from(database), length), database);
         });
   }
 

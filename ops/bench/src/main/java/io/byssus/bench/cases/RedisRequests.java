@@ -6,7 +6,6 @@ import io.byssus.bench.engine.Running;
 import io.byssus.bench.load.Records;
 import io.byssus.bench.stage.Redis;
 import io.byssus.bench.stage.Stage;
-import java.time.Duration;
 import java.util.SplittableRandom;
 import java.util.function.Supplier;
 
@@ -64,50 +63,25 @@ final class RedisRequests {
 
   private static Contender peer(
       String name, Stage stage, int pipeline, int perRequest, Supplier<byte[]> requests) {
-    return new Contender(
-            name,
-            () ->
-                new Connected(
-                    Redis.start(stage.newFolder("redis"), stage.records()),
-                    pipeline,
-                    perRequest,
-                    requests))
+    return new Contender(name, () -> start(stage, pipeline, perRequest, requests))
         .omitting(Omissions.REDIS);
   }
 
-  private static final class Connected implements Running {
-    private final Redis redis;
-    private final RedisLanes lanes;
-    private final int pipeline;
-    private final int perRequest;
-    private final Supplier<byte[]> requests;
-
-    Connected(Redis redis, int pipeline, int perRequest, Supplier<byte[]> requests)
-        throws Exception {
-      this.redis = redis;
-      this.pipeline = pipeline;
-      this.perRequest = perRequest;
-      this.requests = requests;
-      try {
-        this.lanes = redis.connect(Loads.IN_FLIGHT / pipeline);
-      } catch (Exception e) {
-        redis.close();
-        throw e;
-      }
-    }
-
-    @Override
-    public double measure(Duration length) throws Exception {
-      return lanes.run(length, pipeline, requests) * perRequest;
-    }
-
-    @Override
-    public void close() throws Exception {
-      try {
-        lanes.close();
-      } finally {
-        redis.close();
-      }
+  private static Running start(Stage stage, int pipeline, int perRequest, Supplier<byte[]> requests)
+      throws Exception {
+    Redis redis = Redis.start(stage.newFolder("redis"), stage.records());
+    try {
+      RedisLanes lanes = redis.connect(Loads.IN_FLIGHT / pipeline);
+      return Running.of(
+          length -> lanes.run(length, pipeline, requests) * perRequest,
+          () -> {
+            try (redis) {
+              lanes.close();
+            }
+          });
+    } catch (Exception e) {
+      redis.close();
+      throw e;
     }
   }
 }

@@ -32,7 +32,7 @@ final class Scans {
         "scan of a namespace directly from the servers",
         () -> {
           Namespace namespace = stage.direct();
-          return new OneThread(() -> stage.records().all(scan(namespace)), () -> {});
+          return length -> OneThread.perSecond(() -> stage.records().all(scan(namespace)), length);
         });
   }
 

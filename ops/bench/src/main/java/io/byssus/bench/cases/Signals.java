@@ -15,14 +15,11 @@ import io.byssus.bench.stage.Stage;
 import io.byssus.bench.stage.StatefulDefinition;
 import io.byssus.bench.stage.StatefulDefinition.Computation;
 import io.byssus.cluster.JavaCommand;
-import io.byssus.clustermap.Threads;
 import io.byssus.runtime.Await;
-import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;
 
 /**
@@ -32,7 +29,7 @@ import org.HdrHistogram.Histogram;
  */
 final class Signals {
   private static final int BATCH = 200_000;
-  private static final int LOAD_EVENTS = 100;
+
   private static final int P99 = 99;
   private static final double MAX_P99_MILLIS = 500;
   private static final int BUSY_HISTORY = 1_000_000;
@@ -164,13 +161,13 @@ final class Signals {
 
   private static double eventsPerSecond(EventTopic events, Arrival arrival, Duration length)
       throws Exception {
-    long before = events.count();
-    long begin = System.nanoTime();
-    do {
-      events.write(BATCH);
-      arrival.await(events.count());
-    } while (System.nanoTime() - begin < length.toNanos());
-    return (events.count() - before) / ((System.nanoTime() - begin) / 1e9);
+    return OneThread.perSecond(
+        () -> {
+          events.write(BATCH);
+          arrival.await(events.count());
+          return BATCH;
+        },
+        length);
   }
 
   private Running served() throws Exception {
@@ -179,22 +176,17 @@ final class Signals {
   }
 
   private Running bare() throws Exception {
-    ReadyProcess kafka =
-        ReadyProcess.start(
-            "kafka",
-            stage.kafkaCommand(Files.createDirectories(stage.newFolder("kafka"))),
-            stage.newFolder("kafka.log"));
+    ReadyProcess kafka = stage.startKafka();
     EventTopic events = new EventTopic(kafka.output());
     EventTopic.create(kafka.output(), RESULTS);
     ReadyProcess streams =
-        ReadyProcess.start(
+        stage.start(
             "streams",
             new JavaCommand(
                 SignalCluster.replayerJvm(),
                 Map.of(),
                 BareSignalsMain.class.getName(),
-                BareSignalsMain.arguments(kafka.output(), EventTopic.NAME, RESULTS)),
-            stage.newFolder("streams.log"));
+                BareSignalsMain.arguments(kafka.output(), EventTopic.NAME, RESULTS)));
     BareReader reader = new BareReader(kafka.output(), RESULTS, LIMIT);
     return Running.of(
         length -> eventsPerSecond(events, reader::readUntil, length),
@@ -218,18 +210,9 @@ final class Signals {
   /** One event after the other beside the load, each as soon as the last one can be read. */
   private static double p99(SignalCluster cluster, double perSecond, Duration length)
       throws Exception {
-    long end = System.nanoTime() + length.toNanos();
     FutureTask<Void> load =
-        new FutureTask<>(
-            () -> {
-              long every = (long) (LOAD_EVENTS * TimeUnit.SECONDS.toNanos(1) / perSecond);
-              for (long due = System.nanoTime(); due < end; due += every) {
-                Await.pauseUntil(due);
-                cluster.events().write(LOAD_EVENTS);
-              }
-              return null;
-            });
-    Threads.start("bench-load", load);
+        CaptureProbes.begin(
+            "bench-load", CaptureProbes.steady(cluster.events()::write, perSecond, length));
     Histogram latencies = new Histogram(2);
     while (!load.isDone()) {
       long begin = System.nanoTime();

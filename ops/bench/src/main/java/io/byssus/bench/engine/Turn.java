@@ -47,10 +47,6 @@ final class Turn implements AutoCloseable {
     return turn;
   }
 
-  String name() {
-    return name;
-  }
-
   /** The counted ones. */
   List<Double> figures() {
     return figures;

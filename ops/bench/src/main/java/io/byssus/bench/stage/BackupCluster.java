@@ -69,8 +69,7 @@ public final class BackupCluster implements AutoCloseable {
   private void open(Path parent, String main) throws Exception {
     Path folder = open.add(ThrowAwayFolder.create(parent, "cluster-")).path();
     Path root = folder.resolve("store");
-    cluster = open.add(OwnCluster.prepareWithStore(folder, main, root));
-    OwnCluster.start(cluster, shards);
+    cluster = OwnCluster.start(OwnCluster.config(folder, main).withStore(root), shards, open);
     store = open.add(StoreConfig.of(root.toUri().toString()).open());
     client = open.add(Clients.of(cluster.addresses(NodeRole.DISPATCHER), false));
     clusterId = client.admin().describeCluster().id();

@@ -5,7 +5,6 @@ import io.byssus.cluster.JvmShape;
 import io.byssus.cluster.NodeRole;
 import io.byssus.cluster.ProcessesConfig;
 import io.byssus.proto.admin.v1.InitClusterRequest;
-import io.byssus.runtime.SecurityMode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,42 +33,14 @@ final class OwnCluster {
   private OwnCluster() {}
 
   /**
-   * One that is not started yet: to be handed to who ends it, whatever becomes of it.
+   * Starts a cluster and returns when it serves. If it fails to start, none of its processes
+   * remain.
    *
-   * @param folder for all of its files; made where it is missing
+   * @param owner receives the cluster before it starts, so that closing it also ends a start
    */
-  static ClusterProcesses prepare(Path folder, String main) throws IOException {
-    return prepare(folder, main, SERVER);
-  }
-
-  /** The same with another JVM for its server. */
-  static ClusterProcesses prepare(Path folder, String main, JvmShape server) throws IOException {
-    return new ClusterProcesses(config(Files.createDirectories(folder), main, server));
-  }
-
-  /** The same with a replayer. */
-  static ClusterProcesses prepareWithReplayer(Path folder, String main, JvmShape replayer)
-      throws IOException {
-    return new ClusterProcesses(
-        config(Files.createDirectories(folder), main, SERVER)
-            .withReplayers(1)
-            .withJvm(NodeRole.REPLAYER, replayer));
-  }
-
-  /** The same with a directory as the object store. */
-  static ClusterProcesses prepareWithStore(Path folder, String main, Path store)
-      throws IOException {
-    return new ClusterProcesses(config(folder, main, SERVER).withStore(store));
-  }
-
-  /** The same in a security mode. */
-  static ClusterProcesses prepare(Path folder, String main, SecurityMode mode) throws IOException {
-    ProcessesConfig config = config(Files.createDirectories(folder), main, SERVER);
-    return new ClusterProcesses(mode == SecurityMode.OFF ? config : config.withSecurity(mode));
-  }
-
-  /** Starts it; returns when it serves. Where it does not, nothing of it runs any more. */
-  static void start(ClusterProcesses cluster, int shards) throws Exception {
+  static ClusterProcesses start(ProcessesConfig config, int shards, Closing owner)
+      throws Exception {
+    ClusterProcesses cluster = owner.add(new ClusterProcesses(config));
     try {
       cluster.startAll();
       cluster.init(
@@ -82,6 +53,7 @@ final class OwnCluster {
               .build(),
           READY_LIMIT);
       cluster.awaitReady(READY_LIMIT);
+      return cluster;
     } catch (Exception e) {
       try (cluster) {
         throw e;
@@ -89,12 +61,13 @@ final class OwnCluster {
     }
   }
 
-  private static ProcessesConfig config(Path folder, String main, JvmShape server) {
-    return ProcessesConfig.usual(folder, main)
+  /** The settings of a cluster whose files are in {@code folder}, which is created if missing. */
+  static ProcessesConfig config(Path folder, String main) throws IOException {
+    return ProcessesConfig.usual(Files.createDirectories(folder), main)
         .withNodes(1, 1, 1)
         .withJvm(NodeRole.KAFKA, JvmShape.longLived(KAFKA_HEAP))
         .withJvm(NodeRole.CONTROL_PLANE, JvmShape.longLived(CONTROL_PLANE_HEAP))
-        .withJvm(NodeRole.SERVER, server)
+        .withJvm(NodeRole.SERVER, SERVER)
         .withJvm(NodeRole.DISPATCHER, JvmShape.longLived(DISPATCHER_HEAP))
         .withSetting(
             NodeRole.SERVER,

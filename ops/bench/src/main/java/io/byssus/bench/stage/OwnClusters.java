@@ -29,8 +29,8 @@ public final class OwnClusters implements ClusterSource, AutoCloseable {
   public Started start(int shards) throws Exception {
     try {
       ThrowAwayFolder files = open.add(ThrowAwayFolder.create(folder, FOLDERS));
-      ClusterProcesses cluster = open.add(OwnCluster.prepare(files.path(), main));
-      OwnCluster.start(cluster, shards);
+      ClusterProcesses cluster =
+          OwnCluster.start(OwnCluster.config(files.path(), main), shards, open);
       return new Started(cluster.addresses(NodeRole.DISPATCHER), open);
     } catch (Exception e) {
       try (open) {

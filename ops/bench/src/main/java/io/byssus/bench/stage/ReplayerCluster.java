@@ -10,6 +10,7 @@ import io.byssus.client.definitions.GenerationDescription;
 import io.byssus.cluster.ClusterProcesses;
 import io.byssus.cluster.JvmShape;
 import io.byssus.cluster.NodeRole;
+import io.byssus.cluster.ProcessesConfig;
 import io.byssus.runtime.Await;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -53,9 +54,11 @@ final class ReplayerCluster implements AutoCloseable {
     try {
       stage.report("starting a cluster with a replayer");
       Path folder = stage.newFolder("cluster");
-      ClusterProcesses processes =
-          open.add(OwnCluster.prepareWithReplayer(folder, stage.main(), replayer));
-      OwnCluster.start(processes, Stage.SHARDS);
+      ProcessesConfig config =
+          OwnCluster.config(folder, stage.main())
+              .withReplayers(1)
+              .withJvm(NodeRole.REPLAYER, replayer);
+      ClusterProcesses processes = OwnCluster.start(config, Stage.SHARDS, open);
       ByssusClient client =
           open.add(
               ByssusClient.builder().endpoints(processes.addresses(NodeRole.DISPATCHER)).build());

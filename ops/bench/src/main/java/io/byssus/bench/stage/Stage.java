@@ -13,6 +13,7 @@ import io.byssus.cluster.ClusterProcesses;
 import io.byssus.cluster.JavaCommand;
 import io.byssus.cluster.JvmShape;
 import io.byssus.cluster.NodeRole;
+import io.byssus.cluster.ProcessesConfig;
 import io.byssus.kafka.EmbeddedKafkaMain;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -176,7 +177,7 @@ public final class Stage implements AutoCloseable {
       JavaCommand command =
           new JavaCommand(
               JvmShape.longLived(ECHO_HEAP), Map.of(), EchoServerMain.class.getName(), List.of());
-      ReadyProcess server = open.add(ReadyProcess.start("echo", command, newFolder("echo.log")));
+      ReadyProcess server = open.add(start("echo", command));
       echo = open.add(new EchoClient(Integer.parseInt(server.output())));
     }
     return echo;
@@ -195,7 +196,7 @@ public final class Stage implements AutoCloseable {
             StreamsServerMain.class.getName(),
             StreamsServerMain.arguments(
                 log, records().count(), newFolder("streams"), cacheBytes()));
-    return ReadyProcess.start("streams", command, newFolder("streams.log"));
+    return start("streams", command);
   }
 
   /** A new topic in a Kafka on this machine: the cluster's, where it is this stage's own. */
@@ -224,6 +225,18 @@ public final class Stage implements AutoCloseable {
     return OwnCluster.MEMTABLE_MEBIBYTES << 20;
   }
 
+  /**
+   * Starts a process that logs to a new file, and waits until it is ready. The caller closes it.
+   */
+  public ReadyProcess start(String name, JavaCommand command) throws Exception {
+    return ReadyProcess.start(name, command, newFolder(name + ".log"));
+  }
+
+  /** Starts a broker in a new directory. The caller closes it. */
+  public ReadyProcess startKafka() throws Exception {
+    return start("kafka", kafkaCommand(Files.createDirectories(newFolder("kafka"))));
+  }
+
   /** How a broker alone is run on a directory: on any free port. */
   public JavaCommand kafkaCommand(Path directory) {
     return new JavaCommand(
@@ -244,8 +257,7 @@ public final class Stage implements AutoCloseable {
       return cluster().address("kafka");
     }
     if (kafka == null) {
-      JavaCommand command = kafkaCommand(Files.createDirectories(newFolder("kafka")));
-      kafka = open.add(ReadyProcess.start("kafka", command, newFolder("kafka.log"))).output();
+      kafka = open.add(startKafka()).output();
     }
     return kafka;
   }
@@ -300,9 +312,7 @@ public final class Stage implements AutoCloseable {
    */
   public ClusterProcesses newCluster(JvmShape server) throws Exception {
     progress.accept("starting a cluster");
-    ClusterProcesses started =
-        open.add(OwnCluster.prepare(newFolder("cluster"), plan.main(), server));
-    OwnCluster.start(started, SHARDS);
-    return started;
+    ProcessesConfig config = OwnCluster.config(newFolder("cluster"), plan.main());
+    return OwnCluster.start(config.withJvm(NodeRole.SERVER, server), SHARDS, open);
   }
 }

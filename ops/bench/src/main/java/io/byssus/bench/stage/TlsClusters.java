@@ -6,6 +6,7 @@ import io.byssus.client.access.AccessLevel;
 import io.byssus.client.access.Role;
 import io.byssus.cluster.ClusterProcesses;
 import io.byssus.cluster.NodeRole;
+import io.byssus.cluster.ProcessesConfig;
 import io.byssus.runtime.SecurityMode;
 
 /**
@@ -35,9 +36,9 @@ public final class TlsClusters implements AutoCloseable {
   private LoadedNamespace load(Stage stage, SecurityMode mode) throws Exception {
     boolean tls = mode != SecurityMode.OFF;
     stage.report("starting a cluster " + (tls ? "with" : "without") + " TLS");
+    ProcessesConfig config = OwnCluster.config(stage.newFolder("cluster"), stage.main());
     ClusterProcesses cluster =
-        open.add(OwnCluster.prepare(stage.newFolder("cluster"), stage.main(), mode));
-    OwnCluster.start(cluster, Stage.SHARDS);
+        OwnCluster.start(tls ? config.withSecurity(mode) : config, Stage.SHARDS, open);
     ByssusClientBuilder client =
         ByssusClient.builder().endpoints(cluster.addresses(NodeRole.DISPATCHER));
     if (tls) {
