@@ -26,27 +26,21 @@ final class BackupDemo {
   private static final Duration BACKUP_EVERY = Duration.ofSeconds(4);
   private static final Duration LOG_HISTORY = Duration.ofSeconds(12);
 
-  private final DemoScreen screen;
-  private final DemoCluster throwAway;
-
-  /**
-   * Prepares a run.
-   *
-   * @param main the main class that runs the roles
-   * @param temporary the directory for temporary files
-   */
-  BackupDemo(DemoScreen screen, String main, Path temporary) {
-    this.screen = screen;
-    this.throwAway = new DemoCluster(screen, main, temporary);
-  }
+  private BackupDemo() {}
 
   /**
    * Runs the demo, and removes its processes and files.
    *
+   * @param main the main class that runs the roles
+   * @param temporary the directory for temporary files
    * @throws CheckFailed if an operation fails or a record differs
    */
-  void run() throws IOException, InterruptedException {
-    throwAway.run(BackupDemo::configure, this::steps);
+  static void run(DemoScreen screen, String main, Path temporary)
+      throws IOException, InterruptedException {
+    new DemoCluster(screen, main, temporary)
+        .run(
+            BackupDemo::configure,
+            (cluster, folder, summary) -> steps(screen, cluster, folder, summary));
   }
 
   private static ProcessesConfig configure(ProcessesConfig usual) {
@@ -61,7 +55,8 @@ final class BackupDemo {
     return folder.resolve(STORE).toUri().toString();
   }
 
-  private void steps(ClusterProcesses cluster, Path folder, Summary summary)
+  private static void steps(
+      DemoScreen screen, ClusterProcesses cluster, Path folder, Summary summary)
       throws IOException, InterruptedException {
     screen.step("Start a cluster with a directory as its object store");
     Files.createDirectory(folder.resolve(STORE));

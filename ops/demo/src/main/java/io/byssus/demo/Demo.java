@@ -21,31 +21,26 @@ public final class Demo {
   private static final String VICTIM = "server-2";
   private static final long SEED = 20_261_121;
 
-  private final DemoScreen screen;
-  private final DemoCluster throwAway;
-
-  /**
-   * A demo.
-   *
-   * @param main the main class that runs the roles
-   * @param temporary where temporary files go
-   */
-  public Demo(DemoScreen screen, String main, Path temporary) {
-    this.screen = screen;
-    this.throwAway = new DemoCluster(screen, main, temporary);
-  }
+  private Demo() {}
 
   /**
    * Runs it. All processes have ended and all files are removed when this returns, and also when
    * the JVM is told to end before.
    *
+   * @param main the main class that runs the roles
+   * @param temporary the directory for temporary files
    * @throws CheckFailed where something that the demo shows is not so
    */
-  public void run() throws IOException, InterruptedException {
-    throwAway.run(UnaryOperator.identity(), this::steps);
+  static void run(DemoScreen screen, String main, Path temporary)
+      throws IOException, InterruptedException {
+    new DemoCluster(screen, main, temporary)
+        .run(
+            UnaryOperator.identity(),
+            (cluster, folder, summary) -> steps(screen, cluster, folder, summary));
   }
 
-  private void steps(ClusterProcesses cluster, Path folder, Summary summary)
+  private static void steps(
+      DemoScreen screen, ClusterProcesses cluster, Path folder, Summary summary)
       throws IOException, InterruptedException {
     SplittableRandom random = new SplittableRandom(SEED);
 

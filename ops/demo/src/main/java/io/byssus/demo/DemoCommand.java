@@ -85,12 +85,12 @@ final class DemoCommand extends Subcommand {
     String main = ByssusMain.class.getName();
     try {
       switch (subject) {
-        case store -> new Demo(screen(Demo.STEPS), main, temporary).run();
+        case store -> Demo.run(screen(Demo.STEPS), main, temporary);
         case changes -> ChangesDemo.run(screen(ChangesDemo.STEPS), main, temporary);
         case ingestion -> new IngestionDemo(screen(IngestionDemo.STEPS), temporary).run();
-        case signals -> new SignalsDemo(screen(SignalsDemo.STEPS), main, temporary).run();
+        case signals -> SignalsDemo.run(screen(SignalsDemo.STEPS), main, temporary);
         case MERGE_QUEUE -> new MergeQueueDemo(screen(MergeQueueDemo.STEPS), main, temporary).run();
-        case backup -> new BackupDemo(screen(BackupDemo.STEPS), main, temporary).run();
+        case backup -> BackupDemo.run(screen(BackupDemo.STEPS), main, temporary);
         case console -> new ConsoleDemo(screen(ConsoleDemo.STEPS), main).run(temporary);
         case views -> ViewsDemo.run(screen(ViewsDemo.STEPS), main, temporary);
       }

@@ -72,31 +72,25 @@ public final class SignalsDemo {
           - {name: bytes, compute: sum, of: event.bytes}
       """;
 
-  private final DemoScreen screen;
-  private final DemoCluster throwAway;
-
-  /**
-   * A demo.
-   *
-   * @param main the main class that runs the roles
-   * @param temporary where temporary files go
-   */
-  public SignalsDemo(DemoScreen screen, String main, Path temporary) {
-    this.screen = screen;
-    this.throwAway = new DemoCluster(screen, main, temporary);
-  }
+  private SignalsDemo() {}
 
   /**
    * Runs it. All processes have ended and all files are removed when this returns, and also when
    * the JVM is asked to end before.
    *
+   * @param main the main class that runs the roles
+   * @param temporary the directory for temporary files
    * @throws CheckFailed where something that the demo shows is not so
    */
-  public void run() throws IOException, InterruptedException {
-    throwAway.run(usual -> usual.withNodes(1, SERVERS, 1).withReplayers(REPLAYERS), this::steps);
+  static void run(DemoScreen screen, String main, Path temporary)
+      throws IOException, InterruptedException {
+    new DemoCluster(screen, main, temporary)
+        .run(
+            usual -> usual.withNodes(1, SERVERS, 1).withReplayers(REPLAYERS),
+            (cluster, folder, summary) -> steps(screen, cluster, summary));
   }
 
-  private void steps(ClusterProcesses cluster, Path folder, Summary summary)
+  private static void steps(DemoScreen screen, ClusterProcesses cluster, Summary summary)
       throws IOException, InterruptedException {
     screen.step("Start a cluster with 2 replayers");
     new StartStep(screen, summary).start(cluster, SERVERS);
