@@ -193,11 +193,7 @@ final class AdminInitCommand extends Subcommand {
   }
 
   private void print(String clusterId, String text) {
-    if (output.json()) {
-      Output.print(streams, JsonNodeFactory.instance.objectNode().put("cluster_id", clusterId));
-    } else {
-      streams.out().println(text);
-    }
+    output.print(streams, JsonNodeFactory.instance.objectNode().put("cluster_id", clusterId), text);
   }
 
   /** What the cluster is called now; empty where there is none yet. */

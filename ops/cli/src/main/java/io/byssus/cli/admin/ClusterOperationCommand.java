@@ -40,11 +40,7 @@ public abstract class ClusterOperationCommand extends ClientCommand {
     if (!noWait) {
       return OperationsWatchCommand.await(client, started.id(), streams, output);
     }
-    if (output.json()) {
-      Output.print(streams, OperationJson.of(started));
-    } else {
-      streams.out().println("operation " + started.id() + " has started");
-    }
+    output.print(streams, OperationJson.of(started), "operation " + started.id() + " has started");
     return ExitCodes.OK;
   }
 }

@@ -31,13 +31,10 @@ final class BackupDeleteCommand extends ClientCommand {
   @Override
   protected int run(ByssusClient client) {
     client.backups().delete(number);
-    if (output.json()) {
-      Output.print(
-          streams,
-          JsonNodeFactory.instance.objectNode().put("number", number).put("deleted", true));
-    } else {
-      streams.out().println("backup " + number + " is deleted");
-    }
+    output.print(
+        streams,
+        JsonNodeFactory.instance.objectNode().put("number", number).put("deleted", true),
+        "backup " + number + " is deleted");
     return ExitCodes.OK;
   }
 }

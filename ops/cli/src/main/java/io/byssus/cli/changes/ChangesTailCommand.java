@@ -9,7 +9,6 @@ import io.byssus.cli.core.Output;
 import io.byssus.cli.core.PlaceOptions;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.ChangeSubscription;
-import io.byssus.client.changes.ChangeBatch;
 import io.byssus.client.changes.ChangeKind;
 import io.byssus.client.changes.DatabaseChange;
 import picocli.CommandLine.Command;
@@ -53,19 +52,7 @@ final class ChangesTailCommand extends ClientCommand {
   protected int run(ByssusClient client) {
     try (ChangeSubscription changes =
         client.changes(source).subscribe(place.options().tables(tables))) {
-      long printed = 0;
-      while (changes.hasNext()) {
-        ChangeBatch batch = changes.next();
-        for (DatabaseChange change : batch.changes()) {
-          if (print(change) && place.isLast(++printed)) {
-            return ExitCodes.OK;
-          }
-        }
-        if (output.json()) {
-          ObjectNode cursor = JsonNodeFactory.instance.objectNode();
-          Output.print(streams, cursor.put("cursor", batch.cursor()));
-        }
-      }
+      place.follow(changes, streams, output, this::print);
     }
     return ExitCodes.OK;
   }

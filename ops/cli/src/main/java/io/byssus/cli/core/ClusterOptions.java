@@ -89,11 +89,6 @@ public abstract class ClusterOptions {
     return select().tls().isPresent();
   }
 
-  /** The value of {@code --timeout}. */
-  public Duration timeout() {
-    return timeout;
-  }
-
   private ByssusClient open(ErrorCode unreachable, String consequence) {
     if (timeout.isZero()) {
       throw usage("--timeout must be above 0");

@@ -24,6 +24,11 @@ public final class Output {
     streams.out().println(value);
   }
 
+  /** Prints a result as JSON on one line, or as text. */
+  public void print(Streams streams, JsonNode value, String text) {
+    streams.out().println(json ? value.toString() : text);
+  }
+
   /** Prints rows as a JSON array on one line. */
   public static <T> void printAll(Streams streams, List<T> rows, Function<T, ObjectNode> toJson) {
     ArrayNode array = JsonNodeFactory.instance.arrayNode();

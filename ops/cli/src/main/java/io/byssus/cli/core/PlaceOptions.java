@@ -1,6 +1,11 @@
 package io.byssus.cli.core;
 
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.byssus.client.ChangeSubscription;
+import io.byssus.client.changes.ChangeBatch;
 import io.byssus.client.changes.ChangeOptions;
+import io.byssus.client.changes.DatabaseChange;
+import java.util.function.Predicate;
 import picocli.CommandLine.Option;
 
 /** Where a subscription begins, and what of it is printed. */
@@ -39,8 +44,28 @@ public final class PlaceOptions {
     return place.keyPrefix(prefix);
   }
 
-  /** Whether that is the last one to print. */
-  public boolean isLast(long printed) {
-    return printed == limit;
+  /**
+   * Prints the changes of a subscription until it ends or {@code --limit} is reached. With {@code
+   * --json}, each batch is followed by its cursor.
+   *
+   * @param printer prints a change, or returns false if it skips it
+   */
+  public void follow(
+      ChangeSubscription changes,
+      Streams streams,
+      Output output,
+      Predicate<DatabaseChange> printer) {
+    long printed = 0;
+    while (changes.hasNext()) {
+      ChangeBatch batch = changes.next();
+      for (DatabaseChange change : batch.changes()) {
+        if (printer.test(change) && ++printed == limit) {
+          return;
+        }
+      }
+      if (output.json()) {
+        Output.print(streams, JsonNodeFactory.instance.objectNode().put("cursor", batch.cursor()));
+      }
+    }
   }
 }

@@ -238,11 +238,7 @@ final class MqEnqueueCommand extends ClientCommand {
   }
 
   private int print(QueuedChange change, boolean waited) {
-    if (output.json()) {
-      Output.print(streams, MqChangeJson.of(change));
-    } else {
-      streams.out().println(MergeQueueText.line(change));
-    }
+    output.print(streams, MqChangeJson.of(change), MergeQueueText.line(change));
     return !waited || change.state() == ChangeState.LANDED
         ? ExitCodes.OK
         : change.state() == ChangeState.WAITING ? ExitCodes.UNAVAILABLE : ExitCodes.FAILED;

@@ -1,6 +1,5 @@
 package io.byssus.cli.namespaces;
 
-import io.byssus.cli.core.Output;
 import io.byssus.cli.core.Streams;
 import io.byssus.cli.text.Table;
 import io.byssus.client.ByssusClient;
@@ -50,16 +49,6 @@ public final class NamespacesCommand {
           namespace.created());
     }
     return table;
-  }
-
-  /** Tells of a namespace: the sentence for people, the whole of it for programs. */
-  static void print(
-      Streams streams, Output output, NamespaceDescription namespace, String sentence) {
-    if (output.json()) {
-      Output.print(streams, NamespaceJson.of(namespace));
-    } else {
-      streams.out().println(sentence);
-    }
   }
 
   /** That there is no namespace of a name, for somebody who wants to write to it. */

@@ -57,8 +57,10 @@ final class NamespacesCreateCommand extends ClientCommand {
   @Override
   protected int run(ByssusClient client) {
     NamespaceDescription namespace = client.admin().createNamespace(settings);
-    NamespacesCommand.print(
-        streams, output, namespace, "namespace " + name + " is created, id " + namespace.id());
+    output.print(
+        streams,
+        NamespaceJson.of(namespace),
+        "namespace " + name + " is created, id " + namespace.id());
     NamespacesCommand.noteDeleted(streams, client, name);
     return ExitCodes.OK;
   }

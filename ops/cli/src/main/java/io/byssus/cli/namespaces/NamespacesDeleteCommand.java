@@ -29,10 +29,9 @@ final class NamespacesDeleteCommand extends ClientCommand {
   @Override
   protected int run(ByssusClient client) {
     NamespaceDescription namespace = client.admin().deleteNamespace(name);
-    NamespacesCommand.print(
+    output.print(
         streams,
-        output,
-        namespace,
+        NamespaceJson.of(namespace),
         "namespace "
             + name
             + " is deleted"

@@ -50,7 +50,7 @@ final class NamespacesRollbackCommand extends ClientCommand {
                 result.changed() ? "now serves" : "already serves",
                 result.current().id(),
                 result.previous().map(this::wayBack).orElse(""));
-    NamespacesCommand.print(streams, output, result.current(), sentence);
+    output.print(streams, NamespaceJson.of(result.current()), sentence);
     return ExitCodes.OK;
   }
 

@@ -44,7 +44,7 @@ final class NamespacesUndeleteCommand extends ClientCommand {
         id == null
             ? client.admin().undeleteNamespace(name)
             : client.admin().undeleteNamespace(ofThisName(client));
-    NamespacesCommand.print(streams, output, namespace, "namespace " + name + " is restored");
+    output.print(streams, NamespaceJson.of(namespace), "namespace " + name + " is restored");
     NamespacesCommand.noteDeleted(streams, client, name);
     return ExitCodes.OK;
   }

@@ -39,10 +39,9 @@ final class NamespacesUpdateCommand extends ClientCommand {
     NamespaceDescription present = admin.describeNamespace(name);
     NamespaceDescription namespace =
         admin.updateNamespace(options.applied(present.settings()), present.rulesVersion());
-    NamespacesCommand.print(
+    output.print(
         streams,
-        output,
-        namespace,
+        NamespaceJson.of(namespace),
         "namespace " + name + " is updated, rules version " + namespace.rulesVersion());
     return ExitCodes.OK;
   }

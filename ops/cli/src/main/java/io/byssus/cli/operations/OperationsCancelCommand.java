@@ -30,13 +30,10 @@ final class OperationsCancelCommand extends ClientCommand {
   @Override
   protected int run(ByssusClient client) {
     OperationDescription operation = client.operations().cancel(id);
-    if (output.json()) {
-      Output.print(streams, OperationJson.of(operation));
-    } else {
-      streams
-          .out()
-          .println("operation " + id + ": " + operation.state().name().toLowerCase(Locale.ROOT));
-    }
+    output.print(
+        streams,
+        OperationJson.of(operation),
+        "operation " + id + ": " + operation.state().name().toLowerCase(Locale.ROOT));
     return ExitCodes.OK;
   }
 }

@@ -9,7 +9,6 @@ import io.byssus.cli.core.Output;
 import io.byssus.cli.core.PlaceOptions;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.ChangeSubscription;
-import io.byssus.client.changes.ChangeBatch;
 import io.byssus.client.changes.ChangeKind;
 import io.byssus.client.changes.DatabaseChange;
 import picocli.CommandLine.Command;
@@ -41,27 +40,16 @@ final class ViewsWatchCommand extends ClientCommand {
   @Override
   protected int run(ByssusClient client) {
     try (ChangeSubscription documents = client.views().watch(view, place.options())) {
-      long printed = 0;
-      while (documents.hasNext()) {
-        ChangeBatch batch = documents.next();
-        for (DatabaseChange change : batch.changes()) {
-          if (!change.key().isEmpty()) {
-            print(change);
-            if (place.isLast(++printed)) {
-              return ExitCodes.OK;
-            }
-          }
-        }
-        if (output.json()) {
-          ObjectNode cursor = JsonNodeFactory.instance.objectNode();
-          Output.print(streams, cursor.put("cursor", batch.cursor()));
-        }
-      }
+      place.follow(documents, streams, output, this::print);
     }
     return ExitCodes.OK;
   }
 
-  private void print(DatabaseChange change) {
+  /** Returns whether it printed a line. */
+  private boolean print(DatabaseChange change) {
+    if (change.key().isEmpty()) {
+      return false;
+    }
     boolean deleted = change.kind() == ChangeKind.DELETED;
     if (output.json()) {
       ObjectNode object = JsonNodeFactory.instance.objectNode();
@@ -78,5 +66,6 @@ final class ViewsWatchCommand extends ClientCommand {
                   + " "
                   + (deleted ? "deleted" : change.after()));
     }
+    return true;
   }
 }
