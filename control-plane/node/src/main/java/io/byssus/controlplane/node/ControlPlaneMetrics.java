@@ -7,20 +7,16 @@ import io.byssus.controlplane.raft.VoteGate;
 import io.byssus.proto.admin.v1.NamespaceState;
 import io.byssus.proto.admin.v1.NodeRole;
 import io.byssus.proto.internal.v1.Node;
+import io.byssus.runtime.Meters;
 import io.byssus.runtime.membership.WatchHub;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import java.util.Locale;
-import java.util.function.Supplier;
 
 /** What a member shows of itself and, from what it has applied, of the cluster. */
 final class ControlPlaneMetrics {
-  private final MeterRegistry registry;
-
-  private ControlPlaneMetrics(MeterRegistry registry) {
-    this.registry = registry;
-  }
+  private ControlPlaneMetrics() {}
 
   static void register(
       MeterRegistry registry,
@@ -28,7 +24,7 @@ final class ControlPlaneMetrics {
       VoteGate votes,
       HaltSwitch halt,
       WatchHub watches) {
-    ControlPlaneMetrics metrics = new ControlPlaneMetrics(registry);
+    Meters metrics = new Meters(registry);
     metrics.gauge(
         "byssus.control.leader",
         "1 if this member is the leader, otherwise 0",
@@ -58,18 +54,19 @@ final class ControlPlaneMetrics {
         "Shards with fewer live replicas than the replication factor",
         () -> PlacementPlanner.underReplicated(state.image()));
     for (NodeRole role : new NodeRole[] {NodeRole.SERVER, NodeRole.DISPATCHER, NodeRole.REPLAYER}) {
-      metrics.nodes(state, role, true);
-      metrics.nodes(state, role, false);
+      nodes(registry, state, role, true);
+      nodes(registry, state, role, false);
     }
     for (NamespaceState life : NamespaceState.values()) {
       if (life != NamespaceState.NAMESPACE_STATE_UNSPECIFIED
           && life != NamespaceState.UNRECOGNIZED) {
-        metrics.namespaces(state, life);
+        namespaces(registry, state, life);
       }
     }
   }
 
-  private void nodes(ReplicatedState state, NodeRole role, boolean up) {
+  private static void nodes(
+      MeterRegistry registry, ReplicatedState state, NodeRole role, boolean up) {
     Gauge.builder(
             "byssus.control.nodes",
             () ->
@@ -84,7 +81,8 @@ final class ControlPlaneMetrics {
         .register(registry);
   }
 
-  private void namespaces(ReplicatedState state, NamespaceState life) {
+  private static void namespaces(
+      MeterRegistry registry, ReplicatedState state, NamespaceState life) {
     Gauge.builder(
             "byssus.control.namespaces",
             () ->
@@ -94,9 +92,5 @@ final class ControlPlaneMetrics {
         .description("Namespaces in the cluster map, by lifecycle state")
         .tags(Tags.of("state", life.name().toLowerCase(Locale.ROOT)))
         .register(registry);
-  }
-
-  private void gauge(String name, String description, Supplier<Number> value) {
-    Gauge.builder(name, value).description(description).register(registry);
   }
 }

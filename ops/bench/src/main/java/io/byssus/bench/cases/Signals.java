@@ -29,7 +29,6 @@ import org.HdrHistogram.Histogram;
  */
 final class Signals {
   private static final int BATCH = 200_000;
-
   private static final int P99 = 99;
   private static final double MAX_P99_MILLIS = 500;
   private static final int BUSY_HISTORY = 1_000_000;

@@ -1,14 +1,12 @@
 package io.byssus.changes.postgres;
 
+import io.byssus.runtime.Meters;
 import io.byssus.runtime.ServiceLoop;
 import io.byssus.tables.ChangeTopics;
 import io.byssus.tables.postgres.PostgresOrigin;
-import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.micrometer.core.instrument.Tags;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.List;
 import java.util.function.UnaryOperator;
 
 /**
@@ -28,8 +26,7 @@ public final class SlotMetrics implements AutoCloseable {
 
   private static final Sizes UNKNOWN = new Sizes(Double.NaN, Double.NaN);
 
-  private final MeterRegistry registry;
-  private final List<Gauge> gauges;
+  private final Meters meters;
   private final ServiceLoop loop;
   private volatile Sizes sizes = UNKNOWN;
 
@@ -43,19 +40,17 @@ public final class SlotMetrics implements AutoCloseable {
       ChangeTopics topics,
       UnaryOperator<String> secrets,
       MeterRegistry registry) {
-    this.registry = registry;
     String slot = PostgresSettings.slotName(topics);
-    Tags tags = Tags.of("source", topics.source(), "slot", slot);
-    gauges =
-        List.of(
-            Gauge.builder("byssus.source.slot.lag.bytes", () -> sizes.lag)
-                .description("WAL of a PostgreSQL server that a change source has not confirmed")
-                .tags(tags)
-                .register(registry),
-            Gauge.builder("byssus.source.slot.retained.bytes", () -> sizes.retained)
-                .description("WAL that a PostgreSQL server keeps on disk for a change source")
-                .tags(tags)
-                .register(registry));
+    meters =
+        new Meters(registry, "source", topics.source(), "slot", slot)
+            .gauge(
+                "byssus.source.slot.lag.bytes",
+                "WAL of a PostgreSQL server that a change source has not confirmed",
+                () -> sizes.lag)
+            .gauge(
+                "byssus.source.slot.retained.bytes",
+                "WAL that a PostgreSQL server keeps on disk for a change source",
+                () -> sizes.retained);
     loop =
         ServiceLoop.named("measure-" + slot)
             .interval(INTERVAL)
@@ -77,6 +72,6 @@ public final class SlotMetrics implements AutoCloseable {
   @Override
   public void close() {
     loop.close();
-    gauges.forEach(registry::remove);
+    meters.close();
   }
 }

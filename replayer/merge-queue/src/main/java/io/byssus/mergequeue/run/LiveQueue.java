@@ -11,7 +11,7 @@ import io.byssus.proto.mergequeue.v1.QueueEvent;
 import io.byssus.proto.mergequeue.v1.QueueSettings;
 import io.byssus.proto.mergequeue.v1.RecordedEvent;
 import io.byssus.proto.mergequeue.v1.Verdict;
-import io.byssus.replayer.Meters;
+import io.byssus.runtime.Meters;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

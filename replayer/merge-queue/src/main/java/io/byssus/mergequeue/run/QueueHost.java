@@ -1,7 +1,7 @@
 package io.byssus.mergequeue.run;
 
 import io.byssus.definitions.family.ReplayerContext;
-import io.byssus.replayer.Meters;
+import io.byssus.runtime.Meters;
 import java.util.Map;
 
 /**

@@ -1,6 +1,5 @@
-package io.byssus.replayer;
+package io.byssus.runtime;
 
-import io.byssus.runtime.LatencyBuckets;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
@@ -31,13 +30,15 @@ public final class Meters implements AutoCloseable {
     this.tags = Tags.of(tags);
   }
 
-  /** Registers a counter whose total is kept elsewhere. */
-  public Meters counter(String name, String description, LongSupplier value) {
+  /**
+   * Registers a counter whose total is kept elsewhere. It counts while this object is reachable.
+   */
+  public Meters counter(String name, String description, LongSupplier value, String... moreTags) {
     counted.add(value);
     meters.add(
         FunctionCounter.builder(name, value, LongSupplier::getAsLong)
             .description(description)
-            .tags(tags)
+            .tags(tags.and(moreTags))
             .register(registry));
     return this;
   }
