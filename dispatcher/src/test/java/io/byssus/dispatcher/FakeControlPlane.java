@@ -101,7 +101,8 @@ final class FakeControlPlane implements AutoCloseable {
             .addService(
                 ServerInterceptors.intercept(
                     new Administration(),
-                    ClusterIdHeader.refusingOthers(() -> Optional.of(image().clusterId()))))
+                    ClusterIdHeader.refusingOthers(
+                        () -> Optional.of(image().clusterId()), revision -> {})))
             .build()
             .start();
   }

@@ -51,14 +51,6 @@ public final class ClusterIdHeader {
    *
    * @param clusterId the cluster of the one asked, "" where there is none yet; empty while it
    *     cannot know, as after its start: then nobody is refused here
-   */
-  public static ServerInterceptor refusingOthers(Supplier<Optional<String>> clusterId) {
-    return refusingOthers(clusterId, revision -> {});
-  }
-
-  /**
-   * The same.
-   *
    * @param mapRevision takes the map revision of each caller of this cluster, before it is served
    */
   public static ServerInterceptor refusingOthers(

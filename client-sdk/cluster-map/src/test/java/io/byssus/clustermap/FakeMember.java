@@ -89,7 +89,8 @@ final class FakeMember implements AutoCloseable {
             new InetSocketAddress(InetAddress.getLoopbackAddress(), listenPort))
         .addService(
             ServerInterceptors.intercept(
-                new Service(), ClusterIdHeader.refusingOthers(() -> Optional.of(clusterId))))
+                new Service(),
+                ClusterIdHeader.refusingOthers(() -> Optional.of(clusterId), revision -> {})))
         .build();
   }
 

@@ -39,16 +39,11 @@ public final class MetricsEndpoint implements AutoCloseable {
   }
 
   /**
-   * Binds the port and serves; port 0 takes any free one.
+   * Binds the port and serves, over TLS if there are certificates; port 0 takes any free one.
+   * Clients are not authenticated.
    *
    * @throws IOException if the port is taken or the address is not this machine's
    */
-  public static MetricsEndpoint start(HostPort listen, ProcessMetrics metrics, Readiness readiness)
-      throws IOException {
-    return start(listen, metrics, readiness, Optional.empty());
-  }
-
-  /** The same, over TLS if there are certificates. Clients are not authenticated. */
   public static MetricsEndpoint start(
       HostPort listen, ProcessMetrics metrics, Readiness readiness, Optional<TlsFiles> certificates)
       throws IOException {

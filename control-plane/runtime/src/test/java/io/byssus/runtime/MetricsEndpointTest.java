@@ -47,7 +47,7 @@ class MetricsEndpointTest {
 
   @BeforeEach
   void start() throws IOException {
-    endpoint = MetricsEndpoint.start(ANY, metrics, readiness);
+    endpoint = MetricsEndpoint.start(ANY, metrics, readiness, Optional.empty());
   }
 
   @AfterEach
@@ -160,7 +160,8 @@ class MetricsEndpointTest {
   void aTakenPortIsNamed() {
     var refused =
         assertThrows(
-            IOException.class, () -> MetricsEndpoint.start(endpoint.address(), metrics, readiness));
+            IOException.class,
+            () -> MetricsEndpoint.start(endpoint.address(), metrics, readiness, Optional.empty()));
     assertTrue(refused.getMessage().contains(endpoint.address().toString()), refused::toString);
   }
 

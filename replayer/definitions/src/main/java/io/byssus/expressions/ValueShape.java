@@ -20,11 +20,6 @@ public sealed interface ValueShape {
    * @param open whether it may have other fields too
    */
   record Row(String table, Map<String, ValueShape> fields, boolean open) implements ValueShape {
-    /** A row with exactly these fields. */
-    public Row(String table, Map<String, ValueShape> fields) {
-      this(table, fields, false);
-    }
-
     /** What is wrong with reading a field, with a hint; empty: it is there. */
     public Optional<String> problem(String field) {
       if (open || fields.containsKey(field)) {

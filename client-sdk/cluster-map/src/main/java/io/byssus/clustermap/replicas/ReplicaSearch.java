@@ -70,10 +70,6 @@ public final class ReplicaSearch {
     return shard;
   }
 
-  public long atLeast() {
-    return atLeast;
-  }
-
   /** The next replica to ask; empty where this round has asked all. */
   public Optional<Replica> next() {
     if (scope == Scope.ONE_SERVING) {

@@ -33,10 +33,6 @@ public final class Dispatcher {
     this.nanoTime = nanoTime;
   }
 
-  String address() {
-    return address;
-  }
-
   ManagedChannel channel() {
     return channel;
   }

@@ -36,11 +36,6 @@ public final class LiveCalls {
     live.forEach(call -> call.abort(clientClosed()));
   }
 
-  /** Whether no call may send anything any more. */
-  public boolean isClosed() {
-    return closed;
-  }
-
   public static CallFailure clientClosed() {
     return CallFailure.local(ErrorCode.SHUTTING_DOWN, "the client was closed");
   }

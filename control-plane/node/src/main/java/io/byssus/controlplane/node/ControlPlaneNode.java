@@ -253,11 +253,6 @@ public final class ControlPlaneNode implements AutoCloseable {
     return joined != null && joined.leader().isPresent() && halt.state().isEmpty();
   }
 
-  /** Where it answers gRPC. */
-  public HostPort address() {
-    return node.address();
-  }
-
   /** Where it serves its metrics. */
   public HostPort metricsAddress() {
     return node.metricsAddress();

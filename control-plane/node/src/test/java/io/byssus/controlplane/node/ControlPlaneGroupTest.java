@@ -135,7 +135,8 @@ final class ControlPlaneGroupTest {
             GroupSteps.server(id, "i-" + id),
             () -> "",
             () -> 0,
-            () -> caughtUp(id)));
+            heartbeat -> heartbeat.addAllReplicas(caughtUp(id)),
+            answer -> {}));
   }
 
   private List<ReplicaReport> caughtUp(String id) {

@@ -12,11 +12,9 @@ import io.byssus.proto.internal.v1.HeartbeatResponse;
 import io.byssus.proto.internal.v1.Node;
 import io.byssus.proto.internal.v1.RegisterNodeRequest;
 import io.byssus.proto.internal.v1.RegisterNodeResponse;
-import io.byssus.proto.internal.v1.ReplicaReport;
 import io.byssus.runtime.Await;
 import io.byssus.runtime.ServiceLoop;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -86,27 +84,6 @@ public final class NodeLease implements AutoCloseable {
    *     where it has none yet
    * @param mapRevision the revision of the map that the node works by, asked at each heartbeat
    *     before the reports are, so that what they tell is never older
-   * @param reports the node's replicas, asked at each heartbeat; none for a dispatcher
-   */
-  public static NodeLease start(
-      ControlPlaneClient client,
-      Node node,
-      Supplier<String> clusterId,
-      LongSupplier mapRevision,
-      Supplier<List<ReplicaReport>> reports) {
-    return start(
-        client,
-        node,
-        clusterId,
-        mapRevision,
-        heartbeat -> heartbeat.addAllReplicas(reports.get()),
-        answer -> {});
-  }
-
-  /**
-   * Starts to register a node that reports more than replicas, and reads more of the answers than
-   * its lease: a replayer.
-   *
    * @param reports adds to each heartbeat what the node reports
    * @param answers is given the answer to each heartbeat, on the lease's thread: must not block
    */

@@ -92,7 +92,9 @@ final class NodeLeaseTest {
             node("s1"),
             () -> "c",
             () -> 40 + beat.get(),
-            () -> List.of(ReplicaReport.newBuilder().setShard(beat.incrementAndGet()).build()));
+            heartbeat ->
+                heartbeat.addReplicas(ReplicaReport.newBuilder().setShard(beat.incrementAndGet())),
+            answer -> {});
   }
 
   private static Node node(String id) {
@@ -126,12 +128,12 @@ final class NodeLeaseTest {
             node("s1"),
             () -> "c",
             () -> 0,
-            () -> {
+            heartbeat -> {
               if (beat.incrementAndGet() == 1) {
                 throw new StackOverflowError("as the test wants it");
               }
-              return List.of();
-            });
+            },
+            answer -> {});
     await().atMost(LIMIT).until(() -> member.heartbeats.size() >= 2);
   }
 

@@ -24,10 +24,6 @@ class ExactConnection extends MariaDbConnection {
     super(new MariaDbConnectionConfiguration(jdbc), new ExactFieldReader(config));
   }
 
-  boolean isMySql() throws SQLException {
-    return state().isMySql();
-  }
-
   BinlogPosition binlogEnd() throws SQLException {
     return state().binlogEnd();
   }

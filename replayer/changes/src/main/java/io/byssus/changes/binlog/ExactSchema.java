@@ -63,16 +63,6 @@ final class ExactSchema extends MariaDbDatabaseSchema {
   }
 
   /**
-   * Takes a table as the server describes it.
-   *
-   * @param create what {@code SHOW CREATE TABLE} returns
-   */
-  Table read(TableId id, String create) {
-    TableDefinition.parse(id.catalog(), create).ifPresent(found -> refresh(found.table()));
-    return tableFor(id);
-  }
-
-  /**
    * Changes the definition of a table and records it in the history.
    *
    * @param table empty if the table does not exist or its definition is unknown
