@@ -108,4 +108,18 @@ record ClusterNode(
   private static String loopback(int port) {
     return "127.0.0.1:" + port;
   }
+
+  /** Returns the arguments of the node's main class. */
+  List<String> arguments() {
+    return role() == NodeRole.KAFKA
+        ? List.of(
+            "--data",
+            data().toString(),
+            "--port",
+            Integer.toString(port()),
+            "--advertise-port",
+            Integer.toString(advertised().port()),
+            "--exit-with-stdin")
+        : List.of(role().command(), "--config", configuration().toString(), "--exit-with-stdin");
+  }
 }

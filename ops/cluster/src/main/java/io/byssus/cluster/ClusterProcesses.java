@@ -41,7 +41,7 @@ public final class ClusterProcesses implements AutoCloseable {
   private final FreePorts ports = new FreePorts();
   private final Map<String, ClusterNode> nodes = new LinkedHashMap<>();
   private final Map<String, ChildProcess> processes = new LinkedHashMap<>();
-  private final Map<String, AutoCloseable> embedded = new ConcurrentHashMap<>();
+  private final EmbeddedNodes embedded = new EmbeddedNodes();
   private final Map<String, String> classPaths = new ConcurrentHashMap<>();
   private final Optional<BrokerGroup> brokers;
   private final ClusterSecurity security;
@@ -188,7 +188,7 @@ public final class ClusterProcesses implements AutoCloseable {
   }
 
   private boolean isRunning(String node) {
-    return isEmbedded(node) ? embedded.containsKey(node) : process(node).isAlive();
+    return isEmbedded(node) ? embedded.isRunning(node) : process(node).isAlive();
   }
 
   /**
@@ -197,19 +197,7 @@ public final class ClusterProcesses implements AutoCloseable {
    * @return whether the node stopped within the timeout
    */
   public boolean stop(String node, Duration timeout) {
-    if (!isEmbedded(node)) {
-      return process(node).stop(timeout);
-    }
-    long start = System.nanoTime();
-    try {
-      AutoCloseable running = embedded.remove(node);
-      if (running != null) {
-        running.close();
-      }
-    } catch (Exception e) {
-      throw new IllegalStateException(node + " failed to stop", e);
-    }
-    return System.nanoTime() - start <= timeout.toNanos();
+    return isEmbedded(node) ? embedded.stop(node, timeout) : process(node).stop(timeout);
   }
 
   /** Starts a node, also again after its end; returns at once. */
@@ -225,7 +213,7 @@ public final class ClusterProcesses implements AutoCloseable {
   public void start(String name, Map<String, String> properties) throws IOException {
     ClusterNode node = node(name);
     if (isEmbedded(name) && properties.isEmpty()) {
-      embedded.put(name, EmbeddedNode.start(node, e -> log.error("{} has failed", name, e)));
+      embedded.start(node, e -> log.error("{} has failed", name, e));
       return;
     }
     Map<String, String> all = new LinkedHashMap<>();
@@ -238,7 +226,7 @@ public final class ClusterProcesses implements AutoCloseable {
                 jvm(node.role()),
                 all,
                 node.role() == NodeRole.KAFKA ? KAFKA_MAIN : config.main(),
-                arguments(node));
+                node.arguments());
     process(name)
         .start(
             command.words(),
@@ -339,11 +327,10 @@ public final class ClusterProcesses implements AutoCloseable {
               return true;
             }
             if (!isRunning(name)) {
-              throw new ClusterFailure(
-                  name + " exited unexpectedly" + exit(process(name)) + tail(name));
+              throw failure(name, "exited unexpectedly" + exit(process(name)));
             }
             if (timeIsUp.getAsBoolean()) {
-              throw new ClusterFailure(name + " has not become ready " + why + tail(name));
+              throw failure(name, "has not become ready " + why);
             }
             return false;
           });
@@ -363,16 +350,11 @@ public final class ClusterProcesses implements AutoCloseable {
   /** Kills every process. Nothing is left to be flushed: the cluster is thrown away. */
   @Override
   public void close() {
-    List<Runnable> steps = new ArrayList<>();
-    // Embedded nodes stop first and in reverse order, while the nodes that they use still run.
-    nodes.keySet().stream()
-        .filter(this::isEmbedded)
-        .forEach(node -> steps.add(0, () -> stop(node, Duration.ZERO)));
-    allProcesses().forEach(process -> steps.add(process::kill));
+    embedded.close();
     List<RuntimeException> failures = new ArrayList<>();
-    for (Runnable step : steps) {
+    for (ChildProcess process : allProcesses()) {
       try {
-        step.run();
+        process.kill();
       } catch (RuntimeException e) {
         failures.add(e);
       }
@@ -392,23 +374,6 @@ public final class ClusterProcesses implements AutoCloseable {
     return all;
   }
 
-  private List<String> arguments(ClusterNode node) {
-    return node.role() == NodeRole.KAFKA
-        ? List.of(
-            "--data",
-            node.data().toString(),
-            "--port",
-            Integer.toString(node.port()),
-            "--advertise-port",
-            Integer.toString(node.advertised().port()),
-            "--exit-with-stdin")
-        : List.of(
-            node.role().command(),
-            "--config",
-            node.configuration().toString(),
-            "--exit-with-stdin");
-  }
-
   private ClusterNode node(String name) {
     ClusterNode node = nodes.get(name);
     if (node == null) {
@@ -424,11 +389,12 @@ public final class ClusterProcesses implements AutoCloseable {
         : "";
   }
 
-  private String tail(String node) {
-    if (isEmbedded(node)) {
-      return "";
-    }
-    ChildProcess process = process(node);
-    return "; last lines of " + process.log() + ":\n" + process.logTail(TAIL_LINES);
+  private ClusterFailure failure(String node, String problem) {
+    ChildProcess process = processes.get(node);
+    String tail =
+        process == null
+            ? ""
+            : "; last lines of " + process.log() + ":\n" + process.logTail(TAIL_LINES);
+    return new ClusterFailure(node + " " + problem + tail);
   }
 }

@@ -268,7 +268,7 @@ public final class LocalCluster implements AutoCloseable {
     own.putAll(ClusterSecurity.settings(mode));
     Files.writeString(
         node.configuration(), NodeSettings.yaml(node, nodes, security.complete(node, own)));
-    parts.closeAtStop(node.name(), EmbeddedNode.start(node, onFault));
+    parts.closeAtStop(node.name(), EmbeddedNodes.open(node, onFault));
   }
 
   private ClusterNode node(NodeRole role, int number) {

@@ -7,24 +7,57 @@ import io.byssus.dispatcher.DispatcherMain;
 import io.byssus.kafka.EmbeddedKafka;
 import io.byssus.replayer.ReplayerConfig;
 import io.byssus.replayer.ReplayerMain;
+import io.byssus.runtime.ProcessLifecycle;
+import io.byssus.runtime.Readiness;
 import io.byssus.runtime.config.ConfigReader;
 import io.byssus.runtime.node.NodeProcess;
 import io.byssus.server.ServerConfig;
 import io.byssus.server.ServerMain;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
-/** Starts a node in this JVM. */
-final class EmbeddedNode {
-  private EmbeddedNode() {}
+/** The nodes that run in this JVM. Thread-safe. */
+final class EmbeddedNodes implements AutoCloseable {
+  private final ProcessLifecycle all = new ProcessLifecycle(new Readiness());
+  private final Map<String, ProcessLifecycle> running = new ConcurrentHashMap<>();
 
   /**
-   * Starts a node from its configuration file. The node runs until the result is closed.
+   * Starts a node from its configuration file.
    *
    * @param onFault receives a fatal failure after the start
    */
-  static AutoCloseable start(ClusterNode node, Consumer<Throwable> onFault) throws IOException {
+  void start(ClusterNode node, Consumer<Throwable> onFault) throws IOException {
+    ProcessLifecycle one = new ProcessLifecycle(new Readiness());
+    one.closeAtStop(node.name(), open(node, onFault));
+    running.put(node.name(), one);
+    all.closeAtStop(node.name(), (AutoCloseable) one::stop);
+  }
+
+  boolean isRunning(String node) {
+    return running.containsKey(node);
+  }
+
+  /** Stops a node, and returns whether it stopped within the timeout. */
+  boolean stop(String node, Duration timeout) {
+    long start = System.nanoTime();
+    Optional.ofNullable(running.remove(node)).ifPresent(ProcessLifecycle::stop);
+    return System.nanoTime() - start <= timeout.toNanos();
+  }
+
+  /** Stops the nodes in the reverse order of their starts. */
+  @Override
+  public void close() {
+    all.stop();
+    running.clear();
+  }
+
+  /** Starts a node that runs until the result is closed. */
+  static AutoCloseable open(ClusterNode node, Consumer<Throwable> onFault) throws IOException {
     Path file = node.configuration();
     return switch (node.role()) {
       case KAFKA -> {
