@@ -36,7 +36,8 @@ public final class ClosedLoop {
   /**
    * Runs for a while.
    *
-   * @return operations a second: those that ended in time, by the time
+   * @return operations per second. Counts those that completed within {@code length} or, if none
+   *     did, those that completed later, over the longer time
    * @throws Exception the first failure of an operation
    * @throws TimeoutException where operations do not end
    */
@@ -56,6 +57,9 @@ public final class ClosedLoop {
     if (failure != null) {
       throw new IllegalStateException("an operation failed", failure);
     }
+    if (run.ended.sum() == 0) {
+      return run.late.sum() / ((System.nanoTime() - run.end + length.toNanos()) / 1e9);
+    }
     return run.ended.sum() / (length.toNanos() / 1e9);
   }
 
@@ -63,6 +67,7 @@ public final class ClosedLoop {
     final long end;
     final CountDownLatch lanes = new CountDownLatch(inFlight);
     final LongAdder ended = new LongAdder();
+    final LongAdder late = new LongAdder();
     final AtomicReference<Throwable> failure = new AtomicReference<>();
 
     Run(Duration length) {
@@ -107,6 +112,8 @@ public final class ClosedLoop {
         run.failure.compareAndSet(null, failure);
       } else if (System.nanoTime() - run.end < 0) {
         run.ended.increment();
+      } else {
+        run.late.increment();
       }
       next();
     }
