@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * A local cluster loses the end of its log in a power failure, and then everything but its store.
  */
-@Tag("slow")
+@Tag("integration")
 class LostLogEndIT {
   private static final int RECORDS = 500;
   private static final int VALUE_BYTES = 400;
