@@ -14,13 +14,15 @@ import java.time.Duration;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * Delays each test class until the machine has capacity for it, across all test JVMs of a build.
  *
  * <p>One class per processor always runs. Further classes start, one at a time, only while the
  * processors are partly idle. Classes that wait for timers therefore run side by side, and classes
- * that compute do not make each other time out.
+ * that compute do not make each other time out. A class that asserts a rate is annotated with
+ * {@link Isolated} and runs alone.
  *
  * <p>Active if the system property {@value #PROPERTY} names a lock file. Each running class locks
  * one byte of that file, so a JVM that dies releases its slot.
@@ -47,19 +49,24 @@ public final class AdmissionControl implements BeforeAllCallback {
     boolean nested = context.getParent().flatMap(ExtensionContext::getTestClass).isPresent();
     if (file != null && !nested) {
       int processors = Runtime.getRuntime().availableProcessors();
+      boolean alone = context.getRequiredTestClass().isAnnotationPresent(Isolated.class);
       // The store closes the channel after the class.
       context
           .getStore(Namespace.create(AdmissionControl.class))
-          .put("slot", admit(Path.of(file), processors, AdmissionControl::measureLoad));
+          .put("slot", admit(Path.of(file), processors, alone, AdmissionControl::measureLoad));
     }
   }
 
   /** Waits for a slot, which is held until the result is closed. */
-  static FileChannel admit(Path file, int processors, LoadProbe load)
+  static FileChannel admit(Path file, int processors, boolean alone, LoadProbe load)
       throws IOException, InterruptedException {
     Files.createDirectories(file.getParent());
     FileChannel slots = FileChannel.open(file, CREATE, WRITE);
     try (FileLock turn = slots.lock(QUEUE_BYTE, 1, false)) {
+      if (alone) {
+        slots.lock(QUEUE_BYTE + 1, (long) processors * MAX_CLASSES_PER_PROCESSOR, false);
+        return slots;
+      }
       boolean idle = false;
       while (!tryAdmit(slots, processors, idle)) {
         idle = load.measure() < MAX_CPU_LOAD;

@@ -61,10 +61,12 @@ final class ClassDataArchive {
     try (Stream<Path> files = Files.list(lists)) {
       for (Path list : files.toList()) {
         // The last line of a killed JVM can be incomplete, and ids are valid in one list only.
+        // Archiving a lambda would run the static initialisers of its class.
         String text = Files.readString(list);
         text.substring(0, text.lastIndexOf('\n') + 1)
             .lines()
-            .filter(line -> !line.startsWith("#") && !line.contains(" source: "))
+            .filter(line -> !line.startsWith("#") && !line.startsWith("@lambda-proxy"))
+            .filter(line -> !line.contains(" source: "))
             .forEach(line -> entries.add(line.replaceFirst(" id: \\d+$", "")));
       }
     }
@@ -89,6 +91,7 @@ final class ClassDataArchive {
         new ProcessBuilder(
                 TestJvm.JAVA,
                 "-Xmx512m",
+                "-XX:+UseSerialGC",
                 "-Xshare:dump",
                 "-XX:SharedClassListFile=" + Files.write(directory.resolve("classes.txt"), classes),
                 "-XX:SharedArchiveFile=" + partial,

@@ -31,19 +31,29 @@ final class AdmissionControlTest {
 
   @Test
   void aFurtherClassWaitsUntilTheMachineIsIdle() throws Exception {
-    startOther();
+    startOther(false);
     assertEquals(3, samplesUntilAdmitted(() -> samples.get() < 3 ? BUSY : IDLE));
   }
 
   @Test
   void withAllSlotsTakenAClassWaitsUntilAJvmDies() throws Exception {
     for (int i = 0; i < 3; i++) {
-      startOther();
+      startOther(false);
     }
+    assertAdmittedOnlyAfterTheDeathOf(others.get(1));
+  }
+
+  @Test
+  void noClassStartsBesideAnIsolatedOne() throws Exception {
+    startOther(true);
+    assertAdmittedOnlyAfterTheDeathOf(others.get(0));
+  }
+
+  private void assertAdmittedOnlyAfterTheDeathOf(Process other) throws Exception {
     AdmissionControl.LoadProbe killAtThirdSample =
         () -> {
           if (samples.get() == 3) {
-            others.get(1).destroyForcibly().waitFor();
+            other.destroyForcibly().waitFor();
           }
           return IDLE;
         };
@@ -56,14 +66,15 @@ final class AdmissionControlTest {
           samples.incrementAndGet();
           return load.measure();
         };
-    AdmissionControl.admit(directory.resolve("lock"), 1, counted).close();
+    AdmissionControl.admit(directory.resolve("lock"), 1, false, counted).close();
     return samples.get();
   }
 
-  private void startOther() throws IOException {
+  private void startOther(boolean alone) throws IOException {
     List<String> command = TestJvm.command(32);
     command.addAll(List.of("-cp", TestJvm.classPath(), Holder.class.getName()));
     command.add(directory.resolve("lock").toString());
+    command.add(Boolean.toString(alone));
     Process other = new ProcessBuilder(command).redirectErrorStream(true).start();
     others.add(other);
     assertEquals("admitted", other.inputReader(UTF_8).readLine());
@@ -79,7 +90,8 @@ final class AdmissionControlTest {
     private Holder() {}
 
     public static void main(String[] arguments) throws Exception {
-      try (FileChannel slot = AdmissionControl.admit(Path.of(arguments[0]), 1, () -> IDLE)) {
+      boolean alone = Boolean.parseBoolean(arguments[1]);
+      try (FileChannel slot = AdmissionControl.admit(Path.of(arguments[0]), 1, alone, () -> IDLE)) {
         System.out.println("admitted");
         System.in.readAllBytes();
       }

@@ -30,12 +30,14 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * Fifty greedy callers, nine tenths of them at one of three dispatchers; beside them a modest one,
  * and another namespace. In the end a dispatcher hears nothing of the control plane any more.
  */
 @Tag("slow")
+@Isolated
 final class QuotaTest {
   private static final int LIMIT = 300;
   private static final int GREEDY = 50;
