@@ -77,7 +77,8 @@ record ServerFiles(Path folder) {
     String set = System.getenv("XDG_CACHE_HOME");
     Path caches =
         set == null || set.isEmpty()
-            ? Path.of(System.getProperty("user.home"), ".cache")
+            ? Path.of(
+                System.getenv().getOrDefault("HOME", System.getProperty("user.home")), ".cache")
             : Path.of(set);
     return caches.resolve("byssus");
   }
