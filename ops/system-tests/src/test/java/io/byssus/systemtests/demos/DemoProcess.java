@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 
@@ -20,10 +21,6 @@ final class DemoProcess implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofMinutes(15);
   private static final Duration STOP_TIMEOUT = Duration.ofMinutes(2);
   private static final int LOG_LINES = 400;
-
-  /** Reduces the CPU time of every JVM that the demo starts. */
-  private static final String JVM_OPTIONS =
-      "-XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote";
 
   private final ChildProcess process;
   private final Path temporary;
@@ -38,8 +35,16 @@ final class DemoProcess implements AutoCloseable {
         command,
         Map.of(
             "CLASSPATH", TestJvm.classPath(),
-            "JAVA_TOOL_OPTIONS", JVM_OPTIONS,
+            "JAVA_TOOL_OPTIONS", childJvmOptions(),
             "BYSSUS_SPARK_MODULES", Path.of("../../client-sdk").toAbsolutePath().toString()));
+  }
+
+  /** Shortens the start of every JVM that the demo starts. The demo selects their collector. */
+  private static String childJvmOptions() {
+    return TestJvm.flags().stream()
+        .filter(flag -> !flag.endsWith("GC"))
+        .map(flag -> '"' + flag + '"')
+        .collect(Collectors.joining(" "));
   }
 
   /** Runs a demo to its end, and asserts that its checks pass and that it removes its files. */
