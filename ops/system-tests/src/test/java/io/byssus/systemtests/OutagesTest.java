@@ -12,6 +12,7 @@ import io.byssus.client.Acknowledgement;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.Consistency;
 import io.byssus.client.DeadlineExceededException;
+import io.byssus.client.IndeterminateException;
 import io.byssus.client.Key;
 import io.byssus.client.Namespace;
 import io.byssus.client.NotWrittenException;
@@ -97,7 +98,8 @@ final class OutagesTest {
       processes.start("kafka");
       Awaitility.await("a write is taken again")
           .atMost(LIMIT)
-          .ignoreException(NotWrittenException.class)
+          .ignoreExceptionsMatching(
+              e -> e instanceof NotWrittenException || e instanceof IndeterminateException)
           .until(() -> namespace.put(Key.of("back"), "yes") != null);
       // Each shard's door opens when what was handed over before is answered.
       Awaitility.await("the shard of the write in doubt takes it again, under its stamp")

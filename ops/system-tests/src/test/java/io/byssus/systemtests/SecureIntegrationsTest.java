@@ -107,8 +107,12 @@ final class SecureIntegrationsTest {
       assertEquals("", trace(worker));
 
       secure.admin().access().revokeToken("sink");
-      producer.send(new ProducerRecord<>("lines", "b", "2")).get();
-      await(() -> !trace(worker).isEmpty());
+      // An open stream may accept writes for a few seconds after the revocation.
+      await(
+          () -> {
+            producer.send(new ProducerRecord<>("lines", "b", "2")).get();
+            return !trace(worker).isEmpty();
+          });
       assertTrue(trace(worker).contains("unknown or revoked"), () -> trace(worker));
       assertFalse(trace(worker).contains(token.strip()));
     }

@@ -74,6 +74,7 @@ final class PoolsTest {
                 KEY,
                 PoolOperator.TARGET,
                 WriteOptions.defaults().withAcknowledgement(Acknowledgement.APPLIED));
+        operator.awaitSettled();
         body.execute();
       } catch (Exception | Error e) {
         started.failed(e);
