@@ -13,6 +13,8 @@ import io.byssus.model.ErrorCode;
 import io.byssus.proto.internal.v1.ChangeNodeCommand;
 import io.byssus.proto.internal.v1.ControlCommand;
 import io.byssus.runtime.ServiceLoop;
+import io.grpc.Context;
+import io.grpc.Deadline;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Clock;
@@ -180,9 +182,23 @@ public final class Leadership implements AutoCloseable {
     }
   }
 
+  /**
+   * Retries of abandoned calls must not occupy the threads that serve heartbeats. The extra second
+   * lets a normal commit finish, so that it is audited as one.
+   */
+  private static long commitWaitMillis() {
+    Deadline deadline = Context.current().getDeadline();
+    return deadline == null
+        ? COMMIT_TIMEOUT.toMillis()
+        : Math.min(
+            COMMIT_TIMEOUT.toMillis(),
+            Math.max(0, deadline.timeRemaining(TimeUnit.MILLISECONDS)) + 1_000);
+  }
+
   private Outcome await(CompletableFuture<Outcome> outcome) {
+    long waitMillis = commitWaitMillis();
     try {
-      return outcome.get(COMMIT_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+      return outcome.get(waitMillis, TimeUnit.MILLISECONDS);
     } catch (ExecutionException e) {
       ByssusException reason =
           e.getCause() instanceof ByssusException error
@@ -196,9 +212,7 @@ public final class Leadership implements AutoCloseable {
       halt.check();
       throw new ByssusException(
           ErrorCode.CONTROL_PLANE_UNAVAILABLE,
-          "the control-plane members did not commit the change within "
-              + COMMIT_TIMEOUT.toMillis()
-              + " ms",
+          "the control-plane members did not commit the change within " + waitMillis + " ms",
           e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

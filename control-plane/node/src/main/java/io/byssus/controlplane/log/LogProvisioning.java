@@ -145,9 +145,12 @@ public final class LogProvisioning implements LeaderTask {
     return attempts;
   }
 
-  /** Waits until more than {@code after} attempts have ended, the term ends, or the time is up. */
+  /**
+   * Waits until more than {@code after} attempts have ended, but only briefly: the log can also
+   * become ready without another attempt, through a commit that had timed out.
+   */
   public synchronized void awaitAttempt(long after, Duration timeout) throws InterruptedException {
-    long end = term.nanos() + timeout.toNanos();
+    long end = term.nanos() + Math.min(timeout.toNanos(), INTERVAL.toNanos());
     while (attempts <= after && term.isActive() && end - term.nanos() > 0) {
       TimeUnit.NANOSECONDS.timedWait(this, end - term.nanos());
     }

@@ -21,6 +21,9 @@ public final class LogSettingsTask implements LeaderTask {
   private static final Logger log = LoggerFactory.getLogger(LogSettingsTask.class);
 
   /** Kafka looks every five minutes for what it may delete. */
+  /** Short, so that frequent elections do not postpone the check. */
+  private static final Duration INITIAL_DELAY = Duration.ofSeconds(5);
+
   private static final Duration PAUSE = Duration.ofMinutes(1);
 
   private final LogProvisioner kafka;
@@ -43,7 +46,7 @@ public final class LogSettingsTask implements LeaderTask {
 
   @Override
   public List<Loop> loops() {
-    return List.of(new Loop("log-settings", PAUSE, PAUSE, state -> check(state.image())));
+    return List.of(new Loop("log-settings", INITIAL_DELAY, PAUSE, state -> check(state.image())));
   }
 
   /** Checks the settings once, if the cluster has a log. */

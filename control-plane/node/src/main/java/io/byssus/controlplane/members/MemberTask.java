@@ -25,6 +25,12 @@ import org.slf4j.LoggerFactory;
 /** Makes the leader's Raft configuration follow the recorded members, one step at a time. */
 final class MemberTask implements LeaderTask {
   private static final Logger log = LoggerFactory.getLogger(MemberTask.class);
+
+  /**
+   * A transfer that times out starts a new term, which must serve nodes before the next attempt.
+   */
+  private static final Duration INITIAL_DELAY = Duration.ofSeconds(1);
+
   private static final Duration INTERVAL = Duration.ofMillis(200);
   private static final Duration NO_OP_INTERVAL = Duration.ofSeconds(3);
 
@@ -40,7 +46,7 @@ final class MemberTask implements LeaderTask {
 
   @Override
   public List<Loop> loops() {
-    return List.of(new Loop("member-loop", Duration.ZERO, INTERVAL, state -> step()));
+    return List.of(new Loop("member-loop", INITIAL_DELAY, INTERVAL, state -> step()));
   }
 
   /**
