@@ -16,26 +16,21 @@ import io.byssus.client.internal.admin.AdminCodec;
 import io.byssus.client.internal.admin.NamespaceAdmin;
 import io.byssus.client.internal.admin.OperationCodec;
 import io.byssus.client.operations.OperationDescription;
+import io.byssus.clustermap.health.AdminCalls;
 import io.byssus.model.ErrorCode;
 import io.byssus.proto.admin.v1.AdminServiceGrpc;
 import io.byssus.proto.admin.v1.DescribeClusterRequest;
 import io.byssus.proto.admin.v1.DrainNodeRequest;
 import io.byssus.proto.admin.v1.FinishUpgradeRequest;
 import io.byssus.proto.admin.v1.GetQuotaUsageRequest;
-import io.byssus.proto.admin.v1.ListNodesRequest;
-import io.byssus.proto.admin.v1.ListNodesResponse;
-import io.byssus.proto.admin.v1.ListShardsRequest;
-import io.byssus.proto.admin.v1.ListShardsResponse;
 import io.byssus.proto.admin.v1.MoveShardRequest;
 import io.byssus.proto.admin.v1.PlanRebalanceRequest;
 import io.byssus.proto.admin.v1.RebalanceRequest;
 import io.byssus.proto.admin.v1.SetReplicasRequest;
+import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Function;
-import java.util.stream.Stream;
 
 /**
  * Administration of a cluster, through its dispatchers (or straight through the members of its
@@ -51,7 +46,6 @@ import java.util.stream.Stream;
  * </ul>
  */
 public final class AdminClient {
-  private static final int PAGE_SIZE = 1_000;
 
   private final ByssusClient client;
   private final Duration deadline;
@@ -76,8 +70,7 @@ public final class AdminClient {
    *     not empty
    */
   public String initCluster(ClusterSettings settings) {
-    return client
-        .call(deadline, AdminServiceGrpc.getInitClusterMethod(), AdminCodec.toProto(settings))
+    return call(AdminServiceGrpc.getInitClusterMethod(), AdminCodec.toProto(settings))
         .getClusterId();
   }
 
@@ -92,9 +85,7 @@ public final class AdminClient {
    *     not empty; {@code FORMAT_NOT_RAISED} where the cluster's upgrade is not finished
    */
   public String replaceCluster(ClusterSettings settings) {
-    return client
-        .call(
-            deadline,
+    return call(
             AdminServiceGrpc.getInitClusterMethod(),
             AdminCodec.toProto(settings).toBuilder().setReplace(true).build())
         .getClusterId();
@@ -103,8 +94,7 @@ public final class AdminClient {
   /** What the cluster is. */
   public ClusterDescription describeCluster() {
     return AdminCodec.cluster(
-        client.call(
-            deadline,
+        call(
             AdminServiceGrpc.getDescribeClusterMethod(),
             DescribeClusterRequest.getDefaultInstance()));
   }
@@ -215,11 +205,8 @@ public final class AdminClient {
    */
   public int finishUpgrade() {
     try {
-      return client
-          .call(
-              deadline,
-              AdminServiceGrpc.getFinishUpgradeMethod(),
-              FinishUpgradeRequest.getDefaultInstance())
+      return call(
+              AdminServiceGrpc.getFinishUpgradeMethod(), FinishUpgradeRequest.getDefaultInstance())
           .getFormat();
     } catch (RefusedException e) {
       if (Status.fromThrowable(e).getCode() == Status.Code.UNIMPLEMENTED) {
@@ -234,26 +221,12 @@ public final class AdminClient {
 
   /** The nodes, by id. */
   public List<NodeDescription> listNodes() {
-    return pages(
-        token ->
-            client.call(
-                deadline,
-                AdminServiceGrpc.getListNodesMethod(),
-                ListNodesRequest.newBuilder().setPageSize(PAGE_SIZE).setPageToken(token).build()),
-        ListNodesResponse::getNextPageToken,
-        page -> page.getNodesList().stream().map(AdminCodec::node));
+    return listings().nodes().stream().map(AdminCodec::node).toList();
   }
 
   /** The shards, by number, with the state of each replica. */
   public List<ShardDescription> listShards() {
-    return pages(
-        token ->
-            client.call(
-                deadline,
-                AdminServiceGrpc.getListShardsMethod(),
-                ListShardsRequest.newBuilder().setPageSize(PAGE_SIZE).setPageToken(token).build()),
-        ListShardsResponse::getNextPageToken,
-        page -> page.getShardsList().stream().map(AdminCodec::shard));
+    return listings().shards().stream().map(AdminCodec::shard).toList();
   }
 
   /**
@@ -265,9 +238,7 @@ public final class AdminClient {
    */
   public OperationDescription moveShard(int shard, String from, String to) {
     return OperationCodec.operation(
-        client
-            .call(
-                deadline,
+        call(
                 AdminServiceGrpc.getMoveShardMethod(),
                 MoveShardRequest.newBuilder()
                     .setShard(shard)
@@ -292,9 +263,7 @@ public final class AdminClient {
 
   private OperationDescription drain(String nodeId, boolean undo) {
     return OperationCodec.operation(
-        client
-            .call(
-                deadline,
+        call(
                 AdminServiceGrpc.getDrainNodeMethod(),
                 DrainNodeRequest.newBuilder().setNodeId(nodeId).setUndo(undo).build())
             .getOperation());
@@ -303,10 +272,7 @@ public final class AdminClient {
   /** What {@link #rebalance} would move now. */
   public RebalancePlan planRebalance() {
     return AdminCodec.plan(
-        client.call(
-            deadline,
-            AdminServiceGrpc.getPlanRebalanceMethod(),
-            PlanRebalanceRequest.getDefaultInstance()));
+        call(AdminServiceGrpc.getPlanRebalanceMethod(), PlanRebalanceRequest.getDefaultInstance()));
   }
 
   /**
@@ -314,20 +280,14 @@ public final class AdminClient {
    */
   public OperationDescription rebalance() {
     return OperationCodec.operation(
-        client
-            .call(
-                deadline,
-                AdminServiceGrpc.getRebalanceMethod(),
-                RebalanceRequest.getDefaultInstance())
+        call(AdminServiceGrpc.getRebalanceMethod(), RebalanceRequest.getDefaultInstance())
             .getOperation());
   }
 
   /** Changes how many servers hold each shard. Returns when it has begun. */
   public OperationDescription setReplicas(int replicas) {
     return OperationCodec.operation(
-        client
-            .call(
-                deadline,
+        call(
                 AdminServiceGrpc.getSetReplicasMethod(),
                 SetReplicasRequest.newBuilder().setReplicas(replicas).build())
             .getOperation());
@@ -340,7 +300,7 @@ public final class AdminClient {
    * @throws NamespaceNotFoundException where there is none of this name
    */
   public void setQuota(String namespace, Quota quota) {
-    client.call(deadline, AdminServiceGrpc.getSetQuotaMethod(), AdminCodec.quota(namespace, quota));
+    call(AdminServiceGrpc.getSetQuotaMethod(), AdminCodec.quota(namespace, quota));
   }
 
   /**
@@ -350,8 +310,7 @@ public final class AdminClient {
    */
   public QuotaUsage quotaUsage(String namespace) {
     return AdminCodec.usage(
-        client.call(
-            deadline,
+        call(
             AdminServiceGrpc.getGetQuotaUsageMethod(),
             GetQuotaUsageRequest.newBuilder().setNamespace(namespace).build()));
   }
@@ -359,8 +318,7 @@ public final class AdminClient {
   /** Of the cluster's Kafka topics and {@code others}, those with less replication than the log. */
   public TopicReport checkTopics(List<String> others) {
     var method = AdminServiceGrpc.getCheckTopicsMethod();
-    return AdminCodec.topics(
-        client.call(deadline, method, AdminCodec.checkTopics(others)).getReport());
+    return AdminCodec.topics(call(method, AdminCodec.checkTopics(others)).getReport());
   }
 
   /**
@@ -371,28 +329,20 @@ public final class AdminClient {
    */
   public TopicReport repairTopics(List<String> others) {
     var method = AdminServiceGrpc.getRepairTopicsMethod();
-    return AdminCodec.topics(
-        client.call(deadline, method, AdminCodec.repairTopics(others)).getReport());
+    return AdminCodec.topics(call(method, AdminCodec.repairTopics(others)).getReport());
   }
 
-  private static <P, T> List<T> pages(
-      Function<String, P> ask, Function<P, String> nextToken, Function<P, Stream<T>> items) {
-    List<T> all = new ArrayList<>();
-    String token = "";
-    do {
-      P page = ask.apply(token);
-      items.apply(page).forEach(all::add);
-      token = nextToken.apply(page);
-    } while (!token.isEmpty());
-    return List.copyOf(all);
+  private AdminCalls listings() {
+    return this::call;
   }
 
   private NamespaceAdmin namespaces() {
     Calls calls = client.reads().calls();
-    return new NamespaceAdmin(calls, requestId(), calls.now() + Durations.nanos(deadline));
+    return new NamespaceAdmin(
+        calls, client.defaults().requestId(), calls.now() + Durations.nanos(deadline));
   }
 
-  private String requestId() {
-    return client.defaults().requestId();
+  private <Q, R> R call(MethodDescriptor<Q, R> method, Q request) {
+    return client.call(deadline, method, request);
   }
 }

@@ -4,10 +4,8 @@ import io.byssus.client.backups.BackupDescription;
 import io.byssus.client.backups.BackupStatus;
 import io.byssus.client.backups.RecoveryPreference;
 import io.byssus.client.backups.RestoreSettings;
-import io.byssus.client.calls.Calls;
 import io.byssus.client.calls.Durations;
 import io.byssus.client.internal.Blocking;
-import io.byssus.client.internal.admin.AdminChange;
 import io.byssus.client.internal.admin.BackupCodec;
 import io.byssus.client.internal.admin.OperationCodec;
 import io.byssus.client.operations.OperationDescription;
@@ -109,8 +107,8 @@ public final class BackupsClient {
    * @throws InvalidRequestException if it is the only complete backup, or an operation uses it
    */
   public void delete(long number) {
-    Calls calls = client.reads().calls();
-    new AdminChange(calls, client.defaults().requestId(), calls.now() + Durations.nanos(deadline))
+    client
+        .change(deadline)
         .make(
             BackupServiceGrpc.getDeleteBackupMethod(),
             DeleteBackupRequest.newBuilder().setNumber(number).build(),

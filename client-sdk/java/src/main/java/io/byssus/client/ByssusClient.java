@@ -11,6 +11,7 @@ import io.byssus.client.internal.CallDefaults;
 import io.byssus.client.internal.RequestChecks;
 import io.byssus.client.internal.WriteTerms;
 import io.byssus.client.internal.admin.AdminCall;
+import io.byssus.client.internal.admin.AdminChange;
 import io.byssus.client.internal.reads.DirectReads;
 import io.byssus.client.internal.reads.ReadPath;
 import io.byssus.client.internal.writes.OpenWrites;
@@ -308,6 +309,12 @@ public final class ByssusClient implements AutoCloseable {
     requireOpen();
     return AdminCall.of(calls, method, request)
         .run(defaults.requestId(), calls.now() + Durations.nanos(deadline));
+  }
+
+  /** Returns an administrative change that must end within the deadline. */
+  AdminChange change(Duration deadline) {
+    return new AdminChange(
+        reads().calls(), defaults.requestId(), calls.now() + Durations.nanos(deadline));
   }
 
   private void requireOpen() {

@@ -1,6 +1,6 @@
 package io.byssus.client;
 
-import io.byssus.client.calls.Calls;
+import io.byssus.client.calls.Durations;
 import io.byssus.client.changes.ChangeBatch;
 import io.byssus.client.changes.ChangeOptions;
 import io.byssus.client.internal.Blocking;
@@ -43,19 +43,20 @@ public final class ChangeSubscription
    * A subscription that has not asked yet.
    *
    * @param question makes the question that goes on after a cursor
-   * @param firstLimitNanos how long it may take until a dispatcher serves it
    */
   <Q> ChangeSubscription(
-      Calls calls,
+      ByssusClient client,
       MethodDescriptor<Q, SubscribeResponse> method,
       Function<String, Q> question,
-      ChangeOptions options,
-      String requestId,
-      long firstLimitNanos) {
+      ChangeOptions options) {
     this.cursor = options.cursor().orElse("");
     this.responses =
         new ResumedStream<>(
-            calls, method, () -> question.apply(cursor), requestId, firstLimitNanos);
+            client.reads().calls(),
+            method,
+            () -> question.apply(cursor),
+            client.defaults().requestId(),
+            Durations.nanos(client.defaults().readDeadline()));
   }
 
   /** Where it stands: after the last batch that was taken; empty before anything is known. */

@@ -1,8 +1,6 @@
 package io.byssus.client;
 
-import io.byssus.client.calls.Durations;
 import io.byssus.client.changes.ChangeOptions;
-import io.byssus.client.internal.CallDefaults;
 import io.byssus.proto.changes.v1.ChangeServiceGrpc;
 import io.byssus.proto.changes.v1.SubscribeRequest;
 import io.byssus.proto.changes.v1.SubscriptionStart;
@@ -26,9 +24,8 @@ public final class Changes {
 
   /** Subscribes to changes. Nothing is asked of the cluster before the first batch is taken. */
   public ChangeSubscription subscribe(ChangeOptions options) {
-    CallDefaults defaults = client.defaults();
     return new ChangeSubscription(
-        client.reads().calls(),
+        client,
         ChangeServiceGrpc.getSubscribeMethod(),
         cursor ->
             SubscribeRequest.newBuilder()
@@ -38,9 +35,7 @@ public final class Changes {
                 .setCursor(cursor)
                 .setStart(options.latest() ? SubscriptionStart.LATEST : SubscriptionStart.EARLIEST)
                 .build(),
-        options,
-        defaults.requestId(),
-        Durations.nanos(defaults.readDeadline()));
+        options);
   }
 
   /**

@@ -1,6 +1,5 @@
 package io.byssus.client;
 
-import io.byssus.client.calls.Calls;
 import io.byssus.client.calls.Durations;
 import io.byssus.client.definitions.AppliedDefinition;
 import io.byssus.client.definitions.DefinitionDescription;
@@ -17,6 +16,7 @@ import io.byssus.proto.definitions.v1.GetDefinitionRequest;
 import io.byssus.proto.definitions.v1.ListDefinitionsRequest;
 import io.byssus.proto.definitions.v1.ListDefinitionsResponse;
 import io.byssus.proto.definitions.v1.RollbackDefinitionRequest;
+import io.grpc.MethodDescriptor;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -75,9 +75,7 @@ public final class DefinitionsClient {
   }
 
   private List<AppliedDefinition> apply(String yaml, boolean validateOnly) {
-    return client
-        .call(
-            deadline,
+    return call(
             DefinitionServiceGrpc.getApplyDefinitionsMethod(),
             ApplyDefinitionsRequest.newBuilder()
                 .setYaml(yaml)
@@ -92,9 +90,7 @@ public final class DefinitionsClient {
   /** A definition, with its generations and what replayers report of them. */
   public DefinitionDescription get(String kind, String name) {
     return DefinitionCodec.definition(
-        client
-            .call(
-                deadline,
+        call(
                 DefinitionServiceGrpc.getGetDefinitionMethod(),
                 GetDefinitionRequest.newBuilder().setKind(kind).setName(name).build())
             .getDefinition());
@@ -111,7 +107,7 @@ public final class DefinitionsClient {
     ListDefinitionsRequest request = ListDefinitionsRequest.newBuilder().setKind(kind).build();
     do {
       ListDefinitionsResponse page =
-          client.call(deadline, DefinitionServiceGrpc.getListDefinitionsMethod(), request);
+          call(DefinitionServiceGrpc.getListDefinitionsMethod(), request);
       page.getDefinitionsList().forEach(each -> all.add(DefinitionCodec.definition(each)));
       request = request.toBuilder().setPageToken(page.getNextPageToken()).build();
     } while (!request.getPageToken().isEmpty());
@@ -125,8 +121,7 @@ public final class DefinitionsClient {
    *     them
    */
   public void delete(String kind, String name) {
-    Calls calls = client.reads().calls();
-    AdminChange change = new AdminChange(calls, requestId(), deadline(calls));
+    AdminChange change = client.change(deadline);
     change.make(
         DefinitionServiceGrpc.getDeleteDefinitionMethod(),
         DeleteDefinitionRequest.newBuilder().setKind(kind).setName(name).build(),
@@ -162,9 +157,7 @@ public final class DefinitionsClient {
    */
   public DefinitionDescription rollback(String kind, String name, int generation) {
     return DefinitionCodec.definition(
-        client
-            .call(
-                deadline,
+        call(
                 DefinitionServiceGrpc.getRollbackDefinitionMethod(),
                 RollbackDefinitionRequest.newBuilder()
                     .setKind(kind)
@@ -174,11 +167,7 @@ public final class DefinitionsClient {
             .getDefinition());
   }
 
-  private long deadline(Calls calls) {
-    return calls.now() + Durations.nanos(deadline);
-  }
-
-  private String requestId() {
-    return client.defaults().requestId();
+  private <Q, R> R call(MethodDescriptor<Q, R> method, Q request) {
+    return client.call(deadline, method, request);
   }
 }

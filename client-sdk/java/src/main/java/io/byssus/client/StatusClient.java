@@ -4,7 +4,6 @@ import io.byssus.client.admin.NamespaceDescription;
 import io.byssus.client.internal.admin.StatusCodec;
 import io.byssus.client.status.HealthReport;
 import io.byssus.client.status.TrafficSample;
-import io.byssus.clustermap.health.AdminCalls;
 import io.byssus.clustermap.health.ClusterHealth;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
@@ -45,10 +44,7 @@ public final class StatusClient {
   public HealthReport health() {
     try {
       return StatusCodec.health(
-          client.call(
-              deadline,
-              StatusServiceGrpc.getCheckHealthMethod(),
-              CheckHealthRequest.getDefaultInstance()));
+          call(StatusServiceGrpc.getCheckHealthMethod(), CheckHealthRequest.getDefaultInstance()));
     } catch (RefusedException e) {
       if (e.code() != ErrorCode.NOT_SUPPORTED) {
         throw e;
@@ -59,15 +55,8 @@ public final class StatusClient {
   }
 
   private CheckHealthResponse checkLocally() {
-    AdminCalls admin =
-        new AdminCalls() {
-          @Override
-          public <Q, R> R call(MethodDescriptor<Q, R> method, Q request) {
-            return client.call(deadline, method, request);
-          }
-        };
     return ClusterHealth.check(
-        admin,
+        this::call,
         () ->
             optionalCheck(
                     AdminServiceGrpc.getCheckTopicsMethod(),
@@ -95,10 +84,7 @@ public final class StatusClient {
    */
   public List<TrafficSample> traffic() {
     return StatusCodec.traffic(
-        client.call(
-            deadline,
-            AdminServiceGrpc.getGetTrafficMethod(),
-            GetTrafficRequest.getDefaultInstance()));
+        call(AdminServiceGrpc.getGetTrafficMethod(), GetTrafficRequest.getDefaultInstance()));
   }
 
   /**
@@ -110,10 +96,14 @@ public final class StatusClient {
     var request = ListNamespacesRequest.newBuilder().setWithUsage(true).setPageSize(SIZES_PAGE);
     do {
       ListNamespacesResponse page =
-          client.call(deadline, AdminServiceGrpc.getListNamespacesMethod(), request.build());
+          call(AdminServiceGrpc.getListNamespacesMethod(), request.build());
       all.addAll(StatusCodec.namespaces(page));
       request.setPageToken(page.getNextPageToken());
     } while (!request.getPageToken().isEmpty());
     return List.copyOf(all);
+  }
+
+  private <Q, R> R call(MethodDescriptor<Q, R> method, Q request) {
+    return client.call(deadline, method, request);
   }
 }

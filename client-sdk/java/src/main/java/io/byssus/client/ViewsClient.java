@@ -1,9 +1,7 @@
 package io.byssus.client;
 
-import io.byssus.client.calls.Durations;
 import io.byssus.client.changes.ChangeOptions;
 import io.byssus.client.changes.DatabaseChange;
-import io.byssus.client.internal.CallDefaults;
 import io.byssus.client.views.SourceFreshness;
 import io.byssus.proto.changes.v1.SubscriptionStart;
 import io.byssus.proto.views.v1.AwaitChangesRequest;
@@ -76,9 +74,8 @@ public final class ViewsClient {
    * @param options its tables do not matter
    */
   public ChangeSubscription watch(String view, ChangeOptions options) {
-    CallDefaults defaults = client.defaults();
     return new ChangeSubscription(
-        client.reads().calls(),
+        client,
         ViewServiceGrpc.getWatchDocumentsMethod(),
         cursor ->
             WatchDocumentsRequest.newBuilder()
@@ -87,9 +84,7 @@ public final class ViewsClient {
                 .setCursor(cursor)
                 .setStart(options.latest() ? SubscriptionStart.LATEST : SubscriptionStart.EARLIEST)
                 .build(),
-        options,
-        defaults.requestId(),
-        Durations.nanos(defaults.readDeadline()));
+        options);
   }
 
   /**
