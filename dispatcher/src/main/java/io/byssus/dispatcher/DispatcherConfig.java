@@ -51,22 +51,6 @@ public record DispatcherConfig(
     controlPlane = List.copyOf(controlPlane);
   }
 
-  /** A dispatcher with the usual bounds, no labels and no data directory. */
-  public DispatcherConfig(
-      String nodeId, ProcessConfig process, List<HostPort> controlPlane, KafkaClients kafka) {
-    this(
-        nodeId,
-        Map.of(),
-        process,
-        controlPlane,
-        kafka,
-        Optional.empty(),
-        LAG_LIMIT,
-        MOST_CALLS,
-        "",
-        Optional.empty());
-  }
-
   /**
    * Reads a file.
    *

@@ -268,7 +268,7 @@ class DispatcherNodeTest {
         List.of("node-id", "listen", "control-plane", "kafka.bootstrap", "lag-limit", "shards")) {
       assertTrue(problems.getMessage().contains(each), each + " in " + problems.getMessage());
     }
-    assertEquals(2, DispatcherMain.run(new ConfigFile(file), false));
+    assertEquals(2, DispatcherMain.run(new ConfigFile(file, Optional.empty()), false));
   }
 
   private void everything() {
@@ -297,7 +297,7 @@ class DispatcherNodeTest {
         new DispatcherConfig(
             "dispatcher-1",
             Map.of("zone", "a"),
-            new ProcessConfig(ANY, ANY, ANY),
+            new ProcessConfig(ANY, ANY, ANY, Optional.empty()),
             List.of(controlPlane.address()),
             new KafkaClients("127.0.0.1:1"),
             data,

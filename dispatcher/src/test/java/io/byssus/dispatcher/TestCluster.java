@@ -134,7 +134,7 @@ public final class TestCluster implements AutoCloseable {
         new DispatcherConfig(
             "dispatcher-1",
             Map.of(),
-            new ProcessConfig(any, any, any),
+            new ProcessConfig(any, any, any, Optional.empty()),
             List.of(controlPlane.address()),
             new KafkaClients("127.0.0.1:1"),
             Optional.empty(),

@@ -16,11 +16,6 @@ import java.util.Optional;
 public record ProcessConfig(
     HostPort listen, HostPort advertise, HostPort metrics, Optional<SecurityConfig> security) {
 
-  /** A process without security. */
-  public ProcessConfig(HostPort listen, HostPort advertise, HostPort metrics) {
-    this(listen, advertise, metrics, Optional.empty());
-  }
-
   /**
    * Reads {@code listen}, {@code advertise} (by default the same), {@code metrics-listen} and
    * {@code insecure}. Without TLS a process listens on loopback alone, unless the file says {@code

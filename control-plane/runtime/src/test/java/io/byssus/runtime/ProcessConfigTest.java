@@ -24,7 +24,7 @@ class ProcessConfigTest {
 
   @Test
   void listensOnLoopbackAndAdvertisesTheSameUnlessToldOtherwise() {
-    assertEquals(new ProcessConfig(LISTEN, LISTEN, METRICS), read(""));
+    assertEquals(new ProcessConfig(LISTEN, LISTEN, METRICS, Optional.empty()), read(""));
   }
 
   @Test

@@ -73,7 +73,7 @@ final class AccessCommandTest {
             new LocalClusterConfig(folder.resolve("data"), OptionalInt.of(1), OptionalInt.of(2), 0)
                 .withSecurity(SecurityMode.ENFORCE));
     trust = folder.resolve("trust");
-    cluster.authority().writeTrust(trust);
+    cluster.security().certificates().authority().writeTrust(trust);
     admin =
         ByssusClient.builder().endpoints(cluster.endpoint()).tls(cluster.adminDirectory()).build();
     assertEquals(List.of(), admin.access().describe().roles());

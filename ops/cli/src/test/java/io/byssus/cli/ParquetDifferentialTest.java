@@ -189,7 +189,17 @@ class ParquetDifferentialTest {
 
   private static void assertImported(List<String> expected, Path file) throws Exception {
     try (ImportInput input =
-        ImportInput.openParquet(file, InputOptions.none(), ColumnOptions.none()).orElseThrow()) {
+        ImportInput.openParquet(
+                file,
+                new InputOptions(Optional.empty(), Optional.empty(), Optional.empty(), List.of()),
+                new ColumnOptions(
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty(),
+                    List.of(),
+                    Optional.empty(),
+                    Optional.empty()))
+            .orElseThrow()) {
       RecordReader records = input.records(Optional.empty(), Optional.empty());
       for (String line : expected) {
         JsonNode row = JSON.readTree(line);

@@ -13,7 +13,6 @@ import io.byssus.runtime.DataDirectory;
 import io.byssus.runtime.ProcessLifecycle;
 import io.byssus.runtime.Readiness;
 import io.byssus.runtime.SecurityMode;
-import io.byssus.runtime.certs.Authority;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -110,11 +109,6 @@ public final class LocalCluster implements AutoCloseable {
   /** The certificates of a cluster with security. */
   public ClusterSecurity security() {
     return security;
-  }
-
-  /** The authority of a cluster with security. */
-  public Authority authority() throws IOException {
-    return security.certificates().authority();
   }
 
   /** The folder with the administrator's certificate of a cluster with security. */

@@ -18,8 +18,11 @@ import java.net.ServerSocket;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
@@ -56,10 +59,19 @@ class DispatcherClassesTest {
       // The peers are a socket of this test that never responds. A dispatcher starts without them.
       try (var silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
         HostPort peer = anyPort.withPort(silent.getLocalPort());
-        var process = new ProcessConfig(anyPort, anyPort, anyPort);
+        var process = new ProcessConfig(anyPort, anyPort, anyPort, Optional.empty());
         DispatcherMain.start(
                 new DispatcherConfig(
-                    "d", process, List.of(peer), new KafkaClients(peer.toString())))
+                    "d",
+                    Map.of(),
+                    process,
+                    List.of(peer),
+                    new KafkaClients(peer.toString()),
+                    Optional.empty(),
+                    Duration.ofSeconds(60),
+                    10_000,
+                    "",
+                    Optional.empty()))
             .close();
       }
       DefinitionSchema.ofAll();

@@ -254,6 +254,8 @@ final class SecureClientsTest {
     Path other = directory.resolve("other-host");
     secure
         .cluster()
+        .security()
+        .certificates()
         .authority()
         .issue(
             other, CertificateRole.DISPATCHER, "d", List.of("db.example.org"), Duration.ofDays(1));

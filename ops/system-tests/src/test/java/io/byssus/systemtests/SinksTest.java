@@ -68,7 +68,9 @@ final class SinksTest {
               List.of("shop.*", "archive.*"),
               new SinkSpec.Namespaces("")),
           Map.of(new DefinitionName("ChangeSource", "shop"), 6),
-          GenerationState.BUILDING);
+          GenerationState.BUILDING,
+          false,
+          0);
 
   private final String topic = ChangeTopics.of("test", "shop", 6).topic(ORDERS);
 

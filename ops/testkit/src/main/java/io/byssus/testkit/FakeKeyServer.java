@@ -9,13 +9,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /** An HTTPS server on loopback that serves an OIDC provider's key set. */
 public final class FakeKeyServer implements AutoCloseable {
   private final HttpsServer server;
   private final String certificate;
-  private final AtomicInteger requests = new AtomicInteger();
+
   private volatile Response response = new Response(404, "", true);
 
   private record Response(int status, String body, boolean ends) {}
@@ -41,11 +40,6 @@ public final class FakeKeyServer implements AutoCloseable {
     return certificate;
   }
 
-  /** The number of requests so far. */
-  public int requests() {
-    return requests.get();
-  }
-
   /** Sets the response. A redirect leads to the same URL. */
   public void respond(int status, String body) {
     response = new Response(status, body, true);
@@ -58,7 +52,7 @@ public final class FakeKeyServer implements AutoCloseable {
 
   private void handle(HttpExchange exchange) throws IOException {
     Response current = response;
-    requests.incrementAndGet();
+
     exchange.getResponseHeaders().add("Location", url());
     exchange.sendResponseHeaders(current.status(), 0);
     exchange.getResponseBody().write(current.body().getBytes(StandardCharsets.UTF_8));

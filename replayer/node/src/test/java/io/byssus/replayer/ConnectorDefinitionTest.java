@@ -44,7 +44,7 @@ class ConnectorDefinitionTest {
           new ReplayerConfig(
               "replayer-1",
               Map.of(),
-              new ProcessConfig(ANY, ANY, ANY),
+              new ProcessConfig(ANY, ANY, ANY, Optional.empty()),
               List.of(controlPlane.address()),
               new KafkaClients(kafka.bootstrapServers()),
               Optional.empty(),

@@ -38,7 +38,7 @@ class GenerationHostTest {
   private ReadGeneration generation(int number, GenerationState state) {
     return new ReadGeneration(
         new RunnableGeneration(
-            number, new DefinitionName("Connector", "jdbc"), "", Map.of(), state),
+            number, new DefinitionName("Connector", "jdbc"), "", Map.of(), state, false, 0),
         Optional.of(family),
         "");
   }

@@ -84,7 +84,8 @@ class OperationHostTest {
 
   private ReadGeneration generation(int number, GenerationState state) {
     return new ReadGeneration(
-        new RunnableGeneration(number, new DefinitionName("Sink", "films"), "", Map.of(), state),
+        new RunnableGeneration(
+            number, new DefinitionName("Sink", "films"), "", Map.of(), state, false, 0),
         Optional.of(family),
         "");
   }

@@ -37,7 +37,7 @@ class ReplayerNodeTest {
         new ReplayerConfig(
             "replayer-1",
             Map.of(),
-            new ProcessConfig(ANY, ANY, ANY),
+            new ProcessConfig(ANY, ANY, ANY, Optional.empty()),
             List.of(controlPlane),
             // Nothing is there: what needs no Kafka runs all the same.
             new KafkaClients("127.0.0.1:1"),

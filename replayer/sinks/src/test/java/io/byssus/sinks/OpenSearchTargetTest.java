@@ -128,7 +128,7 @@ class OpenSearchTargetTest implements SinkTargetContract {
   private static RowChange row(RowKey key, String json, long offset) {
     return new RowChange(
         key,
-        new TableRecord.Written(key, ByteString.copyFromUtf8(json)),
+        new TableRecord.Written(key, ByteString.copyFromUtf8(json), Optional.empty()),
         offset,
         ByteString.EMPTY,
         0);

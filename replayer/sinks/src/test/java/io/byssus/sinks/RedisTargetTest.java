@@ -173,7 +173,7 @@ class RedisTargetTest implements SinkTargetContract {
   @Test
   void aNamePassesToAnotherRowOnceItsRowIsDeleted() {
     RowKey key = RowKey.of(List.of("1", "later"));
-    var written = new TableRecord.Written(key, ByteString.copyFromUtf8("moved"));
+    var written = new TableRecord.Written(key, ByteString.copyFromUtf8("moved"), Optional.empty());
     var moved = new RowChange(key, written, 2, row("", 0).columns(), 0);
     target.write(PARTITION, new RowChanges(List.of(row("first", 0)))).join();
     assertEquals(
@@ -386,7 +386,7 @@ class RedisTargetTest implements SinkTargetContract {
     RowKey key = RowKey.of(List.of("" + id));
     return new RowChange(
         key,
-        new TableRecord.Written(key, ByteString.copyFromUtf8(text)),
+        new TableRecord.Written(key, ByteString.copyFromUtf8(text), Optional.empty()),
         offset,
         ByteString.copyFromUtf8("{\"id\":" + id + "}"),
         0);

@@ -8,6 +8,7 @@ import io.byssus.tables.TableName;
 import io.byssus.tables.TableRecord;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -60,7 +61,8 @@ interface SinkTargetContract {
 
   private static RowChange put(int id, String row, long offset) {
     RowKey key = RowKey.of(List.of("" + id));
-    return change(key, new TableRecord.Written(key, ByteString.copyFromUtf8(row)), offset);
+    return change(
+        key, new TableRecord.Written(key, ByteString.copyFromUtf8(row), Optional.empty()), offset);
   }
 
   private static RowChange delete(int id, long offset) {

@@ -90,11 +90,6 @@ public record ChangeTopics(String prefix) {
         : Optional.empty();
   }
 
-  /** A regular expression that all topics of this generation match, later ones too. */
-  public Pattern pattern() {
-    return Pattern.compile(Pattern.quote(prefix) + "[^.]+\\.[^.]+");
-  }
-
   private static String escaped(String name) {
     var text = new StringBuilder();
     for (int i = 0; i < name.length(); i++) {

@@ -18,12 +18,7 @@ public sealed interface TableRecord {
    * @param row its columns, a JSON object in UTF-8
    * @param expires when it is to be forgotten; empty: never
    */
-  record Written(RowKey key, ByteString row, Optional<Instant> expires) implements TableRecord {
-    /** A row that is kept until it is deleted. */
-    public Written(RowKey key, ByteString row) {
-      this(key, row, Optional.empty());
-    }
-  }
+  record Written(RowKey key, ByteString row, Optional<Instant> expires) implements TableRecord {}
 
   /**
    * A row that is larger than the store takes, so that it is not in the record. What was kept of it

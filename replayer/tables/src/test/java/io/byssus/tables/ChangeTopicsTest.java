@@ -8,6 +8,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 class ChangeTopicsTest {
@@ -24,7 +25,7 @@ class ChangeTopicsTest {
       var table = new TableName("db." + name, name);
       String topic = topics.topic(table);
       assertTrue(topic.matches("[a-zA-Z0-9._-]+"), topic);
-      assertTrue(topics.pattern().matcher(topic).matches(), topic);
+      assertTrue(topic.matches(Pattern.quote(topics.prefix()) + "[^.]+\\.[^.]+"), topic);
       assertEquals(Optional.of(table), topics.table(topic));
       assertTrue(names.add(topic), topic);
     }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class TableRecordReaderTest {
@@ -14,7 +15,8 @@ class TableRecordReaderTest {
   void aRowIsCutOutAsItStandsThere() {
     String row = "{\"id\":7,\"price\":1.10,\"tags\":\"{\\\"a\\\":\\\"é}\\\"}\"}";
     assertEquals(
-        new TableRecord.Written(new RowKey("7", "x"), ByteString.copyFromUtf8(row)),
+        new TableRecord.Written(
+            new RowKey("7", "x"), ByteString.copyFromUtf8(row), Optional.empty()),
         read(
             "{\"id\":7,\"sort\":\"x\"}",
             "{\"op\":\"u\",\"before\":{\"after\":1},\"after\":" + row + ",\"source\":{}}"));

@@ -5,13 +5,14 @@ import io.byssus.testkit.TestJvm;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 
 /** A member as a process of its own, for tests: the configuration file is the one argument. */
 final class ControlPlaneProcess {
   private ControlPlaneProcess() {}
 
   public static void main(String[] args) {
-    System.exit(ControlPlaneMain.run(new ConfigFile(Path.of(args[0])), true));
+    System.exit(ControlPlaneMain.run(new ConfigFile(Path.of(args[0]), Optional.empty()), true));
   }
 
   /** Starts the process; it ends with its standard input, and so with this JVM. */

@@ -10,10 +10,6 @@ import java.util.function.Function;
  * @param securityDirectory replaces {@code security.directory}; relative to the working directory
  */
 public record ConfigFile(Path path, Optional<Path> securityDirectory) {
-  /** The file as it is. */
-  public ConfigFile(Path path) {
-    this(path, Optional.empty());
-  }
 
   /**
    * Reads the file, and replaces each {@code ${env:NAME}} in a value by that environment variable.

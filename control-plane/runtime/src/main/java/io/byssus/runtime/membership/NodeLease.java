@@ -47,7 +47,6 @@ public final class NodeLease implements AutoCloseable {
   private static final Duration REGISTER_LIMIT = Duration.ofSeconds(3);
   private static final Duration DEREGISTER_LIMIT = Duration.ofSeconds(2);
   private static final Duration PAUSE = Duration.ofMillis(500);
-  private static final Duration HELD_POLL = Duration.ofMillis(10);
 
   /** People wait for what replayers hear and report: a definition that was applied, and serves. */
   private static final Duration REPLAYERS_PAUSE = Duration.ofSeconds(1);
@@ -133,12 +132,6 @@ public final class NodeLease implements AutoCloseable {
     synchronized (lock) {
       return refusal;
     }
-  }
-
-  /** Waits until the lease is held; false where it was not in time. */
-  public boolean awaitHeld(Duration limit) throws InterruptedException {
-    Await.until(limit, HELD_POLL, () -> held() || !loop.isOpen());
-    return held();
   }
 
   private void step() {

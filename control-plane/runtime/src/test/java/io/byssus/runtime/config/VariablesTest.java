@@ -54,7 +54,7 @@ final class VariablesTest {
   void onlyTheFileOfAProcessCanReadTheEnvironment() throws IOException {
     Path file = Files.writeString(directory.resolve("any.yaml"), "a: ${env:PATH}");
     Function<Section, String> reader = root -> root.string("a").required();
-    assertEquals(System.getenv("PATH"), new ConfigFile(file).read(reader));
+    assertEquals(System.getenv("PATH"), new ConfigFile(file, Optional.empty()).read(reader));
     assertEquals("${env:PATH}", ConfigReader.read(file, reader));
   }
 }

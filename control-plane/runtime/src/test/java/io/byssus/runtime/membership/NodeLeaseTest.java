@@ -24,6 +24,7 @@ import io.byssus.proto.internal.v1.Node;
 import io.byssus.proto.internal.v1.RegisterNodeRequest;
 import io.byssus.proto.internal.v1.RegisterNodeResponse;
 import io.byssus.proto.internal.v1.ReplicaReport;
+import io.byssus.runtime.Await;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -108,7 +109,7 @@ final class NodeLeaseTest {
   @Test
   void theNodeIsRegisteredAndTheLeaseRenewedWithFreshReports() throws Exception {
     begin();
-    assertTrue(lease.awaitHeld(LIMIT));
+    assertTrue(Await.until(LIMIT, Duration.ofMillis(10), lease::held));
     await().atMost(LIMIT).until(() -> member.heartbeats.size() >= 3);
     assertEquals(1, member.registrations.size());
     assertEquals("c", member.registrations.get(0).getClusterId());
@@ -168,7 +169,7 @@ final class NodeLeaseTest {
           throw refusal(ErrorCode.NOT_FOUND_IN_CLUSTER);
         };
     await().atMost(LIMIT).until(() -> member.registrations.size() == 2);
-    assertTrue(lease.awaitHeld(LIMIT));
+    assertTrue(Await.until(LIMIT, Duration.ofMillis(10), lease::held));
   }
 
   @Test
@@ -182,7 +183,7 @@ final class NodeLeaseTest {
     assertEquals(ErrorCode.NODE_ID_IN_USE, lease.refusal().orElseThrow().code());
     assertFalse(lease.held());
     member.onRegister = request -> RegisterNodeResponse.newBuilder().setLeaseMs(300).build();
-    assertTrue(lease.awaitHeld(LIMIT));
+    assertTrue(Await.until(LIMIT, Duration.ofMillis(10), lease::held));
     assertTrue(lease.refusal().isEmpty());
   }
 
@@ -200,7 +201,7 @@ final class NodeLeaseTest {
     await().atMost(LIMIT).until(() -> member.registrations.size() >= 3);
     assertEquals(ErrorCode.NODE_ID_IN_USE, lease.refusal().orElseThrow().code());
     member.onRegister = request -> RegisterNodeResponse.newBuilder().setLeaseMs(300).build();
-    assertTrue(lease.awaitHeld(LIMIT));
+    assertTrue(Await.until(LIMIT, Duration.ofMillis(10), lease::held));
     assertEquals(List.of(Level.WARN), alarms(told));
     assertTrue(told.get(0).getFormattedMessage().contains("left-ms=4800"), told.toString());
   }
@@ -269,18 +270,18 @@ final class NodeLeaseTest {
   @Test
   void theLeaseRunsOutWhileTheControlPlaneIsAwayAndIsHeldAgainAfterwards() throws Exception {
     begin();
-    assertTrue(lease.awaitHeld(LIMIT));
+    assertTrue(Await.until(LIMIT, Duration.ofMillis(10), lease::held));
     member.stop();
     await().atMost(LIMIT).until(() -> !lease.held());
     member.start();
-    assertTrue(lease.awaitHeld(LIMIT));
+    assertTrue(Await.until(LIMIT, Duration.ofMillis(10), lease::held));
     assertEquals(1, member.registrations.size(), "the lease is renewed, not asked for anew");
   }
 
   @Test
   void closingGivesTheLeaseBack() throws Exception {
     begin();
-    assertTrue(lease.awaitHeld(LIMIT));
+    assertTrue(Await.until(LIMIT, Duration.ofMillis(10), lease::held));
     lease.close();
     assertEquals("i-s1", member.deregistrations.get(0).getInstanceId());
     int beats = member.heartbeats.size();
@@ -301,7 +302,7 @@ final class NodeLeaseTest {
   @Test
   void closingEndsSoonThoughTheControlPlaneIsAway() throws Exception {
     begin();
-    assertTrue(lease.awaitHeld(LIMIT));
+    assertTrue(Await.until(LIMIT, Duration.ofMillis(10), lease::held));
     member.stop();
     long start = System.nanoTime();
     lease.close();

@@ -17,7 +17,7 @@ class RedisAnswerTest {
     String two = "*2\r\n$3\r\na\r\n\r\n$2\r\nbc\r\n";
     for (String text : List.of("+OK\r\n", ":12\r\n", "$5\r\n\r\n*1x\r\n", two, "*0\r\n")) {
       RedisAnswer answer = new RedisAnswer();
-      answer.begin();
+      answer.begin(1);
       for (int i = 0; i < text.length(); i++) {
         assertFalse(answer.isWhole(), text.substring(0, i));
         answer.room().put((byte) text.charAt(i));
@@ -42,7 +42,7 @@ class RedisAnswerTest {
   void aLargeAnswerFindsRoom() throws IOException {
     int size = 300_000;
     RedisAnswer answer = new RedisAnswer();
-    answer.begin();
+    answer.begin(1);
     for (byte one :
         ("$" + size + "\r\n" + "x".repeat(size) + "\r\n").getBytes(StandardCharsets.US_ASCII)) {
       answer.room().put(one);
@@ -54,7 +54,7 @@ class RedisAnswerTest {
   void anErrorAndAMissingValueAreNoAnswers() {
     for (String text : List.of("-ERR unknown command\r\n", "$-1\r\n", "*2\r\n$1\r\na\r\n$-1\r\n")) {
       RedisAnswer answer = new RedisAnswer();
-      answer.begin();
+      answer.begin(1);
       answer.room().put(text.getBytes(StandardCharsets.US_ASCII));
       assertThrows(IOException.class, answer::isWhole, text);
     }

@@ -31,17 +31,6 @@ public record ColumnOptions(
     valueFields = List.copyOf(valueFields);
   }
 
-  /** Nothing is named. */
-  public static ColumnOptions none() {
-    return new ColumnOptions(
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        List.of(),
-        Optional.empty(),
-        Optional.empty());
-  }
-
   /** Every column that is named. */
   Set<String> named() {
     Set<String> named = new TreeSet<>(valueFields);

@@ -21,9 +21,4 @@ public record InputOptions(
   public InputOptions {
     columns = List.copyOf(columns);
   }
-
-  /** Nothing is said. */
-  public static InputOptions none() {
-    return new InputOptions(Optional.empty(), Optional.empty(), Optional.empty(), List.of());
-  }
 }

@@ -23,8 +23,16 @@ class ImportInputTest {
   private static final List<String> RECORDS =
       List.of("1/={\"id\":\"1\",\"name\":\"Köln\"}", "2/={\"id\":\"2\",\"name\":\"a,\\\"b\\\"\"}");
 
-  private InputOptions options = InputOptions.none();
-  private ColumnOptions columns = ColumnOptions.none();
+  private InputOptions options =
+      new InputOptions(Optional.empty(), Optional.empty(), Optional.empty(), List.of());
+  private ColumnOptions columns =
+      new ColumnOptions(
+          Optional.empty(),
+          Optional.empty(),
+          Optional.empty(),
+          List.of(),
+          Optional.empty(),
+          Optional.empty());
 
   private static byte[] utf8(String text) {
     return text.getBytes(StandardCharsets.UTF_8);

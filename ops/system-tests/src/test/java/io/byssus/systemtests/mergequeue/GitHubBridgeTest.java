@@ -15,6 +15,7 @@ import io.byssus.cluster.LocalClusterConfig;
 import io.byssus.demo.MergeQueueProject;
 import io.byssus.demo.MergeQueueProject.Kind;
 import io.byssus.demo.MergeQueueProject.Proposal;
+import io.byssus.mergequeue.worker.CheckIsolation;
 import io.byssus.mergequeue.worker.QueueWorker;
 import io.byssus.systemtests.mergequeue.FakeRepository.Delivery;
 import io.byssus.testkit.Program;
@@ -25,6 +26,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterAll;
@@ -69,7 +71,15 @@ final class GitHubBridgeTest {
 
   private static QueueWorker worker(String queue) throws Exception {
     QueueWorker worker =
-        new QueueWorker(client, queue, "worker", 2, folder.resolve(queue + "-worker"), line -> {});
+        new QueueWorker(
+            client,
+            queue,
+            "worker",
+            2,
+            folder.resolve(queue + "-worker"),
+            CheckIsolation.NONE,
+            Optional.empty(),
+            line -> {});
     worker.start();
     return worker;
   }

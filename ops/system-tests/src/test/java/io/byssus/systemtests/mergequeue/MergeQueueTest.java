@@ -15,6 +15,7 @@ import io.byssus.demo.MergeQueueProject.Kind;
 import io.byssus.demo.MergeQueueProject.Proposal;
 import io.byssus.mergequeue.history.QueueHistory;
 import io.byssus.mergequeue.state.Lines;
+import io.byssus.mergequeue.worker.CheckIsolation;
 import io.byssus.mergequeue.worker.CheckMemory;
 import io.byssus.mergequeue.worker.QueueWorker;
 import io.byssus.proto.mergequeue.v1.CheckResult;
@@ -26,6 +27,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
@@ -64,7 +66,14 @@ final class MergeQueueTest {
   private static QueueWorker worker(String queue, int checks) throws Exception {
     QueueWorker worker =
         new QueueWorker(
-            client, queue, "worker", checks, folder.resolve(queue + "-worker"), line -> {});
+            client,
+            queue,
+            "worker",
+            checks,
+            folder.resolve(queue + "-worker"),
+            CheckIsolation.NONE,
+            Optional.empty(),
+            line -> {});
     worker.start();
     return worker;
   }

@@ -219,12 +219,16 @@ final class SecuredCluster implements AutoCloseable {
     Path folder = directory.resolve(certificate);
     try {
       if (certificate.equals(NO_CERTIFICATE)) {
-        cluster.authority().writeTrust(folder);
+        cluster.security().certificates().authority().writeTrust(folder);
       } else {
         String[] name = certificate.split("/", -1);
         CertificateRole role = CertificateRole.named(name[0]).orElseThrow();
         List<String> hosts = role.isNode() ? List.of("127.0.0.1") : List.of();
-        cluster.authority().issue(folder, role, name[1], hosts, Duration.ofDays(1));
+        cluster
+            .security()
+            .certificates()
+            .authority()
+            .issue(folder, role, name[1], hosts, Duration.ofDays(1));
       }
       return TlsFiles.open(folder, files -> {});
     } catch (IOException e) {

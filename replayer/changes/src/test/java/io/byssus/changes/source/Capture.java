@@ -20,6 +20,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
@@ -84,7 +85,11 @@ public final class Capture implements AutoCloseable {
       DatabaseConnection.Engine engine, int port, String... tables) {
     return new ChangeSourceSpec(
         new DatabaseConnection(
-            engine, new HostPort("127.0.0.1", port), EmbeddedMariaDb.CAPTURE_USER, "password"),
+            engine,
+            new HostPort("127.0.0.1", port),
+            EmbeddedMariaDb.CAPTURE_USER,
+            "password",
+            Optional.empty()),
         List.of(tables),
         List.of(),
         List.of(),

@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.kafka.common.config.ConfigTransformer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,7 +31,11 @@ final class ChangeSourceConfigTest {
     var kafka = new KafkaClients("kafka.invalid:1", Map.of("sasl.jaas.config", LOGIN));
     var database =
         new DatabaseConnection(
-            DatabaseConnection.Engine.MARIADB, new HostPort("db.invalid", 1), user, "name");
+            DatabaseConnection.Engine.MARIADB,
+            new HostPort("db.invalid", 1),
+            user,
+            "name",
+            Optional.empty());
     var spec =
         new ChangeSourceSpec(
             database, List.of(name + ".a"), List.of("a.b." + name), List.of("a.b." + name), 1);

@@ -27,14 +27,4 @@ public record RunnableGeneration(
   public RunnableGeneration {
     inputs = Map.copyOf(inputs);
   }
-
-  /** A generation of a definition that was never frozen. */
-  public RunnableGeneration(
-      int number,
-      DefinitionName definition,
-      Object spec,
-      Map<DefinitionName, Integer> inputs,
-      GenerationState state) {
-    this(number, definition, spec, inputs, state, false, 0);
-  }
 }

@@ -82,19 +82,9 @@ public final class QueueWorker implements AutoCloseable {
    * @param name unique among the queue's workers
    * @param checks how many candidates it checks at the same time
    * @param folder for its copy of the repository, worktrees and logs; its own
+   * @param pinned the only repository that it uses; empty: any
    * @param log gets a line for each thing that it does
    */
-  public QueueWorker(
-      ByssusClient client,
-      String queue,
-      String name,
-      int checks,
-      Path folder,
-      Consumer<String> log) {
-    this(client, queue, name, checks, folder, CheckIsolation.NONE, Optional.empty(), log);
-  }
-
-  /** A worker that isolates its checks, and uses only the pinned repository if there is one. */
   public QueueWorker(
       ByssusClient client,
       String queue,

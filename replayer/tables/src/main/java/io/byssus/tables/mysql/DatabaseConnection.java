@@ -52,11 +52,6 @@ public record DatabaseConnection(
     MYSQL
   }
 
-  /** A connection without TLS. */
-  public DatabaseConnection(Engine engine, HostPort address, String user, String passwordFile) {
-    this(engine, address, user, passwordFile, Optional.empty());
-  }
-
   /**
    * Opens a JDBC connection.
    *

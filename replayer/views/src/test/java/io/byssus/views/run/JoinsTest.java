@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -76,7 +77,9 @@ final class JoinsTest {
 
   private RowChange row(String json, Object... key) {
     RowKey id = RowKey.of(List.of(key).stream().map(Object::toString).toList());
-    var state = new TableRecord.Written(id, ByteString.copyFromUtf8(json.replace('\'', '"')));
+    var state =
+        new TableRecord.Written(
+            id, ByteString.copyFromUtf8(json.replace('\'', '"')), Optional.empty());
     return new RowChange(id, state, offset++, ByteString.EMPTY, 0);
   }
 

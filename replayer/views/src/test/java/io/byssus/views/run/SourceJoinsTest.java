@@ -25,6 +25,7 @@ import java.sql.Statement;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -121,7 +122,9 @@ final class SourceJoinsTest {
 
   private RowChange row(String json, String... key) {
     RowKey id = RowKey.of(List.of(key));
-    var state = new TableRecord.Written(id, ByteString.copyFromUtf8(json.replace('\'', '"')));
+    var state =
+        new TableRecord.Written(
+            id, ByteString.copyFromUtf8(json.replace('\'', '"')), Optional.empty());
     return new RowChange(id, state, offset++, ByteString.EMPTY, 0);
   }
 

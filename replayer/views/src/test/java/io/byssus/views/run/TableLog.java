@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
@@ -51,7 +52,7 @@ final class TableLog {
   private void append(RowKey key) {
     TableRecord state =
         rows.containsKey(key)
-            ? new TableRecord.Written(key, rows.get(key))
+            ? new TableRecord.Written(key, rows.get(key), Optional.empty())
             : new TableRecord.Deleted(key);
     log.add(new RowChange(key, state, log.size(), ByteString.EMPTY, 0));
   }
