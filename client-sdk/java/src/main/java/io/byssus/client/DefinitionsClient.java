@@ -7,6 +7,7 @@ import io.byssus.client.definitions.GenerationDescription;
 import io.byssus.client.definitions.GenerationState;
 import io.byssus.client.internal.admin.AdminChange;
 import io.byssus.client.internal.admin.DefinitionCodec;
+import io.byssus.clustermap.Pages;
 import io.byssus.model.ErrorCode;
 import io.byssus.proto.definitions.v1.ApplyDefinitionsRequest;
 import io.byssus.proto.definitions.v1.DefinitionServiceGrpc;
@@ -14,12 +15,10 @@ import io.byssus.proto.definitions.v1.DeleteDefinitionRequest;
 import io.byssus.proto.definitions.v1.DeleteDefinitionResponse;
 import io.byssus.proto.definitions.v1.GetDefinitionRequest;
 import io.byssus.proto.definitions.v1.ListDefinitionsRequest;
-import io.byssus.proto.definitions.v1.ListDefinitionsResponse;
 import io.byssus.proto.definitions.v1.RollbackDefinitionRequest;
 import io.grpc.MethodDescriptor;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -103,15 +102,10 @@ public final class DefinitionsClient {
 
   /** The definitions of a kind, by name, without reports. */
   public List<DefinitionDescription> list(String kind) {
-    List<DefinitionDescription> all = new ArrayList<>();
-    ListDefinitionsRequest request = ListDefinitionsRequest.newBuilder().setKind(kind).build();
-    do {
-      ListDefinitionsResponse page =
-          call(DefinitionServiceGrpc.getListDefinitionsMethod(), request);
-      page.getDefinitionsList().forEach(each -> all.add(DefinitionCodec.definition(each)));
-      request = request.toBuilder().setPageToken(page.getNextPageToken()).build();
-    } while (!request.getPageToken().isEmpty());
-    return List.copyOf(all);
+    return Pages.items(
+        ListDefinitionsRequest.newBuilder().setKind(kind).build(),
+        request -> call(DefinitionServiceGrpc.getListDefinitionsMethod(), request),
+        page -> page.getDefinitionsList().stream().map(DefinitionCodec::definition).toList());
   }
 
   /**

@@ -7,16 +7,15 @@ import io.byssus.client.internal.admin.OperationCodec;
 import io.byssus.client.internal.admin.ResumedStream;
 import io.byssus.client.operations.OperationDescription;
 import io.byssus.client.operations.OperationState;
+import io.byssus.clustermap.Pages;
 import io.byssus.model.ErrorCode;
 import io.byssus.proto.operations.v1.CancelOperationRequest;
 import io.byssus.proto.operations.v1.ListOperationsRequest;
-import io.byssus.proto.operations.v1.ListOperationsResponse;
 import io.byssus.proto.operations.v1.OperationServiceGrpc;
 import io.byssus.proto.operations.v1.StartOperationRequest;
 import io.byssus.proto.operations.v1.WatchOperationRequest;
 import io.byssus.proto.operations.v1.WatchOperationResponse;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -79,19 +78,13 @@ public final class OperationsClient {
    * @param runningOnly whether only those are listed that have not ended
    */
   public List<OperationDescription> list(boolean runningOnly) {
-    List<OperationDescription> all = new ArrayList<>();
-    ListOperationsRequest request =
+    return Pages.items(
         ListOperationsRequest.newBuilder()
             .setPageSize(PAGE_SIZE)
             .setRunningOnly(runningOnly)
-            .build();
-    do {
-      ListOperationsResponse page =
-          client.call(deadline, OperationServiceGrpc.getListOperationsMethod(), request);
-      page.getOperationsList().forEach(each -> all.add(OperationCodec.operation(each)));
-      request = request.toBuilder().setPageToken(page.getNextPageToken()).build();
-    } while (!request.getPageToken().isEmpty());
-    return List.copyOf(all);
+            .build(),
+        request -> client.call(deadline, OperationServiceGrpc.getListOperationsMethod(), request),
+        page -> page.getOperationsList().stream().map(OperationCodec::operation).toList());
   }
 
   /**

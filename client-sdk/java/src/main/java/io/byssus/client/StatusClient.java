@@ -4,6 +4,7 @@ import io.byssus.client.admin.NamespaceDescription;
 import io.byssus.client.internal.admin.StatusCodec;
 import io.byssus.client.status.HealthReport;
 import io.byssus.client.status.TrafficSample;
+import io.byssus.clustermap.Pages;
 import io.byssus.clustermap.health.ClusterHealth;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
@@ -15,11 +16,9 @@ import io.byssus.proto.admin.v1.CheckTopicsRequest;
 import io.byssus.proto.admin.v1.GetBackupStatusRequest;
 import io.byssus.proto.admin.v1.GetTrafficRequest;
 import io.byssus.proto.admin.v1.ListNamespacesRequest;
-import io.byssus.proto.admin.v1.ListNamespacesResponse;
 import io.byssus.proto.admin.v1.StatusServiceGrpc;
 import io.grpc.MethodDescriptor;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
@@ -92,15 +91,10 @@ public final class StatusClient {
    * Sizes are empty if the endpoint is a control-plane member or runs an older release.
    */
   public List<NamespaceDescription> namespaceSizes() {
-    List<NamespaceDescription> all = new ArrayList<>();
-    var request = ListNamespacesRequest.newBuilder().setWithUsage(true).setPageSize(SIZES_PAGE);
-    do {
-      ListNamespacesResponse page =
-          call(AdminServiceGrpc.getListNamespacesMethod(), request.build());
-      all.addAll(StatusCodec.namespaces(page));
-      request.setPageToken(page.getNextPageToken());
-    } while (!request.getPageToken().isEmpty());
-    return List.copyOf(all);
+    return Pages.items(
+        ListNamespacesRequest.newBuilder().setWithUsage(true).setPageSize(SIZES_PAGE).build(),
+        request -> call(AdminServiceGrpc.getListNamespacesMethod(), request),
+        StatusCodec::namespaces);
   }
 
   private <Q, R> R call(MethodDescriptor<Q, R> method, Q request) {

@@ -1,5 +1,6 @@
 package io.byssus.dispatcher.definitions;
 
+import io.byssus.clustermap.Pages;
 import io.byssus.definitions.DefinitionKind;
 import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.yaml.DefinitionKinds;
@@ -18,7 +19,6 @@ import io.byssus.proto.internal.v1.RevertDefinitionRequest;
 import io.byssus.proto.internal.v1.StoreDefinitionsRequest;
 import io.byssus.proto.internal.v1.StoredDefinition;
 import io.byssus.runtime.config.ConfigException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -49,15 +49,10 @@ final class StoredDefinitions {
 
   /** All of a kind; of an empty one: all. */
   List<StoredDefinition> all(String kind) {
-    List<StoredDefinition> all = new ArrayList<>();
-    ListStoredDefinitionsRequest request =
-        ListStoredDefinitionsRequest.newBuilder().setKind(kind).build();
-    do {
-      ListStoredDefinitionsResponse page = page(request);
-      all.addAll(page.getDefinitionsList());
-      request = request.toBuilder().setPageToken(page.getNextPageToken()).build();
-    } while (!request.getPageToken().isEmpty());
-    return all;
+    return Pages.items(
+        ListStoredDefinitionsRequest.newBuilder().setKind(kind).build(),
+        this::page,
+        ListStoredDefinitionsResponse::getDefinitionsList);
   }
 
   List<AppliedDefinition> store(List<DefinitionText> definitions, boolean validateOnly) {

@@ -1,19 +1,19 @@
 package io.byssus.replayer;
 
 import io.byssus.clustermap.ControlPlaneClient;
+import io.byssus.clustermap.Pages;
 import io.byssus.definitions.DefinitionKind;
 import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.family.Family;
 import io.byssus.definitions.family.RunnableGeneration;
+import io.byssus.definitions.family.StoredGenerations;
 import io.byssus.definitions.yaml.Definitions;
 import io.byssus.proto.definitions.v1.Generation;
 import io.byssus.proto.definitions.v1.GenerationInput;
-import io.byssus.proto.internal.v1.DefinitionStoreServiceGrpc;
 import io.byssus.proto.internal.v1.ListStoredDefinitionsRequest;
 import io.byssus.proto.internal.v1.ListStoredDefinitionsResponse;
 import io.byssus.proto.internal.v1.StoredDefinition;
 import io.byssus.runtime.config.ConfigException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -22,7 +22,6 @@ import java.util.Optional;
 
 /** Lists the stored definitions, and reads them by the kinds that the families here know. */
 final class DefinitionReader {
-  private static final Duration LIMIT = Duration.ofSeconds(5);
 
   private final ControlPlaneClient controlPlane;
   private final Map<String, Reading> kinds = new HashMap<>();
@@ -51,25 +50,19 @@ final class DefinitionReader {
    */
   Listing list() {
     List<ReadGeneration> generations = new ArrayList<>();
-    ListStoredDefinitionsRequest request = ListStoredDefinitionsRequest.getDefaultInstance();
-    long revision = 0;
-    do {
-      ListStoredDefinitionsRequest page = request;
-      ListStoredDefinitionsResponse answer =
-          controlPlane.call(
-              LIMIT,
-              channel ->
-                  DefinitionStoreServiceGrpc.newBlockingStub(channel).listStoredDefinitions(page));
-      // What changes between two pages raises it, and everything is listed again.
-      revision = request.getPageToken().isEmpty() ? answer.getRevision() : revision;
-      for (StoredDefinition definition : answer.getDefinitionsList()) {
+    List<ListStoredDefinitionsResponse> pages =
+        Pages.all(
+            ListStoredDefinitionsRequest.getDefaultInstance(),
+            request -> StoredGenerations.page(controlPlane, request));
+    for (ListStoredDefinitionsResponse page : pages) {
+      for (StoredDefinition definition : page.getDefinitionsList()) {
         definition
             .getGenerationsList()
             .forEach(generation -> generations.add(read(definition, generation)));
       }
-      request = request.toBuilder().setPageToken(answer.getNextPageToken()).build();
-    } while (!request.getPageToken().isEmpty());
-    return new Listing(generations, revision);
+    }
+    // A change between two pages raises the revision, and everything is listed again.
+    return new Listing(generations, pages.get(0).getRevision());
   }
 
   private ReadGeneration read(StoredDefinition definition, Generation generation) {

@@ -1,5 +1,6 @@
 package io.byssus.clustermap.health;
 
+import io.byssus.clustermap.Pages;
 import io.byssus.proto.admin.v1.AdminServiceGrpc;
 import io.byssus.proto.admin.v1.ListNodesRequest;
 import io.byssus.proto.admin.v1.ListNodesResponse;
@@ -8,7 +9,6 @@ import io.byssus.proto.admin.v1.ListShardsResponse;
 import io.byssus.proto.admin.v1.NodeDescription;
 import io.byssus.proto.admin.v1.ShardDescription;
 import io.grpc.MethodDescriptor;
-import java.util.ArrayList;
 import java.util.List;
 
 /** The admin service, as a dispatcher or the SDK reaches it. */
@@ -21,25 +21,17 @@ public interface AdminCalls {
 
   /** Reads all pages of the nodes. */
   default List<NodeDescription> nodes() {
-    List<NodeDescription> all = new ArrayList<>();
-    ListNodesRequest.Builder request = ListNodesRequest.newBuilder().setPageSize(PAGE_SIZE);
-    do {
-      ListNodesResponse page = call(AdminServiceGrpc.getListNodesMethod(), request.build());
-      all.addAll(page.getNodesList());
-      request.setPageToken(page.getNextPageToken());
-    } while (!request.getPageToken().isEmpty());
-    return all;
+    return Pages.items(
+        ListNodesRequest.newBuilder().setPageSize(PAGE_SIZE).build(),
+        request -> call(AdminServiceGrpc.getListNodesMethod(), request),
+        ListNodesResponse::getNodesList);
   }
 
   /** Reads all pages of the shards. */
   default List<ShardDescription> shards() {
-    List<ShardDescription> all = new ArrayList<>();
-    ListShardsRequest.Builder request = ListShardsRequest.newBuilder().setPageSize(PAGE_SIZE);
-    do {
-      ListShardsResponse page = call(AdminServiceGrpc.getListShardsMethod(), request.build());
-      all.addAll(page.getShardsList());
-      request.setPageToken(page.getNextPageToken());
-    } while (!request.getPageToken().isEmpty());
-    return all;
+    return Pages.items(
+        ListShardsRequest.newBuilder().setPageSize(PAGE_SIZE).build(),
+        request -> call(AdminServiceGrpc.getListShardsMethod(), request),
+        ListShardsResponse::getShardsList);
   }
 }

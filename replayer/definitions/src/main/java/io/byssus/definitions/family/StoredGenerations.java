@@ -85,14 +85,19 @@ public final class StoredGenerations implements ServedGenerations {
     }
   }
 
+  /** Requests one page of the stored definitions from the control plane. */
+  public static ListStoredDefinitionsResponse page(
+      ControlPlaneClient controlPlane, ListStoredDefinitionsRequest request) {
+    return controlPlane.call(
+        CALL_LIMIT,
+        channel ->
+            DefinitionStoreServiceGrpc.newBlockingStub(channel).listStoredDefinitions(request));
+  }
+
   private Generation ask(String name) {
     ListStoredDefinitionsRequest request =
         ListStoredDefinitionsRequest.newBuilder().setKind(kind).setName(name).build();
-    ListStoredDefinitionsResponse found =
-        controlPlane.call(
-            CALL_LIMIT,
-            channel ->
-                DefinitionStoreServiceGrpc.newBlockingStub(channel).listStoredDefinitions(request));
+    ListStoredDefinitionsResponse found = page(controlPlane, request);
     if (found.getDefinitionsCount() == 0) {
       throw new ByssusException(
           ErrorCode.DEFINITION_NOT_FOUND, "there is no " + kind + " '" + name + "'");

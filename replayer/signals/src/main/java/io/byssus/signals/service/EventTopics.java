@@ -1,26 +1,25 @@
 package io.byssus.signals.service;
 
 import io.byssus.clustermap.ControlPlaneClient;
+import io.byssus.clustermap.Pages;
 import io.byssus.definitions.DefinitionKind;
+import io.byssus.definitions.family.StoredGenerations;
 import io.byssus.definitions.yaml.Definitions;
 import io.byssus.proto.definitions.v1.Generation;
 import io.byssus.proto.definitions.v1.GenerationState;
-import io.byssus.proto.internal.v1.DefinitionStoreServiceGrpc;
 import io.byssus.proto.internal.v1.ListStoredDefinitionsRequest;
-import io.byssus.proto.internal.v1.ListStoredDefinitionsResponse;
 import io.byssus.proto.internal.v1.StoredDefinition;
 import io.byssus.signals.spec.EventSpec;
 import io.byssus.signals.spec.SegmentSpec;
 import io.byssus.signals.spec.SessionSpec;
 import io.byssus.signals.spec.SignalSpec;
-import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
 /** Knows the topics from which definitions read events. */
 public final class EventTopics {
-  private static final Duration CALL_LIMIT = Duration.ofSeconds(5);
+
   private static final List<DefinitionKind<? extends EventSpec>> KINDS =
       List.of(SignalSpec.KIND, SegmentSpec.KIND, SessionSpec.KIND);
 
@@ -39,22 +38,10 @@ public final class EventTopics {
   public Set<String> find() {
     Set<String> topics = new HashSet<>();
     for (DefinitionKind<? extends EventSpec> kind : KINDS) {
-      String token = "";
-      do {
-        ListStoredDefinitionsRequest request =
-            ListStoredDefinitionsRequest.newBuilder()
-                .setKind(kind.name())
-                .setPageToken(token)
-                .build();
-        ListStoredDefinitionsResponse page =
-            controlPlane.call(
-                CALL_LIMIT,
-                channel ->
-                    DefinitionStoreServiceGrpc.newBlockingStub(channel)
-                        .listStoredDefinitions(request));
+      var first = ListStoredDefinitionsRequest.newBuilder().setKind(kind.name()).build();
+      for (var page : Pages.all(first, request -> StoredGenerations.page(controlPlane, request))) {
         page.getDefinitionsList().forEach(definition -> add(topics, kind, definition));
-        token = page.getNextPageToken();
-      } while (!token.isEmpty());
+      }
     }
     return topics;
   }
