@@ -38,9 +38,7 @@ final class BackupDemo {
   static void run(DemoScreen screen, String main, Path temporary)
       throws IOException, InterruptedException {
     new DemoCluster(screen, main, temporary)
-        .run(
-            BackupDemo::configure,
-            (cluster, folder, summary) -> steps(screen, cluster, folder, summary));
+        .run(BackupDemo::configure, (cluster, folder) -> steps(screen, cluster, folder));
   }
 
   private static ProcessesConfig configure(ProcessesConfig usual) {
@@ -55,19 +53,18 @@ final class BackupDemo {
     return folder.resolve(STORE).toUri().toString();
   }
 
-  private static void steps(
-      DemoScreen screen, ClusterProcesses cluster, Path folder, Summary summary)
+  private static void steps(DemoScreen screen, ClusterProcesses cluster, Path folder)
       throws IOException, InterruptedException {
     screen.step("Start a cluster with a directory as its object store");
     Files.createDirectory(folder.resolve(STORE));
-    StartStep start = new StartStep(screen, summary);
+    StartStep start = new StartStep(screen);
     start.start(cluster, SERVERS);
     screen.line(
         "backup-every is %d s and log-history is %d s; the defaults are 6 h and 24 h"
             .formatted(BACKUP_EVERY.toSeconds(), LOG_HISTORY.toSeconds()));
 
-    ReadBackStep readBack = new ReadBackStep(screen, summary);
-    DisasterStep disaster = new DisasterStep(screen, summary, cluster);
+    ReadBackStep readBack = new ReadBackStep(screen);
+    DisasterStep disaster = new DisasterStep(screen, cluster);
     List<Row> beforeMistake;
     List<Row> afterMistake;
     String backupUrl;
@@ -77,13 +74,13 @@ final class BackupDemo {
 
       screen.step("Load a file of the world's cities and towns (GeoNames, CC BY 4.0)");
       List<Row> rows = Places.load().inFileOrder();
-      new LoadStep(screen, summary).load(rows, places);
+      new LoadStep(screen).load(rows, places);
 
       screen.step("Overwrite every record after each backup, until the log has been trimmed");
-      beforeMistake = new TrimStep(screen, summary, client, storeUrl(folder)).run(rows, places);
+      beforeMistake = new TrimStep(screen, client, storeUrl(folder)).run(rows, places);
 
       screen.step("Make a mistake, and restore the namespace as it was before");
-      afterMistake = new MistakeStep(screen, summary, client).run(beforeMistake, places, RESTORED);
+      afterMistake = new MistakeStep(screen, client).run(beforeMistake, places, RESTORED);
       readBack.compareNamespace(beforeMistake, client.namespace(RESTORED), "as before the mistake");
 
       screen.step("Take a backup, then destroy Kafka and every data directory");

@@ -42,8 +42,8 @@ public final class ChangesDemo {
         screen,
         main,
         temporary,
-        (cluster, database, client, summary) -> {
-          MirrorStep mirror = new MirrorStep(screen, summary, client, database);
+        (cluster, database, client) -> {
+          MirrorStep mirror = new MirrorStep(screen, client, database);
 
           screen.step("Apply one YAML file that copies every table to a namespace");
           mirror.apply(
@@ -53,14 +53,14 @@ public final class ChangesDemo {
           mirror.compare("rows copied correctly by the initial snapshot");
 
           screen.step("Change rows with SQL, and kill a replayer meanwhile");
-          new RowChangesStep(screen, summary, client, database).run(cluster);
+          new RowChangesStep(screen, client, database).run(cluster);
 
           screen.step("Compare every row of every table once more");
           mirror.compare("rows copied correctly after the SQL changes");
 
           screen.step(
               "Change rows with the binlog disabled, then find and repair their stale copies");
-          new VerifyStep(screen, summary, client, database).run();
+          new VerifyStep(screen, client, database).run();
         });
   }
 }

@@ -33,7 +33,6 @@ final class ConsoleDemo {
 
   private final DemoScreen screen;
   private final String main;
-  private final Summary summary = new Summary();
   private final SplittableRandom random = new SplittableRandom(4);
   private final AtomicBoolean interrupted = new AtomicBoolean();
 
@@ -79,7 +78,7 @@ final class ConsoleDemo {
   private void start(ClusterProcesses cluster, Path folder)
       throws IOException, InterruptedException {
     screen.step("Start a cluster with 3 servers, a replayer and a directory for backups");
-    new StartStep(screen, summary).start(cluster, SERVERS);
+    new StartStep(screen).start(cluster, SERVERS);
     List<String> dispatchers = cluster.addresses(NodeRole.DISPATCHER);
     ByssusClient client = parts.closeAtStop("client", Patience.client(dispatchers));
     String console = cluster.httpUrl(cluster.nodes(NodeRole.DISPATCHER).get(0));
@@ -87,7 +86,7 @@ final class ConsoleDemo {
 
     screen.step("Load cities (GeoNames, CC BY 4.0), and start reads, writes and clicks");
     client.admin().createNamespace("places");
-    new LoadStep(screen, summary)
+    new LoadStep(screen)
         .load(Places.load().inFileOrder().subList(0, PLACES), client.namespace("places"));
     repeat("demo-store", Duration.ofMillis(250), new StoreLoad(client)::step);
     repeat("demo-events", Duration.ofSeconds(1), new EventLoad(client, Duration.ofHours(2))::step);

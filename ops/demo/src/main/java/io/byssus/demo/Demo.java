@@ -34,18 +34,15 @@ public final class Demo {
   static void run(DemoScreen screen, String main, Path temporary)
       throws IOException, InterruptedException {
     new DemoCluster(screen, main, temporary)
-        .run(
-            UnaryOperator.identity(),
-            (cluster, folder, summary) -> steps(screen, cluster, folder, summary));
+        .run(UnaryOperator.identity(), (cluster, folder) -> steps(screen, cluster, folder));
   }
 
-  private static void steps(
-      DemoScreen screen, ClusterProcesses cluster, Path folder, Summary summary)
+  private static void steps(DemoScreen screen, ClusterProcesses cluster, Path folder)
       throws IOException, InterruptedException {
     SplittableRandom random = new SplittableRandom(SEED);
 
     screen.step("Start 8 processes: Kafka, 3 control-plane members, 3 servers and 1 dispatcher");
-    StartStep start = new StartStep(screen, summary);
+    StartStep start = new StartStep(screen);
     start.start(cluster, SERVERS);
     Places places = Places.load();
 
@@ -55,36 +52,34 @@ public final class Demo {
       Namespace visits = client.namespace("visits");
 
       screen.step("Load a file of the world's cities and towns (GeoNames, CC BY 4.0)");
-      new LoadStep(screen, summary).load(places.inFileOrder(), stored);
+      new LoadStep(screen).load(places.inFileOrder(), stored);
 
       screen.step("Read every record back and compare it with the file");
-      ReadBackStep readBack = new ReadBackStep(screen, summary);
+      ReadBackStep readBack = new ReadBackStep(screen);
       readBack.multiGetAll(places.inFileOrder(), stored);
       readBack.scanAll(places.byCountry(), stored);
       readBack.getSome(places.inFileOrder(), stored, random);
 
       screen.step("Query places by country and name prefix");
-      new QuestionStep(screen, summary).ask(places, stored);
+      new QuestionStep(screen).ask(places, stored);
 
       screen.step("Update one record concurrently: conditional writes and increments");
-      new RaceStep(screen, summary).run(cluster.addresses(NodeRole.DISPATCHER), "race");
+      new RaceStep(screen).run(cluster.addresses(NodeRole.DISPATCHER), "race");
 
       screen.step("Read earlier versions of a record");
-      new VersionStep(screen, summary).run(client.admin(), client, "prices");
+      new VersionStep(screen).run(client.admin(), client, "prices");
 
       screen.step("Export everything and compare it with what was loaded");
-      new ExportStep(screen, summary)
-          .run(places.inFileOrder(), stored, folder.resolve("places.jsonl"));
+      new ExportStep(screen).run(places.inFileOrder(), stored, folder.resolve("places.jsonl"));
 
       screen.step("Kill " + VICTIM + " while 48 clients write and read");
       WriteJournal journal =
-          new KillStep(screen, summary)
-              .run(cluster, VICTIM, places.inFileOrder(), stored, visits, random);
-      JournalStep journalStep = new JournalStep(screen, summary);
+          new KillStep(screen).run(cluster, VICTIM, places.inFileOrder(), stored, visits, random);
+      JournalStep journalStep = new JournalStep(screen);
       journalStep.check(journal, visits, "with the server down");
 
       screen.step("Start " + VICTIM + " again and wait until it has caught up");
-      RestartStep restart = new RestartStep(screen, summary, cluster);
+      RestartStep restart = new RestartStep(screen, cluster);
       restart.restart(VICTIM, client.admin(), client.session());
       journalStep.check(journal, visits, "after the server restarted");
 

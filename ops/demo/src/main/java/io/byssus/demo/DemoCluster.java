@@ -39,8 +39,7 @@ final class DemoCluster {
      * @param folder for files of the demo
      * @throws CheckFailed where something is not so
      */
-    void run(ClusterProcesses cluster, Path folder, Summary summary)
-        throws E, IOException, InterruptedException;
+    void run(ClusterProcesses cluster, Path folder) throws E, IOException, InterruptedException;
   }
 
   /** Runs the steps, then prints what they have measured and checked. */
@@ -51,15 +50,14 @@ final class DemoCluster {
             new ClusterProcesses(nodes.apply(ProcessesConfig.usual(folder.path(), main)));
         ExitCleanUp untilDone = new ExitCleanUp(cluster, folder)) {
       long begin = System.nanoTime();
-      Summary summary = new Summary();
       try {
-        steps.run(cluster, folder.path(), summary);
+        steps.run(cluster, folder.path());
       } catch (RuntimeException | IOException e) {
         screen.print(cluster.logTails(LOG_LINES));
         throw e;
       }
       screen.print("");
-      summary.lines().forEach(screen::print);
+      screen.summary().forEach(screen::print);
       screen.print("");
       screen.print("All checks passed in " + DemoScreen.seconds(System.nanoTime() - begin) + ".");
     }

@@ -1,6 +1,9 @@
 package io.byssus.demo;
 
+import io.byssus.cli.text.Table;
 import java.io.PrintStream;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
@@ -16,6 +19,9 @@ public final class DemoScreen {
   private final PrintStream out;
   private final boolean terminal;
   private final int steps;
+  private final Table measured =
+      new Table("MEASURED", ">COUNT", ">TIME", ">RATE", ">P50", ">P99", ">MAX");
+  private final Table checked = new Table("CHECKED", ">COUNT", "RESULT");
   private int step;
   private long drawn;
   private long plainParts;
@@ -95,5 +101,44 @@ public final class DemoScreen {
   /** As in {@code 3.2 s}. */
   static String seconds(long nanos) {
     return String.format(Locale.ROOT, "%.1f s", nanos / 1e9);
+  }
+
+  /** Adds calls that were timed one by one to the summary. */
+  void measured(String what, long nanos, Latencies latencies) {
+    measured(what, latencies.count(), nanos, latencies);
+  }
+
+  /** Adds calls that were timed one by one, each of which did several things. */
+  void measured(String what, long count, long nanos, Latencies latencies) {
+    measured.row(
+        what,
+        number(count),
+        seconds(nanos),
+        rate(count, nanos),
+        latencies.percentile(50),
+        latencies.percentile(99),
+        latencies.longest());
+  }
+
+  /** Adds something that took its time once. */
+  void measured(String what, long nanos) {
+    measured.row(what, "", seconds(nanos), "", "", "", "");
+  }
+
+  /** Adds a check that passed: one that did not has ended the demo. */
+  void checked(String what, long count) {
+    checked.row(what, number(count), "ok");
+  }
+
+  /** The tables at the end: what was done, how fast, and what was checked. */
+  List<String> summary() {
+    List<String> lines = new ArrayList<>(measured.lines());
+    lines.add("");
+    lines.addAll(checked.lines());
+    return lines;
+  }
+
+  private static String number(long count) {
+    return String.format(Locale.ROOT, "%,d", count);
   }
 }

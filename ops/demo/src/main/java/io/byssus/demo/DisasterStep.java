@@ -16,14 +16,12 @@ final class DisasterStep {
   private static final Duration KEEP = Duration.ofDays(1);
 
   private final DemoScreen screen;
-  private final Summary summary;
   private final ClusterProcesses cluster;
   private OperationProgress last;
   private long lastChangeNanos;
 
-  DisasterStep(DemoScreen screen, Summary summary, ClusterProcesses cluster) {
+  DisasterStep(DemoScreen screen, ClusterProcesses cluster) {
     this.screen = screen;
-    this.summary = summary;
     this.cluster = cluster;
   }
 
@@ -31,7 +29,7 @@ final class DisasterStep {
   String backUp(ByssusClient client) {
     long begin = System.nanoTime();
     OperationDescription ended = Patience.awaitSuccess(client, client.backups().create(KEEP));
-    summary.measured("taking a backup", System.nanoTime() - begin);
+    screen.measured("taking a backup", System.nanoTime() - begin);
     long number = Long.parseLong(ended.arguments().get("number"));
     BackupDescription backup =
         client.backups().list().stream()
@@ -58,7 +56,7 @@ final class DisasterStep {
     String id = client.backups().restoreCluster(RestoreSettings.of(backupUrl), this::show);
     cluster.awaitServing(cluster.nodes(), Patience.STILL);
     long nanos = System.nanoTime() - begin;
-    summary.measured("starting the processes and restoring the cluster", nanos);
+    screen.measured("starting the processes and restoring the cluster", nanos);
     screen.line(
         "ready after %s, with the new cluster id %s".formatted(DemoScreen.seconds(nanos), id));
   }

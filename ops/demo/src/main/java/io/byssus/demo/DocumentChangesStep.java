@@ -13,14 +13,11 @@ final class DocumentChangesStep {
   private static final int CHANGES = 50;
 
   private final DemoScreen screen;
-  private final Summary summary;
   private final Namespace films;
   private final EmbeddedMariaDb database;
 
-  DocumentChangesStep(
-      DemoScreen screen, Summary summary, ByssusClient client, EmbeddedMariaDb database) {
+  DocumentChangesStep(DemoScreen screen, ByssusClient client, EmbeddedMariaDb database) {
     this.screen = screen;
-    this.summary = summary;
     this.films = client.namespace("films");
     this.database = database;
   }
@@ -34,7 +31,7 @@ final class DocumentChangesStep {
       for (int actor = 1; actor <= CHANGES; actor++) {
         visible.record(rename(statement, actor));
       }
-      summary.measured(
+      screen.measured(
           "renaming an actor, until the film's document is updated",
           System.nanoTime() - begin,
           visible);

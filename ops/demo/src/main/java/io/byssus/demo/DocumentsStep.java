@@ -36,13 +36,11 @@ final class DocumentsStep {
   private static final JsonMapper JSON = new JsonMapper();
 
   private final DemoScreen screen;
-  private final Summary summary;
   private final ByssusClient client;
   private final EmbeddedMariaDb database;
 
-  DocumentsStep(DemoScreen screen, Summary summary, ByssusClient client, EmbeddedMariaDb database) {
+  DocumentsStep(DemoScreen screen, ByssusClient client, EmbeddedMariaDb database) {
     this.screen = screen;
-    this.summary = summary;
     this.client = client;
     this.database = database;
   }
@@ -69,7 +67,7 @@ final class DocumentsStep {
                 + errors(built.get()));
       }
     }
-    summary.measured(
+    screen.measured(
         "applying the YAML file, until both views are readable", System.nanoTime() - begin);
   }
 
@@ -102,7 +100,7 @@ final class DocumentsStep {
         documents += rows.size();
       }
     }
-    summary.checked(what, documents);
+    screen.checked(what, documents);
   }
 
   private static Map<String, JsonNode> answer(Statement statement, String view)

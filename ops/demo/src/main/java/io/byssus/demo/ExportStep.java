@@ -26,11 +26,9 @@ final class ExportStep {
       ReadOptions.defaults().withConsistency(Consistency.SESSION);
 
   private final DemoScreen screen;
-  private final Summary summary;
 
-  ExportStep(DemoScreen screen, Summary summary) {
+  ExportStep(DemoScreen screen) {
     this.screen = screen;
-    this.summary = summary;
   }
 
   /**
@@ -59,9 +57,9 @@ final class ExportStep {
     try (BufferedReader lines = Files.newBufferedReader(file)) {
       compare(rows, lines).mustBeNone("the export contains every row of the file exactly once");
     }
-    summary.measured(
+    screen.measured(
         "records exported from several shards in parallel", exported, nanos, new Latencies());
-    summary.checked("exported records that match the input file", exported);
+    screen.checked("exported records that match the input file", exported);
     screen.line(
         String.format(
             "exported %,d records (%,d KiB) at %s; all match the loaded records",

@@ -16,11 +16,9 @@ final class JournalStep {
       ReadOptions.defaults().withConsistency(Consistency.SESSION);
 
   private final DemoScreen screen;
-  private final Summary summary;
 
-  JournalStep(DemoScreen screen, Summary summary) {
+  JournalStep(DemoScreen screen) {
     this.screen = screen;
-    this.summary = summary;
   }
 
   /**
@@ -40,7 +38,7 @@ final class JournalStep {
       }
     }
     differences.mustBeNone("no acknowledged write is lost, " + when);
-    summary.checked(
+    screen.checked(
         "records with no acknowledged write lost, " + when, journal.acknowledgedRecords());
     screen.line(
         String.format(

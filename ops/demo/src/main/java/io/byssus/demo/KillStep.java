@@ -30,7 +30,6 @@ final class KillStep {
   private static final Duration POLL = Duration.ofMillis(50);
 
   private final DemoScreen screen;
-  private final Summary summary;
   private final WriteJournal journal = new WriteJournal();
   private final Differences wrongReads = new Differences();
   private final AtomicLong failedWrites = new AtomicLong();
@@ -40,9 +39,8 @@ final class KillStep {
   private volatile boolean killed;
   private volatile boolean ended;
 
-  KillStep(DemoScreen screen, Summary summary) {
+  KillStep(DemoScreen screen) {
     this.screen = screen;
-    this.summary = summary;
   }
 
   /** Runs the load with the kill in its midst; returns when the load has ended. */
@@ -95,11 +93,11 @@ final class KillStep {
     if (readsAfter.count() == 0) {
       throw new CheckFailed("no read completed after the server was killed");
     }
-    summary.measured("writes by " + WRITERS + " clients, before and after the kill", nanos, writes);
-    summary.measured(
+    screen.measured("writes by " + WRITERS + " clients, before and after the kill", nanos, writes);
+    screen.measured(
         "reads by " + READERS + " clients, before the server was killed", nanosBefore, readsBefore);
-    summary.measured("reads after the server was killed", nanos - nanosBefore, readsAfter);
-    summary.checked(
+    screen.measured("reads after the server was killed", nanos - nanosBefore, readsAfter);
+    screen.checked(
         "reads under load that match the input file", readsBefore.count() + readsAfter.count());
     screen.line(
         String.format(

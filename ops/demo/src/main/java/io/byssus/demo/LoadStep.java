@@ -9,11 +9,9 @@ final class LoadStep {
   private static final int IN_FLIGHT = 256;
 
   private final DemoScreen screen;
-  private final Summary summary;
 
-  LoadStep(DemoScreen screen, Summary summary) {
+  LoadStep(DemoScreen screen) {
     this.screen = screen;
-    this.summary = summary;
   }
 
   /** Returns when every write is acknowledged. */
@@ -30,7 +28,7 @@ final class LoadStep {
     }
     flight.land();
     long nanos = System.nanoTime() - begin;
-    summary.measured("writes acknowledged, " + IN_FLIGHT + " in flight", nanos, latencies);
+    screen.measured("writes acknowledged, " + IN_FLIGHT + " in flight", nanos, latencies);
     screen.line(
         String.format("%,d writes acknowledged, ", done.get())
             + DemoScreen.rate(done.get(), nanos)

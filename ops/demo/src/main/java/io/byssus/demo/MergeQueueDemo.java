@@ -84,11 +84,11 @@ public final class MergeQueueDemo {
     return kinds;
   }
 
-  private void steps(ClusterProcesses cluster, Path folder, Summary summary)
+  private void steps(ClusterProcesses cluster, Path folder)
       throws IOException, InterruptedException, GitException {
     long begin = System.nanoTime();
     screen.step("Start a cluster, and create a git repository with " + CHANGES + " changes");
-    new StartStep(screen, summary).start(cluster, SERVERS);
+    new StartStep(screen).start(cluster, SERVERS);
     MergeQueueProject project = MergeQueueProject.create(folder.resolve("project.git"), kinds());
     String endpoint = String.join(",", cluster.addresses(NodeRole.DISPATCHER));
     try (ByssusClient client = Patience.client(cluster.addresses(NodeRole.DISPATCHER));
@@ -102,16 +102,16 @@ public final class MergeQueueDemo {
         queue.enqueue(NewChange.of(change.commit(), change.title(), change.author()));
       }
       QueueStatus status = land(queue, workers);
-      summary.measured(
+      screen.measured(
           "landing or rejecting all " + CHANGES + " changes", System.nanoTime() - begin);
 
       screen.step("Show the queue's status: the changes that did not land, and why");
       show(status);
       compare(project, status);
-      summary.checked("changes with the expected outcome", CHANGES);
+      screen.checked("changes with the expected outcome", CHANGES);
 
       screen.step("Audit the branch: which checks passed on each landed commit");
-      summary.checked("landed commits that passed their checks", audit(client, folder));
+      screen.checked("landed commits that passed their checks", audit(client, folder));
     }
   }
 

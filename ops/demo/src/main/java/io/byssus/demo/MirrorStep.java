@@ -39,13 +39,11 @@ final class MirrorStep {
   private static final JsonMapper JSON = new JsonMapper();
 
   private final DemoScreen screen;
-  private final Summary summary;
   private final ByssusClient client;
   private final EmbeddedMariaDb database;
 
-  MirrorStep(DemoScreen screen, Summary summary, ByssusClient client, EmbeddedMariaDb database) {
+  MirrorStep(DemoScreen screen, ByssusClient client, EmbeddedMariaDb database) {
     this.screen = screen;
-    this.summary = summary;
     this.client = client;
     this.database = database;
   }
@@ -64,7 +62,7 @@ final class MirrorStep {
       throw new CheckFailed(
           "timed out waiting for the copies of the tables to become readable: " + errors(sink));
     }
-    summary.measured(
+    screen.measured(
         "applying the YAML file, until " + tables + " tables are readable",
         System.nanoTime() - begin);
   }
@@ -99,7 +97,7 @@ final class MirrorStep {
     screen.line(
         String.format(
             "all %,d rows of %d tables match their copies in Byssus", rows, namespaces.size()));
-    summary.checked(what, rows);
+    screen.checked(what, rows);
   }
 
   private long compareUntilEqual(Statement statement, String table, String namespace)

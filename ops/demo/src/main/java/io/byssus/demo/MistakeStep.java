@@ -19,12 +19,10 @@ final class MistakeStep {
   private static final int IN_FLIGHT = 1_024;
 
   private final DemoScreen screen;
-  private final Summary summary;
   private final ByssusClient client;
 
-  MistakeStep(DemoScreen screen, Summary summary, ByssusClient client) {
+  MistakeStep(DemoScreen screen, ByssusClient client) {
     this.screen = screen;
-    this.summary = summary;
     this.client = client;
   }
 
@@ -46,7 +44,7 @@ final class MistakeStep {
     OperationDescription restore =
         Patience.awaitSuccess(
             client, client.backups().restoreNamespace(namespace.name(), before, into));
-    summary.measured("restoring the namespace", System.nanoTime() - begin);
+    screen.measured("restoring the namespace", System.nanoTime() - begin);
     restore.result().lines().forEach(screen::line);
     return damaged;
   }

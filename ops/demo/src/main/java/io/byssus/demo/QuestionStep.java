@@ -28,14 +28,12 @@ final class QuestionStep {
   private static final int PAGE = 100;
 
   private final DemoScreen screen;
-  private final Summary summary;
 
   /** Which places of a country have a name that starts so? */
   private record Question(String country, String prefix) {}
 
-  QuestionStep(DemoScreen screen, Summary summary) {
+  QuestionStep(DemoScreen screen) {
     this.screen = screen;
-    this.summary = summary;
   }
 
   /** Asks all of them. */
@@ -53,8 +51,8 @@ final class QuestionStep {
     }
     List<Row> paged = pages(namespace);
     check(PAGED, places, paged);
-    summary.measured("queries answered by a scan", System.nanoTime() - begin, latencies);
-    summary.checked("query results that match the file", QUESTIONS.size() + 1L);
+    screen.measured("queries answered by a scan", System.nanoTime() - begin, latencies);
+    screen.checked("query results that match the file", QUESTIONS.size() + 1L);
   }
 
   private void check(Question question, Places places, List<Row> answer) {

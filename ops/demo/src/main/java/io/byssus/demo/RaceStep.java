@@ -35,24 +35,22 @@ final class RaceStep {
       ReadOptions.defaults().withConsistency(Consistency.LINEARIZABLE);
 
   private final DemoScreen screen;
-  private final Summary summary;
   private final AtomicLong firsts = new AtomicLong();
   private final AtomicLong attempts = new AtomicLong();
   private final Latencies compareAndSets = new Latencies();
   private final Latencies increments = new Latencies();
 
-  RaceStep(DemoScreen screen, Summary summary) {
+  RaceStep(DemoScreen screen) {
     this.screen = screen;
-    this.summary = summary;
   }
 
   /** Runs both races, each runner with a client of its own. */
   void run(List<String> dispatchers, String namespace) throws InterruptedException {
     long conditionNanos = race(dispatchers, namespace, this::compareAndSets);
     long incrementNanos = race(dispatchers, namespace, this::increments);
-    summary.measured(
+    screen.measured(
         "compare-and-set on one record by " + CLIENTS + " clients", conditionNanos, compareAndSets);
-    summary.measured(
+    screen.measured(
         "increments of one record by " + CLIENTS + " clients", incrementNanos, increments);
     try (ByssusClient client = Patience.client(dispatchers)) {
       check(client.namespace(namespace));
@@ -151,7 +149,7 @@ final class RaceStep {
       }
     }
     differences.mustBeNone("no concurrent conditional write is lost or applied twice");
-    summary.checked("concurrent updates applied exactly once", 2L * CLIENTS * CHANGES);
+    screen.checked("concurrent updates applied exactly once", 2L * CLIENTS * CHANGES);
     screen.line(
         String.format(
             "%d concurrent clients raised two counters to %s: one by compare-and-set (%,d"

@@ -27,11 +27,9 @@ final class ReadBackStep {
       ReadOptions.defaults().withConsistency(Consistency.SESSION);
 
   private final DemoScreen screen;
-  private final Summary summary;
 
-  ReadBackStep(DemoScreen screen, Summary summary) {
+  ReadBackStep(DemoScreen screen) {
     this.screen = screen;
-    this.summary = summary;
   }
 
   /** Every row by its key, many keys per call. */
@@ -58,9 +56,9 @@ final class ReadBackStep {
     flight.land();
     long nanos = System.nanoTime() - begin;
     differences.mustBeNone("every record matches its row in the input file");
-    summary.measured(
+    screen.measured(
         "records read, " + KEYS_PER_CALL + " per call", compared.get(), nanos, latencies);
-    summary.checked("records that match the input file", compared.get());
+    screen.checked("records that match the input file", compared.get());
     screen.line(String.format("all %,d records match the input file", compared.get()));
   }
 
@@ -101,8 +99,8 @@ final class ReadBackStep {
       records += country.getValue().size();
     }
     long nanos = System.nanoTime() - begin;
-    summary.measured("records scanned, country by country", records, nanos, latencies);
-    summary.checked("country scans that are complete and in order", byCountry.size());
+    screen.measured("records scanned, country by country", records, nanos, latencies);
+    screen.checked("country scans that are complete and in order", byCountry.size());
     screen.line(
         String.format(
             "scanned %,d records of %,d countries; all are in key order",
@@ -120,7 +118,7 @@ final class ReadBackStep {
     read.sort(byKey);
     OrderedCheck.compare(expected.stream().sorted(byKey).toList(), read)
         .mustBeNone(namespace.name() + " holds exactly the expected records " + what);
-    summary.checked("records of " + namespace.name() + " " + what, read.size());
+    screen.checked("records of " + namespace.name() + " " + what, read.size());
     screen.line(
         String.format(
             "%s: all %,d records match; none is missing or extra", namespace.name(), read.size()));
@@ -151,7 +149,7 @@ final class ReadBackStep {
     flight.land();
     long nanos = System.nanoTime() - begin;
     differences.mustBeNone("every single-record read matches the input file");
-    summary.measured("single-record reads, " + GETS_IN_FLIGHT + " in flight", nanos, latencies);
-    summary.checked("single-record reads that match the input file", latencies.count());
+    screen.measured("single-record reads, " + GETS_IN_FLIGHT + " in flight", nanos, latencies);
+    screen.checked("single-record reads that match the input file", latencies.count());
   }
 }

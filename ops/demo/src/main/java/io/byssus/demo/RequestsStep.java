@@ -16,12 +16,10 @@ final class RequestsStep {
   private static final String TOPIC = "requests";
 
   private final DemoScreen screen;
-  private final Summary summary;
   private final KafkaClients kafka;
 
-  RequestsStep(DemoScreen screen, Summary summary, String kafka) {
+  RequestsStep(DemoScreen screen, String kafka) {
     this.screen = screen;
-    this.summary = summary;
     this.kafka = new KafkaClients(kafka);
   }
 
@@ -42,7 +40,7 @@ final class RequestsStep {
     send(requests.subList(half, requests.size()));
     cluster.start(killed);
     screen.line(String.format("wrote %,d web requests to Kafka", requests.size()));
-    summary.measured(
+    screen.measured(
         "writing the web requests to Kafka (one replayer killed)", System.nanoTime() - begin);
   }
 

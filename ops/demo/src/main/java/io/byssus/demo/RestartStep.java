@@ -17,12 +17,10 @@ import java.util.Optional;
 /** Starts the killed server again, waits until it has caught up, and compares all replicas. */
 final class RestartStep {
   private final DemoScreen screen;
-  private final Summary summary;
   private final ClusterProcesses cluster;
 
-  RestartStep(DemoScreen screen, Summary summary, ClusterProcesses cluster) {
+  RestartStep(DemoScreen screen, ClusterProcesses cluster) {
     this.screen = screen;
-    this.summary = summary;
     this.cluster = cluster;
   }
 
@@ -48,7 +46,7 @@ final class RestartStep {
     }
     cluster.awaitServing(List.of(server), Patience.STILL);
     long nanos = System.nanoTime() - begin;
-    summary.measured("restarting " + server + ", until it has caught up", nanos);
+    screen.measured("restarting " + server + ", until it has caught up", nanos);
     screen.line(
         String.format(
             "%s has caught up with the log on its %d shards after %s",
@@ -82,7 +80,7 @@ final class RestartStep {
                   + " acknowledged and at most the %,d that were sent",
               comparison.records(), least, most));
     }
-    summary.checked("records equal on all their replicas", comparison.records());
+    screen.checked("records equal on all their replicas", comparison.records());
     screen.line(
         String.format(
             "%,d records in %d shards are equal on all replicas",

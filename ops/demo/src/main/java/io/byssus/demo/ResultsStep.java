@@ -27,14 +27,12 @@ final class ResultsStep {
   private static final JsonMapper JSON = new JsonMapper();
 
   private final DemoScreen screen;
-  private final Summary summary;
   private final ByssusClient client;
   private final PlainVisitors plain;
   private final Clock clock = Clock.systemUTC();
 
-  ResultsStep(DemoScreen screen, Summary summary, ByssusClient client, PlainVisitors plain) {
+  ResultsStep(DemoScreen screen, ByssusClient client, PlainVisitors plain) {
     this.screen = screen;
-    this.summary = summary;
     this.client = client;
     this.plain = plain;
   }
@@ -49,7 +47,7 @@ final class ResultsStep {
         "past and current memberships of the segment 'film-fans'",
         now -> plain.fans());
     compare("film-fans-members", "current members of the segment 'film-fans'", plain::members);
-    summary.measured("waiting until all results were correct", System.nanoTime() - begin);
+    screen.measured("waiting until all results were correct", System.nanoTime() - begin);
     show();
   }
 
@@ -94,7 +92,7 @@ final class ResultsStep {
         Map<String, JsonNode> found = records(name);
         Map<String, JsonNode> wanted = expected.apply(clock.millis());
         if (found.equals(wanted)) {
-          summary.checked(what, found.size());
+          screen.checked(what, found.size());
           return;
         }
         different = difference(found, wanted);

@@ -16,15 +16,12 @@ final class RowChangesStep {
   private static final String VICTIM = "replayer-1";
 
   private final DemoScreen screen;
-  private final Summary summary;
   private final Namespace films;
   private final Namespace payments;
   private final EmbeddedMariaDb database;
 
-  RowChangesStep(
-      DemoScreen screen, Summary summary, ByssusClient client, EmbeddedMariaDb database) {
+  RowChangesStep(DemoScreen screen, ByssusClient client, EmbeddedMariaDb database) {
     this.screen = screen;
-    this.summary = summary;
     this.films = client.namespace("sakila-film");
     this.payments = client.namespace("sakila-payment");
     this.database = database;
@@ -35,7 +32,7 @@ final class RowChangesStep {
         Statement statement = connection.createStatement()) {
       long begin = System.nanoTime();
       Latencies visible = change(statement, "before");
-      summary.measured(
+      screen.measured(
           "SQL updates, from commit until readable in Byssus", System.nanoTime() - begin, visible);
 
       cluster.process(VICTIM).kill();
@@ -45,7 +42,7 @@ final class RowChangesStep {
       change(statement, 1, "while a replayer is down");
       Patience.awaitReadable(
           "the deletion of payment 16044", () -> payments.get(Key.of("16044")).isEmpty());
-      summary.measured(
+      screen.measured(
           "killing a replayer, until all changes are readable", System.nanoTime() - killed);
       screen.line(
           String.format(

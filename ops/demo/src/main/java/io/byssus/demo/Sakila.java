@@ -36,8 +36,7 @@ final class Sakila {
 
   /** The steps of a demo that follow the start. */
   interface Steps {
-    void run(
-        ClusterProcesses cluster, EmbeddedMariaDb database, ByssusClient client, Summary summary)
+    void run(ClusterProcesses cluster, EmbeddedMariaDb database, ByssusClient client)
         throws IOException, InterruptedException, SQLException;
   }
 
@@ -52,16 +51,16 @@ final class Sakila {
       new DemoCluster(screen, main, temporary)
           .run(
               usual -> usual.withNodes(1, SERVERS, 1).withReplayers(REPLAYERS),
-              (cluster, folder, summary) -> {
+              (cluster, folder) -> {
                 screen.step(
                     "Start MariaDB with the Sakila sample database, and a cluster with 2"
                         + " replayers");
                 try (EmbeddedMariaDb database = EmbeddedMariaDb.start(folder.resolve("mariadb"))) {
                   load(database, folder);
-                  new StartStep(screen, summary).start(cluster, SERVERS);
+                  new StartStep(screen).start(cluster, SERVERS);
                   try (ByssusClient client =
                       Patience.client(cluster.addresses(NodeRole.DISPATCHER))) {
-                    steps.run(cluster, database, client, summary);
+                    steps.run(cluster, database, client);
                   }
                 }
               });

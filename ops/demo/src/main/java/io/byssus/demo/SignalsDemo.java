@@ -87,17 +87,17 @@ public final class SignalsDemo {
     new DemoCluster(screen, main, temporary)
         .run(
             usual -> usual.withNodes(1, SERVERS, 1).withReplayers(REPLAYERS),
-            (cluster, folder, summary) -> steps(screen, cluster, summary));
+            (cluster, folder) -> steps(screen, cluster));
   }
 
-  private static void steps(DemoScreen screen, ClusterProcesses cluster, Summary summary)
+  private static void steps(DemoScreen screen, ClusterProcesses cluster)
       throws IOException, InterruptedException {
     screen.step("Start a cluster with 2 replayers");
-    new StartStep(screen, summary).start(cluster, SERVERS);
+    new StartStep(screen).start(cluster, SERVERS);
     try (ByssusClient client = Patience.client(cluster.addresses(NodeRole.DISPATCHER))) {
       List<WebRequest> requests = WebRequest.all(Clock.systemUTC().millis());
       RequestsStep replay =
-          new RequestsStep(screen, summary, String.join(",", cluster.addresses(NodeRole.KAFKA)));
+          new RequestsStep(screen, String.join(",", cluster.addresses(NodeRole.KAFKA)));
       replay.createTopic();
 
       screen.step("Apply one YAML file that defines two signals, a user segment and user sessions");
@@ -107,7 +107,7 @@ public final class SignalsDemo {
       replay.run(cluster, requests);
 
       screen.step("Compare every result with an independent computation");
-      new ResultsStep(screen, summary, client, new PlainVisitors(requests)).run();
+      new ResultsStep(screen, client, new PlainVisitors(requests)).run();
     }
   }
 }

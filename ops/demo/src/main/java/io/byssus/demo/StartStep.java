@@ -14,11 +14,9 @@ final class StartStep {
   private static final int REPLICAS = 2;
 
   private final DemoScreen screen;
-  private final Summary summary;
 
-  StartStep(DemoScreen screen, Summary summary) {
+  StartStep(DemoScreen screen) {
     this.screen = screen;
-    this.summary = summary;
   }
 
   /** Returns when every process serves. */
@@ -36,7 +34,7 @@ final class StartStep {
         Patience.STILL);
     cluster.awaitServing(cluster.nodes(), Patience.STILL);
     long nanos = System.nanoTime() - begin;
-    summary.measured("starting " + cluster.nodes().size() + " processes", nanos);
+    screen.measured("starting " + cluster.nodes().size() + " processes", nanos);
     screen.line(
         "ready after "
             + DemoScreen.seconds(nanos)

@@ -26,13 +26,11 @@ final class TrimStep {
   private static final String COLUMNS = "%9s  %14s  %9s  %9s  %9s  %9s";
 
   private final DemoScreen screen;
-  private final Summary summary;
   private final ByssusClient client;
   private final String storeUrl;
 
-  TrimStep(DemoScreen screen, Summary summary, ByssusClient client, String storeUrl) {
+  TrimStep(DemoScreen screen, ByssusClient client, String storeUrl) {
     this.screen = screen;
-    this.summary = summary;
     this.client = client;
     this.storeUrl = storeUrl;
   }
@@ -49,8 +47,8 @@ final class TrimStep {
       status = awaitBackupAfter(lastBackup(status));
       print((long) revision * rows.size(), status);
       if (status.trimmedRecords() >= (long) TRIMMED_REVISIONS * rows.size()) {
-        summary.measured("overwriting until the log was trimmed", System.nanoTime() - begin);
-        summary.checked("records trimmed from the log", status.trimmedRecords());
+        screen.measured("overwriting until the log was trimmed", System.nanoTime() - begin);
+        screen.checked("records trimmed from the log", status.trimmedRecords());
         screen.line("the control plane measures the log periodically, so its figures lag");
         return rows;
       }

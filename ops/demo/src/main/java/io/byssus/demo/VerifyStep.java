@@ -11,13 +11,11 @@ import java.util.Map;
 /** Has the mirrors verified after changes that the database's log lacks, and repaired. */
 final class VerifyStep {
   private final DemoScreen screen;
-  private final Summary summary;
   private final ByssusClient client;
   private final EmbeddedMariaDb database;
 
-  VerifyStep(DemoScreen screen, Summary summary, ByssusClient client, EmbeddedMariaDb database) {
+  VerifyStep(DemoScreen screen, ByssusClient client, EmbeddedMariaDb database) {
     this.screen = screen;
-    this.summary = summary;
     this.client = client;
     this.database = database;
   }
@@ -33,7 +31,7 @@ final class VerifyStep {
     }
     long begin = System.nanoTime();
     OperationDescription found = verify(Map.of());
-    summary.measured(
+    screen.measured(
         "comparing all rows with their copies, without pausing writes", System.nanoTime() - begin);
     if (found.progress().problems() == 0) {
       throw new CheckFailed(
@@ -44,7 +42,7 @@ final class VerifyStep {
     OperationDescription repaired = verify(Map.of("repair", "true"));
     require(repaired);
     require(verify(Map.of()));
-    summary.checked(
+    screen.checked(
         "rows changed without a binlog entry, then repaired", found.progress().problems());
   }
 

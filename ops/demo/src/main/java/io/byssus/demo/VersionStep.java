@@ -29,13 +29,11 @@ final class VersionStep {
       ReadOptions.defaults().withConsistency(Consistency.SESSION);
 
   private final DemoScreen screen;
-  private final Summary summary;
   private final Differences differences = new Differences();
   private long checks;
 
-  VersionStep(DemoScreen screen, Summary summary) {
+  VersionStep(DemoScreen screen) {
     this.screen = screen;
-    this.summary = summary;
   }
 
   /** Makes the namespace, writes and reads. */
@@ -73,7 +71,7 @@ final class VersionStep {
         price(5),
         at(prices, versions.get(4)));
     differences.mustBeNone("the newest " + RECORDS + " versions of a record can be read");
-    summary.checked("correct reads of a record's version history", checks);
+    screen.checked("correct reads of a record's version history", checks);
     screen.line(
         "wrote one record "
             + WRITTEN

@@ -21,8 +21,8 @@ public final class ViewsDemo {
         screen,
         main,
         temporary,
-        (cluster, database, client, summary) -> {
-          DocumentsStep documents = new DocumentsStep(screen, summary, client, database);
+        (cluster, database, client) -> {
+          DocumentsStep documents = new DocumentsStep(screen, client, database);
 
           screen.step(
               "Define two views: films with their actors, and customers with their rentals");
@@ -32,7 +32,7 @@ public final class ViewsDemo {
           documents.compare("documents that match the SQL result");
 
           screen.step("Change rows with SQL, and wait until the documents are updated");
-          new DocumentChangesStep(screen, summary, client, database).run();
+          new DocumentChangesStep(screen, client, database).run();
 
           screen.step("Compare every document once more");
           documents.compare("documents that match the SQL result after the changes");

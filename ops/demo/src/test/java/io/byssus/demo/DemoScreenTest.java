@@ -49,11 +49,11 @@ class DemoScreenTest {
 
   @Test
   void aTableOfNothingButHeadersIsStillATable() {
-    Summary summary = new Summary();
+    DemoScreen screen = screen(false);
     Latencies none = new Latencies();
-    summary.measured("reads", SECOND, none);
-    summary.checked("records", 135_233);
-    String all = String.join("\n", summary.lines());
+    screen.measured("reads", SECOND, none);
+    screen.checked("records", 135_233);
+    String all = String.join("\n", screen.summary());
     assertTrue(all.contains("reads         0  1.0 s   0/s    -    -    -"), all);
     assertTrue(all.contains("records  135,233  ok"), all);
     assertFalse(all.contains("NaN"));
