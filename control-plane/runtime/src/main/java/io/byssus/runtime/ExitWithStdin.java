@@ -3,6 +3,7 @@ package io.byssus.runtime;
 import io.byssus.clustermap.Threads;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.time.Duration;
 
 /**
@@ -21,11 +22,9 @@ public final class ExitWithStdin {
   }
 
   private static void waitForEnd(InputStream in, ProcessLifecycle lifecycle) {
-    var ignored = new byte[256];
+
     try {
-      while (in.read(ignored) != -1) {
-        // What the parent says does not matter, only that it is there.
-      }
+      in.transferTo(OutputStream.nullOutputStream());
     } catch (IOException e) {
       // A broken pipe is the end too.
     }

@@ -37,6 +37,16 @@ public final class ProcessLifecycle {
     this.readiness = readiness;
   }
 
+  /** Creates the lifecycle of this JVM; see {@link #stopOnSignals} and {@link ExitWithStdin}. */
+  public static ProcessLifecycle ofProcess(boolean exitWithStdin) {
+    ProcessLifecycle lifecycle = new ProcessLifecycle(new Readiness());
+    lifecycle.stopOnSignals();
+    if (exitWithStdin) {
+      ExitWithStdin.watch(lifecycle);
+    }
+    return lifecycle;
+  }
+
   /**
    * Adds a part to be closed; a stop that has begun already closes it at once.
    *

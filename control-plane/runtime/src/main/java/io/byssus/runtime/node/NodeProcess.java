@@ -3,7 +3,6 @@ package io.byssus.runtime.node;
 import io.byssus.clustermap.Threads;
 import io.byssus.model.ByssusException;
 import io.byssus.runtime.Await;
-import io.byssus.runtime.ExitWithStdin;
 import io.byssus.runtime.ProcessLifecycle;
 import io.byssus.runtime.Readiness;
 import io.byssus.runtime.config.ConfigException;
@@ -42,12 +41,7 @@ public final class NodeProcess {
     NameCaches.shorten();
     try {
       NodeRuntime.Assembly assembly = configure.get();
-      ProcessLifecycle process = new ProcessLifecycle(new Readiness());
-      process.stopOnSignals();
-      if (exitWithStdin) {
-        ExitWithStdin.watch(process);
-      }
-      runWithRestarts(process, assembly);
+      runWithRestarts(ProcessLifecycle.ofProcess(exitWithStdin), assembly);
       return 0;
     } catch (ConfigException e) {
       System.err.println(e.getMessage());

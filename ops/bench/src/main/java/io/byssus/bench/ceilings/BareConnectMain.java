@@ -1,6 +1,5 @@
 package io.byssus.bench.ceilings;
 
-import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -58,9 +57,7 @@ public final class BareConnectMain {
   }
 
   public static void main(String[] args) throws Exception {
-    Thread watch = new Thread(BareConnectMain::exitWithStdin, "exit-with-stdin");
-    watch.setDaemon(true);
-    watch.start();
+    StandardInput.onEnd(() -> Runtime.getRuntime().halt(0));
     DistributedHerder herder = start(worker(args[0]));
     while (!herder.isReady()) {
       TimeUnit.MILLISECONDS.sleep(10);
@@ -158,16 +155,5 @@ public final class BareConnectMain {
     all.put("max.batch.size", "8192");
     all.put("max.queue.size", "32768");
     return all;
-  }
-
-  private static void exitWithStdin() {
-    try {
-      while (System.in.read() != -1) {
-        // What the parent says does not matter, only that it is there.
-      }
-    } catch (IOException e) {
-      // As good as its end.
-    }
-    Runtime.getRuntime().halt(0);
   }
 }

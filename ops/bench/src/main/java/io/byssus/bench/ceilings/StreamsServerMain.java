@@ -81,9 +81,7 @@ public final class StreamsServerMain {
     Properties settings = settings(args[0], topic, args[4], args[5]);
     StreamsServerMain main = new StreamsServerMain(settings, topic, Integer.parseInt(args[3]));
     Runtime.getRuntime().addShutdownHook(new Thread(main::leave, "leave"));
-    Thread watch = new Thread(StreamsServerMain::exitWithStdin, "exit-with-stdin");
-    watch.setDaemon(true);
-    watch.start();
+    StandardInput.onEnd(() -> System.exit(0));
     main.streams.start();
     main.running.await();
     main.missing.await();
@@ -140,16 +138,5 @@ public final class StreamsServerMain {
     streams.close(
         CloseOptions.groupMembershipOperation(GroupMembershipOperation.LEAVE_GROUP)
             .withTimeout(CLOSE_LIMIT));
-  }
-
-  private static void exitWithStdin() {
-    try {
-      while (System.in.read() != -1) {
-        // What the parent says does not matter, only that it is there.
-      }
-    } catch (IOException e) {
-      // As good as its end.
-    }
-    System.exit(0);
   }
 }

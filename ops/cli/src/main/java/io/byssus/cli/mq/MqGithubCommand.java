@@ -7,7 +7,6 @@ import io.byssus.cli.core.Subcommand;
 import io.byssus.client.ByssusClient;
 import io.byssus.mergequeue.github.PullRequestBridge;
 import io.byssus.runtime.ProcessLifecycle;
-import io.byssus.runtime.Readiness;
 import io.byssus.runtime.config.HostPort;
 import java.io.IOException;
 import java.net.URI;
@@ -121,8 +120,7 @@ final class MqGithubCommand extends Subcommand {
       throw usage("--api must be an http or https URL");
     }
     read("--token-file", token);
-    ProcessLifecycle lifecycle = new ProcessLifecycle(new Readiness());
-    lifecycle.stopOnSignals();
+    ProcessLifecycle lifecycle = ProcessLifecycle.ofProcess(false);
     try {
       start(lifecycle);
       lifecycle.awaitStopped();

@@ -10,9 +10,7 @@ import io.byssus.mergequeue.worker.CheckIsolation;
 import io.byssus.mergequeue.worker.GitException;
 import io.byssus.mergequeue.worker.QueueWorker;
 import io.byssus.runtime.DataDirectory;
-import io.byssus.runtime.ExitWithStdin;
 import io.byssus.runtime.ProcessLifecycle;
-import io.byssus.runtime.Readiness;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Path;
@@ -123,8 +121,7 @@ final class MqWorkerCommand extends Subcommand {
       checkEnv = checkEnv.isEmpty() ? List.of("HOME", "LANG") : checkEnv;
     }
     CheckIsolation isolation = isolation();
-    ProcessLifecycle lifecycle = new ProcessLifecycle(new Readiness());
-    lifecycle.stopOnSignals();
+    ProcessLifecycle lifecycle = ProcessLifecycle.ofProcess(exitWithStdin);
     try {
       start(lifecycle, isolation);
       lifecycle.awaitStopped();
@@ -137,9 +134,6 @@ final class MqWorkerCommand extends Subcommand {
 
   private void start(ProcessLifecycle lifecycle, CheckIsolation isolation)
       throws IOException, GitException, InterruptedException {
-    if (exitWithStdin) {
-      ExitWithStdin.watch(lifecycle);
-    }
     if (data == null) {
       ThrowAwayFolder folder =
           ThrowAwayFolder.create(Path.of(System.getProperty("java.io.tmpdir")), "byssus-mq-");

@@ -13,9 +13,7 @@ import io.byssus.cluster.NodeRole;
 import io.byssus.clustermap.health.HaltAdvice;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
-import io.byssus.runtime.ExitWithStdin;
 import io.byssus.runtime.ProcessLifecycle;
-import io.byssus.runtime.Readiness;
 import io.byssus.runtime.SecurityMode;
 import io.byssus.runtime.config.HostPort;
 import java.io.IOException;
@@ -135,11 +133,7 @@ public final class LocalCommand extends Subcommand {
     LocalBackupConfig backupConfig = backups.config();
     Files.createDirectories(data);
     Logging.toFile(data.resolve("byssus.log"));
-    ProcessLifecycle lifecycle = new ProcessLifecycle(new Readiness());
-    lifecycle.stopOnSignals();
-    if (exitWithStdin) {
-      ExitWithStdin.watch(lifecycle);
-    }
+    ProcessLifecycle lifecycle = ProcessLifecycle.ofProcess(exitWithStdin);
     secure |= ClusterSecurity.certificatesIn(data).exists();
     LocalCluster cluster = start(lifecycle, backupConfig);
     if (secure) {

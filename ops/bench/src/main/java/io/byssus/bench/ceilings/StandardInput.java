@@ -1,0 +1,25 @@
+package io.byssus.bench.ceilings;
+
+import java.io.IOException;
+import java.io.OutputStream;
+
+/** Ends a baseline's process with its parent. Baselines must not use Byssus' own classes. */
+final class StandardInput {
+  private StandardInput() {}
+
+  /** Runs {@code exit} on a daemon thread when standard input has ended. */
+  static void onEnd(Runnable exit) {
+    Thread watch = new Thread(() -> runAtEnd(exit), "exit-with-stdin");
+    watch.setDaemon(true);
+    watch.start();
+  }
+
+  private static void runAtEnd(Runnable exit) {
+    try {
+      System.in.transferTo(OutputStream.nullOutputStream());
+    } catch (IOException e) {
+      // A broken pipe also means that the parent has exited.
+    }
+    exit.run();
+  }
+}
