@@ -5,6 +5,7 @@ import io.byssus.runtime.ProcessConfig;
 import io.byssus.runtime.config.HostPort;
 import io.byssus.runtime.config.Section;
 import io.byssus.runtime.config.Setting;
+import io.byssus.runtime.node.NodeConfig;
 import io.byssus.runtime.secrets.Secrets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -120,19 +121,7 @@ public record ControlPlaneConfig(
                     + " address in the list of members")
             .orElse(raft);
     process.checkReach(file, "raft-listen", raftListen);
-    Kafka kafka =
-        file.section(
-            "kafka",
-            section ->
-                new Kafka(
-                    section
-                        .string("bootstrap")
-                        .about("Kafka brokers, as host:port separated by commas")
-                        .required(),
-                    section
-                        .properties("properties")
-                        .about("settings for all Kafka clients, such as those for TLS and SASL")
-                        .orElse(Map.of())));
+    Kafka kafka = NodeConfig.readKafka(file, Kafka::new);
     Path data = file.path("data").about("the directory of the Raft log and snapshots").required();
     Duration lease =
         file.duration("lease", Duration.ofSeconds(1), Duration.ofMinutes(5))

@@ -7,8 +7,8 @@ import io.byssus.controlplane.members.GroupView;
 import io.byssus.controlplane.members.ReleaseSurvey;
 import io.byssus.controlplane.placement.NodeReports;
 import io.byssus.controlplane.replayers.ListPage;
+import io.byssus.controlplane.state.RequestChecks;
 import io.byssus.model.ByssusException;
-import io.byssus.model.ErrorCode;
 import io.byssus.model.Formats;
 import io.byssus.proto.admin.v1.DescribeClusterResponse;
 import io.byssus.proto.admin.v1.ListNodesRequest;
@@ -50,14 +50,7 @@ final class ClusterDescriptions {
   }
 
   DescribeClusterResponse cluster(ClusterImage image) {
-    Cluster cluster =
-        image
-            .cluster()
-            .orElseThrow(
-                () ->
-                    new ByssusException(
-                        ErrorCode.CLUSTER_NOT_READY,
-                        "the cluster is not initialised yet; run 'byssus admin init'"));
+    Cluster cluster = RequestChecks.initialised(image);
     return DescribeClusterResponse.newBuilder()
         .setClusterId(cluster.getClusterId())
         .setClusterName(cluster.getName())

@@ -9,6 +9,7 @@ import io.byssus.controlplane.members.GroupRecovery;
 import io.byssus.controlplane.members.ReleaseSurvey;
 import io.byssus.controlplane.raft.HaltSwitch;
 import io.byssus.controlplane.state.Decision;
+import io.byssus.controlplane.state.RequestChecks;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.model.Formats;
@@ -153,14 +154,7 @@ final class ControlPlaneService implements BindableService {
             .filter(n -> n.getInstanceId().equals(request.getInstanceId()))
             // One that registered while the format was raised: its next registration is refused.
             .filter(n -> Formats.reported(request.getHighestFormat()) >= image.format())
-            .orElseThrow(
-                () ->
-                    new ByssusException(
-                        ErrorCode.NOT_FOUND_IN_CLUSTER,
-                        "node "
-                            + request.getNodeId()
-                            + " is not registered with the control plane, or another process has"
-                            + " registered with the same node id"));
+            .orElseThrow(() -> RequestChecks.notRegistered(request.getNodeId()));
     term.leases().grant(request, term.nanos());
     releases.reported(node.getNodeId(), node.getInstanceId(), request.getHighestFormat());
     releases.reportedPorts(node.getNodeId(), request.getUnprotected());

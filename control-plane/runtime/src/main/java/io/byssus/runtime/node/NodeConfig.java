@@ -7,6 +7,7 @@ import io.byssus.runtime.config.Section;
 import io.byssus.runtime.kafka.KafkaClients;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiFunction;
 
 /** The settings of every node that registers with the control plane. */
 public interface NodeConfig {
@@ -46,10 +47,15 @@ public interface NodeConfig {
 
   /** Reads the section {@code kafka}. */
   static KafkaClients readKafka(Section file) {
+    return readKafka(file, KafkaClients::new);
+  }
+
+  /** Reads the section {@code kafka} into a value of its brokers and client properties. */
+  static <T> T readKafka(Section file, BiFunction<String, Map<String, String>, T> create) {
     return file.section(
         "kafka",
         kafka ->
-            new KafkaClients(
+            create.apply(
                 kafka
                     .string("bootstrap")
                     .about("Kafka brokers, as host:port separated by commas")

@@ -2,8 +2,6 @@ package io.byssus.controlplane.state;
 
 import io.byssus.model.AccessNames;
 import io.byssus.model.ApiTokens;
-import io.byssus.model.ByssusException;
-import io.byssus.model.FieldProblem;
 import io.byssus.proto.access.v1.ApplyRolesRequest;
 import io.byssus.proto.access.v1.CreateTokenRequest;
 import io.byssus.proto.access.v1.Grant;
@@ -15,9 +13,7 @@ import io.byssus.proto.internal.v1.OidcKeys;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -25,6 +21,7 @@ import java.util.regex.Pattern;
 /** The limits on each role, token and OIDC provider. */
 final class AccessChecks {
   static final int MAX_KEY_SET_CHARACTERS = 256 * 1024;
+  // The problems travel in a gRPC trailer, so their number is bounded.
   private static final int MAX_PROBLEMS = 10;
   private static final int MAX_SETTING_CHARACTERS = 1_024;
   private static final int MAX_AUTHORITY_CHARACTERS = 64 * 1024;
@@ -33,50 +30,48 @@ final class AccessChecks {
   private static final Duration MAX_LIFETIME = Duration.ofDays(3_650);
   private static final Pattern TOKEN_ID = Pattern.compile("[0-9a-f]{" + ApiTokens.ID_DIGITS + "}");
 
-  private final List<FieldProblem> problems = new ArrayList<>();
-
   private AccessChecks() {}
 
   static void check(ApplyRolesRequest request) {
-    AccessChecks checks = new AccessChecks();
+    RequestChecks checks = new RequestChecks(MAX_PROBLEMS);
     Set<String> names = new HashSet<>();
     for (int i = 0; i < request.getRolesCount(); i++) {
       Role role = request.getRoles(i);
-      checks.role("roles[" + i + "]", role);
+      role(checks, "roles[" + i + "]", role);
       checks.require(names.add(role.getName()), "roles[" + i + "].name", "must be unique");
     }
     checks.done();
   }
 
-  private void role(String field, Role role) {
-    add(field + ".name", AccessNames.nameProblem(role.getName()));
-    count(field + ".members", role.getMembersCount(), AccessNames.MAX_ROLE_ENTRIES);
-    count(field + ".grants", role.getGrantsCount(), AccessNames.MAX_ROLE_ENTRIES);
+  private static void role(RequestChecks checks, String field, Role role) {
+    add(checks, field + ".name", AccessNames.nameProblem(role.getName()));
+    count(checks, field + ".members", role.getMembersCount(), AccessNames.MAX_ROLE_ENTRIES);
+    count(checks, field + ".grants", role.getGrantsCount(), AccessNames.MAX_ROLE_ENTRIES);
     for (int i = 0; i < role.getMembersCount(); i++) {
-      add(field + ".members[" + i + "]", AccessNames.memberProblem(role.getMembers(i)));
+      add(checks, field + ".members[" + i + "]", AccessNames.memberProblem(role.getMembers(i)));
     }
     for (int i = 0; i < role.getGrantsCount(); i++) {
       Grant grant = role.getGrants(i);
       String grantField = field + ".grants[" + i + "]";
-      require(
+      checks.require(
           grant.getLevelValue() >= Level.DESCRIBE_VALUE
               && grant.getLevelValue() <= Level.MANAGE_VALUE,
           grantField + ".level",
           "must be DESCRIBE, READ, WRITE or MANAGE");
-      add(grantField + ".resource", AccessNames.resourceProblem(grant.getResource()));
+      add(checks, grantField + ".resource", AccessNames.resourceProblem(grant.getResource()));
     }
   }
 
   static void checkName(String name) {
-    AccessChecks checks = new AccessChecks();
-    checks.add("name", AccessNames.nameProblem(name));
+    RequestChecks checks = new RequestChecks(MAX_PROBLEMS);
+    add(checks, "name", AccessNames.nameProblem(name));
     checks.done();
   }
 
   static void check(CreateTokenRequest request) {
-    AccessChecks checks = new AccessChecks();
-    checks.add("name", AccessNames.nameProblem(request.getName()));
-    checks.tokenId(request.getId());
+    RequestChecks checks = new RequestChecks(MAX_PROBLEMS);
+    add(checks, "name", AccessNames.nameProblem(request.getName()));
+    tokenId(checks, request.getId());
     checks.require(request.getSha256().size() == HASH_BYTES, "sha256", "must be 32 bytes");
     long lifetime = request.getLifetimeMs();
     checks.require(
@@ -88,20 +83,21 @@ final class AccessChecks {
   }
 
   static void check(RevokeTokenRequest request) {
-    AccessChecks checks = new AccessChecks();
-    checks.add("name", AccessNames.nameProblem(request.getName()));
+    RequestChecks checks = new RequestChecks(MAX_PROBLEMS);
+    add(checks, "name", AccessNames.nameProblem(request.getName()));
     if (!request.getId().isEmpty()) {
-      checks.tokenId(request.getId());
+      tokenId(checks, request.getId());
     }
     checks.done();
   }
 
-  private void tokenId(String id) {
-    require(TOKEN_ID.matcher(id).matches(), "id", "must be 16 hexadecimal digits in lower case");
+  private static void tokenId(RequestChecks checks, String id) {
+    checks.require(
+        TOKEN_ID.matcher(id).matches(), "id", "must be 16 hexadecimal digits in lower case");
   }
 
   static void check(OidcKeys oidc) {
-    AccessChecks checks = new AccessChecks();
+    RequestChecks checks = new RequestChecks(MAX_PROBLEMS);
     OidcProvider provider = oidc.getProvider();
     checks.length("provider.issuer", provider.getIssuer(), 1, MAX_SETTING_CHARACTERS);
     checks.length("provider.audience", provider.getAudience(), 1, MAX_SETTING_CHARACTERS);
@@ -129,34 +125,14 @@ final class AccessChecks {
     }
   }
 
-  private void count(String field, int count, int max) {
-    require(
+  private static void count(RequestChecks checks, String field, int count, int max) {
+    checks.require(
         count <= max,
         field,
         "has " + count + " entries; the limit is " + max + ", so split the role");
   }
 
-  private void length(String field, String text, int min, int max) {
-    require(
-        text.length() >= min && text.length() <= max,
-        field,
-        "must be " + min + " to " + max + " characters, got " + text.length());
-  }
-
-  private void add(String field, Optional<String> problem) {
-    problem.ifPresent(text -> require(false, field, text));
-  }
-
-  /** The problems travel in a gRPC trailer, so their number is bounded. */
-  private void require(boolean holds, String field, String problem) {
-    if (!holds && problems.size() < MAX_PROBLEMS) {
-      problems.add(new FieldProblem(field, problem));
-    }
-  }
-
-  private void done() {
-    if (!problems.isEmpty()) {
-      throw ByssusException.invalid(problems);
-    }
+  private static void add(RequestChecks checks, String field, Optional<String> problem) {
+    problem.ifPresent(text -> checks.require(false, field, text));
   }
 }

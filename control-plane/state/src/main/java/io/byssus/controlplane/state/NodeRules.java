@@ -36,14 +36,7 @@ final class NodeRules {
   static List<MapChange> change(ClusterImage image, ChangeNodeCommand command, long nowMs) {
     Node node =
         instance(image, command.getNodeId(), command.getInstanceId())
-            .orElseThrow(
-                () ->
-                    new ByssusException(
-                        ErrorCode.NOT_FOUND_IN_CLUSTER,
-                        "node "
-                            + command.getNodeId()
-                            + " is not registered with the control plane, or another process has"
-                            + " registered with the same node id"));
+            .orElseThrow(() -> RequestChecks.notRegistered(command.getNodeId()));
     return node.getUp() == command.getUp()
         ? List.of()
         : changed(node.toBuilder().setUp(command.getUp()).setSinceMs(nowMs).build());

@@ -25,7 +25,7 @@ import java.util.regex.Pattern;
  * The limits on what may be asked of the control plane. Each check finds every problem of a request
  * and throws them together, as an {@link io.byssus.model.ErrorCode#INVALID_REQUEST}.
  */
-final class RequestChecks {
+public final class RequestChecks {
   static final int MAX_REPLICAS = 7;
 
   /** Replicas of a shard while it moves: those that go are listed until the others are ready. */
@@ -50,9 +50,28 @@ final class RequestChecks {
   private static final int MAX_LABEL = 64;
 
   private final List<FieldProblem> problems = new ArrayList<>();
+  private final int maxProblems;
+
+  RequestChecks() {
+    this(Integer.MAX_VALUE);
+  }
+
+  RequestChecks(int maxProblems) {
+    this.maxProblems = maxProblems;
+  }
+
+  /** The error for a node's instance that the cluster map does not contain. */
+  public static ByssusException notRegistered(String nodeId) {
+    return new ByssusException(
+        ErrorCode.NOT_FOUND_IN_CLUSTER,
+        "node "
+            + nodeId
+            + " is not registered with the control plane, or another process has"
+            + " registered with the same node id");
+  }
 
   /** The cluster, which must have been initialised. */
-  static Cluster initialised(ClusterImage image) {
+  public static Cluster initialised(ClusterImage image) {
     return image
         .cluster()
         .orElseThrow(
@@ -178,7 +197,7 @@ final class RequestChecks {
     checks.done();
   }
 
-  private void length(String field, String text, int min, int max) {
+  void length(String field, String text, int min, int max) {
     require(
         text.length() >= min && text.length() <= max,
         field,
@@ -214,7 +233,7 @@ final class RequestChecks {
   }
 
   void require(boolean holds, String field, String problem) {
-    if (!holds) {
+    if (!holds && problems.size() < maxProblems) {
       problems.add(new FieldProblem(field, problem));
     }
   }
