@@ -2,6 +2,8 @@ package io.byssus.runtime;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import com.google.common.io.MoreFiles;
+import com.google.common.io.RecursiveDeleteOption;
 import io.byssus.clustermap.AtomicFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -151,5 +153,12 @@ public final class DataDirectory implements AutoCloseable {
     String made = UUID.randomUUID().toString();
     write(INSTANCE_ID, made.getBytes(US_ASCII));
     return made;
+  }
+
+  /** Deletes a directory with its contents, if it exists. */
+  public static void deleteTree(Path directory) throws IOException {
+    if (Files.exists(directory)) {
+      MoreFiles.deleteRecursively(directory, RecursiveDeleteOption.ALLOW_INSECURE);
+    }
   }
 }

@@ -1,7 +1,7 @@
 package io.byssus.sinks;
 
 import io.byssus.expressions.JsonValues;
-import io.byssus.tables.origin.TrustedCertificates;
+import io.byssus.runtime.certs.TrustedCertificates;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;

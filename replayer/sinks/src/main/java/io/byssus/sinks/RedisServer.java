@@ -1,6 +1,6 @@
 package io.byssus.sinks;
 
-import io.byssus.tables.origin.TrustedCertificates;
+import io.byssus.runtime.certs.TrustedCertificates;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;

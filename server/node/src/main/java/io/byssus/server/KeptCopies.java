@@ -3,6 +3,7 @@ package io.byssus.server;
 import io.byssus.clustermap.ClusterImage;
 import io.byssus.proto.internal.v1.KeptCopy;
 import io.byssus.proto.internal.v1.ShardAssignment;
+import io.byssus.runtime.DataDirectory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -54,7 +55,7 @@ final class KeptCopies {
       for (Path file : files.toList()) {
         String name = file.getFileName().toString();
         if (name.endsWith(DELETED)) {
-          ShardDirectories.delete(file);
+          DataDirectory.deleteTree(file);
         } else if (name.matches("\\d{1,9}")) {
           leftNanos.put(Integer.parseInt(name), nanoTime.getAsLong());
         }
@@ -117,7 +118,7 @@ final class KeptCopies {
   void deleteOld() throws IOException {
     Optional<Path> gone = takeOld();
     if (gone.isPresent()) {
-      ShardDirectories.delete(gone.get());
+      DataDirectory.deleteTree(gone.get());
     }
   }
 

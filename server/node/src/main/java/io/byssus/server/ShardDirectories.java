@@ -1,8 +1,7 @@
 package io.byssus.server;
 
-import com.google.common.io.MoreFiles;
-import com.google.common.io.RecursiveDeleteOption;
 import io.byssus.clustermap.AtomicFile;
+import io.byssus.runtime.DataDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,15 +20,8 @@ final class ShardDirectories {
    */
   static Path clearWork(Path shards) throws IOException {
     Path work = shards.resolve("work");
-    delete(work);
+    DataDirectory.deleteTree(work);
     return work;
-  }
-
-  /** Deletes a directory if it exists. */
-  static void delete(Path directory) throws IOException {
-    if (Files.exists(directory)) {
-      MoreFiles.deleteRecursively(directory, RecursiveDeleteOption.ALLOW_INSECURE);
-    }
   }
 
   /** Replaces a shard's directory by a complete one. After a crash it is old, new or absent. */
@@ -40,7 +32,7 @@ final class ShardDirectories {
     }
     AtomicFile.syncDirectory(complete);
     AtomicFile.rename(complete, directory);
-    delete(old);
+    DataDirectory.deleteTree(old);
   }
 
   /** Renames a shard's directory whose data may exist nowhere else. It is never deleted. */

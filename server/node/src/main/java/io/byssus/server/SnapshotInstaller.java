@@ -13,6 +13,7 @@ import io.byssus.proto.internal.v1.FindSnapshotsResponse;
 import io.byssus.proto.internal.v1.ReplicaReport;
 import io.byssus.proto.internal.v1.ShardSnapshot;
 import io.byssus.runtime.Await;
+import io.byssus.runtime.DataDirectory;
 import io.byssus.runtime.ServiceLoop;
 import io.byssus.snapshots.DamagedObjectException;
 import io.byssus.snapshots.ObjectStore;
@@ -190,7 +191,7 @@ final class SnapshotInstaller implements AutoCloseable {
     while (loop.isOpen()) {
       for (Job job : List.copyOf(staged)) {
         if (job.cancelled) {
-          ShardDirectories.delete(job.download.orElseThrow());
+          DataDirectory.deleteTree(job.download.orElseThrow());
         }
         staged.removeIf(each -> each == job && (job.cancelled || job.taken));
       }
@@ -327,7 +328,7 @@ final class SnapshotInstaller implements AutoCloseable {
           });
       ShardCopy.prepare(directory, job.identity, job.incarnation, storage);
     } catch (IOException | RuntimeException e) {
-      ShardDirectories.delete(directory);
+      DataDirectory.deleteTree(directory);
       throw e;
     }
     log.info(

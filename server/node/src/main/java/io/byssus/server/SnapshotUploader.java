@@ -3,6 +3,7 @@ package io.byssus.server;
 import com.google.protobuf.ByteString;
 import io.byssus.proto.internal.v1.ShardSnapshot;
 import io.byssus.proto.internal.v1.SnapshotTask;
+import io.byssus.runtime.DataDirectory;
 import io.byssus.snapshots.DamagedObjectException;
 import io.byssus.snapshots.ObjectStore;
 import io.byssus.snapshots.Progress;
@@ -47,7 +48,7 @@ final class SnapshotUploader {
    * @param pace receives the size of all that is read or uploaded
    */
   ShardSnapshot upload(Shard shard, SnapshotTask task, Progress pace) throws IOException {
-    ShardDirectories.delete(checkpoint);
+    DataDirectory.deleteTree(checkpoint);
     Files.createDirectories(checkpoint.getParent());
     try {
       shard.checkpoint(checkpoint);
@@ -71,7 +72,7 @@ final class SnapshotUploader {
           .setScrubbedMs(reuses && !task.getScrub() ? task.getBase().getScrubbedMs() : startedMs)
           .build();
     } finally {
-      ShardDirectories.delete(checkpoint);
+      DataDirectory.deleteTree(checkpoint);
     }
   }
 

@@ -5,7 +5,7 @@ import com.github.shyiko.mysql.binlog.event.Event;
 import com.github.shyiko.mysql.binlog.event.deserialization.EventDeserializer;
 import com.github.shyiko.mysql.binlog.network.SSLMode;
 import com.github.shyiko.mysql.binlog.network.SSLSocketFactory;
-import io.byssus.tables.origin.TrustedCertificates;
+import io.byssus.runtime.certs.TrustedCertificates;
 import io.debezium.config.Configuration;
 import java.io.IOException;
 import java.net.Socket;

@@ -1,13 +1,11 @@
 package io.byssus.replayer.streams;
 
-import com.google.common.io.MoreFiles;
-import com.google.common.io.RecursiveDeleteOption;
 import io.byssus.client.NamespaceNotFoundException;
 import io.byssus.definitions.family.ReplayerContext;
+import io.byssus.runtime.DataDirectory;
 import io.byssus.runtime.kafka.Topics;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
@@ -47,9 +45,7 @@ public final class StreamsRemoval {
     }
     Path state = StreamsSettings.state(context).resolve(application);
     try {
-      if (Files.exists(state)) {
-        MoreFiles.deleteRecursively(state, RecursiveDeleteOption.ALLOW_INSECURE);
-      }
+      DataDirectory.deleteTree(state);
     } catch (IOException e) {
       throw new UncheckedIOException("Failed to delete the local state in " + state + ": " + e, e);
     }

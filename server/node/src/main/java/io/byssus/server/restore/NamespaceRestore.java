@@ -1,7 +1,5 @@
 package io.byssus.server.restore;
 
-import com.google.common.io.MoreFiles;
-import com.google.common.io.RecursiveDeleteOption;
 import io.byssus.clustermap.ClusterImage;
 import io.byssus.clustermap.ControlPlaneClient;
 import io.byssus.model.ByssusException;
@@ -16,6 +14,7 @@ import io.byssus.proto.internal.v1.ShardSnapshot;
 import io.byssus.proto.operations.v1.Operation;
 import io.byssus.proto.operations.v1.OperationProgress;
 import io.byssus.runtime.Await;
+import io.byssus.runtime.DataDirectory;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.snapshots.DamagedObjectException;
 import io.byssus.snapshots.ObjectStore;
@@ -142,7 +141,7 @@ final class NamespaceRestore {
 
   /** Fills the work directory, and returns the cluster with the log that continues its content. */
   private Cluster download(int shard) throws IOException {
-    delete(server.directory);
+    DataDirectory.deleteTree(server.directory);
     FindSnapshotsResponse found = findSnapshots(shard);
     Cluster cluster =
         server
@@ -239,16 +238,10 @@ final class NamespaceRestore {
     return damaged;
   }
 
-  private static void delete(Path directory) throws IOException {
-    if (Files.exists(directory)) {
-      MoreFiles.deleteRecursively(directory, RecursiveDeleteOption.ALLOW_INSECURE);
-    }
-  }
-
   /** Deletes a work directory, and logs a failure. */
   static void deleteQuietly(Path directory) {
     try {
-      delete(directory);
+      DataDirectory.deleteTree(directory);
     } catch (IOException e) {
       log.warn("Failed to delete the work directory of a restore: directory={}", directory, e);
     }

@@ -1,4 +1,4 @@
-package io.byssus.tables.origin;
+package io.byssus.runtime.certs;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -11,7 +11,7 @@ import java.security.cert.CertificateFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
-/** Reads the content of a definition's {@code certificateFile}. */
+/** Trusts the certificates of a PEM text, such as a definition's {@code certificateFile}. */
 public final class TrustedCertificates {
   private TrustedCertificates() {}
 
