@@ -8,6 +8,7 @@ import io.byssus.bench.engine.Running;
 import io.byssus.bench.engine.Target;
 import io.byssus.bench.load.Records;
 import io.byssus.bench.stage.BackupCluster;
+import io.byssus.bench.stage.Once;
 import io.byssus.bench.stage.Overwrites;
 import io.byssus.bench.stage.Stage;
 import io.byssus.bench.stage.StoredObjects;
@@ -32,8 +33,7 @@ final class Snapshots {
 
   private final Stage stage;
   private final Overwrites writes;
-  private BackupCluster loaded;
-  private Exception loadFailure;
+  private final Once<BackupCluster> loaded = new Once<>();
   private Duration replay;
   private long firstBackupBytes;
   private SnapshotWrites snapshotWrites;
@@ -147,19 +147,7 @@ final class Snapshots {
 
   /** The cluster that two cases share, with the records and a backup of them. */
   private BackupCluster loaded() throws Exception {
-    if (loadFailure != null) {
-      throw loadFailure;
-    }
-    if (loaded == null) {
-      try {
-        loaded = load();
-      } catch (Exception e) {
-        // Loading takes minutes, so the second case does not repeat it.
-        loadFailure = e;
-        throw e;
-      }
-    }
-    return loaded;
+    return loaded.get(this::load);
   }
 
   private BackupCluster load() throws Exception {

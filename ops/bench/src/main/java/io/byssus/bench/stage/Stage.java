@@ -37,12 +37,10 @@ public final class Stage implements AutoCloseable {
   private final Consumer<String> progress;
   private final Preparation preparation;
   private final Closing open = new Closing();
-  private ClusterProcesses cluster;
+  private final Once<ClusterProcesses> cluster = new Once<>();
   private ViewCluster views;
   private SignalCluster signals;
-  private TlsClusters tls;
-  private Exception tlsFailure;
-  private Exception unstarted;
+  private final Once<TlsClusters> tls = new Once<>();
   private LoadedNamespace loaded;
   private Exception unloaded;
   private Namespace ordered;
@@ -91,18 +89,7 @@ public final class Stage implements AutoCloseable {
 
   /** The two clusters that the cases for TLS compare. */
   public TlsClusters tls() throws Exception {
-    if (tlsFailure != null) {
-      throw tlsFailure;
-    }
-    if (tls == null) {
-      try {
-        tls = open.add(TlsClusters.start(this));
-      } catch (Exception e) {
-        tlsFailure = e;
-        throw e;
-      }
-    }
-    return tls;
+    return tls.get(() -> open.add(TlsClusters.start(this)));
   }
 
   /** An empty cluster with an object store. Ends with the stage, unless it is closed before. */
@@ -290,18 +277,7 @@ public final class Stage implements AutoCloseable {
 
   /** Started once; one that does not start is not tried again for every case. */
   private ClusterProcesses cluster() throws Exception {
-    if (unstarted != null) {
-      throw unstarted;
-    }
-    if (cluster == null) {
-      try {
-        cluster = newCluster(OwnCluster.SERVER);
-      } catch (Exception e) {
-        unstarted = e;
-        throw e;
-      }
-    }
-    return cluster;
+    return cluster.get(() -> newCluster(OwnCluster.SERVER));
   }
 
   /**
