@@ -2,7 +2,6 @@ package io.byssus.dispatcher;
 
 import io.byssus.dispatcher.http.HttpConfig;
 import io.byssus.runtime.ProcessConfig;
-import io.byssus.runtime.config.ConfigReader;
 import io.byssus.runtime.config.HostPort;
 import io.byssus.runtime.config.Section;
 import io.byssus.runtime.kafka.KafkaClients;
@@ -49,15 +48,6 @@ public record DispatcherConfig(
   public DispatcherConfig {
     labels = Map.copyOf(labels);
     controlPlane = List.copyOf(controlPlane);
-  }
-
-  /**
-   * Reads a file.
-   *
-   * @throws io.byssus.runtime.config.ConfigException with all that is wrong with it
-   */
-  public static DispatcherConfig read(Path file) {
-    return ConfigReader.read(file, DispatcherConfig::read);
   }
 
   /** Reads the settings from the root of a file. */

@@ -22,6 +22,7 @@ import io.byssus.proto.log.v1.LogRecord;
 import io.byssus.runtime.ProcessConfig;
 import io.byssus.runtime.config.ConfigException;
 import io.byssus.runtime.config.ConfigFile;
+import io.byssus.runtime.config.ConfigReader;
 import io.byssus.runtime.config.HostPort;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.runtime.node.NodeRuntime;
@@ -241,7 +242,7 @@ class DispatcherNodeTest {
           properties: {client.dns.lookup: use_all_dns_ips}
         data: map
         """);
-    DispatcherConfig config = DispatcherConfig.read(file);
+    DispatcherConfig config = ConfigReader.read(file, DispatcherConfig::read);
     assertEquals(new HostPort("127.0.0.1", 7400), config.process().listen());
     assertEquals(new HostPort("127.0.0.1", 9400), config.process().metrics());
     assertEquals(
@@ -263,7 +264,7 @@ class DispatcherNodeTest {
         shards: 16
         """);
     ConfigException problems =
-        assertThrows(ConfigException.class, () -> DispatcherConfig.read(file));
+        assertThrows(ConfigException.class, () -> ConfigReader.read(file, DispatcherConfig::read));
     for (String each :
         List.of("node-id", "listen", "control-plane", "kafka.bootstrap", "lag-limit", "shards")) {
       assertTrue(problems.getMessage().contains(each), each + " in " + problems.getMessage());

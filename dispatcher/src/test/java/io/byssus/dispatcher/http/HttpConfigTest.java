@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.dispatcher.DispatcherConfig;
 import io.byssus.runtime.config.ConfigException;
+import io.byssus.runtime.config.ConfigReader;
 import io.byssus.runtime.config.HostPort;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,7 +22,9 @@ final class HttpConfigTest {
   private Optional<HttpConfig> read(String settings) throws IOException {
     String required =
         "node-id: d\ncontrol-plane: ['127.0.0.1:7402']\nkafka: {bootstrap: '127.0.0.1:9092'}\n";
-    return DispatcherConfig.read(Files.writeString(folder.resolve("d.yaml"), required + settings))
+    return ConfigReader.read(
+            Files.writeString(folder.resolve("d.yaml"), required + settings),
+            DispatcherConfig::read)
         .http();
   }
 

@@ -36,14 +36,16 @@ class SampleConfigTest {
 
   @Test
   void dispatcher() {
-    DispatcherConfig config = DispatcherConfig.read(SAMPLES.resolve("dispatcher.yaml"));
+    DispatcherConfig config =
+        ConfigReader.read(SAMPLES.resolve("dispatcher.yaml"), DispatcherConfig::read);
     assertEquals(3, config.controlPlane().size());
     assertTrue(config.data().isPresent());
   }
 
   @Test
   void replayer() {
-    ReplayerConfig config = ReplayerConfig.read(SAMPLES.resolve("replayer.yaml"));
+    ReplayerConfig config =
+        ConfigReader.read(SAMPLES.resolve("replayer.yaml"), ReplayerConfig::read);
     assertEquals("0.0.0.0:7404", config.process().listen().toString());
     assertTrue(config.plugins().isPresent());
     assertTrue(config.secrets().isPresent());

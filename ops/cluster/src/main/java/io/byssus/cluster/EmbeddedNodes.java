@@ -73,11 +73,11 @@ final class EmbeddedNodes implements AutoCloseable {
         yield NodeProcess.embed(node.name(), () -> ServerMain.start(config), onFault);
       }
       case DISPATCHER -> {
-        DispatcherConfig config = DispatcherConfig.read(file);
+        DispatcherConfig config = ConfigReader.read(file, DispatcherConfig::read);
         yield NodeProcess.embed(node.name(), () -> DispatcherMain.start(config), onFault);
       }
       case REPLAYER -> {
-        ReplayerConfig config = ReplayerConfig.read(file);
+        ReplayerConfig config = ConfigReader.read(file, ReplayerConfig::read);
         yield NodeProcess.embed(node.name(), () -> ReplayerMain.start(config), onFault);
       }
     };

@@ -12,6 +12,7 @@ import io.byssus.cluster.NodeRole;
 import io.byssus.mariadb.EmbeddedMariaDb;
 import io.byssus.replayer.ReplayerConfig;
 import io.byssus.replayer.ReplayerMain;
+import io.byssus.runtime.config.ConfigReader;
 import io.byssus.runtime.node.NodeRuntime;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -100,7 +101,7 @@ final class ReplayerLoginTest {
     ClusterProcesses processes = cluster.processes();
     Path secrets = Files.createDirectories(cluster.directory().resolve("secrets"));
     Files.writeString(secrets.resolve("shop"), EmbeddedMariaDb.CAPTURE_PASSWORD);
-    return ReplayerConfig.read(
+    return ConfigReader.read(
         Files.writeString(
             cluster.directory().resolve("replayer.yaml"),
             """
@@ -125,7 +126,8 @@ final class ReplayerLoginTest {
                         .map(processes::loginAddress)
                         .collect(Collectors.joining(",")),
                     USER,
-                    PASSWORD)));
+                    PASSWORD)),
+        ReplayerConfig::read);
   }
 
   private static String read(ByssusClient client, String id) {

@@ -1,7 +1,6 @@
 package io.byssus.replayer;
 
 import io.byssus.runtime.ProcessConfig;
-import io.byssus.runtime.config.ConfigReader;
 import io.byssus.runtime.config.HostPort;
 import io.byssus.runtime.config.Section;
 import io.byssus.runtime.kafka.KafkaClients;
@@ -50,15 +49,6 @@ public record ReplayerConfig(
   Path caches() {
     return data.orElseGet(() -> Path.of(System.getProperty("java.io.tmpdir"), "byssus-" + nodeId))
         .resolve("caches");
-  }
-
-  /**
-   * Reads a file.
-   *
-   * @throws io.byssus.runtime.config.ConfigException with all that is wrong with it
-   */
-  public static ReplayerConfig read(Path file) {
-    return ConfigReader.read(file, ReplayerConfig::read);
   }
 
   /** Reads the settings from the root of a file. */
