@@ -95,7 +95,7 @@ final class DemoCommand extends Subcommand {
         case views -> ViewsDemo.run(screen(ViewsDemo.STEPS), main, temporary);
       }
     } catch (CheckFailed e) {
-      streams.err().println("byssus: the demo failed: " + e.getMessage());
+      streams.report("the demo failed: " + e.getMessage());
       return ExitCodes.FAILED;
     }
     return ExitCodes.OK;

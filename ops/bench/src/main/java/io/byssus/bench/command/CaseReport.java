@@ -35,7 +35,7 @@ final class CaseReport {
     // A file that cannot be written is told before a quarter of an hour has gone.
     Files.writeString(report, HtmlReport.of(rows));
     try {
-      new Bench(config, this::tell).run(row -> told(row, rows));
+      new Bench(config, streams::report).run(row -> told(row, rows));
     } finally {
       // Also where what was started could not be taken down.
       ReferenceNotes notes = ReferenceNotes.of(rows);
@@ -46,7 +46,7 @@ final class CaseReport {
         notes.lines().forEach(streams.out()::println);
       }
       Files.writeString(report, HtmlReport.of(rows));
-      tell("the report is in " + report);
+      streams.report("the report is in " + report);
     }
     return rows.stream().anyMatch(CaseResult::failed) ? ExitCodes.FAILED : ExitCodes.OK;
   }
@@ -54,7 +54,7 @@ final class CaseReport {
   /** Each row is reported at once: the table comes at the end. */
   private void told(CaseResult row, List<CaseResult> rows) {
     if (row.figures().isEmpty()) {
-      tell(
+      streams.report(
           row.name()
               + " against "
               + row.ceilingName()
@@ -62,7 +62,7 @@ final class CaseReport {
               + row.trouble());
     } else {
       CaseResult.Figures figures = row.figures().get();
-      tell(
+      streams.report(
           "%s: Byssus %s, baseline %s (%s), ratio %s"
               .formatted(
                   row.name(),
@@ -72,10 +72,6 @@ final class CaseReport {
                   Figure.of(figures.ratio().median())));
     }
     rows.add(row);
-  }
-
-  private void tell(String line) {
-    streams.err().println("byssus: " + line);
   }
 
   private static Table table(List<CaseResult> rows) {

@@ -37,10 +37,10 @@ final class GrowthReport {
     // A file that cannot be written is told before half an hour has gone.
     Files.writeString(report, GrowthPage.of(lines));
     try {
-      new GrowthBench(config, this::tell)
+      new GrowthBench(config, streams::report)
           .run(
               curve -> {
-                tell(GrowthVerdict.of(curve));
+                streams.report(GrowthVerdict.of(curve));
                 lines.addAll(curve);
               });
     } finally {
@@ -48,17 +48,13 @@ final class GrowthReport {
       List<ObjectNode> rows = lines.stream().flatMap(line -> GrowthJson.of(line).stream()).toList();
       output.print(streams, rows, Function.identity(), table(lines), "nothing was measured");
       Files.writeString(report, GrowthPage.of(lines));
-      tell("the report is in " + report);
+      streams.report("the report is in " + report);
     }
     boolean failed =
         lines.stream()
             .flatMap(line -> line.marks().stream())
             .anyMatch(mark -> mark.figures().isEmpty());
     return failed ? ExitCodes.FAILED : ExitCodes.OK;
-  }
-
-  private void tell(String line) {
-    streams.err().println("byssus: " + line);
   }
 
   private static Table table(List<GrowthLine> lines) {

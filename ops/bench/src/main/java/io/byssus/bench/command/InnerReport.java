@@ -37,8 +37,7 @@ final class InnerReport {
    * @throws IllegalArgumentException where a pattern matches none
    */
   int run(List<String> patterns, Effort effort) {
-    InnerResults results =
-        InnerLoops.run(patterns, effort, line -> streams.err().println("byssus: " + line));
+    InnerResults results = InnerLoops.run(patterns, effort, streams::report);
     streams.out().print(output.json() ? results.json() : results.table());
     return ExitCodes.OK;
   }

@@ -53,7 +53,7 @@ final class CertsCreateCommand extends Subcommand {
     try {
       tree.create(cluster);
     } catch (FileAlreadyExistsException e) {
-      streams.err().println("byssus: " + e.getMessage());
+      streams.report(e.getMessage());
       return ExitCodes.CONFLICT;
     }
     List<Holder> issued = new ArrayList<>();

@@ -3,6 +3,9 @@ package io.byssus.cli.core;
 import io.byssus.cli.imports.SmallText;
 import io.byssus.client.InvalidRequestException;
 import io.byssus.client.definitions.DefinitionProblem;
+import io.byssus.definitions.yaml.CheckedDefinition;
+import io.byssus.definitions.yaml.Definitions;
+import io.byssus.runtime.config.ConfigException;
 import io.byssus.runtime.config.ConfigProblem;
 import java.io.IOException;
 import java.io.InputStream;
@@ -66,6 +69,15 @@ public final class DefinitionFiles {
       }
     }
     return text.toString();
+  }
+
+  /** Reads and checks the definitions without a cluster; problems are reported by file. */
+  public List<CheckedDefinition> definitions(InputStream standardInput) throws IOException {
+    try {
+      return Definitions.read(read(standardInput));
+    } catch (ConfigException e) {
+      throw refusal(e.problems());
+    }
   }
 
   private static List<Path> files(Path path) throws IOException {

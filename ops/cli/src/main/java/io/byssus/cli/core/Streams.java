@@ -23,6 +23,11 @@ public record Streams(InputStream in, PrintStream out, PrintStream err, boolean 
     return new Streams(System.in, open(FileDescriptor.out), open(FileDescriptor.err), isTerminal());
   }
 
+  /** Prints a line on standard error, after the program's name. */
+  public void report(String message) {
+    err.println("byssus: " + message);
+  }
+
   private static PrintStream open(FileDescriptor descriptor) {
     return new PrintStream(
         new BufferedOutputStream(new FileOutputStream(descriptor), 1 << 13),

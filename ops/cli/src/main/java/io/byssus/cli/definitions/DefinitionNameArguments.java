@@ -9,9 +9,7 @@ final class DefinitionNameArguments {
       paramLabel = "KIND",
       converter = KindText.class,
       completionCandidates = KindText.Names.class,
-      description =
-          "The kind, such as ChangeSource. Case-insensitive; short forms such as sinks"
-              + " and cs also work.")
+      description = KindText.HELP)
   private String kind;
 
   @Parameters(index = "1", paramLabel = "NAME", description = "The definition's name.")

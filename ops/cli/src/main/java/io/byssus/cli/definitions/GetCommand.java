@@ -12,7 +12,6 @@ import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /** {@code byssus get}: lists definitions. */
 @Command(
@@ -40,23 +39,7 @@ public final class GetCommand extends ClientCommand {
               + " --json.")
   private Form form;
 
-  @Parameters(
-      index = "0",
-      arity = "0..1",
-      paramLabel = "KIND",
-      converter = KindText.class,
-      completionCandidates = KindText.Names.class,
-      description =
-          "The kind, such as ChangeSource. Case-insensitive; short forms such as sinks"
-              + " and cs also work.")
-  private String kind;
-
-  @Parameters(
-      index = "1",
-      arity = "0..1",
-      paramLabel = "NAME",
-      description = "The definition's name.")
-  private String name;
+  @Mixin private OptionalNameArguments named;
 
   /** What can be printed beside a table. */
   enum Form {
@@ -81,10 +64,10 @@ public final class GetCommand extends ClientCommand {
   }
 
   private List<DefinitionDescription> found(DefinitionsClient definitions) {
-    if (name != null) {
-      return List.of(definitions.get(kind, name));
+    if (named.name != null) {
+      return List.of(definitions.get(named.kind, named.name));
     }
-    return kind == null ? definitions.list() : definitions.list(kind);
+    return named.kind == null ? definitions.list() : definitions.list(named.kind);
   }
 
   private void printText(DefinitionDescription definition) {

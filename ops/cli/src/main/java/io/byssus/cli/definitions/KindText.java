@@ -7,6 +7,10 @@ import picocli.CommandLine.TypeConversionException;
 
 /** Kinds of definitions as people type them: {@code ChangeSource}, {@code sinks}, {@code cs}. */
 final class KindText implements ITypeConverter<String> {
+  static final String HELP =
+      "The kind, such as ChangeSource. Case-insensitive; short forms such as sinks and cs also"
+          + " work.";
+
   @Override
   public String convert(String text) {
     return DefinitionKinds.meant(text)

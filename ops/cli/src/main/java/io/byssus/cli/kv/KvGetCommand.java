@@ -53,20 +53,18 @@ final class KvGetCommand extends Subcommand {
       printValue(record.get());
     } else {
       String key = KeyText.show(call.key());
-      streams
-          .err()
-          .println(
-              "byssus: no record "
-                  + key
-                  + " in "
-                  + call.namespace()
-                  + (call.key().sortKey().length > 0
-                      ? ""
-                      : "; to list records with a sort key: byssus kv scan "
-                          + call.namespace()
-                          + " '"
-                          + key
-                          + "'"));
+      streams.report(
+          "no record "
+              + key
+              + " in "
+              + call.namespace()
+              + (call.key().sortKey().length > 0
+                  ? ""
+                  : "; to list records with a sort key: byssus kv scan "
+                      + call.namespace()
+                      + " '"
+                      + key
+                      + "'"));
     }
     return record.isPresent() ? ExitCodes.OK : ExitCodes.NOT_FOUND;
   }

@@ -28,7 +28,7 @@ final class WriteAnswer {
     }
     if (!output.json()) {
       streams.out().flush();
-      streams.err().println("byssus: " + told(key, result.failure().get()));
+      streams.report(told(key, result.failure().get()));
     }
     return ExitCodes.CONDITION_FAILED;
   }

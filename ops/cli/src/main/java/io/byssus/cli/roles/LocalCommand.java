@@ -143,15 +143,13 @@ public final class LocalCommand extends Subcommand {
     }
     reportHalted(cluster);
     if (backupConfig.fromBackup().isPresent()) {
-      streams
-          .err()
-          .println(
-              "byssus: the backup is restored. If it has definitions, they are frozen until you run"
-                  + " 'byssus admin rebuild-definitions'. Omit --from-backup at the next start.");
+      streams.report(
+          "the backup is restored. If it has definitions, they are frozen until you run"
+              + " 'byssus admin rebuild-definitions'. Omit --from-backup at the next start.");
     }
     if (!noHttp) {
       // Scripts parse the single line on standard output.
-      streams.err().println("byssus: the console and the HTTP API are at " + cluster.httpUrl());
+      streams.report("the console and the HTTP API are at " + cluster.httpUrl());
     }
     String kafka = cluster.addresses(NodeRole.KAFKA).get(0);
     streams
@@ -174,9 +172,7 @@ public final class LocalCommand extends Subcommand {
       return lifecycle.closeAtStop(
           "local cluster",
           LocalCluster.start(
-              config,
-              step -> streams.err().println("byssus: waiting for " + step + " ..."),
-              this::endAtOnce));
+              config, step -> streams.report("waiting for " + step + " ..."), this::endAtOnce));
     } catch (IOException | InterruptedException | RuntimeException e) {
       // Nothing is left to be stopped, so the exit code is this failure's.
       lifecycle.stop();
@@ -193,14 +189,12 @@ public final class LocalCommand extends Subcommand {
           .map(file.contexts()::get)
           .flatMap(ClusterContext::tls)
           .isPresent()) {
-        streams
-            .err()
-            .println(
-                "byssus: the current context, 'local', uses TLS, but this cluster does not; run"
-                    + " 'byssus context remove local'");
+        streams.report(
+            "the current context, 'local', uses TLS, but this cluster does not; run"
+                + " 'byssus context remove local'");
       }
     } catch (ByssusException e) {
-      streams.err().println("byssus: " + e.getMessage());
+      streams.report(e.getMessage());
     }
   }
 
@@ -219,13 +213,11 @@ public final class LocalCommand extends Subcommand {
       usage =
           "use it with --endpoint and --tls, because the context was not saved: " + e.getMessage();
     }
-    streams
-        .err()
-        .println(
-            "byssus: TLS is required. The administrator's certificate is in "
-                + cluster.adminDirectory()
-                + "; "
-                + usage);
+    streams.report(
+        "TLS is required. The administrator's certificate is in "
+            + cluster.adminDirectory()
+            + "; "
+            + usage);
   }
 
   private void reportHalted(LocalCluster cluster) {
@@ -248,11 +240,8 @@ public final class LocalCommand extends Subcommand {
 
   /** Kafka's own end of the process, with the reason on the terminal. */
   private void endAtOnce(Throwable fault) {
-    streams.err().println("byssus: " + fault.getMessage() + "; " + freeSpace());
-    streams
-        .err()
-        .println(
-            "byssus: the cluster has stopped; " + data.resolve("byssus.log") + " may have details");
+    streams.report(fault.getMessage() + "; " + freeSpace());
+    streams.report("the cluster has stopped; " + data.resolve("byssus.log") + " may have details");
     streams.err().flush();
     Runtime.getRuntime().halt(ExitCodes.FAILED);
   }

@@ -11,8 +11,6 @@ import io.byssus.cli.text.DisplayWidth;
 import io.byssus.cli.text.Table;
 import io.byssus.cluster.ThrowAwayFolder;
 import io.byssus.definitions.yaml.CheckedDefinition;
-import io.byssus.definitions.yaml.Definitions;
-import io.byssus.runtime.config.ConfigException;
 import io.byssus.signals.events.EventPlugins;
 import io.byssus.signals.events.HistoryFile;
 import io.byssus.signals.spec.EventSpec;
@@ -109,13 +107,9 @@ final class SignalsTestCommand extends Subcommand {
     if (!files.given()) {
       throw usage("no definition file was given; use -f FILE");
     }
-    try {
-      return Definitions.read(files.read(streams.in())).stream()
-          .filter(definition -> definition.spec() instanceof EventSpec)
-          .toList();
-    } catch (ConfigException e) {
-      throw files.refusal(e.problems());
-    }
+    return files.definitions(streams.in()).stream()
+        .filter(definition -> definition.spec() instanceof EventSpec)
+        .toList();
   }
 
   private Map<String, List<byte[]>> read(List<CheckedDefinition> definitions) throws IOException {

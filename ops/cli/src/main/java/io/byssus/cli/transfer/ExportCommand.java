@@ -122,7 +122,7 @@ public final class ExportCommand extends Subcommand {
       }
       sessionFile.save(session);
     } catch (FileAlreadyExistsException e) {
-      streams.err().println("byssus: " + out + " exists already; --force replaces it");
+      streams.report(out + " exists already; --force replaces it");
       return ExitCodes.CONFLICT;
     } catch (ByssusClientException | IOException e) {
       streams

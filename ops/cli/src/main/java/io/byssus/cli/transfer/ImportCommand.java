@@ -130,16 +130,14 @@ public final class ImportCommand extends Subcommand {
         if (file.count() == 0) {
           return exit;
         }
-        streams
-            .err()
-            .println(
-                "byssus: rejected rows: "
-                    + TransferProgress.number(file.count())
-                    + "; they are in "
-                    + rejected);
+        streams.report(
+            "rejected rows: "
+                + TransferProgress.number(file.count())
+                + "; they are in "
+                + rejected);
         return replace.replaces() ? exit : ExitCodes.FAILED;
       } catch (FileAlreadyExistsException e) {
-        streams.err().println("byssus: " + rejected + " exists already; --force replaces it");
+        streams.report(rejected + " exists already; --force replaces it");
         return ExitCodes.CONFLICT;
       }
     } catch (BadRowException e) {
@@ -171,10 +169,7 @@ public final class ImportCommand extends Subcommand {
             ? replace.objection(records, count, badCount.getAsLong())
             : Optional.empty();
     objection.ifPresent(
-        why ->
-            streams
-                .err()
-                .println("byssus: namespace " + namespace + " would not be replaced: " + why));
+        why -> streams.report("namespace " + namespace + " would not be replaced: " + why));
     return objection.isPresent() ? ExitCodes.FAILED : ExitCodes.OK;
   }
 

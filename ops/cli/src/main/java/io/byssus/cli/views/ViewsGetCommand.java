@@ -65,7 +65,7 @@ final class ViewsGetCommand extends ClientCommand {
       } else if (result.record().isPresent()) {
         streams.out().println(result.record().get().valueUtf8());
       } else {
-        streams.err().println("byssus: no document " + KeyText.show(result.key()) + " in " + view);
+        streams.report("no document " + KeyText.show(result.key()) + " in " + view);
       }
       code = result.record().isEmpty() ? ExitCodes.NOT_FOUND : code;
     }
