@@ -1,9 +1,6 @@
 package io.byssus.kafka;
 
 import io.byssus.ports.FreePorts;
-import java.io.OutputStream;
-import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,8 +10,6 @@ import kafka.server.KafkaConfig;
 import kafka.server.KafkaRaftServer;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.utils.Time;
-import org.apache.kafka.metadata.storage.Formatter;
-import org.apache.kafka.server.common.MetadataVersion;
 
 /**
  * Three brokers in this JVM with Kafka's defaults for topics: one copy, and creation on first use.
@@ -33,16 +28,7 @@ public final class StockBrokers implements AutoCloseable {
     String clusterId = Uuid.randomUuid().toString();
     for (int id = 1; id <= BROKERS; id++) {
       String logs = directory.resolve("broker-" + id).toString();
-      new Formatter()
-          .setPrintStream(
-              new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8))
-          .setNodeId(id)
-          .setClusterId(clusterId)
-          .addDirectory(logs)
-          .setMetadataLogDirectory(logs)
-          .setControllerListenerName("CONTROLLER")
-          .setReleaseVersion(MetadataVersion.latestProduction())
-          .run();
+      BrokerDirectory.format(Path.of(logs), id, clusterId, "CONTROLLER");
       var server =
           new KafkaRaftServer(KafkaConfig.fromProps(settings(id, logs), false), Time.SYSTEM);
       servers.add(server);
