@@ -16,6 +16,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.zip.ZipEntry;
@@ -42,7 +43,10 @@ class ReleasedDataIT {
     unpack("d1b5257");
     Path expected = folder.resolve("expected");
     Instant now = Instant.now();
-    try (LocalCluster cluster = LocalCluster.start(LocalClusterConfig.on(folder.resolve("data")))) {
+    try (LocalCluster cluster =
+        LocalCluster.start(
+            new LocalClusterConfig(
+                folder.resolve("data"), OptionalInt.empty(), OptionalInt.empty(), 0))) {
       String endpoint = cluster.endpoint();
       Set<String> compared = new TreeSet<>();
       for (JsonNode namespace : JSON.readTree(expected.resolve("namespaces.json").toFile())) {

@@ -70,20 +70,9 @@ public record LocalClusterConfig(
     this(data, servers, shards, port, kafkaPort, backups, SecurityMode.OFF, OptionalInt.empty());
   }
 
-  /** With the previous backup settings. */
-  public LocalClusterConfig(
-      Path data, OptionalInt servers, OptionalInt shards, int port, int kafkaPort) {
-    this(data, servers, shards, port, kafkaPort, LocalBackupConfig.UNCHANGED);
-  }
-
-  /** With Kafka on any free port. */
+  /** With Kafka on any free port, and the previous backup settings. */
   public LocalClusterConfig(Path data, OptionalInt servers, OptionalInt shards, int port) {
-    this(data, servers, shards, port, 0);
-  }
-
-  /** The usual numbers, on any free port. */
-  public static LocalClusterConfig on(Path data) {
-    return new LocalClusterConfig(data, OptionalInt.empty(), OptionalInt.empty(), 0);
+    this(data, servers, shards, port, 0, LocalBackupConfig.UNCHANGED);
   }
 
   /** The same with other backup settings. */

@@ -15,6 +15,7 @@ import io.byssus.snapshots.StoreConfig;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.OptionalInt;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -51,7 +52,10 @@ class LocalRestoreTest {
     write(3);
 
     assertEquals(Optional.of(first), LocalRestore.settle(directory, from(store.url() + "/")));
-    assertEquals(Optional.of(first), LocalRestore.settle(directory, LocalClusterConfig.on(data)));
+    assertEquals(
+        Optional.of(first),
+        LocalRestore.settle(
+            directory, new LocalClusterConfig(data, OptionalInt.empty(), OptionalInt.empty(), 0)));
     assertRefused(from(backups.url(1)), "holds an unfinished restore of " + backups.url(2));
   }
 
@@ -60,10 +64,16 @@ class LocalRestoreTest {
   void aRefusedRestoreLeavesNothingToContinue() throws IOException {
     assertRefused(from(store.url()).withShards(4), "omit --shards");
     try (FreePorts ports = new FreePorts()) {
-      LocalShape.settle(directory, LocalClusterConfig.on(data), ports);
+      LocalShape.settle(
+          directory,
+          new LocalClusterConfig(data, OptionalInt.empty(), OptionalInt.empty(), 0),
+          ports);
     }
     assertRefused(from(store.url()), "already holds one");
-    assertEquals(Optional.empty(), LocalRestore.settle(directory, LocalClusterConfig.on(data)));
+    assertEquals(
+        Optional.empty(),
+        LocalRestore.settle(
+            directory, new LocalClusterConfig(data, OptionalInt.empty(), OptionalInt.empty(), 0)));
   }
 
   private void assertRefused(LocalClusterConfig asked, String reason) {
@@ -74,7 +84,7 @@ class LocalRestoreTest {
   }
 
   private LocalClusterConfig from(String url) {
-    return LocalClusterConfig.on(data)
+    return new LocalClusterConfig(data, OptionalInt.empty(), OptionalInt.empty(), 0)
         .withBackups(
             new LocalBackupConfig(
                 Optional.empty(), false, Optional.empty(), Optional.empty(), Optional.of(url)));

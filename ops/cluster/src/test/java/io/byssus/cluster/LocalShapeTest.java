@@ -76,7 +76,12 @@ class LocalShapeTest {
     try (DataDirectory directory = DataDirectory.open(data);
         FreePorts ports = new FreePorts();
         FreePorts others = new FreePorts()) {
-      assertEquals(first, LocalShape.settle(directory, LocalClusterConfig.on(data), ports));
+      assertEquals(
+          first,
+          LocalShape.settle(
+              directory,
+              new LocalClusterConfig(data, OptionalInt.empty(), OptionalInt.empty(), 0),
+              ports));
       assertFalse(others.reserve(first.controlPlanePort()));
       assertFalse(others.reserve(first.raftPort()));
     }

@@ -1,6 +1,5 @@
 package io.byssus.databases;
 
-import io.byssus.ports.FreePorts;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -51,11 +50,6 @@ public final class PostgresProcess implements AutoCloseable {
   private PostgresProcess(int port, GuardedProcess process) {
     this.port = port;
     this.process = process;
-  }
-
-  /** Starts a server on a free port. */
-  public static PostgresProcess start(String executable, Path data) throws IOException {
-    return start(executable, data, FreePorts.nextUntilExit());
   }
 
   /**

@@ -20,13 +20,8 @@ public final class RedisProcess implements AutoCloseable {
     this.port = port;
   }
 
-  /** Starts a server with the given {@code redis-server}, and waits until it is ready. */
-  public static RedisProcess start(String executable) throws IOException {
-    return start(executable, port -> List.of());
-  }
-
   /**
-   * As {@link #start(String)}.
+   * Starts a server with the given {@code redis-server}, and waits until it is ready.
    *
    * @param options more options of the server, given its port; they override the usual ones
    */

@@ -34,9 +34,6 @@ import org.slf4j.LoggerFactory;
  * <p>Thread-safe. Several may run in one JVM.
  */
 public final class EmbeddedKafka implements AutoCloseable {
-  /** What a JVM that runs nothing but a broker should be given. */
-  public static final List<String> JVM_FLAGS =
-      List.of("-Xms64m", "-Xmx384m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
 
   private static final Logger log = LoggerFactory.getLogger(EmbeddedKafka.class);
 

@@ -96,7 +96,7 @@ class EmbeddedKafkaMainTest {
   private Process start(String... arguments) throws IOException {
     var command = new ArrayList<String>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(EmbeddedKafka.JVM_FLAGS);
+    command.addAll(List.of("-Xms64m", "-Xmx384m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
     command.addAll(TestJvm.flags());
     command.addAll(List.of("-cp", System.getProperty("java.class.path")));
     command.add(EmbeddedKafkaMain.class.getName());

@@ -15,11 +15,6 @@ public final class EmbeddedMySql extends DatabaseServer {
     super("MySQL", data, port, process);
   }
 
-  /** Starts a server on a free port. */
-  public static EmbeddedMySql start(String mysqld, Path data) throws IOException {
-    return start(mysqld, data, 0, List.of());
-  }
-
   /**
    * Starts a server and waits until it accepts connections.
    *

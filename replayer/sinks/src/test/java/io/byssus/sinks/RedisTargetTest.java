@@ -60,7 +60,7 @@ class RedisTargetTest implements SinkTargetContract {
 
   @BeforeAll
   static void start() throws Exception {
-    server = RedisProcess.start(Program.REDIS.require());
+    server = RedisProcess.start(Program.REDIS.require(), anyPort -> List.of());
     port = server.port();
     direct = new JedisPooled(new HostAndPort("127.0.0.1", port));
   }
@@ -193,9 +193,9 @@ class RedisTargetTest implements SinkTargetContract {
 
   @Test
   void connectionsToADemotedPrimaryAreClosed() throws Exception {
-    try (RedisProcess demoted = RedisProcess.start(Program.REDIS.require());
+    try (RedisProcess demoted = RedisProcess.start(Program.REDIS.require(), anyPort -> List.of());
         Jedis admin = new Jedis("127.0.0.1", demoted.port());
-        RedisProcess promoted = RedisProcess.start(Program.REDIS.require());
+        RedisProcess promoted = RedisProcess.start(Program.REDIS.require(), anyPort -> List.of());
         SinkTarget sink = target(demoted.port(), SinkSpec.RedisMode.WRITE, 1)) {
       sink.write(PARTITION, new RowChanges(List.of(row("a", 0)))).join();
       assertTrue(admin.clientList().contains("byssus-sink-cache"));

@@ -7,6 +7,7 @@ import io.byssus.client.WriteOptions;
 import io.byssus.client.admin.ConflictRule;
 import io.byssus.client.admin.NamespaceSettings;
 import io.byssus.databases.PostgresProcess;
+import io.byssus.ports.FreePorts;
 import io.byssus.tables.TableName;
 import io.byssus.testkit.Program;
 import io.byssus.testkit.dynamodb.DynamoDbServer;
@@ -58,7 +59,7 @@ sealed interface Store extends AutoCloseable {
     Postgres(Path data, Path secrets) throws IOException, SQLException {
       this.data = data;
       Files.writeString(secrets.resolve("postgres"), PostgresProcess.CAPTURE_PASSWORD);
-      server = PostgresProcess.start(Program.POSTGRESQL.require(), data);
+      server = PostgresProcess.start(Program.POSTGRESQL.require(), data, FreePorts.nextUntilExit());
       server.execute("CREATE TABLE entries (id integer PRIMARY KEY, n bigint NOT NULL)");
     }
 

@@ -75,7 +75,8 @@ final class ExamplesTest {
     Path tmp = Files.createDirectories(folder.resolve("tmp"));
     Path directory = Files.createDirectories(folder.resolve("clone"));
     Path scratch = Files.createDirectories(folder.resolve("scratch"));
-    RedisProcess redis = closeLater(RedisProcess.start(Program.REDIS.require()));
+    RedisProcess redis =
+        closeLater(RedisProcess.start(Program.REDIS.require(), anyPort -> List.of()));
     CliProcess local = closeLater(CliProcess.local(scratch, tmp.resolve("byssus")));
     DatabaseServer database = closeLater(EmbeddedMariaDb.start(folder.resolve("mariadb")));
     // The manual creates this user, with the privileges that it documents.

@@ -135,7 +135,7 @@ final class PipelineSmokeTest {
   /** Separate, because it is skipped if Redis is not installed. The tests change different rows. */
   @Test
   void changedRowsReachRedisThroughTheView() throws Exception {
-    try (RedisProcess server = RedisProcess.start(Program.REDIS.require());
+    try (RedisProcess server = RedisProcess.start(Program.REDIS.require(), anyPort -> List.of());
         JedisPooled redis = new JedisPooled("127.0.0.1", server.port())) {
       client.definitions().apply(REDIS_SINK.formatted(server.port()));
       Map<String, JsonNode> before = database.documents("orders");

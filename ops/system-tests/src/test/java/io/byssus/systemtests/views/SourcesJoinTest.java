@@ -11,6 +11,7 @@ import io.byssus.client.admin.NamespaceSettings;
 import io.byssus.cluster.NodeRole;
 import io.byssus.databases.PostgresProcess;
 import io.byssus.mariadb.EmbeddedMariaDb;
+import io.byssus.ports.FreePorts;
 import io.byssus.systemtests.TestCluster;
 import io.byssus.testkit.Program;
 import io.byssus.testkit.Seed;
@@ -116,7 +117,9 @@ final class SourcesJoinTest {
     Files.writeString(secrets.resolve("secret-key"), DynamoDbServer.SECRET_KEY);
     try (var postgres =
             PostgresProcess.start(
-                Program.POSTGRESQL.require(), cluster.directory().resolve("postgres"));
+                Program.POSTGRESQL.require(),
+                cluster.directory().resolve("postgres"),
+                FreePorts.nextUntilExit());
         var mariaDb = EmbeddedMariaDb.start(cluster.directory().resolve("mariadb"));
         var dynamoDb = FakeDynamoDb.start();
         ByssusClient client = cluster.client().build()) {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.byssus.databases.PostgresProcess;
+import io.byssus.ports.FreePorts;
 import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.RowKey;
 import io.byssus.tables.SnapshotRequest;
@@ -30,7 +31,9 @@ class PostgresCaptureTest {
 
   @BeforeAll
   static void startServer(@TempDir Path folder) throws Exception {
-    server = PostgresProcess.start(Program.POSTGRESQL.require(), folder.resolve("data"));
+    server =
+        PostgresProcess.start(
+            Program.POSTGRESQL.require(), folder.resolve("data"), FreePorts.nextUntilExit());
     server.execute(PostgresDifferentialTest.SETUP);
   }
 

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.byssus.changes.postgres.RandomTable.Ddl;
 import io.byssus.changes.source.Capture.Written;
 import io.byssus.databases.PostgresProcess;
+import io.byssus.ports.FreePorts;
 import io.byssus.tables.SnapshotRequest;
 import io.byssus.tables.TableName;
 import io.byssus.testkit.Program;
@@ -56,7 +57,9 @@ class PostgresDifferentialTest {
 
   @Test
   void mirrorsEqualTheirTables() throws Exception {
-    server = PostgresProcess.start(Program.POSTGRESQL.require(), folder.resolve("data"));
+    server =
+        PostgresProcess.start(
+            Program.POSTGRESQL.require(), folder.resolve("data"), FreePorts.nextUntilExit());
     try {
       server.execute(SETUP);
       // The text of values must not depend on these.

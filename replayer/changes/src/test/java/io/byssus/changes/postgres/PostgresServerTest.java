@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.clustermap.Threads;
 import io.byssus.databases.PostgresProcess;
+import io.byssus.ports.FreePorts;
 import io.byssus.runtime.config.HostPort;
 import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.ChangeTopics;
@@ -40,7 +41,9 @@ class PostgresServerTest {
 
   @BeforeEach
   void startCapture() throws Exception {
-    server = PostgresProcess.start(Program.POSTGRESQL.require(), folder.resolve("data"));
+    server =
+        PostgresProcess.start(
+            Program.POSTGRESQL.require(), folder.resolve("data"), FreePorts.nextUntilExit());
     server.execute(
         PostgresDifferentialTest.SETUP,
         "CREATE TABLE other (large text)",

@@ -9,6 +9,7 @@ import com.sun.management.ThreadMXBean;
 import io.byssus.changes.source.Capture.Written;
 import io.byssus.clustermap.Threads;
 import io.byssus.databases.PostgresProcess;
+import io.byssus.ports.FreePorts;
 import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.SnapshotRequest;
 import io.byssus.tables.TableName;
@@ -40,7 +41,9 @@ class PostgresSnapshotTest {
 
   @BeforeAll
   static void startServer(@TempDir Path folder) throws Exception {
-    server = PostgresProcess.start(Program.POSTGRESQL.require(), folder.resolve("data"));
+    server =
+        PostgresProcess.start(
+            Program.POSTGRESQL.require(), folder.resolve("data"), FreePorts.nextUntilExit());
     server.execute(PostgresDifferentialTest.SETUP);
   }
 

@@ -42,7 +42,7 @@ public final class Servers {
   public static synchronized EmbeddedMySql mysql() {
     try {
       if (mysql == null) {
-        mysql = EmbeddedMySql.start(mysqld(), folder().resolve("mysql"));
+        mysql = EmbeddedMySql.start(mysqld(), folder().resolve("mysql"), 0, List.of());
       }
       return mysql;
     } catch (IOException e) {

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.byssus.changes.dynamodb.DynamoDbCapture;
 import io.byssus.databases.PostgresProcess;
 import io.byssus.mariadb.DatabaseServer;
+import io.byssus.ports.FreePorts;
 import io.byssus.runtime.config.HostPort;
 import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.TableName;
@@ -177,7 +178,8 @@ final class TypeContractTest {
   @Test
   void postgresCapturesWhatItDeclares(@TempDir Path directory) throws Exception {
     try (var server =
-        PostgresProcess.start(Program.POSTGRESQL.require(), directory.resolve("data"))) {
+        PostgresProcess.start(
+            Program.POSTGRESQL.require(), directory.resolve("data"), FreePorts.nextUntilExit())) {
       server.execute(
           "CREATE SCHEMA contract",
           "CREATE TYPE mood AS ENUM ('ok')",

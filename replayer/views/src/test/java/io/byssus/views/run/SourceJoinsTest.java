@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import io.byssus.databases.PostgresProcess;
 import io.byssus.definitions.yaml.Definitions;
+import io.byssus.ports.FreePorts;
 import io.byssus.runtime.config.ConfigException;
 import io.byssus.sinks.RowChange;
 import io.byssus.tables.ChangeSourceSpec;
@@ -44,7 +45,9 @@ final class SourceJoinsTest {
 
   @BeforeAll
   static void start(@TempDir Path directory) throws Exception {
-    postgres = PostgresProcess.start(Program.POSTGRESQL.require(), directory.resolve("data"));
+    postgres =
+        PostgresProcess.start(
+            Program.POSTGRESQL.require(), directory.resolve("data"), FreePorts.nextUntilExit());
     postgres.execute(
         "CREATE COLLATION anycase (provider = icu, locale = 'und-u-ks-level2', deterministic ="
             + " false)",

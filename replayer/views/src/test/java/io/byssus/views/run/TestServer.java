@@ -29,7 +29,7 @@ final class TestServer implements AutoCloseable {
     Path data = directory.resolve("data");
     server =
         engine == Engine.MYSQL
-            ? EmbeddedMySql.start(Program.MYSQL.require(), data)
+            ? EmbeddedMySql.start(Program.MYSQL.require(), data, 0, List.of())
             : EmbeddedMariaDb.start(data);
     root = server.connect();
     execute(
