@@ -10,7 +10,6 @@ import io.byssus.client.access.Role;
 import io.byssus.client.calls.Durations;
 import io.byssus.client.internal.admin.AccessCodec;
 import io.byssus.model.ApiTokens;
-import io.byssus.model.FieldProblem;
 import io.byssus.proto.access.v1.AccessServiceGrpc;
 import io.byssus.proto.access.v1.CreateTokenRequest;
 import io.byssus.proto.access.v1.DeleteRoleRequest;
@@ -129,8 +128,7 @@ public final class AccessClient {
   public PolicyChange revokeToken(String name, String id) {
     if (id.isEmpty()) {
       // The cluster would revoke all tokens of the name.
-      FieldProblem problem = new FieldProblem("id", "must not be empty");
-      throw new InvalidRequestException("id must not be empty", List.of(problem), null);
+      throw InvalidRequestException.of("id", "must not be empty");
     }
     var request =
         RevokeTokenRequest.newBuilder().setRetryId(retryId()).setName(name).setId(id).build();

@@ -12,7 +12,6 @@ import io.byssus.client.operations.OperationDescription;
 import io.byssus.client.operations.OperationProgress;
 import io.byssus.clustermap.Backoff;
 import io.byssus.model.ErrorCode;
-import io.byssus.model.FieldProblem;
 import io.byssus.proto.admin.v1.BackupServiceGrpc;
 import io.byssus.proto.admin.v1.CreateBackupRequest;
 import io.byssus.proto.admin.v1.DeleteBackupRequest;
@@ -84,7 +83,7 @@ public final class BackupsClient {
    */
   public OperationDescription create(Duration keep) {
     if (keep.compareTo(MIN_KEEP) < 0) {
-      throw invalid("keep_ms", "must be at least 1 s, got " + keep);
+      throw InvalidRequestException.of("keep_ms", "must be at least 1 s, got " + keep);
     }
     return create(CreateBackupRequest.newBuilder().setKeepMs(Durations.millis(keep)).build());
   }
@@ -225,10 +224,5 @@ public final class BackupsClient {
     var request = GetBackupStatusRequest.getDefaultInstance();
     return BackupCodec.status(
         client.call(deadline, BackupServiceGrpc.getGetBackupStatusMethod(), request));
-  }
-
-  private static InvalidRequestException invalid(String field, String problem) {
-    return new InvalidRequestException(
-        field + " " + problem, List.of(new FieldProblem(field, problem)), null);
   }
 }

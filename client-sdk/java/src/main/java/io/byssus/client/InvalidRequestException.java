@@ -22,4 +22,10 @@ public final class InvalidRequestException extends ByssusClientException {
   public List<FieldProblem> problems() {
     return problems;
   }
+
+  /** Returns an exception for one field. */
+  static InvalidRequestException of(String field, String problem) {
+    return new InvalidRequestException(
+        field + " " + problem, List.of(new FieldProblem(field, problem)), null);
+  }
 }

@@ -5,7 +5,6 @@ import io.byssus.client.mergequeue.NewChange;
 import io.byssus.client.mergequeue.QueueStatus;
 import io.byssus.client.mergequeue.QueuedChange;
 import io.byssus.client.mergequeue.QueuedChange.CheckState;
-import io.byssus.model.FieldProblem;
 import io.byssus.proto.mergequeue.v1.CancelChangeRequest;
 import io.byssus.proto.mergequeue.v1.Change;
 import io.byssus.proto.mergequeue.v1.CheckStatus;
@@ -141,9 +140,8 @@ public final class MergeQueueClient {
               .filter(change -> change.number() == number)
               .findFirst();
       if (found.isEmpty()) {
-        String problem = "#" + number + " is no longer in the queue " + queue;
-        throw new InvalidRequestException(
-            "change " + problem, List.of(new FieldProblem("change", problem)), null);
+        throw InvalidRequestException.of(
+            "change", "#" + number + " is no longer in the queue " + queue);
       }
       if (found.get().state() != ChangeState.WAITING || end - System.nanoTime() <= 0) {
         return found.get();

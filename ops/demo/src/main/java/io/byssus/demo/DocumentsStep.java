@@ -7,6 +7,7 @@ import io.byssus.client.ScanAll;
 import io.byssus.client.ScanAllCursor;
 import io.byssus.client.StoredRecord;
 import io.byssus.client.definitions.DefinitionDescription;
+import io.byssus.client.definitions.GenerationDescription;
 import io.byssus.client.definitions.PartDescription;
 import io.byssus.mariadb.EmbeddedMariaDb;
 import io.byssus.runtime.Await;
@@ -64,15 +65,16 @@ final class DocumentsStep {
             "timed out waiting for the view "
                 + view
                 + " to become readable: "
-                + errors(built.get()));
+                + errors(built.get().generations()));
       }
     }
     screen.measured(
         "applying the YAML file, until both views are readable", System.nanoTime() - begin);
   }
 
-  private static String errors(DefinitionDescription view) {
-    return view.generations().stream()
+  /** The errors that the parts of these generations report. */
+  static String errors(List<GenerationDescription> generations) {
+    return generations.stream()
         .flatMap(generation -> generation.parts().stream())
         .map(PartDescription::error)
         .filter(error -> !error.isEmpty())

@@ -5,10 +5,8 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.byssus.cli.export.ExportFormat;
 import io.byssus.cli.export.NamespaceExport;
 import io.byssus.cli.export.UnfinishedFile;
-import io.byssus.client.Consistency;
 import io.byssus.client.Key;
 import io.byssus.client.Namespace;
-import io.byssus.client.ReadOptions;
 import io.byssus.client.ScanAll;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -22,8 +20,6 @@ import java.util.Map;
 /** Exports everything to a file, and compares the file with the one that was loaded. */
 final class ExportStep {
   private static final JsonMapper JSON = new JsonMapper();
-  private static final ReadOptions OWN_WRITES =
-      ReadOptions.defaults().withConsistency(Consistency.SESSION);
 
   private final DemoScreen screen;
 
@@ -44,7 +40,7 @@ final class ExportStep {
           NamespaceExport.run(
               namespace,
               ScanAll.defaults(),
-              OWN_WRITES,
+              ReadBackStep.OWN_WRITES,
               ExportFormat.JSONL.on(unfinished.stream()),
               progress ->
                   screen.progress(

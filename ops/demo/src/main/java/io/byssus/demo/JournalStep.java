@@ -1,10 +1,8 @@
 package io.byssus.demo;
 
-import io.byssus.client.Consistency;
 import io.byssus.client.Key;
 import io.byssus.client.MultiGetResult.KeyResult;
 import io.byssus.client.Namespace;
-import io.byssus.client.ReadOptions;
 import io.byssus.client.StoredRecord;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,8 +10,6 @@ import java.util.List;
 /** Reads every record that was written under load, and holds it against the journal. */
 final class JournalStep {
   private static final int KEYS_PER_CALL = 500;
-  private static final ReadOptions OWN_WRITES =
-      ReadOptions.defaults().withConsistency(Consistency.SESSION);
 
   private final DemoScreen screen;
 
@@ -31,7 +27,7 @@ final class JournalStep {
     Differences differences = new Differences();
     for (int from = 0; from < keys.size(); from += KEYS_PER_CALL) {
       List<Key> some = keys.subList(from, Math.min(from + KEYS_PER_CALL, keys.size()));
-      for (KeyResult result : visits.multiGet(some, OWN_WRITES).results()) {
+      for (KeyResult result : visits.multiGet(some, ReadBackStep.OWN_WRITES).results()) {
         journal
             .problem(result.key(), result.record().map(StoredRecord::valueUtf8))
             .ifPresent(differences::add);

@@ -9,7 +9,6 @@ import io.byssus.runtime.Await;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
@@ -77,7 +76,7 @@ final class KillStep {
       ended = true;
       clients.shutdown();
     }
-    join(running);
+    Patience.join("a client that generates load", running);
     tell(killedAt - begin, System.nanoTime() - begin);
     return journal;
   }
@@ -142,16 +141,6 @@ final class KillStep {
   private void note(String problem) {
     synchronized (wrongReads) {
       wrongReads.add(problem);
-    }
-  }
-
-  private static void join(List<Future<?>> running) throws InterruptedException {
-    for (Future<?> client : running) {
-      try {
-        client.get();
-      } catch (ExecutionException e) {
-        throw new CheckFailed("a client that generates load failed: " + e.getCause(), e.getCause());
-      }
     }
   }
 }

@@ -8,7 +8,6 @@ import io.byssus.client.ScanAllCursor;
 import io.byssus.client.StoredRecord;
 import io.byssus.client.definitions.DefinitionDescription;
 import io.byssus.client.definitions.GenerationDescription;
-import io.byssus.client.definitions.PartDescription;
 import io.byssus.mariadb.EmbeddedMariaDb;
 import io.byssus.runtime.Await;
 import java.io.IOException;
@@ -26,7 +25,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 
 /** Has tables mirrored, and compares the mirror with them. */
 final class MirrorStep {
@@ -71,11 +69,7 @@ final class MirrorStep {
     DefinitionDescription source = client.definitions().get("ChangeSource", SINK);
     List<GenerationDescription> generations = new ArrayList<>(source.generations());
     generations.addAll(sink.generations());
-    return generations.stream()
-        .flatMap(generation -> generation.parts().stream())
-        .map(PartDescription::error)
-        .filter(error -> !error.isEmpty())
-        .collect(Collectors.joining("; "));
+    return DocumentsStep.errors(generations);
   }
 
   /**

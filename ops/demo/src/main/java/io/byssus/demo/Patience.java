@@ -7,6 +7,8 @@ import io.byssus.client.operations.OperationState;
 import io.byssus.runtime.Await;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -55,5 +57,16 @@ final class Patience {
               + " to become visible in Byssus");
     }
     return System.nanoTime() - begin;
+  }
+
+  /** Waits for clients; the first failure becomes a failed check that begins with {@code who}. */
+  static void join(String who, List<Future<?>> running) throws InterruptedException {
+    for (Future<?> client : running) {
+      try {
+        client.get();
+      } catch (ExecutionException e) {
+        throw new CheckFailed(who + " failed: " + e.getCause(), e.getCause());
+      }
+    }
   }
 }

@@ -12,7 +12,6 @@ import io.byssus.clustermap.Threads;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
@@ -76,13 +75,7 @@ final class RaceStep {
     } finally {
       runners.shutdown();
     }
-    for (Future<?> each : running) {
-      try {
-        each.get();
-      } catch (ExecutionException e) {
-        throw new CheckFailed("a concurrent client failed: " + e.getCause(), e.getCause());
-      }
-    }
+    Patience.join("a concurrent client", running);
     return System.nanoTime() - begin;
   }
 

@@ -23,8 +23,7 @@ final class ReadBackStep {
   private static final int CALLS_IN_FLIGHT = 8;
   private static final int GETS = 20_000;
   private static final int GETS_IN_FLIGHT = 64;
-  private static final ReadOptions OWN_WRITES =
-      ReadOptions.defaults().withConsistency(Consistency.SESSION);
+  static final ReadOptions OWN_WRITES = ReadOptions.defaults().withConsistency(Consistency.SESSION);
 
   private final DemoScreen screen;
 

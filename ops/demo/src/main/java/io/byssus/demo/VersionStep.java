@@ -3,10 +3,8 @@ package io.byssus.demo;
 import io.byssus.client.Acknowledgement;
 import io.byssus.client.AdminClient;
 import io.byssus.client.ByssusClient;
-import io.byssus.client.Consistency;
 import io.byssus.client.Key;
 import io.byssus.client.Namespace;
-import io.byssus.client.ReadOptions;
 import io.byssus.client.RecordVersion;
 import io.byssus.client.StoredRecord;
 import io.byssus.client.VersionQuery;
@@ -25,8 +23,6 @@ final class VersionStep {
   private static final Key KEY = Key.of("bread", "1 kg");
   private static final WriteOptions APPLIED =
       WriteOptions.defaults().withAcknowledgement(Acknowledgement.APPLIED);
-  private static final ReadOptions OWN_WRITES =
-      ReadOptions.defaults().withConsistency(Consistency.SESSION);
 
   private final DemoScreen screen;
   private final Differences differences = new Differences();
@@ -65,7 +61,7 @@ final class VersionStep {
     expect(
         "the current value after the deletion",
         "absent",
-        prices.get(KEY, OWN_WRITES).map(StoredRecord::valueUtf8).orElse("absent"));
+        prices.get(KEY, ReadBackStep.OWN_WRITES).map(StoredRecord::valueUtf8).orElse("absent"));
     expect(
         "the value read at the last version before the deletion",
         price(5),
@@ -85,7 +81,7 @@ final class VersionStep {
   }
 
   private static List<String> listed(Namespace prices) {
-    return prices.versions(KEY, VersionQuery.all(), OWN_WRITES).versions().stream()
+    return prices.versions(KEY, VersionQuery.all(), ReadBackStep.OWN_WRITES).versions().stream()
         .map(RecordVersion::valueUtf8)
         .map(value -> value.orElse("deleted"))
         .toList();
@@ -93,7 +89,7 @@ final class VersionStep {
 
   private static String at(Namespace prices, long version) {
     return prices
-        .get(KEY, OWN_WRITES.withAtVersion(version))
+        .get(KEY, ReadBackStep.OWN_WRITES.withAtVersion(version))
         .map(StoredRecord::valueUtf8)
         .orElse("absent");
   }

@@ -66,11 +66,6 @@ public final class S3Process implements AutoCloseable {
     return server;
   }
 
-  /** The port on 127.0.0.1. */
-  public int port() {
-    return port;
-  }
-
   /** The server's URL. */
   public String endpoint() {
     return "http://127.0.0.1:" + port;

@@ -65,7 +65,8 @@ public final class BackupCodec {
         .build();
   }
 
-  private static Optional<Instant> instant(long millis) {
+  /** Converts epoch milliseconds, where 0 means absent. */
+  static Optional<Instant> instant(long millis) {
     return millis == 0 ? Optional.empty() : Optional.of(Instant.ofEpochMilli(millis));
   }
 }

@@ -86,9 +86,7 @@ public final class NamespaceCodec {
         namespace.getRulesVersion(),
         Instant.ofEpochMilli(namespace.getCreatedMs()),
         state(namespace.getState()),
-        namespace.getUndeleteUntilMs() == 0
-            ? Optional.empty()
-            : Optional.of(Instant.ofEpochMilli(namespace.getUndeleteUntilMs())),
+        BackupCodec.instant(namespace.getUndeleteUntilMs()),
         sizes,
         Optional.of(namespace.getServedAs()).filter(name -> !name.isEmpty()),
         Optional.of(namespace.getDeleteAtMs()).filter(ms -> ms != 0).map(Instant::ofEpochMilli));

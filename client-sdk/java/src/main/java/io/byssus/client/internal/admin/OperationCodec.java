@@ -5,7 +5,6 @@ import io.byssus.client.operations.OperationProgress;
 import io.byssus.client.operations.OperationState;
 import io.byssus.proto.operations.v1.Operation;
 import java.time.Instant;
-import java.util.Optional;
 import java.util.OptionalLong;
 
 /** Operations as the SDK returns them. */
@@ -25,9 +24,7 @@ public final class OperationCodec {
         operation.getError(),
         operation.getNodeId(),
         Instant.ofEpochMilli(operation.getStartedMs()),
-        operation.getEndedMs() == 0
-            ? Optional.empty()
-            : Optional.of(Instant.ofEpochMilli(operation.getEndedMs())));
+        BackupCodec.instant(operation.getEndedMs()));
   }
 
   public static OperationProgress progress(
