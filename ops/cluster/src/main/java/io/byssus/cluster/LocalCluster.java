@@ -160,12 +160,10 @@ public final class LocalCluster implements AutoCloseable {
     refuseTaken(config.port(), "choose another port with --port");
     refuseTaken(config.kafkaPort(), "choose another port with --kafka-port");
     refuseTaken(config.httpPort().orElse(0), "choose another port with --http-port");
-    refuseTaken(
-        shape.raftPort(),
-        "stop that process, because the port is needed by the cluster in " + config.data());
-    refuseTaken(
-        shape.controlPlanePort(),
-        "stop that process, because the port is needed by the cluster in " + config.data());
+    String needed =
+        "stop that process, because the port is needed by the cluster in " + config.data();
+    refuseTaken(shape.raftPort(), needed);
+    refuseTaken(shape.controlPlanePort(), needed);
 
     progress.accept("Kafka to start");
     EmbeddedKafka kafka =
