@@ -45,7 +45,9 @@ public final class Bench {
   public static List<String> cases() {
     StagePlan nothing =
         new StagePlan("", Path.of(""), Optional.empty(), new Records(1, VALUE_BYTES), Extent.USUAL);
-    return Catalog.on(new Stage(nothing, line -> {})).stream().map(BenchCase::name).toList();
+    return Catalog.on(new Stage(nothing, line -> {}), Duration.ZERO).stream()
+        .map(BenchCase::name)
+        .toList();
   }
 
   /**
@@ -71,7 +73,7 @@ public final class Bench {
   }
 
   private void run(Stage stage, Consumer<CaseResult> rows) throws InterruptedException {
-    for (BenchCase benchCase : Catalog.on(stage)) {
+    for (BenchCase benchCase : Catalog.on(stage, config.rounds().length())) {
       if (isAskedFor(benchCase)) {
         Rounds rounds = benchCase.conduct().of(config.rounds());
         new CaseRun(rounds, progress).run(benchCase).forEach(rows);

@@ -2,6 +2,7 @@ package io.byssus.bench.cases;
 
 import io.byssus.bench.engine.BenchCase;
 import io.byssus.bench.stage.Stage;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -14,7 +15,7 @@ public final class Catalog {
   private Catalog() {}
 
   /** The cases on a stage; nothing is started yet. */
-  public static List<BenchCase> on(Stage stage) {
+  public static List<BenchCase> on(Stage stage, Duration roundLength) {
     return Stream.of(
             Scans.on(stage),
             MultiGets.on(stage),
@@ -32,7 +33,7 @@ public final class Catalog {
             Signals.on(stage),
             Views.on(stage),
             Snapshots.on(stage),
-            TlsCosts.on(stage),
+            TlsCosts.on(stage, roundLength),
             ServerMemory.on(stage))
         .flatMap(List::stream)
         .toList();

@@ -30,14 +30,18 @@ public final class TlsCosts {
   private static final int WARM_UP_IN_FLIGHT = 64;
 
   private final Stage stage;
+  private final Duration warmUp;
   private boolean warm;
 
-  private TlsCosts(Stage stage) {
+  private TlsCosts(Stage stage, Duration roundLength) {
     this.stage = stage;
+    // Rounds of less than a second only show that the cases run.
+    this.warmUp =
+        roundLength.toSeconds() > 0 ? WARM_UP : roundLength.multipliedBy(WARM_UP.toSeconds());
   }
 
-  static List<BenchCase> on(Stage stage) {
-    var cases = new TlsCosts(stage);
+  static List<BenchCase> on(Stage stage, Duration roundLength) {
+    var cases = new TlsCosts(stage, roundLength);
     return List.of(
         cases.compare("get", "Get through the dispatcher", cases::gets),
         cases.compare("get-direct", "Get directly from the servers", cases::directGets),
@@ -60,12 +64,12 @@ public final class TlsCosts {
     TlsClusters clusters = stage.tls();
     if (!warm) {
       for (LoadedNamespace loaded : List.of(clusters.plaintext(), clusters.secure())) {
-        stage.report("warming up a cluster for " + WARM_UP.toSeconds() + " s");
+        stage.report("warming up a cluster for " + warmUp.toSeconds() + " s");
         Operation gets = gets(loaded);
         List<Operation> mix = List.of(gets, gets, directGets(loaded), puts(loaded));
         Operation any =
             done -> mix.get(ThreadLocalRandom.current().nextInt(mix.size())).begin(done);
-        new ClosedLoop(any, WARM_UP_IN_FLIGHT).run(WARM_UP);
+        new ClosedLoop(any, WARM_UP_IN_FLIGHT).run(warmUp);
       }
       warm = true;
     }
