@@ -47,6 +47,9 @@ final class RollingUpgradeTest {
   /** The settings that a role gets together with the new release; earlier ones reject them. */
   private final Map<NodeRole, Map<String, Object>> newSettings = new EnumMap<>(NodeRole.class);
 
+  /** Writers that never pause take most of two cores from the processes that restart. */
+  private Duration writePause = Duration.ofMillis(50);
+
   /** A step of a test around the end of the upgrade. */
   private interface Step {
     void run(TestCluster cluster, ClusterOperator operator) throws Exception;
@@ -81,6 +84,15 @@ final class RollingUpgradeTest {
         (cluster, operator) -> operator.awaitHealthyBackups(),
         RollingUpgradeTest::assertAServerRecoversFromTheStore,
         (cluster, operator) -> operator.awaitHealthyBackups());
+  }
+
+  @Test
+  @Tag("faults")
+  void everyUpgradeAlsoHoldsUnderWritersThatNeverPause(@TempDir Path store) throws Exception {
+    writePause = Duration.ZERO;
+    nothingIsLostAndThereIsAWayBackUntilTheUpgradeIsFinished();
+    backupsAndTrimmingContinueDuringAnUpgrade(store);
+    backupsAndTrimmingBeginOnlyWhenTheUpgradeIsFinished();
   }
 
   private static void assertAServerRecoversFromTheStore(
@@ -244,7 +256,7 @@ final class RollingUpgradeTest {
   }
 
   /** Counts in one record; each increment that was answered took effect exactly once. */
-  private static final class Counter extends Thread {
+  private final class Counter extends Thread {
     private final Namespace namespace;
     private final Key key;
     private final AtomicBoolean stop;
@@ -268,8 +280,9 @@ final class RollingUpgradeTest {
           if (sum != added) {
             throw new AssertionError(key + " is " + sum + " after " + added + " increments");
           }
+          Thread.sleep(writePause.toMillis());
         }
-      } catch (RuntimeException | AssertionError e) {
+      } catch (InterruptedException | RuntimeException | AssertionError e) {
         failure = e;
       }
     }
