@@ -132,6 +132,7 @@
     <!-- That compiler's default code cache, 48 MB, is too small for Spark or a cluster, and causes recompilation. -->
     <test.compiler>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</test.compiler>
     <test.verifier>-XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</test.verifier>
+    <test.pages/>
     <test.jvm.extra/>
     <test.jvm.module/>
 
@@ -154,7 +155,7 @@
     <test.deferred>false</test.deferred>
     <skipITs>${test.deferred}</skipITs>
     <runs>budget</runs>
-    <argLine>-Xmx${test.heap} ${test.compiler} ${test.verifier} -DBYSSUS_LOG_LEVEL=${test.log} -Druns=${runs} -XX:+UseSerialGC -XX:MetaspaceSize=256m --enable-native-access=ALL-UNNAMED -Dcom.google.protobuf.use_unsafe_pre22_gencode ${test.jvm.extra} ${test.jvm.tier} ${test.jvm.module}</argLine>
+    <argLine>-Xmx${test.heap} ${test.compiler} ${test.verifier} ${test.pages} -DBYSSUS_LOG_LEVEL=${test.log} -Druns=${runs} -XX:+UseSerialGC -XX:MetaspaceSize=256m --enable-native-access=ALL-UNNAMED -Dcom.google.protobuf.use_unsafe_pre22_gencode ${test.jvm.extra} ${test.jvm.tier} ${test.jvm.module}</argLine>
   </properties>
 
   <dependencyManagement>
@@ -1042,6 +1043,19 @@
       </activation>
       <properties>
         <maven.compiler.failOnWarning>true</maven.compiler.failOnWarning>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Fewer page faults save a short-lived JVM about 5 % of its processor time. The flag exists only on Linux,
+           and causes a warning on standard output if the kernel has large pages switched off. -->
+      <id>large-pages</id>
+      <activation>
+        <file>
+          <exists>/sys/kernel/mm/transparent_hugepage/enabled</exists>
+        </file>
+      </activation>
+      <properties>
+        <test.pages>-XX:+UseTransparentHugePages -XX:-PrintWarnings</test.pages>
       </properties>
     </profile>
     <profile>

@@ -5,6 +5,7 @@ import io.byssus.model.ErrorCode;
 import io.byssus.model.Position;
 import io.byssus.model.ShardHash;
 import io.byssus.proto.admin.v1.NamespaceSpec;
+import io.grpc.Server;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -165,5 +167,16 @@ final class FakeCluster implements AutoCloseable {
   public void close() {
     dispatchers.forEach(FakeDispatcher::close);
     servers.forEach(FakeServer::close);
+  }
+
+  /** Stops a server and waits for it, because it answers calls until its connections are closed. */
+  static void kill(Server server) {
+    try {
+      if (!server.shutdownNow().awaitTermination(10, TimeUnit.SECONDS)) {
+        throw new IllegalStateException("the server did not stop: " + server);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
   }
 }

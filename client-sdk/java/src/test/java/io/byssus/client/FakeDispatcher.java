@@ -127,7 +127,7 @@ final class FakeDispatcher extends KvServiceGrpc.KvServiceImplBase implements Au
   /** As SIGKILL does: connections break, the port refuses. */
   @Override
   public void close() {
-    server.shutdownNow();
+    FakeCluster.kill(server);
   }
 
   private final class RequestIds implements ServerInterceptor {

@@ -93,7 +93,7 @@ final class FakeServer extends ShardServiceGrpc.ShardServiceImplBase implements 
 
   @Override
   public void close() {
-    server.shutdownNow();
+    FakeCluster.kill(server);
   }
 
   @Override

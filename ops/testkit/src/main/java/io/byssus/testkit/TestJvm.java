@@ -3,6 +3,7 @@ package io.byssus.testkit;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -25,11 +26,18 @@ public final class TestJvm {
           "-XX:+UnlockDiagnosticVMOptions",
           "-XX:-BytecodeVerificationRemote");
 
+  /** Passed on if this JVM has them. The Maven profile {@code large-pages} sets them on Linux. */
+  private static final List<String> LARGE_PAGES =
+      List.of("-XX:+UseTransparentHugePages", "-XX:-PrintWarnings");
+
   private TestJvm() {}
 
   /** Returns the flags that reduce the start-up time of a JVM with {@link #classPath()}. */
   public static synchronized List<String> flags() {
     List<String> flags = new ArrayList<>(FLAGS);
+    if (ManagementFactory.getRuntimeMXBean().getInputArguments().containsAll(LARGE_PAGES)) {
+      flags.addAll(LARGE_PAGES);
+    }
     if (CLASS_DATA.isEmpty()) {
       return flags;
     }

@@ -10,6 +10,7 @@ import io.byssus.client.Consistency;
 import io.byssus.client.ReadOptions;
 import io.byssus.client.ScanAll;
 import io.byssus.client.ScanAllCursor;
+import io.byssus.client.StoredRecord;
 import io.byssus.client.backups.BackupDescription;
 import io.byssus.client.operations.OperationState;
 import io.byssus.cluster.NodeRole;
@@ -23,6 +24,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -148,9 +150,12 @@ final class StoreFaultsTest {
   }
 
   private void aDamagedObjectIsNotInstalled() throws Exception {
+    operator.loseDisk("server-2");
+    // Server 1 keeps the only intact copy, so it must not be behind a snapshot of server 2: the log
+    // is trimmed up to these snapshots while server 1 is stopped.
+    readEverything(Consistency.LINEARIZABLE, record -> {});
     // Without a running server, no new snapshot replaces the damaged ones.
     assertTrue(cluster.processes().process("server-1").stop(ClusterOperator.TIMEOUT));
-    operator.loseDisk("server-2");
     flipAByteOfEveryDataFile(objects().resolve("shards").resolve("0"));
     operator.start("server-2");
 
@@ -162,7 +167,12 @@ final class StoreFaultsTest {
             .awaitEnd(operator.client().backups().verify(0, true), OperationState.FAILED)
             .error();
     assertTrue(error.matches("(?s).*/shards/0/\\S+\\.sst is damaged.*"), error);
-    assertThrows(ByssusClientException.class, this::readEverythingEventually);
+    assertThrows(
+        ByssusClientException.class,
+        () ->
+            readEverything(
+                Consistency.EVENTUAL,
+                record -> assertTrue(record.shard() != 0, "the damaged shard serves reads")));
     assertEquals(start, operator.logStarts().get(0));
 
     operator.start("server-1");
@@ -172,11 +182,11 @@ final class StoreFaultsTest {
     load.assertIntact();
   }
 
-  private void readEverythingEventually() {
-    ReadOptions eventual = ReadOptions.defaults().withConsistency(Consistency.EVENTUAL);
+  private void readEverything(Consistency consistency, Consumer<StoredRecord> check) {
+    ReadOptions options = ReadOptions.defaults().withConsistency(consistency);
     try (ScanAllCursor all =
-        operator.client().namespace("records").scanAll(ScanAll.defaults(), eventual)) {
-      all.forEach(record -> assertTrue(record.shard() != 0, "the damaged shard serves reads"));
+        operator.client().namespace("records").scanAll(ScanAll.defaults(), options)) {
+      all.forEach(check);
     }
   }
 
