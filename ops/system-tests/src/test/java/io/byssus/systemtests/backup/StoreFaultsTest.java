@@ -102,7 +102,7 @@ final class StoreFaultsTest {
 
   private void theUploadsOfAServerWithAnotherStoreDoNotCount() throws Exception {
     operator.kill("server-1");
-    operator.kill("server-2");
+    stopLastServer("server-2");
     Instant lastGoodUpload = Instant.now();
     useAnotherStore("server-2");
     operator.start("server-2");
@@ -151,11 +151,8 @@ final class StoreFaultsTest {
 
   private void aDamagedObjectIsNotInstalled() throws Exception {
     operator.loseDisk("server-2");
-    // Server 1 keeps the only intact copy, so it must not be behind a snapshot of server 2: the log
-    // is trimmed up to these snapshots while server 1 is stopped.
-    readEverything(Consistency.LINEARIZABLE, record -> {});
     // Without a running server, no new snapshot replaces the damaged ones.
-    assertTrue(cluster.processes().process("server-1").stop(ClusterOperator.TIMEOUT));
+    stopLastServer("server-1");
     flipAByteOfEveryDataFile(objects().resolve("shards").resolve("0"));
     operator.start("server-2");
 
@@ -180,6 +177,15 @@ final class StoreFaultsTest {
     operator.awaitHealthyBackups();
     operator.awaitSettled();
     load.assertIntact();
+  }
+
+  /**
+   * Stops the only running server so that it can restart without a snapshot. The log is trimmed up
+   * to the other server's snapshots, so this server must first apply and flush everything in them.
+   */
+  private void stopLastServer(String node) throws Exception {
+    readEverything(Consistency.LINEARIZABLE, record -> {});
+    assertTrue(cluster.processes().process(node).stop(ClusterOperator.TIMEOUT));
   }
 
   private void readEverything(Consistency consistency, Consumer<StoredRecord> check) {

@@ -196,6 +196,8 @@ final class ClusterEventsTest {
           List<String> legend = BROWSER.texts(".legend b");
           // Reads, writes, failures if there were any, and four latencies.
           assertTrue(legend.size() >= 6, legend::toString);
+          // A rate is shown as a dash until it has been measured.
+          assertTrue(!legend.subList(0, 2).contains("–"), legend::toString);
           assertTrue(Double.parseDouble(legend.get(0)) > 0, legend::toString);
           assertTrue(Double.parseDouble(legend.get(1)) > 0, legend::toString);
           assertTrue(
