@@ -33,6 +33,7 @@ final class Simulation implements AutoCloseable {
   static final int TROUBLED_STEPS = 1_050;
 
   private static final int STEPS_BETWEEN_LOOKS = 16;
+  private static final int STEPS_BETWEEN_UNDRAINS = 4_000;
   private static final int MOST_STEPS = 20_000;
   static final String CLUSTER = "c-simulated";
   private static final int SERVERS = 3;
@@ -172,6 +173,10 @@ final class Simulation implements AutoCloseable {
     while (schedule.steps() % STEPS_BETWEEN_LOOKS != 0 || !atRest()) {
       if (schedule.steps() > MOST_STEPS) {
         throw Invariant.ALL_COMES_TO_REST.broken("after %d steps: %s", MOST_STEPS, unrest());
+      }
+      if (schedule.steps() % STEPS_BETWEEN_UNDRAINS == 0) {
+        // A drain that was in flight when the faults ended is committed after the first undrain.
+        operator.undrain(controlPlane.truth());
       }
       step();
     }

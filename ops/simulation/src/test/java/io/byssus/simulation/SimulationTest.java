@@ -44,6 +44,13 @@ class SimulationTest {
   }
 
   @Test
+  void aDrainThatIsCommittedAfterTheFaultsEndIsUndone() {
+    SeedRun.of(3_561_220_982L, Optional.empty())
+        .failure()
+        .ifPresent(failure -> fail(failure.story(), failure.cause()));
+  }
+
+  @Test
   @Tag("random")
   void everyInvariantHoldsInEveryRun() {
     long[] steps = new long[1];
