@@ -55,13 +55,15 @@ class ReadTest {
 
   @Test
   void resolveTellsWhatAClientNeedsToNumberItsWrites() {
+    long before = cluster.now();
     ResolveResponse resolved =
         cluster
             .kv()
             .resolve(ResolveRequest.newBuilder().setNamespace(TestCluster.NAMESPACE).build());
     assertEquals(cluster.namespace.getRules().getNamespaceId(), resolved.getNamespaceId());
     assertEquals(TestCluster.SHARDS, resolved.getShardCount());
-    assertTrue(Math.abs(resolved.getDispatcherTimeMs() - cluster.now()) < 1_000);
+    assertTrue(resolved.getDispatcherTimeMs() > before - 1_000);
+    assertTrue(resolved.getDispatcherTimeMs() < cluster.now() + 1_000);
   }
 
   @Test

@@ -59,6 +59,7 @@ class SharedReadsTest {
   @Test
   void identicalEventualReadsAskOnce() throws Exception {
     List<ListenableFuture<GetResponse>> answers = begin(30, eventual());
+    awaitCalls(1);
     awaitArrived(30);
     assertEquals(1, calls() - asked);
     ListenableFuture<GetResponse> other =

@@ -41,6 +41,10 @@ final class ClusterMapWatcherTest {
           Duration.ofMillis(10),
           Duration.ofMillis(100));
 
+  /** For tests in which a member must not be left because its first response is slow. */
+  private static final WatchTimings PATIENT =
+      new WatchTimings(LIMIT, QUICK.behind(), QUICK.firstPause(), QUICK.maxPause());
+
   @TempDir Path directory;
   private FakeMember a;
   private FakeMember b;
@@ -116,7 +120,7 @@ final class ClusterMapWatcherTest {
   @Test
   void theMapAndItsChangesArrive() throws Exception {
     answers(a, Maps.whole(Maps.map("c", 5)), Maps.step(6, Maps.added(Maps.node("s2"))));
-    watch(Optional.empty(), "");
+    watch(Optional.empty(), "", PATIENT);
     awaitRevision(6);
     assertEquals(2, watcher.current().nodes().size());
     assertEquals(Optional.of(a.address()), watcher.connectedTo());
@@ -199,7 +203,7 @@ final class ClusterMapWatcherTest {
     ClusterMap bare = Maps.map("c", 90).toBuilder().clearCluster().build();
     answers(a, Maps.whole(Maps.map("c", 5)));
     answers(b, Maps.whole(bare));
-    watch(Optional.empty(), "");
+    watch(Optional.empty(), "", PATIENT);
     awaitRevision(5);
     // A good answer would take the refusal back.
     a.stop();
@@ -211,7 +215,7 @@ final class ClusterMapWatcherTest {
   void theFirstClusterSeenIsTheCluster() throws Exception {
     answers(a, Maps.whole(Maps.map("mine", 5)));
     answers(b, Maps.whole(Maps.map("other", 60)));
-    watch(Optional.empty(), "");
+    watch(Optional.empty(), "", PATIENT);
     awaitRevision(5);
     // A good answer would take the refusal back.
     a.stop();
@@ -233,7 +237,7 @@ final class ClusterMapWatcherTest {
     answersAndLives(
         a, 7, Maps.whole(withLog(Maps.map("c", 5), "old")), Maps.whole(without), Maps.whole(other));
     answersAndLives(b, 7, Maps.whole(other));
-    watch(Optional.of(file), "c");
+    watch(Optional.of(file), "c", PATIENT);
     await().atMost(LIMIT).until(() -> replaced.get() == 1);
     assertEquals(6, watcher.current().revision(), "the step between is applied");
     watcher.close();

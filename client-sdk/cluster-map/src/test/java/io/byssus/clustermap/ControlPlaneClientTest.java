@@ -133,6 +133,7 @@ final class ControlPlaneClientTest {
 
   @Test
   void withNoLeaderTheCallFailsInTimeAndSaysWhatItHeard() {
+    heartbeat(Duration.ofSeconds(20)); // connects
     refuses(a, "");
     refuses(b, "");
     refuses(c, "");
@@ -165,6 +166,7 @@ final class ControlPlaneClientTest {
 
   @Test
   void aMemberThatHangsUntilTheTimeIsOverDoesNotHideWhatAnotherSaid() {
+    heartbeat(Duration.ofSeconds(20)); // connects
     refuses(a, "");
     b.onHeartbeat = request -> Optional.empty();
     c.onHeartbeat = request -> Optional.empty();

@@ -25,6 +25,7 @@ final class SemanticsTest extends WriteScenario {
 
   @Test
   void aConditionIsDecidedOnceAndItsOutcomeIsTheSameInEveryRetry() {
+    use(cluster.client().retryPolicy(PATIENT));
     faultsInTurn(new Fault.Break(true), new Fault.Break(true));
     WriteResult first =
         places.put(AMSTERDAM, "1".getBytes(), OPTIONS.withCondition(Condition.absent()));
@@ -99,6 +100,7 @@ final class SemanticsTest extends WriteScenario {
 
   @Test
   void aLevelReachesTheDispatcherAndTheDefaultIsTheNamespaces() {
+    use(cluster.client().retryPolicy(PATIENT));
     places.get(AMSTERDAM);
     for (Consistency level :
         List.of(Consistency.LINEARIZABLE, Consistency.bounded(Duration.ofMillis(500)))) {

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Timeout;
 final class StreamedWriterTest extends WriteScenario {
   @Test
   void manyWritesGoInFewMessagesAndEachHasItsOutcome() {
+    use(cluster.client().retryPolicy(PATIENT));
     cluster.dispatchers.get(1).close();
     AtomicInteger acknowledged = new AtomicInteger();
     cluster.faults = arrival -> new Fault.Delay();
@@ -117,6 +118,7 @@ final class StreamedWriterTest extends WriteScenario {
 
   @Test
   void refusalsThatMayPassAreRepeatedAndOthersAreTold() {
+    use(cluster.client().retryPolicy(PATIENT));
     faultsInTurn(
         new Fault.Refuse(ErrorCode.LOG_UNAVAILABLE),
         new Fault.Stick(),
@@ -149,6 +151,7 @@ final class StreamedWriterTest extends WriteScenario {
 
   @Test
   void aFullWindowHoldsTheCallerBackAndLosesNothing() throws Exception {
+    use(cluster.client().retryPolicy(PATIENT));
     cluster.dispatchers.get(1).close();
     cluster.windowWrites = 2;
     cluster.faults = arrival -> new Fault.Delay();
@@ -178,6 +181,7 @@ final class StreamedWriterTest extends WriteScenario {
     ExecutorService callbacks =
         Executors.newSingleThreadExecutor(task -> new Thread(task, "callbacks"));
     use(cluster.client().retryPolicy(QUICK).callbackExecutor(callbacks));
+    places.put(AMSTERDAM, "connected");
     cluster.faults = arrival -> new Fault.StickSilently();
     WriterOptions narrow =
         WriterOptions.defaults().withMaxOpen(1, 100).withDeadline(Duration.ofMillis(150));

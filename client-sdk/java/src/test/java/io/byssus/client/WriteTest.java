@@ -44,6 +44,7 @@ final class WriteTest extends WriteScenario {
 
   @Test
   void aBatchChangesItsRecordsTogether() {
+    use(cluster.client().retryPolicy(PATIENT));
     places.put(Key.of("NL", "Gouda"), "old");
     places.write(
         WriteBatch.of("NL").put("Delft", "new").put("Edam", "new").delete("Gouda").build());
@@ -55,6 +56,7 @@ final class WriteTest extends WriteScenario {
 
   @Test
   void everyRetryCarriesTheSameStampAndRequestIdAndGoesToAnotherDispatcher() {
+    use(cluster.client().retryPolicy(PATIENT));
     faultsInTurn(
         new Fault.Refuse(ErrorCode.LOG_UNAVAILABLE),
         new Fault.Refuse(ErrorCode.OVERLOADED),
@@ -183,6 +185,7 @@ final class WriteTest extends WriteScenario {
 
   @Test
   void oneDispatcherGoneIsNotNoticed() {
+    use(cluster.client().retryPolicy(PATIENT));
     cluster.dispatchers.get(0).close();
     for (int i = 0; i < 20; i++) {
       places.put(Key.of("NL", "place " + i), "value");
@@ -281,6 +284,7 @@ final class WriteTest extends WriteScenario {
 
   @Test
   void theClientsOwnClockPlaysNoPartAndAJumpOfTheDispatchersIsFollowed() {
+    use(cluster.client().retryPolicy(PATIENT));
     places.put(AMSTERDAM, "1");
     cluster.clockOffsetMillis += 60 * FakeCluster.MINUTE_MILLIS;
     places.put(AMSTERDAM, "2");

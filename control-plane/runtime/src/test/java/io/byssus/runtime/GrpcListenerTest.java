@@ -259,7 +259,12 @@ class GrpcListenerTest {
     String method = "byssus.kv.v1.KvService/Get";
     Awaitility.await().untilAsserted(() -> assertEquals(2, count(method, "OK")));
     Awaitility.await().untilAsserted(() -> assertEquals(1, count(method, "NOT_FOUND")));
-    assertEquals(3, registry.get("byssus.grpc.latency").tag("method", method).timer().count());
+    // A call is counted before its duration is recorded.
+    var latency = registry.get("byssus.grpc.latency").tag("method", method);
+    Awaitility.await()
+        .pollDelay(Duration.ZERO)
+        .ignoreExceptions()
+        .until(() -> latency.timer().count() == 3);
     assertEquals(0, listener.openCalls());
   }
 

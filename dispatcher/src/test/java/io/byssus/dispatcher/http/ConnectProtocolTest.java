@@ -57,7 +57,9 @@ final class ConnectProtocolTest {
           response.text());
     }
     await(() -> server.listener.openCalls() == 0);
-    assertEquals(2, server.metrics.get("byssus.grpc.calls").tag("status", "OK").counter().count());
+    // A call stops being open before it is counted.
+    var succeeded = server.metrics.find("byssus.grpc.calls").tag("status", "OK");
+    await(() -> succeeded.counter() != null && succeeded.counter().count() == 2);
   }
 
   @Test

@@ -88,8 +88,7 @@ class ExportCommandTest {
     command.expect(
         exit,
         dispatcher.address(),
-        Stream.concat(
-                Stream.of("export", "--namespace", "t", "--timeout", "700ms"), Stream.of(options))
+        Stream.concat(Stream.of("export", "--namespace", "t"), Stream.of(options))
             .toArray(String[]::new));
   }
 

@@ -42,7 +42,7 @@ class ImportCommandTest {
   }
 
   private void run(int exit, String... words) {
-    List<String> all = new ArrayList<>(List.of("import", "--namespace", "t", "--timeout", "2s"));
+    List<String> all = new ArrayList<>(List.of("import", "--namespace", "t"));
     all.addAll(Arrays.asList(words));
     command.expect(exit, store.address(), all.toArray(String[]::new));
   }

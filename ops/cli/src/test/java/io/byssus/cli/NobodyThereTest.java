@@ -3,6 +3,7 @@ package io.byssus.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.byssus.ports.FreePorts;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -14,10 +15,8 @@ import org.junit.jupiter.api.Test;
 class NobodyThereTest {
   private final CommandRun command = new CommandRun();
 
-  private static String nobody() throws IOException {
-    try (FakeDispatcher gone = new FakeDispatcher()) {
-      return gone.address();
-    }
+  private static String nobody() {
+    return "127.0.0.1:" + FreePorts.nextUntilExit();
   }
 
   private int execute(String... words) {
@@ -25,7 +24,7 @@ class NobodyThereTest {
   }
 
   @Test
-  void nobodyThereIsExitCodeFour() throws IOException {
+  void nobodyThereIsExitCodeFour() {
     String nobody = nobody();
     String[] get = {"kv", "get", "t", "k", "--endpoint", nobody, "--timeout", "300ms"};
     assertEquals(4, command.execute(List.of(get)), command::errors);
@@ -36,7 +35,7 @@ class NobodyThereTest {
   }
 
   @Test
-  void nobodyThereIsSaidAtOnceAndInOneLine() throws IOException {
+  void nobodyThereIsSaidAtOnceAndInOneLine() {
     String nobody = nobody();
     long begin = System.nanoTime();
     assertEquals(4, execute("kv", "get", "t", "k", "--endpoint", nobody, "--timeout", "10m"));
@@ -64,7 +63,7 @@ class NobodyThereTest {
   }
 
   @Test
-  void argumentsAreValidatedBeforeTheCommandConnects() throws IOException {
+  void argumentsAreValidatedBeforeTheCommandConnects() {
     String nobody = nobody();
     command.expect(2, nobody, "kv", "mget", "t");
     command.expect(2, nobody, "kv", "scan", "t", "p", "--limit", "-1");

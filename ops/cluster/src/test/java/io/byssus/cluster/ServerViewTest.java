@@ -15,9 +15,10 @@ import io.grpc.Server;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -51,6 +52,8 @@ class ServerViewTest {
     try (ServerView view =
         serving(
             List.of(report(1, ReplicaState.CAUGHT_UP, 7), report(2, ReplicaState.OPENING, 0)))) {
+      // Connects first: the short wait below allows only one call.
+      view.awaitCaughtUp(Map.of(1, 7L), LIMIT);
       ClusterFailure failure =
           assertThrows(
               ClusterFailure.class,
@@ -65,9 +68,11 @@ class ServerViewTest {
 
   @Test
   void aShardThatMovesAwayIsNotWaitedFor() throws IOException {
-    Iterator<Map<Integer, Long>> assigned = List.of(Map.of(1, 0L, 2, 0L), Map.of(1, 0L)).iterator();
+    AtomicBoolean moved = new AtomicBoolean();
+    Supplier<Map<Integer, Long>> assigned =
+        () -> moved.getAndSet(true) ? Map.of(1, 0L) : Map.of(1, 0L, 2, 0L);
     try (ServerView view = serving(List.of(report(1, ReplicaState.CAUGHT_UP, 7)))) {
-      assertEquals(Map.of(), view.awaitCaughtUpOrHalted(assigned::next, LIMIT));
+      assertEquals(Map.of(), view.awaitCaughtUpOrHalted(assigned, LIMIT));
     }
   }
 

@@ -76,10 +76,10 @@ final class OutagesTest {
                       ErrorCode.LOG_UNAVAILABLE, () -> raw.put(knock, Duration.ofMillis(500))));
 
       PutRequest atTheDoor = put("kafka-away", key("unsure", "2"), "no");
-      assertFails(ErrorCode.LOG_UNAVAILABLE, () -> raw.put(atTheDoor, Duration.ofMillis(500)));
+      assertFails(ErrorCode.LOG_UNAVAILABLE, () -> raw.put(atTheDoor, RawClient.PATIENT));
 
       processes.process("kafka").kill();
-      assertFails(ErrorCode.LOG_UNAVAILABLE, () -> raw.put(atTheDoor, Duration.ofMillis(500)));
+      assertFails(ErrorCode.LOG_UNAVAILABLE, () -> raw.put(atTheDoor, RawClient.PATIENT));
       NotWrittenException refused =
           assertThrows(
               NotWrittenException.class,

@@ -11,7 +11,9 @@ import io.byssus.model.Position;
 import io.byssus.proto.admin.v1.ReplicaDescription;
 import io.byssus.proto.admin.v1.ReplicaState;
 import io.byssus.proto.admin.v1.ShardDescription;
+import io.byssus.proto.internal.v1.DumpReplicaResponse;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
@@ -20,6 +22,7 @@ import org.awaitility.Awaitility;
 /** What the servers of a cluster hold, asked of them directly. */
 public final class Replicas {
   private static final Duration LIMIT = Duration.ofSeconds(30);
+  private static final int MAX_REPEATED_DUMPS = 10;
 
   private Replicas() {}
 
@@ -41,16 +44,33 @@ public final class Replicas {
           ServerView other = view(cluster, replicas.get(1).getNodeId())) {
         one.awaitCaughtUp(Map.of(shard.getShard(), Position.NONE), LIMIT);
         other.awaitCaughtUp(Map.of(shard.getShard(), Position.NONE), LIMIT);
+        List<DumpReplicaResponse> left = dump(one, shard, Position.NONE);
+        List<DumpReplicaResponse> right = dump(other, shard, Position.NONE);
+        // A replica that is caught up can be a second behind, and a tick can arrive between the
+        // dumps. A difference at the same position is never retried.
+        for (int i = 0; i < MAX_REPEATED_DUMPS && position(left) != position(right); i++) {
+          long later = Position.later(position(left), position(right));
+          left = dump(one, shard, later);
+          right = dump(other, shard, later);
+        }
         assertEquals(
             "",
-            comparison
-                .difference(
-                    one.dump(shard.getShard(), 0, LIMIT), other.dump(shard.getShard(), 0, LIMIT))
-                .orElse(""),
+            comparison.difference(left.iterator(), right.iterator()).orElse(""),
             "shard " + shard.getShard());
       }
     }
     return comparison.records();
+  }
+
+  private static List<DumpReplicaResponse> dump(
+      ServerView server, ShardDescription shard, long atLeast) {
+    List<DumpReplicaResponse> pieces = new ArrayList<>();
+    server.dump(shard.getShard(), atLeast, LIMIT).forEachRemaining(pieces::add);
+    return pieces;
+  }
+
+  private static long position(List<DumpReplicaResponse> dump) {
+    return dump.get(0).getPosition();
   }
 
   /** How many records of a namespace all replicas hold together. */

@@ -208,16 +208,24 @@ final class RollingUpgradeTest {
     }
     // A dispatcher of the old release does not know the call.
     try (ByssusClient upgraded = cluster.clientOf("dispatcher-2")) {
-      ByssusClientException early =
-          assertThrows(ByssusClientException.class, () -> upgraded.admin().finishUpgrade());
-      assertEquals(ErrorCode.FORMAT_NOT_RAISED, early.code(), early.getMessage());
-      back.forEach(node -> assertTrue(early.getMessage().contains(node), early.getMessage()));
+      // A node can serve from its map on disk before its first heartbeat reports its release.
+      Awaitility.await("the refusal names every process of the old release")
+          .atMost(LIMIT)
+          .pollDelay(Duration.ZERO)
+          .untilAsserted(() -> assertFinishIsRefused(upgraded, back));
     }
     assertEquals(format, client.admin().describeCluster().format());
 
     for (String node : back) {
       restart(processes, node, PRESENT);
     }
+  }
+
+  private static void assertFinishIsRefused(ByssusClient client, List<String> old) {
+    ByssusClientException early =
+        assertThrows(ByssusClientException.class, () -> client.admin().finishUpgrade());
+    assertEquals(ErrorCode.FORMAT_NOT_RAISED, early.code(), early.getMessage());
+    old.forEach(node -> assertTrue(early.getMessage().contains(node), early.getMessage()));
   }
 
   private void finish(

@@ -151,6 +151,7 @@ final class SecureClientsTest {
       assertEquals(acknowledged.get() + 1, counted.increment(KEY, 1).sum().orElseThrow());
 
       secure.admin().access().revokeToken("counter");
+      secure.awaitEnforced();
       fails(ErrorCode.UNAUTHENTICATED, () -> counted.get(KEY));
     }
   }
@@ -303,6 +304,7 @@ final class SecureClientsTest {
     assertTrue(command(9, reader, "kv", "put", "cli", "a", "b").contains("write namespace/cli"));
     command(9, reader, "import", "--namespace", "cli", exported.toString());
     secure.admin().access().revokeToken("cli-reader");
+    secure.awaitEnforced();
     assertFalse(
         command(9, reader, "kv", "get", "cli", "hello").contains(Files.readString(reader).strip()));
   }

@@ -1,5 +1,7 @@
 package io.byssus.systemtests;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import io.byssus.client.ByssusClient;
 import io.byssus.client.ByssusClientBuilder;
 import io.byssus.client.access.AccessLevel;
@@ -13,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
+import java.util.List;
 import java.util.OptionalInt;
 
 /** A small cluster in this JVM that enforces security, with its administrator's client. */
@@ -50,16 +53,24 @@ record SecureLocalCluster(Path directory, LocalCluster cluster, ByssusClient adm
     return builder(cluster).tls(trust());
   }
 
+  /** Waits until all nodes enforce the policy. A change itself waits for three seconds at most. */
+  void awaitEnforced() {
+    LeastPrivilege.await(
+        () -> assertEquals(List.of(), admin.access().applyRoles().unconfirmedNodes()));
+  }
+
   /** Sets the role of a token's name. */
   void grant(String name, AccessLevel level, String... resources) {
     admin.access().applyRoles(Role.of(name, "token:" + name).granting(level, resources));
+    awaitEnforced();
   }
 
   /** Creates a role and a token, and returns the token's file. */
   Path token(String name, AccessLevel level, String... resources) throws IOException {
     grant(name, level, resources);
-    return Files.writeString(
-        directory.resolve(name + ".token"), admin.access().createToken(name).text() + "\n");
+    String token = admin.access().createToken(name).text();
+    awaitEnforced();
+    return Files.writeString(directory.resolve(name + ".token"), token + "\n");
   }
 
   /** Replaces the token in a file from {@link #token}, and then revokes the previous one. */
@@ -69,6 +80,7 @@ record SecureLocalCluster(Path directory, LocalCluster cluster, ByssusClient adm
     Path next =
         Files.writeString(
             directory.resolve(name + ".next"), admin.access().createToken(name).text());
+    awaitEnforced();
     Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
     admin.access().revokeToken(name, previous);
   }

@@ -30,7 +30,10 @@ import org.junit.jupiter.api.io.TempDir;
 /** Checks that the real log satisfies the contract that {@link InMemoryWal} imitates. */
 @Tag("integration")
 class KafkaWalContractTest extends WalContract {
-  private static final int SHARDS = 2;
+  private static final int SHARDS = 3;
+
+  /** The contract does not use this shard. */
+  private static final int SPARE_SHARD = 2;
 
   @TempDir static Path directory;
   private static EmbeddedKafka kafka;
@@ -66,6 +69,12 @@ class KafkaWalContractTest extends WalContract {
     wal = new KafkaWal(clients, identity, SHARDS);
     wal.firstLook().get(30, TimeUnit.SECONDS);
     assertTrue(!wal.shut(0) && !wal.shut(1));
+    // The first append fails if the producer does not get the topic's metadata within one second.
+    Awaitility.await()
+        .atMost(Duration.ofSeconds(60))
+        .pollDelay(Duration.ZERO)
+        .ignoreExceptions()
+        .until(() -> wal.append(SPARE_SHARD, record(0)).get() >= 0);
   }
 
   @AfterEach

@@ -122,10 +122,12 @@ final class FakeControlPlane implements AutoCloseable {
     public void listStoredDefinitions(
         ListStoredDefinitionsRequest request,
         StreamObserver<ListStoredDefinitionsResponse> caller) {
+      // Read first, so that a page never has a newer revision than its definitions.
+      long current = revision.get();
       List<StoredDefinition> all = List.copyOf(definitions.values());
       int at = request.getPageToken().isEmpty() ? 0 : Integer.parseInt(request.getPageToken());
       ListStoredDefinitionsResponse.Builder page =
-          ListStoredDefinitionsResponse.newBuilder().setRevision(revision.get());
+          ListStoredDefinitionsResponse.newBuilder().setRevision(current);
       if (at < all.size()) {
         page.addDefinitions(all.get(at)).setNextPageToken(at + 1 < all.size() ? "" + (at + 1) : "");
       }

@@ -1,5 +1,6 @@
 package io.byssus.wal;
 
+import static io.byssus.wal.Appends.handOver;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -48,7 +49,7 @@ class KafkaSwapTest {
       replayer.start(target);
       Awaitility.await().atMost(LIMIT).until(() -> !wal.shut(0));
       for (int i = 0; i < OURS; i++) {
-        wal.append(0, Records.small(i)).get(30, TimeUnit.SECONDS);
+        handOver(wal, 0, Records.small(i)).get(30, TimeUnit.SECONDS);
       }
       target.awaitEntries(OURS);
 
@@ -74,7 +75,7 @@ class KafkaSwapTest {
         Awaitility.await().atMost(LIMIT).until(() -> !writer.shut(0));
         assertEquals(
             FOREIGN,
-            writer.append(0, Records.small(1)).get(30, TimeUnit.SECONDS),
+            handOver(writer, 0, Records.small(1)).get(30, TimeUnit.SECONDS),
             "nothing of ours stands in the other log");
       }
 
@@ -84,7 +85,7 @@ class KafkaSwapTest {
           .atMost(LIMIT)
           .until(() -> failure(wal.append(0, Records.small(7))) == null);
       int acknowledged =
-          (int) wal.append(0, Records.small(8)).get(30, TimeUnit.SECONDS).longValue();
+          (int) handOver(wal, 0, Records.small(8)).get(30, TimeUnit.SECONDS).longValue();
       target.awaitEntries(acknowledged + 1);
       assertNull(target.halted());
       assertNull(target.refused());
@@ -98,7 +99,7 @@ class KafkaSwapTest {
       Awaitility.await().atMost(LIMIT).until(() -> !wal.shut(0));
       CompletableFuture<Long> last = null;
       for (int i = 0; i < count; i++) {
-        last = wal.append(0, Records.small(i));
+        last = handOver(wal, 0, Records.small(i));
       }
       assertEquals(count - 1, last.get(30, TimeUnit.SECONDS));
     }

@@ -1,5 +1,6 @@
 package io.byssus.wal;
 
+import static io.byssus.wal.Appends.handOver;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -72,18 +73,18 @@ class KafkaWalTest {
 
   @Test
   void theLargestRecordGoesThrough() throws Exception {
-    assertEquals(0, wal.append(0, Records.large(5 << 20)).get(30, TimeUnit.SECONDS));
+    assertEquals(0, handOver(wal, 0, Records.large(5 << 20)).get(30, TimeUnit.SECONDS));
   }
 
   @Test
   void aRecordBeyondTheLimitIsNeverHandedOver() {
     assertEquals(ErrorCode.LOG_UNAVAILABLE, codeOf(wal.append(0, Records.large(7 << 20))));
-    assertEquals(0, wal.append(0, Records.small(1)).join());
+    assertEquals(0, handOver(wal, 0, Records.small(1)).join());
   }
 
   @Test
   void aTopicThatWasCreatedAnewIsRefused() throws Exception {
-    wal.append(0, Records.small(1)).get(30, TimeUnit.SECONDS);
+    handOver(wal, 0, Records.small(1)).get(30, TimeUnit.SECONDS);
     Topics.delete(kafka, topic);
     Awaitility.await()
         .atMost(Duration.ofSeconds(30))
@@ -113,14 +114,19 @@ class KafkaWalTest {
 
   @Test
   void aWriterThatStartsKnowsTheHighestTimeThatTheLogHolds() throws Exception {
-    wal.append(0, Records.small(1)).get(30, TimeUnit.SECONDS);
+    handOver(wal, 0, Records.small(1)).get(30, TimeUnit.SECONDS);
     assertEquals(System.currentTimeMillis(), wal.clock().stampMillis(), 10_000);
     long tomorrow = System.currentTimeMillis() + Duration.ofDays(1).toMillis();
     Topics.appendAt(kafka, topic, 1, tomorrow);
     wal.append(1, Records.small(2)).get(30, TimeUnit.SECONDS);
-    wal.close();
-    wal = new KafkaWal(new KafkaClients(kafka.bootstrapServers()), identity, SHARDS);
-    awaitOpen();
+    // A writer waits only one second for the times, and then opens without them.
+    int starts = 0;
+    do {
+      wal.close();
+      wal = new KafkaWal(new KafkaClients(kafka.bootstrapServers()), identity, SHARDS);
+      awaitOpen();
+      starts++;
+    } while (!wal.clock().knowsAllShards() && starts < 5);
     assertEquals(tomorrow, wal.clock().stampMillis());
   }
 
@@ -140,7 +146,7 @@ class KafkaWalTest {
     LogIdentity log = Topics.create(other, "away", 1);
     try (KafkaWal away = new KafkaWal(new KafkaClients(other.bootstrapServers()), log, 1)) {
       Awaitility.await().atMost(Duration.ofSeconds(30)).until(() -> !away.shut(0));
-      away.append(0, Records.small(1)).get(30, TimeUnit.SECONDS);
+      handOver(away, 0, Records.small(1)).get(30, TimeUnit.SECONDS);
       other.close();
 
       // The first is handed over and nobody answers, unless Kafka's last word was that the topic
@@ -158,7 +164,7 @@ class KafkaWalTest {
               });
       other = EmbeddedKafka.start(home, port);
       Awaitility.await().atMost(Duration.ofSeconds(60)).until(() -> !away.shut(0));
-      long last = away.append(0, Records.small(4)).get(30, TimeUnit.SECONDS);
+      long last = handOver(away, 0, Records.small(4)).get(30, TimeUnit.SECONDS);
       assertTrue(last >= 1);
       try {
         first.get(60, TimeUnit.SECONDS);

@@ -1,5 +1,6 @@
 package io.byssus.wal;
 
+import static io.byssus.wal.Appends.handOver;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -70,7 +71,7 @@ class ReplayerTest {
   private void append(int shard, int count) {
     List<CompletableFuture<Long>> answers = new ArrayList<>();
     for (int i = 0; i < count; i++) {
-      answers.add(wal.append(shard, Records.small(i)));
+      answers.add(handOver(wal, shard, Records.small(i)));
     }
     answers.forEach(CompletableFuture::join);
   }
@@ -125,7 +126,7 @@ class ReplayerTest {
   void whatIsAppliedSlowlyIsReadSlowly() {
     // 40 MB, five times what a shard's queue may hold.
     for (int i = 0; i < 20; i++) {
-      wal.append(2, Records.large(2 << 20)).join();
+      handOver(wal, 2, Records.large(2 << 20)).join();
     }
     CollectingTarget collected = new CollectingTarget(2, 0, -1);
     replayer.start(collected);
@@ -257,8 +258,8 @@ class ReplayerTest {
       Awaitility.await()
           .atMost(Duration.ofSeconds(30))
           .until(() -> !writer.shut(0) && !writer.shut(1));
-      writer.append(0, Records.small(1)).get(30, TimeUnit.SECONDS);
-      writer.append(1, Records.small(2)).get(30, TimeUnit.SECONDS);
+      handOver(writer, 0, Records.small(1)).get(30, TimeUnit.SECONDS);
+      handOver(writer, 1, Records.small(2)).get(30, TimeUnit.SECONDS);
     }
     other.close();
     damage(home, "corrupt-0");

@@ -12,6 +12,7 @@ import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.proto.admin.v1.AdminServiceGrpc;
 import io.byssus.proto.admin.v1.DescribeClusterRequest;
+import io.byssus.proto.admin.v1.ListNamespacesRequest;
 import io.byssus.proto.admin.v1.NamespaceSpec;
 import io.byssus.proto.internal.v1.ControlCommand;
 import io.byssus.proto.internal.v1.CreateNamespaceCommand;
@@ -44,6 +45,9 @@ final class ApplyFailureTest {
             .build();
     try (TestGroup group = new TestGroup(directory, 1, "127.0.0.1:1").startAll()) {
       ControlPlaneNode node = group.node(0);
+      // Connects, so that the short call below reaches the member.
+      new GroupSteps(group)
+          .admin(stub -> stub.listNamespaces(ListNamespacesRequest.getDefaultInstance()));
       ExecutionException error =
           assertThrows(
               ExecutionException.class,

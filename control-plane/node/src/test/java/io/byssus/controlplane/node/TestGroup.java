@@ -175,8 +175,8 @@ public final class TestGroup implements AutoCloseable {
 
   /** The number of the member that leads. */
   int awaitLeader() {
-    await().atMost(LIMIT).until(() -> leader().isPresent());
-    return leader().orElseThrow();
+    Optional<Integer> found = await().atMost(LIMIT).until(this::leader, Optional::isPresent);
+    return found.orElseThrow();
   }
 
   int aFollower() {

@@ -117,7 +117,7 @@ final class NodeLeaseTest {
     assertEquals(2, member.heartbeats.get(1).getReplicas(0).getShard());
     assertEquals("i-s1", member.heartbeats.get(1).getInstanceId());
     assertEquals(41, member.heartbeats.get(1).getMapRevision(), "read before the report is made");
-    assertTrue(lease.held());
+    assertTrue(Await.until(LIMIT, Duration.ofMillis(10), lease::held));
   }
 
   @Test

@@ -64,6 +64,10 @@ final class PolicyOutageTest {
       admin
           .access()
           .applyRoles(Role.of("shop", "token:app").granting(AccessLevel.READ, "namespace/cart"));
+      await()
+          .atMost(TIMEOUT)
+          .pollDelay(Duration.ZERO)
+          .until(() -> admin.access().applyRoles().unconfirmedNodes().isEmpty());
       assertEquals("milk", read(cluster, revoked, "cart"));
 
       processes.process(SERVER).suspend();

@@ -133,6 +133,7 @@ final class ChangedSignalsTest {
             client.definitions().apply(definitions(changed, "  history: [requests-*.jsonl]"));
             int second = current(client).number();
             await("rebuilt").until(() -> serving(client) == second);
+            awaitSwitch(client, true);
             assertEquals(OLD + NEW, values(client, "pages").size());
             assertTrue(values(client, "pages").stream().allMatch(v -> v.contains("number")));
             await("derived")
@@ -140,10 +141,19 @@ final class ChangedSignalsTest {
 
             DefinitionDescription back = client.definitions().rollback("Signal", "pages");
             assertEquals(first, back.serving().orElseThrow().number());
+            awaitSwitch(client, false);
             assertEquals(OLD + NEW, values(client, "pages").size());
             assertTrue(values(client, "pages").stream().noneMatch(v -> v.contains("number")));
           }
         });
+  }
+
+  /** The dispatcher learns from its map, after the control plane, which generation serves. */
+  private static void awaitSwitch(ByssusClient client, boolean numbered) {
+    await("the dispatcher reads the other generation")
+        .pollDelay(Duration.ZERO)
+        .until(
+            () -> values(client, "pages").stream().anyMatch(v -> v.contains("number") == numbered));
   }
 
   private static String errors(GenerationDescription generation) {

@@ -8,6 +8,8 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Sends back what it is sent, and ends its side when the other does. */
@@ -15,6 +17,7 @@ final class EchoServer implements AutoCloseable {
   private final ServerSocket listener;
   private final ExecutorService threads = Executors.newCachedThreadPool();
   private final AtomicLong received = new AtomicLong();
+  private final Semaphore arrivals = new Semaphore(0);
 
   EchoServer() throws IOException {
     listener = new ServerSocket();
@@ -29,6 +32,13 @@ final class EchoServer implements AutoCloseable {
   /** How many bytes have come. */
   long received() {
     return received.get();
+  }
+
+  /** Waits until at least {@code count} bytes have come, or the time is over. */
+  void awaitReceived(int count, long millis) throws InterruptedException {
+    if (arrivals.tryAcquire(count, millis, TimeUnit.MILLISECONDS)) {
+      arrivals.release(count);
+    }
   }
 
   private void accept() {
@@ -50,6 +60,7 @@ final class EchoServer implements AutoCloseable {
       int count;
       while ((count = socket.getInputStream().read(buffer)) >= 0) {
         received.addAndGet(count);
+        arrivals.release(count);
         socket.getOutputStream().write(buffer, 0, count);
       }
     } catch (IOException e) {

@@ -118,6 +118,7 @@ final class FaultProxyTest {
       socket.getOutputStream().write(2);
       assertSilent(socket);
       assertEquals(1, echo.received());
+      awaitLoop();
       proxy.heal();
       assertThrows(SocketException.class, () -> socket.getInputStream().read());
     }
@@ -142,6 +143,7 @@ final class FaultProxyTest {
       exchange(socket, 1);
       proxy.set(Direction.FROM_TARGET, Passage.DROP);
       socket.getOutputStream().write(2);
+      echo.awaitReceived(2, LIMIT_MILLIS);
       assertSilent(socket);
       assertEquals(2, echo.received());
     }
@@ -158,6 +160,7 @@ final class FaultProxyTest {
         before.set(Direction.FROM_TARGET, Passage.DROP);
         accepted.close();
         assertSilent(socket);
+        awaitLoop();
         before.heal();
         assertThrows(SocketException.class, () -> socket.getInputStream().read());
       }
@@ -247,6 +250,14 @@ final class FaultProxyTest {
       Thread.currentThread().interrupt();
     }
     return sent[0];
+  }
+
+  /** Returns once the loop has read what was sent before: a round trip takes it several turns. */
+  private void awaitLoop() throws IOException {
+    try (FaultProxy other = loop.open(anyPort(), echo.address());
+        Socket socket = connect(other)) {
+      exchange(socket, 0);
+    }
   }
 
   private Socket connect() throws IOException {

@@ -20,6 +20,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 @Tag("integration")
 class ConsistentReadTest {
+  private static final int MAX_ATTEMPTS = 5;
+
   private final DatabaseServer mysql = Servers.mysql();
 
   @ParameterizedTest
@@ -36,22 +38,35 @@ class ConsistentReadTest {
     try (Connection copy =
         DatabaseConnection.connect("127.0.0.1", mysql.port(), Map.of("user", name))) {
       var server = new ServerState(copy);
-      BinlogPosition before = server.binlogEnd();
       mysql.execute("SET GLOBAL sync_binlog = 0, GLOBAL binlog_group_commit_sync_delay = 1000000");
-      var insert =
-          CompletableFuture.runAsync(() -> mysql.execute("INSERT INTO " + name + ".t VALUES (1)"));
-      await()
-          .pollInterval(Duration.ofMillis(5))
-          .until(() -> server.binlogEnd().compareTo(before) > 0);
-      assertEquals(0, number(copy, count));
+      BinlogPosition before;
+      CompletableFuture<Void> insert;
+      int rows = 0;
+      int visible;
+      // MySQL delays a commit by one second at most, which a stalled thread can miss.
+      do {
+        rows++;
+        before = server.binlogEnd();
+        String sql = "INSERT INTO " + name + ".t VALUES (" + rows + ")";
+        insert = CompletableFuture.runAsync(() -> mysql.execute(sql));
+        awaitLogged(server, before);
+        visible = number(copy, count);
+      } while (visible == rows && rows < MAX_ATTEMPTS);
+      assertEquals(rows - 1, visible);
 
       assertTrue(ConsistentRead.start(copy).compareTo(before) > 0);
-      assertEquals(1, number(copy, count));
+      assertEquals(rows, number(copy, count));
       assertEquals(flushes, number(copy, "SHOW SESSION STATUS LIKE 'Com_flush'"));
       insert.get();
     } finally {
       mysql.execute("SET GLOBAL sync_binlog = DEFAULT, GLOBAL binlog_group_commit_sync_delay = 0");
     }
+  }
+
+  private static void awaitLogged(ServerState server, BinlogPosition before) {
+    await()
+        .pollInterval(Duration.ofMillis(5))
+        .until(() -> server.binlogEnd().compareTo(before) > 0);
   }
 
   private static int number(Connection connection, String query) throws SQLException {

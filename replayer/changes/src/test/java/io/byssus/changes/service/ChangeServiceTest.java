@@ -172,7 +172,12 @@ class ChangeServiceTest {
     create(new TableName("other", "orders"));
     send(new TableName("other", "orders"), 17, json("c", null, "x"));
     send(later, 17, json("c", null, "c"));
-    assertEquals("shop.later", subscription.next().getChanges(0).getTable());
+    // Finding the table moves the cursor, which may be sent before the table's first change.
+    SubscribeResponse next = subscription.next();
+    while (next.getChangesCount() == 0) {
+      next = subscription.next();
+    }
+    assertEquals("shop.later", next.getChanges(0).getTable());
   }
 
   @Test
