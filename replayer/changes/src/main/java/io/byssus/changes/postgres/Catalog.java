@@ -56,8 +56,8 @@ final class Catalog {
       LATERAL (
         SELECT string_agg(attnum || ':' || a.xmin, ',' ORDER BY attnum) AS column_versions,
           array_agg(ARRAY[attname::text, base::text, attgenerated::text, format_type(base, -1),
-            position::text, (SELECT opcnamespace::regnamespace::text FROM pg_opclass
-              WHERE oid = key.indclass[position])] ORDER BY attnum)
+            position::text] || CASE WHEN position IS NULL THEN array_fill(''::text, '{6}')
+              ELSE %s END ORDER BY attnum)
             FILTER (WHERE NOT attisdropped) AS columns
         FROM pg_attribute a, LATERAL (
           SELECT nullif(least(array_position(key.indkey::int2[], attnum), key.indnkeyatts),
@@ -89,7 +89,8 @@ final class Catalog {
           UNION ALL SELECT attrelid || '.' || attnum || ':' || a.xmin FROM pg_attribute a
             WHERE attrelid = t.typrelid) AS members (version)) AS types
       WHERE c.oid = ANY (?::oid[]) AND NOT c.relispartition ORDER BY n.nspname, c.relname
-      """;
+      """
+          .formatted(KeyOrder.SQL);
 
   private static final String INHERITING =
       """
@@ -198,7 +199,7 @@ final class Catalog {
       if (fields[4] != null) {
         key.put(
             Integer.valueOf(fields[4]),
-            new KeyColumn(column.name(), column.type(), fields[3], fields[5]));
+            new KeyColumn(column.name(), column.type(), fields[3], KeyOrder.of(fields, 5)));
         keyObstacle = keyObstacle == null ? keyObstacle(name, column) : keyObstacle;
       }
     }

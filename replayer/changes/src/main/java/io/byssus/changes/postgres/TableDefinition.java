@@ -37,9 +37,8 @@ record TableDefinition(
    * A column of the key.
    *
    * @param sqlType the base type as SQL, without a length
-   * @param operatorSchema the schema of the comparison operators of the key's index, as SQL
    */
-  record KeyColumn(String name, PostgresType type, String sqlType, String operatorSchema) {}
+  record KeyColumn(String name, PostgresType type, String sqlType, KeyOrder order) {}
 
   boolean isCaptured() {
     return obstacle == null && published;

@@ -6,6 +6,7 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -59,7 +60,9 @@ final class TableQuery {
     }
     int length = keys.iterator().next().size();
     return "EXISTS (SELECT FROM (%s) AS k WHERE %s)"
-        .formatted(values(keys), join(length, " AND ", i -> compare(i, "=", "k.column" + (i + 1))));
+        .formatted(
+            values(keys),
+            join(length, " AND ", i -> compare(i, KeyOrder::equal, "k.column" + (i + 1))));
   }
 
   /** The condition that a row is not in a partition that is newer than the definition. */
@@ -74,17 +77,27 @@ final class TableQuery {
   /** The condition that a row follows a key. */
   String follows(List<String> key) {
     int last = key.size() - 1;
-    String condition = compare(last, ">", literal(last, key));
+    String condition = compare(last, KeyOrder::after, literal(last, key));
     for (int i = last - 1; i >= 0; i--) {
       String value = literal(i, key);
       condition =
-          "%s AND (%s OR %s)".formatted(compare(i, ">=", value), compare(i, ">", value), condition);
+          "%s AND (%s OR %s)"
+              .formatted(
+                  compare(i, KeyOrder::notBefore, value),
+                  compare(i, KeyOrder::after, value),
+                  condition);
     }
     return condition;
   }
 
+  /** The {@code ORDER BY} clause that agrees with {@link #follows}. */
   String keyOrder() {
-    return " ORDER BY " + join(table.key().size(), ", ", i -> column(table.key().get(i).name()));
+    return table.key().stream()
+        .map(
+            c ->
+                "%s USING OPERATOR(%s)%s"
+                    .formatted(operand(c), c.order().before(), c.order().nulls()))
+        .collect(Collectors.joining(", ", " ORDER BY ", ""));
   }
 
   /**
@@ -124,11 +137,13 @@ final class TableQuery {
     return Session.literal(input) + "::" + column.sqlType();
   }
 
-  private String compare(int index, String operator, String value) {
+  private String compare(int index, Function<KeyOrder, String> operator, String value) {
     KeyColumn column = table.key().get(index);
-    return "%s::%s OPERATOR(%s.%s) %s"
-        .formatted(
-            column(column.name()), column.sqlType(), column.operatorSchema(), operator, value);
+    return "%s OPERATOR(%s) %s".formatted(operand(column), operator.apply(column.order()), value);
+  }
+
+  private static String operand(KeyColumn column) {
+    return column(column.name()) + "::" + column.sqlType() + column.order().collation();
   }
 
   private static String join(int count, String separator, IntFunction<String> part) {
