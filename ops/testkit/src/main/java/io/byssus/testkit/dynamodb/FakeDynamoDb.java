@@ -8,6 +8,8 @@ import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -46,9 +48,12 @@ public final class FakeDynamoDb implements DynamoDbServer {
   private final Map<String, FakeStream> streams = new HashMap<>();
   private final Map<String, String> errors = new HashMap<>();
   private final Map<String, Integer> requests = new HashMap<>();
+  private final Deque<Long> recentListings = new ArrayDeque<>();
   private final RandomGenerator random;
   private final HttpEndpoint endpoint;
   private Behavior behavior = Behavior.PLAIN;
+  private int omittedPercent;
+  private int peakListingRate;
   private long skipped;
   private long now;
 
@@ -101,6 +106,22 @@ public final class FakeDynamoDb implements DynamoDbServer {
     table(table).stream = stream;
   }
 
+  /** Deletes an existing item as the table's time to live does. */
+  public synchronized void expire(String table, String key) throws IOException {
+    delete(table, key);
+    table(table).stream.markExpired();
+  }
+
+  /** Omits each shard from each listing with this probability. */
+  public synchronized void omitShards(int percent) {
+    omittedPercent = percent;
+  }
+
+  /** The highest number of DescribeStream requests within one second of the server's clock. */
+  public synchronized int peakListingRate() {
+    return peakListingRate;
+  }
+
   /** Makes all HTTP requests of an operation fail with an error code; null ends that. */
   public synchronized void fail(String operation, String errorCode) {
     errors.put(operation, errorCode);
@@ -121,6 +142,11 @@ public final class FakeDynamoDb implements DynamoDbServer {
     String operation = headers.get("x-amz-target").split("\\.", -1)[1];
     requests.merge(operation, 1, Integer::sum);
     advance(behavior.tick);
+    if (operation.equals("DescribeStream")) {
+      recentListings.add(now());
+      recentListings.removeIf(time -> time <= now - 1_000);
+      peakListingRate = Math.max(peakListingRate, recentListings.size());
+    }
     int status = 200;
     JsonNode response;
     try {
@@ -155,7 +181,8 @@ public final class FakeDynamoDb implements DynamoDbServer {
       case "Scan", "Query" -> table(name).read(request, behavior);
       case "BatchGetItem" -> batchGet(request.get("RequestItems").properties().iterator().next());
       case "DescribeStream" ->
-          stream(request.get("StreamArn").asText()).describe(request, now(), behavior);
+          stream(request.get("StreamArn").asText())
+              .describe(request, now(), behavior, omittedPercent);
       case "GetShardIterator" -> stream(request.get("StreamArn").asText()).iterator(request, now());
       case "GetRecords" -> {
         String[] iterator = request.get("ShardIterator").asText().split("\\|", -1);

@@ -38,6 +38,7 @@ final class FakeStream {
   private final TreeMap<String, Shard> shards = new TreeMap<>();
   private final RandomGenerator random;
   private boolean enabled = true;
+  private ObjectNode newest;
 
   FakeStream(String arn, String viewType, RandomGenerator random) {
     this.arn = arn;
@@ -97,21 +98,32 @@ final class FakeStream {
     if (old != null && viewType.contains("OLD")) {
       change.set("OldImage", old);
     }
+    newest = json;
     shard.entries.add(new Entry(json, now, now + delay(behavior)));
+  }
+
+  /** Marks the newest record as a deletion by the table's time to live. */
+  void markExpired() {
+    newest
+        .putObject("userIdentity")
+        .put("Type", "Service")
+        .put("PrincipalId", "dynamodb.amazonaws.com");
   }
 
   private static String sequence(int index) {
     return "1%024d".formatted(index);
   }
 
-  JsonNode describe(JsonNode request, long now, Behavior behavior) {
+  JsonNode describe(JsonNode request, long now, Behavior behavior, int omittedPercent) {
     ObjectNode response = JSON.createObjectNode();
     ObjectNode description = response.putObject("StreamDescription");
     description.put("StreamArn", arn).put("StreamStatus", enabled ? "ENABLED" : "DISABLED");
     ArrayNode page = description.putArray("Shards");
     String after = request.path("ExclusiveStartShardId").asText();
     for (Shard shard : shards.tailMap(after, false).values()) {
-      if (shard.listed > now || isExpired(shard, now)) {
+      if (shard.listed > now
+          || isExpired(shard, now)
+          || (omittedPercent > 0 && random.nextInt(100) < omittedPercent)) {
         continue;
       }
       ObjectNode json = page.addObject().put("ShardId", shard.id);

@@ -27,6 +27,7 @@ import java.util.stream.Stream;
 public final class DynamoDbSettings {
   private static final String REGION = "dynamodb.region";
   private static final String ENDPOINT = "dynamodb.endpoint";
+  private static final String STREAMS_ENDPOINT = "dynamodb.streams.endpoint";
   private static final String KEY_ID = "dynamodb.key.id";
   private static final String KEY_SECRET = "dynamodb.key.password";
   private static final String POLL_INTERVAL = "dynamodb.poll.interval.ms";
@@ -51,6 +52,7 @@ public final class DynamoDbSettings {
     config.put(ChangeStream.ORIGIN, DynamoDbOrigin.DATABASE);
     config.put(REGION, origin.region());
     origin.endpoint().ifPresent(url -> config.put(ENDPOINT, url));
+    origin.streamsEndpoint().ifPresent(url -> config.put(STREAMS_ENDPOINT, url));
     origin.keyFiles().ifPresent(files -> config.put(KEY_ID, secrets.apply(files.id())));
     origin.keyFiles().ifPresent(files -> config.put(KEY_SECRET, secrets.apply(files.secret())));
     config.put(POLL_INTERVAL, String.valueOf(origin.pollInterval().toMillis()));
@@ -82,6 +84,7 @@ public final class DynamoDbSettings {
         new DynamoDbOrigin(
             config.get(REGION),
             Optional.ofNullable(config.get(ENDPOINT)),
+            Optional.ofNullable(config.get(STREAMS_ENDPOINT)),
             Optional.of(new DynamoDbOrigin.KeyFiles(KEY_ID, KEY_SECRET))
                 .filter(settings -> config.containsKey(KEY_ID)),
             pollInterval());

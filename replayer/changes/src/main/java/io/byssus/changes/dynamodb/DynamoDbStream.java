@@ -12,6 +12,7 @@ import io.byssus.tables.dynamodb.DynamoDbOrigin;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -41,6 +42,7 @@ final class DynamoDbStream implements ChangeStream {
   private final Duration interval;
   private final Set<String> named;
   private final Pace listing;
+  private final ListingLimit limit = new ListingLimit();
   private final Map<String, TableFollower> followers = new LinkedHashMap<>();
   private SourceTaskContext context;
   private Map<String, String> partition;
@@ -94,6 +96,7 @@ final class DynamoDbStream implements ChangeStream {
       polled = true;
     }
     boolean worked = listing.run(this::listTables);
+    worked |= describeTables(batch);
     worked |= pollFollowers(batch);
     worked |= scan != null && scan.poll(batch);
     boolean started = starting && followers.values().stream().allMatch(TableFollower::isDescribed);
@@ -128,6 +131,24 @@ final class DynamoDbStream implements ChangeStream {
                     && !named.contains(entry.getKey()));
     settings.selected(clients).forEach(name -> follow(name, null, false));
     return Pace.LONG;
+  }
+
+  /** If the limit delays descriptions, all pauses grow by the same factor, so no table starves. */
+  private boolean describeTables(Batch batch) {
+    long now = System.nanoTime();
+    List<TableFollower> byUrgency = new ArrayList<>(followers.values());
+    byUrgency.sort(Comparator.comparingDouble(follower -> -follower.urgency(now)));
+    boolean worked = false;
+    for (TableFollower follower : byUrgency) {
+      if (!limit.allowsRequest() || !follower.describeIfDue(batch, limit)) {
+        break;
+      }
+      worked = true;
+      if (batch.isFull()) {
+        break;
+      }
+    }
+    return worked;
   }
 
   /** The next poll starts with the table after the one that filled the batch. */

@@ -41,6 +41,11 @@ final class Pace {
     return pause - (now - last);
   }
 
+  /** The time since the last request as a multiple of the pause; at least 1 if it is due. */
+  double urgency(long now) {
+    return pause == 0 ? Double.MAX_VALUE : (double) (now - last) / pause;
+  }
+
   /**
    * Sends the request if it is due, and schedules a retry if it fails.
    *

@@ -47,6 +47,9 @@ final class StreamProgress {
     private long firstEmptyPage;
     private int emptyPages;
 
+    /** The number of consecutive listings that lacked the shard. */
+    private int absences;
+
     private Cursor(String id, String sequenceNumber) {
       this.id = id;
       this.sequenceNumber = sequenceNumber;
@@ -136,32 +139,60 @@ final class StreamProgress {
   }
 
   /**
-   * Adds new shards and forgets expired ones. A listing has no order, and can lack recent shards.
+   * Adds new shards and forgets expired ones. A listing has no order, and any shard can be missing
+   * from it.
+   *
+   * <p>A shard that is read twice overwrites newer items. A shard therefore counts as new only if
+   * its parent has a cursor and none of its descendants has one, and parents are forgotten first.
    *
    * @param time when the listing began
-   * @return false if the parent of a shard stays missing
+   * @return false if a shard stays unrelated to all cursors, so that it may or may not be new
    */
   boolean list(List<Shard> shards, long time) {
     Map<String, Shard> unknown = new HashMap<>();
     shards.forEach(shard -> unknown.put(shard.shardId(), shard));
-    cursors
-        .values()
-        .removeIf(c -> c.isFinished() && !unknown.containsKey(c.id) && !hasCursor(c.parent));
+    cursors.values().forEach(c -> c.absences = unknown.containsKey(c.id) ? 0 : c.absences + 1);
+    cursors.values().removeIf(this::isExpired);
+    Set<String> ancestors = ancestors(unknown);
     boolean attached = true;
     while (attached) {
-      attached = unknown.values().removeIf(this::attach);
+      attached = unknown.values().removeIf(s -> attach(s, ancestors.contains(s.shardId())));
     }
+    unknown.keySet().removeAll(ancestors);
     incompleteListings = unknown.isEmpty() ? 0 : incompleteListings + 1;
     listed = unknown.isEmpty() ? time : listed;
     return incompleteListings < MAX_INCOMPLETE_LISTINGS;
   }
 
-  private boolean attach(Shard shard) {
+  private boolean isExpired(Cursor cursor) {
+    return cursor.isFinished()
+        && cursor.absences >= MAX_INCOMPLETE_LISTINGS
+        && !hasCursor(cursor.parent);
+  }
+
+  /** The ids of all known ancestors of the shards that have cursors. */
+  private Set<String> ancestors(Map<String, Shard> listing) {
+    Set<String> ancestors = new HashSet<>();
+    for (Cursor cursor : cursors.values()) {
+      String id = listing.containsKey(cursor.id) ? parent(listing, cursor.id) : cursor.parent;
+      while (id != null && ancestors.add(id)) {
+        id = parent(listing, id);
+      }
+    }
+    return ancestors;
+  }
+
+  private static String parent(Map<String, Shard> listing, String id) {
+    return listing.containsKey(id) ? listing.get(id).parentShardId() : null;
+  }
+
+  private boolean attach(Shard shard, boolean isAncestor) {
     String parent = shard.parentShardId();
-    if (!hasCursor(shard.shardId()) && parent != null && !hasCursor(parent)) {
+    if (!hasCursor(shard.shardId()) && !hasCursor(parent)) {
       return false;
     }
-    Cursor cursor = cursors.computeIfAbsent(shard.shardId(), id -> new Cursor(id, ""));
+    Cursor cursor =
+        cursors.computeIfAbsent(shard.shardId(), id -> new Cursor(id, isAncestor ? FINISHED : ""));
     cursor.parent = parent;
     cursor.listed = true;
     cursor.closed = isClosed(shard);

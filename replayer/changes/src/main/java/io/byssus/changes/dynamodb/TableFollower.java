@@ -18,6 +18,7 @@ import software.amazon.awssdk.services.dynamodb.model.DescribeStreamResponse;
 import software.amazon.awssdk.services.dynamodb.model.ExpiredIteratorException;
 import software.amazon.awssdk.services.dynamodb.model.GetRecordsResponse;
 import software.amazon.awssdk.services.dynamodb.model.GetShardIteratorRequest;
+import software.amazon.awssdk.services.dynamodb.model.Identity;
 import software.amazon.awssdk.services.dynamodb.model.Record;
 import software.amazon.awssdk.services.dynamodb.model.ResourceNotFoundException;
 import software.amazon.awssdk.services.dynamodb.model.Shard;
@@ -95,12 +96,22 @@ final class TableFollower {
     describing = new Pace("the description of " + table, interval);
   }
 
-  /** Sends the requests that are due, and returns whether there were any. */
+  /** The {@link Pace#urgency} of the next description. */
+  double urgency(long now) {
+    return describing.urgency(now);
+  }
+
+  /** Describes the table and its stream if that is due, and returns whether it was. */
+  boolean describeIfDue(Batch batch, ListingLimit limit) {
+    return describing.run(() -> describe(batch, limit));
+  }
+
+  /** Reads the shards that are due, and returns whether there were any. */
   boolean poll(Batch batch) {
-    boolean worked = describing.run(() -> describe(batch));
     if (!isFollowing()) {
-      return worked;
+      return false;
     }
+    boolean worked = false;
     long now = System.nanoTime();
     List<Cursor> cursors = new ArrayList<>(progress.readable());
     cursors.sort(Comparator.comparingLong(cursor -> pace(cursor).remaining(now)));
@@ -134,12 +145,13 @@ final class TableFollower {
   }
 
   /** Lists one page of shards. Before the first page it describes the table. */
-  private int describe(Batch batch) {
+  private int describe(Batch batch, ListingLimit limit) {
     if (lastListed == null && !describeTable(batch)) {
       described = true;
       return Pace.LONG;
     }
     DescribeStreamResponse response;
+    limit.sending();
     try {
       response =
           clients
@@ -150,6 +162,7 @@ final class TableFollower {
       throw e;
     }
     long now = ServerTime.of(response);
+    limit.received(now);
     if (lastListed == null) {
       listing.clear();
       listingBegan = now;
@@ -290,8 +303,15 @@ final class TableFollower {
         op,
         format.row(change.keys(), op == Op.DELETE ? null : change.newImage()),
         old.isEmpty() ? null : format.columns(old),
-        new StreamPosition(cursor.id, change.sequenceNumber()),
+        new StreamPosition(cursor.id, change.sequenceNumber(), isExpiry(record)),
         created * 1000);
+  }
+
+  private static boolean isExpiry(Record record) {
+    Identity identity = record.userIdentity();
+    return identity != null
+        && "Service".equals(identity.type())
+        && "dynamodb.amazonaws.com".equals(identity.principalId());
   }
 
   private boolean isFollowing() {

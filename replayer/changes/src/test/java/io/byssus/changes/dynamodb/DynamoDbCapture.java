@@ -69,6 +69,7 @@ public final class DynamoDbCapture implements AutoCloseable {
         new DynamoDbOrigin(
             DynamoDbServer.REGION,
             Optional.of(server.endpoint()),
+            Optional.empty(),
             Optional.of(new DynamoDbOrigin.KeyFiles("key-id", "key-secret")),
             Duration.ofMillis(server instanceof FakeDynamoDb ? 1 : 40)),
         List.of(tables),

@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -92,6 +93,72 @@ class DynamoDbCaptureTest {
     source.untilAsserted(() -> assertEquals(600, source.changes.size()));
     assertEquals(table.changes(), seen);
     assertEquals(1, source.snapshots("ordered"));
+  }
+
+  @Test
+  void anEmptyListingDoesNotReplayAFinishedShard() throws Exception {
+    load();
+    put(1, "older");
+    server.rollOver("items");
+    put(1, "newest");
+    awaitValues("newest");
+    for (int percent : List.of(100, 0)) {
+      server.omitShards(percent);
+      int listings = server.requests("DescribeStream");
+      source.until(() -> server.requests("DescribeStream") >= listings + 2);
+    }
+    source.catchUp("items");
+    assertEquals(
+        List.of("a", "older", "newest"),
+        source.changes.stream().map(change -> change.at("/after/v").asText()).toList());
+  }
+
+  @Test
+  void allTablesShareTheLimitOfDescribeStream() throws Exception {
+    server.behave(Behavior.PLAIN);
+    List<String> tables = IntStream.range(0, 11).mapToObj(n -> "table" + n).toList();
+    for (String table : tables) {
+      server.createTable(table, "id:N");
+    }
+    source.until(() -> server.requests("DescribeStream") > tables.size());
+    server.behave(FAST);
+    source.until(() -> tables.stream().allMatch(table -> source.snapshots(table) == 1));
+    assertTrue(server.peakListingRate() <= 10, "requests per second: " + server.peakListingRate());
+  }
+
+  @Test
+  void onlyADeletionByTimeToLiveIsMarkedAsExpired() throws Exception {
+    load();
+    put(2, "b");
+    server.expire("items", "{\"id\":{\"N\":\"1\"}}");
+    server.delete("items", "{\"id\":{\"N\":\"2\"}}");
+    awaitValues();
+    assertEquals(
+        List.of("r", "c", "dtrue", "d"),
+        source.changes.stream()
+            .map(change -> change.get("op").asText() + change.at("/source/expired").asText())
+            .toList());
+  }
+
+  @Test
+  void streamRequestsGoToTheirOwnEndpoint() throws Exception {
+    try (FakeDynamoDb streams = FakeDynamoDb.start()) {
+      streams.createTable("items", "id:N");
+      var origin =
+          new DynamoDbOrigin(
+              DynamoDbServer.REGION,
+              Optional.of(server.endpoint()),
+              Optional.of(streams.endpoint()),
+              Optional.of(new DynamoDbOrigin.KeyFiles("key-id", "key-secret")),
+              Duration.ofMillis(1));
+      source.close();
+      source =
+          new DynamoDbCapture(
+              new ChangeSourceSpec(origin, List.of("dynamodb.items"), List.of(), List.of(), 2));
+      source.until(() -> streams.requests("GetRecords") > 0);
+      assertEquals(0, server.requests("DescribeStream") + server.requests("GetRecords"));
+      assertEquals(0, streams.requests("DescribeTable"));
+    }
   }
 
   @Test
@@ -284,6 +351,7 @@ class DynamoDbCaptureTest {
         new DynamoDbOrigin(
             DynamoDbServer.REGION,
             Optional.of(server.endpoint()),
+            Optional.empty(),
             Optional.empty(),
             Duration.ofMillis(1));
     source.close();

@@ -52,6 +52,15 @@ class DynamoDbDefinitionTest {
             .needs()
             .toList()
             .toString());
+    assertEquals(
+        "[read secret/(aws-default)@dynamodb.eu-west-1.amazonaws.com:443,"
+            + " read secret/(aws-default)@streams.internal:443]",
+        read("region: eu-west-1, streamsEndpoint: 'https://streams.internal', defaultCredentials:"
+                 + " true")
+            .origin()
+            .needs()
+            .toList()
+            .toString());
   }
 
   @ParameterizedTest

@@ -36,6 +36,7 @@ class DynamoDbDifferentialTest {
             seed -> {
               try (FakeDynamoDb fake = FakeDynamoDb.start(seed.part(1))) {
                 fake.behave(behavior(new Random(seed.part(2).value())));
+                fake.omitShards(new Random(seed.part(3).value()).nextInt(3) * 10);
                 compare(fake, seed, 200, 80);
               }
             });

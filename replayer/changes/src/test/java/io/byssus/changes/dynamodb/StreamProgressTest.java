@@ -4,8 +4,17 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.byssus.testkit.RandomRuns;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.services.dynamodb.model.Shard;
 
@@ -68,6 +77,54 @@ class StreamProgressTest {
     assertEquals(List.of(), readable(resumed));
     resumed.list(List.of(GRANDCHILD, CHILD), 300);
     assertEquals(List.of("a"), readable(resumed));
+    assertEquals("arn 100 150 a 17 b finished c finished", resumed.encode());
+    IntStream.range(0, 20).forEach(n -> resumed.list(List.of(GRANDCHILD, CHILD), 301 + n));
     assertEquals("arn 100 150 a 17 b finished", resumed.encode());
+  }
+
+  @Test
+  void aForgottenShardThatIsListedAgainIsNotRead() {
+    progress.list(List.of(GRANDCHILD, CHILD, ROOT), 200);
+    progress.finish(progress.readable().get(0));
+    progress.finish(progress.readable().get(0));
+    IntStream.range(0, 100).forEach(n -> progress.list(List.of(), 201 + n));
+    assertEquals("arn 100 0 a ", progress.encode());
+
+    progress.list(List.of(ROOT), 400);
+    assertEquals(List.of("a"), readable(progress));
+    progress.list(List.of(GRANDCHILD, CHILD, ROOT), 401);
+    assertEquals(List.of("a"), readable(progress));
+    assertFalse(progress.awaitsShards());
+  }
+
+  @Test
+  @Tag("random")
+  void everyShardIsReadOnceAndAfterItsParentWhateverTheListingsOmit() {
+    RandomRuns.of("StreamProgressTest", 200, Duration.ZERO, 20_000)
+        .run(seed -> readRandomTree(new Random(seed.value())));
+  }
+
+  private static void readRandomTree(Random random) {
+    List<Shard> shards = new ArrayList<>(List.of(shard("0", null)));
+    StreamProgress progress = StreamProgress.start("arn", shards, 100);
+    Map<String, String> parents = new HashMap<>();
+    for (int id = 1; id < 12; id++) {
+      parents.put("" + id, "" + random.nextInt(id));
+      shards.add(shard("" + id, parents.get("" + id)));
+    }
+    Set<String> read = new HashSet<>();
+    for (int step = 0; step < 60; step++) {
+      int omitted = step < 45 ? random.nextInt(5) : 0;
+      assertTrue(
+          progress.list(shards.stream().filter(s -> random.nextInt(4) >= omitted).toList(), step)
+              || omitted > 0);
+      for (StreamProgress.Cursor cursor : progress.readable()) {
+        assertTrue(cursor.id.equals("0") || read.contains(parents.get(cursor.id)), cursor.id);
+        assertTrue(read.add(cursor.id), "read again: " + cursor.id);
+        progress.finish(cursor);
+      }
+      progress = random.nextInt(4) == 0 ? StreamProgress.decode(progress.encode()) : progress;
+    }
+    assertEquals(shards.size(), read.size());
   }
 }

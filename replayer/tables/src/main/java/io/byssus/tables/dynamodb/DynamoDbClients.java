@@ -68,8 +68,12 @@ public final class DynamoDbClients implements AutoCloseable {
             .keyFiles()
             .map(files -> key(secrets.apply(files.id()), secrets.apply(files.secret())))
             .orElseGet(() -> DefaultCredentialsProvider.builder().build());
-    tables = build(DynamoDbClient.builder(), retries);
-    streams = build(DynamoDbStreamsClient.builder(), retries);
+    tables = build(DynamoDbClient.builder(), origin.endpoint(), retries);
+    streams =
+        build(
+            DynamoDbStreamsClient.builder(),
+            origin.streamsEndpoint().or(origin::endpoint),
+            retries);
   }
 
   private static AwsCredentialsProvider key(String id, String secret) {
@@ -81,7 +85,7 @@ public final class DynamoDbClients implements AutoCloseable {
   }
 
   private <B extends AwsClientBuilder<B, C> & AwsSyncClientBuilder<B, C>, C> C build(
-      B builder, boolean retries) {
+      B builder, Optional<String> endpoint, boolean retries) {
     BackoffStrategy backoff =
         BackoffStrategy.exponentialDelay(Duration.ofMillis(50), Duration.ofSeconds(2));
     ClientOverrideConfiguration.Builder overrides =
@@ -96,8 +100,8 @@ public final class DynamoDbClients implements AutoCloseable {
       // The files in ~/.aws must not affect a source that has its own credentials.
       overrides.defaultProfileFile(ProfileFile.aggregator().build());
     }
-    boolean proxy = origin.endpoint().filter(url -> url.matches(LOOPBACK)).isEmpty();
-    origin.endpoint().map(URI::create).ifPresent(builder::endpointOverride);
+    boolean proxy = endpoint.filter(url -> url.matches(LOOPBACK)).isEmpty();
+    endpoint.map(URI::create).ifPresent(builder::endpointOverride);
     return builder
         .region(Region.of(origin.region()))
         .credentialsProvider(credentials)

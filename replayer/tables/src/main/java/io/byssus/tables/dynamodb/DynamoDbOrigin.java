@@ -15,12 +15,17 @@ import java.util.regex.Pattern;
 /**
  * The DynamoDB tables of one region. They are named {@code dynamodb.TABLE}.
  *
- * @param endpoint the URL of a server with both APIs; empty for AWS's endpoints in the region
+ * @param endpoint the URL of DynamoDB; empty for AWS's endpoint in the region
+ * @param streamsEndpoint the URL of DynamoDB Streams; empty for {@code endpoint}, or else AWS's
  * @param keyFiles empty for the AWS SDK's default credentials chain
  * @param pollInterval the pause between two reads of a shard that has no backlog
  */
 public record DynamoDbOrigin(
-    String region, Optional<String> endpoint, Optional<KeyFiles> keyFiles, Duration pollInterval)
+    String region,
+    Optional<String> endpoint,
+    Optional<String> streamsEndpoint,
+    Optional<KeyFiles> keyFiles,
+    Duration pollInterval)
     implements Origin {
   /** The first part of every table's name. */
   public static final String DATABASE = "dynamodb";
@@ -42,13 +47,21 @@ public record DynamoDbOrigin(
         r.matching("region", REGION, "a region such as eu-west-1")
             .about("the AWS region of the tables")
             .required(),
-        r.matching("endpoint", URL, "a URL without a path, such as http://127.0.0.1:5000")
-            .about("a server with the APIs of DynamoDB and DynamoDB Streams; by default AWS")
-            .optional(),
+        url(r, "endpoint", "the server of DynamoDB; by default AWS"),
+        url(
+            r,
+            "streamsEndpoint",
+            "the server of DynamoDB Streams; by default the same as endpoint"),
         keyFiles(r),
         r.duration("pollInterval", Duration.ofMillis(1), Duration.ofSeconds(10))
             .about("the pause between two reads of a stream shard that has no backlog")
             .orElse(Duration.ofMillis(200)));
+  }
+
+  private static Optional<String> url(Section r, String key, String about) {
+    return r.matching(key, URL, "a URL without a path, such as http://127.0.0.1:5000")
+        .about(about)
+        .optional();
   }
 
   private static Optional<KeyFiles> keyFiles(Section r) {
@@ -89,10 +102,17 @@ public record DynamoDbOrigin(
   public Needs needs() {
     String address =
         endpoint.map(Needs::addressOf).orElse("dynamodb." + region + ".amazonaws.com:443");
-    return new Needs()
-        .connection(
-            address,
-            Optional.of(keyFiles.map(KeyFiles::secret).orElse(DEFAULT_CREDENTIALS)),
-            keyFiles.map(KeyFiles::id));
+    var needs = new Needs();
+    addConnection(needs, address);
+    // The permission for AWS's DynamoDB endpoint also covers AWS's own endpoint for streams.
+    streamsEndpoint.map(Needs::addressOf).ifPresent(streams -> addConnection(needs, streams));
+    return needs;
+  }
+
+  private void addConnection(Needs needs, String address) {
+    needs.connection(
+        address,
+        Optional.of(keyFiles.map(KeyFiles::secret).orElse(DEFAULT_CREDENTIALS)),
+        keyFiles.map(KeyFiles::id));
   }
 }
