@@ -31,6 +31,7 @@ public enum Program {
   MYSQL("mysqld", "mysql"),
   NODE("node", "npm"),
   POSTGRESQL("postgres", "initdb", "psql"),
+  POSTGRESQL18("postgres18"),
   PROMTOOL("promtool"),
   REDIS("redis-server"),
   S3("minio");

@@ -8,6 +8,7 @@ import io.byssus.changes.postgres.TableDefinition.KeyColumn;
 import io.byssus.model.XxHash64;
 import io.byssus.tables.ChangeTopics;
 import io.byssus.tables.TableName;
+import io.byssus.tables.postgres.PostgresKey;
 import io.byssus.tables.postgres.PostgresType;
 import java.sql.Array;
 import java.sql.ResultSet;
@@ -26,6 +27,10 @@ import java.util.function.Predicate;
 final class Catalog {
   static final String HIDDEN_KEY = "remove it from 'leaveOutColumns' and 'maskColumns'";
 
+  private static final String NO_KEY =
+      DatabaseCheck.NO_KEY
+          + ", or set REPLICA IDENTITY FULL if it has a unique index of NOT NULL columns";
+
   /** OIDs below 16384 belong to the system. */
   private static final String TABLES =
       """
@@ -36,23 +41,35 @@ final class Catalog {
   /**
    * The {@code xmin} of a catalog row changes with each update. So the versions reveal a rewrite
    * with {@code ALTER COLUMN TYPE}, a renamed enum value, and a partition that was attached again.
-   * The truncation of a partition has no message; it changes the partition's file.
+   * The truncation of a partition has no message; it changes the partition's file. A table that
+   * leaves a published schema and returns has a new row in {@code pg_depend}.
    */
   private static final String DEFINITIONS =
       """
       SELECT c.oid, n.nspname, c.relname, c.relkind = 'p' AS partitioned, c.relreplident,
         c.relfilenode, c.relpersistence, pg_has_role(c.relowner, 'USAGE') AS owned, c.relowner::regrole AS owner,
         (SELECT rolsuper FROM pg_roles WHERE oid = c.relowner) AS superuser_owns,
-        row_security_active(c.oid) AS filtered, published.oid AS published,
+        row_security_active(c.oid) AS filtered, published.oid AS published, pubviaroot,
+        has_table_privilege(c.oid, 'SELECT') AND has_schema_privilege(n.oid, 'USAGE') AS readable,
+        listed.prqual IS NOT NULL AS row_filter,
+        (SELECT array_agg(attname::text) FROM pg_attribute
+          WHERE attrelid = c.oid AND attnum = ANY (listed.prattrs)) AS column_list,
+        key.indisprimary OR key.indisreplident AS key_is_identity,
         columns.*, parts.*, key.indimmediate,
         concat_ws('|', c.oid, published.oid, column_versions, type_versions,
           coalesce((SELECT min(oid) FROM pg_constraint WHERE conrelid = c.oid
             AND conindid = key.indexrelid AND contype IN ('p', 'u')), key.indexrelid)) AS versions
       FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
-      LEFT JOIN pg_publication_rel published ON prrelid = c.oid AND prqual IS NULL
-        AND prpubid = (SELECT oid FROM pg_publication WHERE pubname = ?)
-      LEFT JOIN pg_index key ON indrelid = c.oid AND indisvalid
-        AND CASE WHEN c.relreplident = 'i' THEN indisreplident ELSE indisprimary END,
+      LEFT JOIN pg_publication pub ON pubname = ?
+      LEFT JOIN pg_publication_rel listed ON prrelid = c.oid AND prpubid = pub.oid
+      LEFT JOIN pg_publication_namespace whole ON pnnspid = n.oid AND pnpubid = pub.oid
+      LEFT JOIN pg_index key ON key.indexrelid = %s,
+      LATERAL (
+        SELECT CASE WHEN puballtables THEN 'all'
+          WHEN whole.oid IS NOT NULL THEN concat(whole.oid, ':', (SELECT min(xmin::text) FROM pg_depend
+            WHERE classid = 'pg_class'::regclass AND objid = c.oid
+              AND refclassid = 'pg_namespace'::regclass))
+          WHEN listed.prqual IS NULL THEN listed.oid::text END AS oid) AS published,
       LATERAL (
         SELECT string_agg(attnum || ':' || a.xmin, ',' ORDER BY attnum) AS column_versions,
           array_agg(ARRAY[attname::text, base::text, attgenerated::text, format_type(base, -1),
@@ -90,7 +107,7 @@ final class Catalog {
             WHERE attrelid = t.typrelid) AS members (version)) AS types
       WHERE c.oid = ANY (?::oid[]) AND NOT c.relispartition ORDER BY n.nspname, c.relname
       """
-          .formatted(KeyOrder.SQL);
+          .formatted(PostgresKey.INDEX, KeyOrder.SQL);
 
   private static final String INHERITING =
       """
@@ -100,11 +117,13 @@ final class Catalog {
 
   private final Selection selection;
   private final String publication;
+  private final Optional<ExistingPublication> existing;
   private final ChangeTopics topics;
 
   Catalog(PostgresSettings settings) {
     selection = settings.selection();
-    publication = settings.slotName();
+    publication = settings.publicationName();
+    existing = settings.existingPublication();
     topics = settings.topics();
   }
 
@@ -200,12 +219,13 @@ final class Catalog {
         key.put(
             Integer.valueOf(fields[4]),
             new KeyColumn(column.name(), column.type(), fields[3], KeyOrder.of(fields, 5)));
-        keyObstacle = keyObstacle == null ? keyObstacle(name, column) : keyObstacle;
+        keyObstacle = keyObstacle == null ? keyObstacle(row, name, column) : keyObstacle;
       }
     }
     String identities = row.getString("relreplident") + row.getString("part_identities");
-    String obstacle = key.isEmpty() ? DatabaseCheck.NO_KEY : obstacle(row, identities, virtual);
+    String obstacle = key.isEmpty() ? NO_KEY : obstacle(row, identities, virtual);
     obstacle = obstacle == null ? keyObstacle : obstacle;
+    obstacle = obstacle == null ? publicationObstacle(row, name, columns) : obstacle;
     if (obstacle == null) {
       List<String> keyNames = key.values().stream().map(KeyColumn::name).toList();
       obstacle = DatabaseCheck.unsupportedName(topics, name, keyNames).orElse(null);
@@ -235,10 +255,10 @@ final class Catalog {
     return Long.toHexString(XxHash64.hash(text.getBytes(UTF_8), 0));
   }
 
-  private String keyObstacle(TableName table, Column column) {
+  private String keyObstacle(ResultSet row, TableName table, Column column) throws SQLException {
     if (selection.leavesOut(table, column.name()) || selection.masks(table, column.name())) {
-      return "%s.%s is a key column and cannot be hidden; %s"
-          .formatted(table, column.name(), HIDDEN_KEY);
+      String step = row.getBoolean("key_is_identity") ? HIDDEN_KEY : "add a primary key";
+      return "%s.%s is a key column and cannot be hidden; %s".formatted(table, column.name(), step);
     }
     return column.generated()
         ? "its key contains the generated column %s; use a key of ordinary columns"
@@ -246,12 +266,19 @@ final class Catalog {
         : null;
   }
 
-  /** In the first three cases, the application's updates could fail if the table were published. */
-  private static String obstacle(ResultSet row, String identities, boolean virtual)
-      throws SQLException {
+  /** In the first four cases, the application's updates could fail if the table were published. */
+  private String obstacle(ResultSet row, String identities, boolean virtual) throws SQLException {
     if (identities.contains("n") || (row.getBoolean("partitioned") && identities.contains("i"))) {
       return "its replica identity, or that of a partition, is not supported; set REPLICA IDENTITY"
           + " DEFAULT or FULL with ALTER TABLE";
+    }
+    // A new partition has the default replica identity, whatever its parent has.
+    if (row.getBoolean("partitioned")
+        && !row.getBoolean("key_is_identity")
+        && (existing.isEmpty() || identities.contains("d"))) {
+      return "it is partitioned and has no primary key, so a partition can lack a replica identity;"
+          + " add a primary key"
+          + (existing.isEmpty() ? "" : ", or set REPLICA IDENTITY FULL on every partition");
     }
     if (!row.getBoolean("indimmediate")) {
       return "its primary key is DEFERRABLE; create the key again as NOT DEFERRABLE";
@@ -265,6 +292,16 @@ final class Catalog {
     }
     if (row.getBoolean("filtered")) {
       return "row-level security hides rows from the capture user; give that user BYPASSRLS";
+    }
+    return null;
+  }
+
+  private String publicationObstacle(ResultSet row, TableName table, List<Column> columns)
+      throws SQLException {
+    if (existing.isPresent()) {
+      List<Column> captured =
+          columns.stream().filter(column -> !selection.leavesOut(table, column.name())).toList();
+      return existing.get().gap(row, table, captured);
     }
     if (!row.getBoolean("owned") && row.getString("published") == null) {
       // A member of a superuser role can become a superuser.

@@ -81,9 +81,9 @@ final class FirstSnapshot implements AutoCloseable {
     this.settings = settings;
     this.partition = partition;
     this.expected = expected;
-    slot = new ReplicationSlot(settings.slotName());
+    slot = new ReplicationSlot(settings);
     catalog = new Catalog(settings);
-    publication = new Publication(slot.name(), catalog);
+    publication = new Publication(settings, catalog);
     expected.forEach(table -> versions.put(TableTracker.key(table), TableTracker.UNKNOWN));
   }
 
@@ -162,9 +162,7 @@ final class FirstSnapshot implements AutoCloseable {
 
   private Exported export() throws SQLException {
     try (Statement statement = replication.createStatement();
-        ResultSet created =
-            statement.executeQuery(
-                "CREATE_REPLICATION_SLOT " + slot.name() + " LOGICAL pgoutput EXPORT_SNAPSHOT")) {
+        ResultSet created = statement.executeQuery(slot.creation())) {
       created.next();
       return new Exported(
           LogSequenceNumber.valueOf(created.getString("consistent_point")).asLong(),

@@ -35,7 +35,7 @@ public final class PostgresDatabase implements Database {
   public PostgresDatabase(Map<String, String> config) {
     settings = new PostgresSettings(config);
     catalog = new Catalog(settings);
-    slot = new ReplicationSlot(settings.slotName());
+    slot = new ReplicationSlot(settings);
   }
 
   @Override
@@ -50,11 +50,23 @@ public final class PostgresDatabase implements Database {
       return result;
     }
     try (Session session = settings.connect()) {
+      if (settings.existingPublication().isEmpty()) {
+        // This comes first, because an upgraded server often has other problems, such as wal_level.
+        GeneratedColumns.publish(session, settings.publicationName());
+      }
       result.problems().addAll(ServerCheck.problems(session, settings));
       if (result.problems().isEmpty()) {
         Collection<TableDefinition> tables = catalog.tables(session).values();
         addTables(tables, result);
         result.warnings().addAll(Catalog.inheritanceWarnings(session, tables));
+        long[] oids =
+            tables.stream()
+                .filter(t -> t.obstacle() == null)
+                .mapToLong(TableDefinition::oid)
+                .toArray();
+        result
+            .warnings()
+            .addAll(GeneratedColumns.warnings(session, settings.publicationName(), oids));
       }
     } catch (SQLException e) {
       result.problems().add(settings.explain(e));

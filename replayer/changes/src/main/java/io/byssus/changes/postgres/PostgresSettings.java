@@ -31,6 +31,7 @@ public final class PostgresSettings {
   private static final String DATABASE = "postgresql.database";
   private static final String USER = "postgresql.user";
   private static final String PASSWORD = "database.password";
+  private static final String PUBLICATION = "postgresql.publication";
   private static final String TLS = "postgresql.tls";
   private static final String CERTIFICATES = "postgresql.certificates";
   private static final String TABLES = "postgresql.tables";
@@ -72,6 +73,7 @@ public final class PostgresSettings {
     config.put(DATABASE, encode(List.of(origin.database())));
     config.put(USER, encode(List.of(origin.user())));
     config.put(PASSWORD, secrets.apply(origin.passwordFile()));
+    origin.publication().ifPresent(name -> config.put(PUBLICATION, encode(List.of(name))));
     origin.tls().ifPresent(tls -> config.put(TLS, "true"));
     origin
         .tls()
@@ -94,7 +96,7 @@ public final class PostgresSettings {
         .toList();
   }
 
-  /** The name of a generation's replication slot and of its publication. */
+  /** The name of a generation's replication slot, and of the publication that capture creates. */
   static String slotName(ChangeTopics topics) {
     String[] parts = topics.prefix().split("[.]", -1);
     String source = topics.source().toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]", "_");
@@ -107,6 +109,14 @@ public final class PostgresSettings {
 
   String slotName() {
     return slotName(topics());
+  }
+
+  Optional<ExistingPublication> existingPublication() {
+    return decode(PUBLICATION).stream().findFirst().map(ExistingPublication::new);
+  }
+
+  String publicationName() {
+    return existingPublication().map(ExistingPublication::name).orElseGet(this::slotName);
   }
 
   ChangeTopics topics() {
@@ -136,7 +146,6 @@ public final class PostgresSettings {
         config::get,
         Map.of(
             "replication", "database",
-            "assumeMinServerVersion", "15",
             "preferQueryMode", "simple"));
   }
 

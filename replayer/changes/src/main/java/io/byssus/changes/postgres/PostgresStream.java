@@ -140,7 +140,7 @@ final class PostgresStream implements ChangeStream {
   private ConnectException diverged(DivergedException cause) {
     stop();
     try (Session session = settings.connect()) {
-      new ReplicationSlot(settings.slotName()).drop(session);
+      new ReplicationSlot(settings).drop(session);
     } catch (SQLException e) {
       return failure(e);
     }
@@ -176,7 +176,7 @@ final class PostgresStream implements ChangeStream {
 
   @Override
   public Optional<String> waitingFor() {
-    return snapshot == null ? Optional.empty() : snapshot.waitingFor();
+    return snapshot == null ? follower.waitingFor() : snapshot.waitingFor();
   }
 
   @Override

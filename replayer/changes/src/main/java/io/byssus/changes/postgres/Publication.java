@@ -4,8 +4,10 @@ import io.byssus.tables.TableName;
 import java.sql.SQLException;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -14,13 +16,15 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps exactly the tables that can be captured in a publication. It lists them one by one, because
- * PostgreSQL rejects updates and deletes in a published table that has no replica identity.
+ * PostgreSQL rejects updates and deletes in a published table that has no replica identity. An
+ * {@link ExistingPublication} is only read.
  *
- * <p>The stream would lack the writes that an open transaction made before its table was added, and
- * so would a snapshot. A table is therefore added under a lock that excludes writers. If that times
- * out, it is added <em>provisionally</em>, with a row filter that is always true, and counts as
- * unpublished. When all older transactions have ended, it is added again without the filter. That
- * also invalidates what the WAL sender has cached while it decoded those transactions.
+ * <p>A new table is first added <em>provisionally</em>, with a row filter that is always true, and
+ * counts as unpublished. When its {@link OpenWriters} have ended, it is added again without the
+ * filter. That also invalidates what the WAL sender has cached while it decoded their transactions.
+ *
+ * <p>No statement blocks writers or waits for an application's lock. A waiting statement could
+ * deadlock with a migration, and the server might then abort the migration.
  */
 final class Publication {
   private static final Logger log = LoggerFactory.getLogger(Publication.class);
@@ -30,36 +34,41 @@ final class Publication {
   /** Limits the polling of a large catalog to a tenth of the time. */
   private static final int CATALOG_PAUSE_FACTOR = 10;
 
-  /** The longest delay for the application's writes. It is below {@code deadlock_timeout}. */
-  private static final String WRITER_TIMEOUT = "250ms";
+  /** Exceeds the default {@code deadlock_timeout}, after which autovacuum yields its lock. */
+  private static final String AUTOVACUUM_TIMEOUT = "SET LOCAL lock_timeout = '1500ms'";
+
+  /** The process whose lock prevents publishing a table; 0 for autovacuum, which has no user. */
+  private static final String LOCK_HOLDER =
+      """
+      SELECT CASE WHEN usesysid IS NULL THEN 0 ELSE pid END
+      FROM pg_locks JOIN pg_stat_activity USING (pid)
+      WHERE relation = ?::oid AND granted AND datname = current_database()
+        AND mode NOT IN ('AccessShareLock', 'RowShareLock', 'RowExclusiveLock', 'SIReadLock')
+      """;
 
   private static final String MEMBERS =
       """
-      SELECT oid, prrelid, prrelid::regclass, prqual IS NOT NULL FROM pg_publication_rel
+      SELECT prrelid, prrelid::regclass, prqual IS NOT NULL FROM pg_publication_rel
       WHERE prpubid = (SELECT oid FROM pg_publication WHERE pubname = ?)
       """;
 
-  private record Member(long oid, long table, String sql, boolean provisional) {}
+  private record Member(long table, String sql, boolean provisional) {}
 
-  private enum Mode {
-    UNLOCKED,
-    EXCLUDING_WRITERS,
-    PROVISIONAL
-  }
-
-  private record Failure(String message, long nanos) {}
+  private record Failure(String message, long retryAt) {}
 
   private final String name;
+  private final boolean existing;
   private final Catalog catalog;
-  private final Map<TableName, Failure> failures = new HashMap<>();
+  private final OpenWriters writers = new OpenWriters();
 
-  /** For each provisional member, the ID of a transaction that started after it was added. */
-  private final Map<Member, String> provisional = new HashMap<>();
+  /** The last failure to add or remove a table, by the table's OID. */
+  private final Map<Long, Failure> failures = new HashMap<>();
 
   private long nextPoll = System.nanoTime();
 
-  Publication(String name, Catalog catalog) {
-    this.name = name;
+  Publication(PostgresSettings settings, Catalog catalog) {
+    name = settings.publicationName();
+    existing = settings.existingPublication().isPresent();
     this.catalog = catalog;
   }
 
@@ -68,15 +77,15 @@ final class Publication {
    * cannot be added now is left to {@link #poll}.
    */
   void create(Session session) throws SQLException {
-    // Since version 18, a full replica identity must not contain an unpublished column.
-    boolean generated = Integer.parseInt(session.text("SHOW server_version_num")) >= 180_000;
-    session.execute(
-        "CREATE PUBLICATION %s WITH (publish_via_partition_root = true%s)"
-            .formatted(name, generated ? ", publish_generated_columns = stored" : ""));
+    if (existing) {
+      return;
+    }
+    session.execute("CREATE PUBLICATION " + name + " WITH (publish_via_partition_root = true)");
+    GeneratedColumns.publish(session, name);
     for (TableDefinition table : catalog.tables(session).values()) {
       if (table.obstacle() == null) {
         // The creation of the slot waits for all running transactions.
-        tryAdd(session, table, Mode.UNLOCKED, false);
+        add(session, table, "ADD TABLE " + table.sql());
       }
     }
   }
@@ -91,11 +100,29 @@ final class Publication {
     long began = System.nanoTime();
     Map<TableName, TableDefinition> tables = catalog.tables(session);
     long pause = Math.max(POLL_NANOS, CATALOG_PAUSE_FACTOR * (System.nanoTime() - began));
-    if (update(session, tables.values())) {
+    writers.retain(tables.values());
+    if (!existing && update(session, tables.values())) {
       tables = catalog.tables(session);
     }
     nextPoll = System.nanoTime() + pause;
     return tables;
+  }
+
+  /** Returns why a snapshot of a table cannot start yet. */
+  Optional<String> delay(Session session, TableDefinition table) throws SQLException {
+    if (existing) {
+      return writers.find(session, table).map(Publication::awaiting);
+    }
+    Failure failure = failures.get(table.oid());
+    return table.published()
+        ? Optional.empty()
+        : Optional.of(
+            "it cannot be added to the publication until older transactions or locks have ended"
+                + (failure == null ? "" : " (" + failure.message + ")"));
+  }
+
+  private static String awaiting(String writer) {
+    return writer + " may have written to it before it was published; commit it or roll it back";
   }
 
   /** Returns whether the publication has changed. */
@@ -105,100 +132,93 @@ final class Publication {
             .filter(table -> table.obstacle() == null)
             .map(TableDefinition::oid)
             .collect(Collectors.toSet());
+    failures.values().removeIf(failure -> System.nanoTime() - failure.retryAt > 10 * RETRY_NANOS);
     boolean changed = false;
+    Set<Long> provisional = new HashSet<>();
     List<Member> members =
         session.query(
-            MEMBERS,
-            r -> new Member(r.getLong(1), r.getLong(2), r.getString(3), r.getBoolean(4)),
-            name);
-    provisional.keySet().retainAll(Set.copyOf(members));
+            MEMBERS, r -> new Member(r.getLong(1), r.getString(2), r.getBoolean(3)), name);
     for (Member member : members) {
       if (!wanted.contains(member.table)) {
-        try {
-          session.execute("ALTER PUBLICATION " + name + " DROP TABLE ONLY " + member.sql);
-          changed = true;
-        } catch (SQLException e) {
-          failed("remove " + member.sql + " from", e);
-        }
-      } else if (member.provisional && !provisional.containsKey(member)) {
-        provisional.put(member, session.text("SELECT pg_current_xact_id()"));
+        String drop = "DROP TABLE ONLY " + member.sql;
+        changed |= alter(session, member.table, member.sql, () -> true, drop);
+      } else if (member.provisional) {
+        provisional.add(member.table);
       }
     }
-    failures.values().removeIf(failure -> System.nanoTime() - failure.nanos > 10 * RETRY_NANOS);
     for (TableDefinition table : tables) {
-      Failure last = failures.get(table.name());
-      boolean due = last == null || System.nanoTime() - last.nanos > RETRY_NANOS;
-      if (table.obstacle() == null && !table.published() && due) {
-        changed |= publish(session, table);
+      if (table.obstacle() == null && !table.published()) {
+        changed |= publish(session, table, provisional.contains(table.oid()));
       }
     }
     return changed;
   }
 
-  private boolean publish(Session session, TableDefinition table) throws SQLException {
-    for (var member : provisional.entrySet()) {
-      if (member.getKey().table == table.oid()) {
-        String olderHaveEnded = "SELECT 1 WHERE pg_snapshot_xmin(pg_current_snapshot()) > ?::xid8";
-        boolean ended = session.text(olderHaveEnded, member.getValue()) != null;
-        return tryAdd(session, table, ended ? Mode.UNLOCKED : Mode.EXCLUDING_WRITERS, true);
+  private boolean publish(Session session, TableDefinition table, boolean isProvisional)
+      throws SQLException {
+    String add = "ADD TABLE " + table.sql();
+    if (!isProvisional) {
+      writers.forget(table);
+      if (!add(session, table, add + " WHERE (true)")) {
+        return false;
       }
     }
-    return tryAdd(session, table, Mode.EXCLUDING_WRITERS, false);
-  }
-
-  private boolean tryAdd(Session session, TableDefinition table, Mode mode, boolean isMember)
-      throws SQLException {
-    try {
-      add(session, table, mode, isMember);
-      return true;
-    } catch (SQLException e) {
-      failed("add " + table.name() + " to", e);
-      failures.put(table.name(), new Failure(e.getMessage(), System.nanoTime()));
-      return mode == Mode.EXCLUDING_WRITERS
-          && !isMember
-          && Session.isCancelled(e)
-          && tryAdd(session, table, Mode.PROVISIONAL, false);
+    Optional<String> writer = writers.find(session, table);
+    if (writer.isPresent()) {
+      failures.put(table.oid(), new Failure(awaiting(writer.get()), System.nanoTime()));
+      return false;
     }
+    return add(session, table, "DROP TABLE " + table.sql(), add);
   }
 
-  private void failed(String action, SQLException e) throws SQLException {
-    if (Session.isDisconnect(e)) {
-      throw e;
-    }
-    log.warn("Failed to {} publication {}, will retry: {}", action, name, e.getMessage());
-  }
-
-  /** Describes why a table is not published yet. */
-  String delay(TableName table) {
-    Failure failure = failures.get(table);
-    return "it cannot be added to the publication until older transactions or locks have ended"
-        + (failure == null ? "" : " (" + failure.message + ")");
-  }
-
-  /** Adds a table, unless it can no longer be captured. */
-  private void add(Session session, TableDefinition table, Mode mode, boolean isMember)
+  /** Adds a table, unless it has been renamed or can no longer be captured. */
+  private boolean add(Session session, TableDefinition table, String... actions)
       throws SQLException {
-    String alter = "; ALTER PUBLICATION " + name;
+    Condition valid =
+        () ->
+            catalog.isNow(
+                session, table, now -> now.obstacle() == null && now.name().equals(table.name()));
+    return alter(session, table.oid(), Session.identifier(table.name()), valid, actions);
+  }
+
+  private interface Condition {
+    boolean holds() throws SQLException;
+  }
+
+  /** Alters the publication if a condition holds while the table is locked against DDL. */
+  private boolean alter(
+      Session session, long oid, String table, Condition condition, String... actions)
+      throws SQLException {
+    Failure last = failures.get(oid);
+    if (last != null && System.nanoTime() - last.retryAt < 0) {
+      return false;
+    }
+    String holder = session.text(LOCK_HOLDER, oid);
+    boolean waits = "0".equals(holder);
+    if (holder != null && !waits) {
+      failures.put(oid, new Failure("process " + holder + " has locked it", System.nanoTime()));
+      return false;
+    }
     try {
-      session.execute(
-          "BEGIN"
-              + (isMember ? alter + " DROP TABLE " + table.sql() : "")
-              + (alter + " ADD TABLE " + table.sql())
-              + (mode == Mode.PROVISIONAL ? " WHERE (true)" : ""));
-      // The lock of that statement keeps the key and the replica identity as they are.
-      boolean valid = catalog.isNow(session, table, now -> now.obstacle() == null);
-      if (valid && mode == Mode.EXCLUDING_WRITERS) {
-        session.execute("SET LOCAL statement_timeout = '" + WRITER_TIMEOUT + "'");
-        session.execute("LOCK TABLE " + table.sql() + " IN SHARE MODE");
+      String lock = "LOCK TABLE ONLY " + table + " IN SHARE UPDATE EXCLUSIVE MODE";
+      session.execute("BEGIN; " + (waits ? AUTOVACUUM_TIMEOUT + "; " + lock : lock + " NOWAIT"));
+      boolean holds = condition.holds();
+      for (int i = 0; holds && i < actions.length; i++) {
+        session.execute("ALTER PUBLICATION " + name + " " + actions[i]);
       }
-      session.execute(valid ? "COMMIT" : "ROLLBACK");
+      session.execute("COMMIT");
+      failures.remove(oid);
+      return holds;
     } catch (SQLException e) {
       if (Session.isDisconnect(e)) {
         throw e;
       }
       session.execute("ROLLBACK");
-      throw new SQLException(
-          "failed to publish " + table.name() + ": " + e.getMessage(), e.getSQLState(), e);
+      log.warn(
+          "Failed to alter publication {} for {}, will retry: {}", name, table, e.getMessage());
+      long pause = Session.isLockTimeout(e) && !waits ? 0 : RETRY_NANOS;
+      failures.put(oid, new Failure(e.getMessage(), System.nanoTime() + pause));
+      return false;
     }
   }
 }

@@ -1,12 +1,22 @@
 package io.byssus.changes.postgres;
 
+import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.Optional;
 
-/** The replication slot of a generation, and the publication that has the same name. */
-record ReplicationSlot(String name) {
+/** The replication slot of a generation. */
+final class ReplicationSlot {
   private static final String UNDEFINED_OBJECT = "42704";
-  private static final int TIMELINE_DIGITS = 8;
+  private static final int FIRST_FAILOVER_VERSION = 170_000;
+
+  private static final String ABSENT_STANDBY =
+      """
+      SELECT name FROM regexp_split_to_table(
+        lower(current_setting('synchronized_standby_slots', true)), '[\\s,"]+') AS name
+      WHERE name <> '' AND NOT EXISTS (SELECT FROM pg_replication_slots
+        WHERE slot_name = name AND (active OR restart_lsn >= pg_current_wal_flush_lsn()))
+      """;
 
   private static final String STATE =
       """
@@ -23,6 +33,48 @@ record ReplicationSlot(String name) {
           WHERE transaction = transactionid)))
       FROM pg_locks WHERE pid = ? AND locktype = 'transactionid' AND NOT granted
       """;
+
+  private final PostgresSettings settings;
+  private final String name;
+
+  ReplicationSlot(PostgresSettings settings) {
+    this.settings = settings;
+    name = settings.slotName();
+  }
+
+  String name() {
+    return name;
+  }
+
+  /** The replication command that creates the slot. {@link #enableFailover} follows later. */
+  String creation() {
+    return "CREATE_REPLICATION_SLOT " + name + " LOGICAL pgoutput EXPORT_SNAPSHOT";
+  }
+
+  /**
+   * Lets standbys synchronize the slot, if the server supports that. This also covers a slot that
+   * an earlier release created. The slot must not be in use.
+   */
+  void enableFailover(Session session, Connection replication) throws SQLException {
+    String disabled =
+        "SELECT 1 FROM pg_replication_slots WHERE slot_name = ? AND NOT failover AND"
+            + " invalidation_reason IS NULL";
+    if (session.version() >= FIRST_FAILOVER_VERSION && session.text(disabled, name) != null) {
+      try (Statement statement = replication.createStatement()) {
+        statement.execute("ALTER_REPLICATION_SLOT " + name + " (FAILOVER true)");
+      }
+    }
+  }
+
+  /** Describes a disconnected standby that must receive the WAL before a failover slot does. */
+  static Optional<String> absentStandby(Session session) throws SQLException {
+    return Optional.ofNullable(session.text(ABSENT_STANDBY))
+        .map(
+            standby ->
+                ("the server sends no changes until a standby connects to replication slot %s;"
+                        + " start that standby, or remove the slot from synchronized_standby_slots")
+                    .formatted(standby));
+  }
 
   /**
    * The state of a slot.
@@ -41,23 +93,9 @@ record ReplicationSlot(String name) {
         .findFirst();
   }
 
-  /**
-   * Identifies the sequence of changes that LSNs refer to. The text differs after a failover, a
-   * point-in-time recovery or a restore into another server, and if the publication was replaced or
-   * its options were changed. Each first snapshot replaces the publication.
-   */
+  /** See {@link WalHistory}. */
   String history(Session session) throws SQLException {
-    return session.text(
-        """
-        SELECT concat_ws('/', left(pg_walfile_name(pg_current_wal_lsn()), 8), system_identifier,
-          (SELECT oid || '/' || xmin FROM pg_publication WHERE pubname = ?))
-        FROM pg_control_system()
-        """,
-        name);
-  }
-
-  static int timeline(String history) {
-    return Integer.parseInt(history, 0, TIMELINE_DIGITS, 16);
+    return WalHistory.current(session, settings.publicationName());
   }
 
   /** Returns why the slot cannot supply exactly the changes after an offset. */
@@ -70,9 +108,10 @@ record ReplicationSlot(String name) {
     if (state.lost) {
       return Optional.of(slot + " was invalidated; check max_slot_wal_keep_size");
     }
-    if (!history(session).equals(offset.history())) {
+    if (!WalHistory.contains(settings, history(session), offset)) {
       return Optional.of(
-          "the server was replaced or restored, or publication %s was changed".formatted(name));
+          "the server was replaced or restored without all captured changes, or publication %s was changed"
+              .formatted(settings.publicationName()));
     }
     if (state.end < offset.lsn()) {
       return Optional.of("the WAL ends before the last captured change; the server was restored");
@@ -108,7 +147,7 @@ record ReplicationSlot(String name) {
         name);
   }
 
-  /** Drops the slot and the publication, if they exist. */
+  /** Drops the slot and capture's own publication, if they exist. */
   void drop(Session session) throws SQLException {
     release(session);
     try {
@@ -121,6 +160,8 @@ record ReplicationSlot(String name) {
         throw e;
       }
     }
-    session.execute("DROP PUBLICATION IF EXISTS " + name);
+    if (settings.existingPublication().isEmpty()) {
+      session.execute("DROP PUBLICATION IF EXISTS " + name);
+    }
   }
 }

@@ -50,11 +50,18 @@ final class RereadRows {
     this.catalog = catalog;
     this.tracker = tracker;
     this.state = state;
+    someKeys.putAll(parse(state));
+    allKeys.putAll(someKeys);
+  }
+
+  /** Returns the LSNs in a result of {@link #state}, by the OIDs of their tables. */
+  static Map<Long, Long> parse(String state) {
+    Map<Long, Long> tables = new HashMap<>();
     for (String table : state.isEmpty() ? new String[0] : state.split(",", -1)) {
       String[] parts = table.split(":", -1);
-      someKeys.put(Long.valueOf(parts[0]), Long.valueOf(parts[1]));
+      tables.put(Long.valueOf(parts[0]), Long.valueOf(parts[1]));
     }
-    allKeys.putAll(someKeys);
+    return tables;
   }
 
   /** The tables that have keys ahead, and up to which LSN. A new task treats all their keys so. */

@@ -27,7 +27,11 @@ final class ServerCheck {
 
   /** Returns what prevents any capture. */
   static List<String> problems(Session session, PostgresSettings settings) throws SQLException {
-    List<String> problems = session.query(SERVER, ServerCheck::problems).get(0);
+    Optional<ExistingPublication> existing = settings.existingPublication();
+    List<String> problems = session.query(SERVER, row -> problems(row, existing.isEmpty())).get(0);
+    if (existing.isPresent()) {
+      existing.get().problem(session).ifPresent(problems::add);
+    }
     synchronousStandbys(session).ifPresent(problems::add);
     if (problems.isEmpty()) {
       // Hosted services grant this privilege through roles of their own, so only a trial shows it.
@@ -45,7 +49,8 @@ final class ServerCheck {
     return problems;
   }
 
-  private static List<String> problems(ResultSet server) throws SQLException {
+  private static List<String> problems(ResultSet server, boolean createsPublication)
+      throws SQLException {
     List<String> problems = new ArrayList<>();
     if (server.getInt("version") < MIN_VERSION) {
       problems.add("capture requires PostgreSQL 15 or later; upgrade the server");
@@ -63,9 +68,9 @@ final class ServerCheck {
           "the database's encoding is SQL_ASCII, so its texts cannot be converted to Unicode;"
               + " move the tables to a database with another encoding");
     }
-    if (!server.getBoolean("creates")) {
+    if (createsPublication && !server.getBoolean("creates")) {
       problems.add(
-          "the database user may not create a publication; execute GRANT CREATE ON DATABASE %s TO %s"
+          "the database user may not create a publication; execute GRANT CREATE ON DATABASE %s TO %s, or set 'publication' to an existing one"
               .formatted(server.getString("database"), server.getString("role")));
     }
     return problems;

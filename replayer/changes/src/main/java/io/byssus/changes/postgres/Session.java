@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.postgresql.PGConnection;
+import org.postgresql.core.BaseConnection;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -84,6 +85,11 @@ final class Session implements AutoCloseable {
   /** The ID of the session's server process. */
   int process() throws SQLException {
     return connection.unwrap(PGConnection.class).getBackendPID();
+  }
+
+  /** The server's version, such as 170002 for 17.2. */
+  int version() throws SQLException {
+    return connection.unwrap(BaseConnection.class).getQueryExecutor().getServerVersionNum();
   }
 
   /** Starts a query whose rows are received one at a time. */

@@ -44,6 +44,8 @@ final class WalFollower implements AutoCloseable {
   private Session session;
   private Connection replication;
   private WalReader reader;
+  private SenderKeepalive keepalive;
+  private Optional<String> absentStandby = Optional.empty();
   private TableTracker tracker;
   private Changes changes;
   private RereadRows reread;
@@ -60,9 +62,9 @@ final class WalFollower implements AutoCloseable {
     this.settings = settings;
     this.partition = partition;
     this.offset = offset;
-    slot = new ReplicationSlot(settings.slotName());
+    slot = new ReplicationSlot(settings);
     catalog = new Catalog(settings);
-    publication = new Publication(slot.name(), catalog);
+    publication = new Publication(settings, catalog);
   }
 
   /** The source partition in which the versions of the tables are stored. */
@@ -78,7 +80,11 @@ final class WalFollower implements AutoCloseable {
     changes = new Changes(tracker, catalog.selection());
     reread = new RereadRows(catalog, tracker, offset.ahead());
     replication = settings.connectForReplication();
-    reader = new WalReader(replication, slot, session, offset);
+    // The reader checks the history after this, so a concurrent change is never adopted.
+    String history = slot.history(session);
+    reader = new WalReader(replication, slot, settings.publicationName(), session, offset);
+    offset = offset.in(history);
+    keepalive = new SenderKeepalive(settings, replication, reader);
   }
 
   /** Adds the next records. After a failure, they must be discarded and the follower closed. */
@@ -211,6 +217,7 @@ final class WalFollower implements AutoCloseable {
             problem -> {
               throw new ConnectException(problem);
             });
+    absentStandby = ReplicationSlot.absentStandby(session);
     Map<TableName, TableDefinition> tables = publication.poll(session);
     if (tracker.needs(tables)) {
       List<Long> added =
@@ -218,6 +225,11 @@ final class WalFollower implements AutoCloseable {
       Set<Long> empty = Catalog.emptyTables(session, added);
       tracker.observe(tables, empty, ReplicationSlot.mark(session));
     }
+  }
+
+  /** Describes why the server sends no changes. */
+  Optional<String> waitingFor() {
+    return absentStandby;
   }
 
   /** Fails unless a session has reached the server that sends the changes. */
@@ -259,11 +271,12 @@ final class WalFollower implements AutoCloseable {
     if (table == null || table.obstacle() != null) {
       throw PostgresCopy.notReady();
     }
-    if (!table.published()) {
-      throw Session.failure(new SQLException(publication.delay(name)));
-    }
     Session own = null;
     try {
+      Optional<String> delay = publication.delay(session, table);
+      if (delay.isPresent()) {
+        throw new SQLException(delay.get());
+      }
       own = settings.connect();
       verify(own);
       var copy = new PostgresCopy(this, settings, own, catalog, table, firstKeys);
@@ -281,6 +294,9 @@ final class WalFollower implements AutoCloseable {
   @Override
   public void close() {
     closed = true;
+    if (keepalive != null) {
+      keepalive.close();
+    }
     Session.disconnect(replication);
     if (session != null) {
       session.close();

@@ -5,7 +5,7 @@ import java.util.Map;
 /**
  * Where a stream resumes. An LSN is a position in the WAL.
  *
- * @param history see {@link ReplicationSlot#history}
+ * @param history see {@link WalHistory}
  * @param lsn all transactions that committed before this LSN were captured
  * @param changes how many changes were captured of the transaction that committed at {@code lsn}
  * @param lastLsn where the latest transaction that was read committed; 0 if there was none
@@ -54,8 +54,18 @@ record WalOffset(
     return new WalOffset(history, next, 0, lastLsn, lastMicros, nowAhead);
   }
 
+  /** The same offset in a history that contains it. */
+  WalOffset in(String later) {
+    return new WalOffset(later, lsn, changes, lastLsn, lastMicros, ahead);
+  }
+
+  /** The captured rows reflect no transaction that committed at or after this LSN. */
+  long reach() {
+    return RereadRows.parse(ahead).values().stream().reduce(changes > 0 ? lsn + 1 : lsn, Math::max);
+  }
+
   /** The position of a change that committed at an LSN, or of a snapshot. */
   WalPosition position(long at, int row) {
-    return new WalPosition(ReplicationSlot.timeline(history), at, row);
+    return new WalPosition(WalHistory.timeline(history), at, row);
   }
 }

@@ -18,6 +18,8 @@ import org.postgresql.replication.PGReplicationStream;
  * <p>It starts at the slot's confirmed position, which may lie before the offset, and compares the
  * transactions in between with the offset. A server that was restored from a copy of its files has
  * the same history and the same slot, and differs only there.
+ *
+ * <p>Not thread-safe, except for {@link #keepAlive}. The monitor guards the driver's stream.
  */
 final class WalReader {
   private static final int MAX_EVENTS = 8192;
@@ -43,14 +45,21 @@ final class WalReader {
   private long position;
   private long confirmed;
   private long statusAt = System.nanoTime();
+  private boolean polled;
 
   /** Starts streaming, which ends when the caller closes the connection. */
-  WalReader(Connection connection, ReplicationSlot slot, Session session, WalOffset start)
+  WalReader(
+      Connection connection,
+      ReplicationSlot slot,
+      String publication,
+      Session session,
+      WalOffset start)
       throws SQLException, DivergedException {
     this.connection = connection;
     this.start = start;
     position = start.lsn();
     slot.release(session);
+    slot.enableFailover(session, connection);
     TruncatingInput.install(connection, WireFormat.PGOUTPUT);
     stream =
         connection
@@ -60,7 +69,8 @@ final class WalReader {
             .logical()
             .withSlotName(slot.name())
             .withSlotOption("proto_version", 1)
-            .withSlotOption("publication_names", slot.name())
+            // The driver puts the value between apostrophes without escaping it.
+            .withSlotOption("publication_names", Session.identifier(publication).replace("'", "''"))
             .withStatusInterval(TIMEOUT_SECONDS, TimeUnit.SECONDS)
             // The driver would confirm positions that Kafka has not committed.
             .withAutomaticFlush(false)
@@ -97,7 +107,7 @@ final class WalReader {
       if (message == null) {
         if (decoder.transaction() == null) {
           // A keepalive message reports how far the server has decoded.
-          advance(stream.getLastReceiveLSN().asLong());
+          advance(lastReceived());
         }
         break;
       }
@@ -113,7 +123,11 @@ final class WalReader {
     return events;
   }
 
-  private ByteBuffer receive() throws SQLException {
+  private synchronized long lastReceived() {
+    return stream.getLastReceiveLSN().asLong();
+  }
+
+  private synchronized ByteBuffer receive() throws SQLException {
     long began = System.nanoTime();
     ByteBuffer message = stream.readPending();
     // The driver ignores a timeout within a message, and would continue in the middle of it.
@@ -175,7 +189,8 @@ final class WalReader {
    *
    * @param lsn committed in Kafka; 0 if nothing is yet
    */
-  void confirm(long lsn) throws SQLException {
+  synchronized void confirm(long lsn) throws SQLException {
+    polled = true;
     if (lsn > confirmed || System.nanoTime() - statusAt > STATUS_NANOS) {
       confirmed = Math.max(confirmed, lsn);
       stream.setFlushedLSN(LogSequenceNumber.valueOf(confirmed));
@@ -183,5 +198,15 @@ final class WalReader {
       stream.forceUpdateStatus();
       statusAt = System.nanoTime();
     }
+  }
+
+  /** Repeats the last status and returns true, unless {@link #confirm} ran since the last call. */
+  synchronized boolean keepAlive() throws SQLException {
+    boolean idle = !polled;
+    polled = false;
+    if (idle) {
+      stream.forceUpdateStatus();
+    }
+    return idle;
   }
 }

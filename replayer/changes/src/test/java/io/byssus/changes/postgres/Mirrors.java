@@ -167,6 +167,14 @@ final class Mirrors implements AutoCloseable {
         .toList();
   }
 
+  /** The error that a table reports; empty if there is none. */
+  String error(String table) {
+    return capture.parts().stream()
+        .filter(part -> part.getPart().equals(table))
+        .map(PartStatus::getError)
+        .collect(Collectors.joining());
+  }
+
   /** What the task is doing. */
   String progress() {
     return capture.parts().get(0).getProgress();

@@ -114,6 +114,26 @@ class PostgresServerTest {
   }
 
   @Test
+  void aTaskThatDoesNotPollStaysConnectedAndDoesNotBlockAShutdown() throws Exception {
+    server.administer("GRANT pg_read_all_stats TO app");
+    server.execute("INSERT INTO orders VALUES (3)");
+    mirrors.awaitEqual(server, TABLE);
+    server.execute("INSERT INTO orders VALUES (4)");
+    String replied = "SELECT 1 FROM pg_stat_replication WHERE reply_time > '%s'";
+    String later = replied.formatted(Mirrors.value(server, "SELECT now() + '2 s'"));
+    await().atMost(Duration.ofMinutes(1)).until(() -> Mirrors.value(server, later) != null);
+
+    Path lock = folder.resolve("data/postmaster.pid");
+    // SIGINT requests a fast shutdown, which waits for replication connections.
+    String process = Files.readAllLines(lock).get(0);
+    assertEquals(0, new ProcessBuilder("sh", "-c", "kill -INT " + process).start().waitFor());
+    await().atMost(Duration.ofMinutes(2)).until(() -> Files.notExists(lock));
+    restart("data");
+    mirrors.awaitEqual(server, TABLE);
+    assertEquals(List.of("c{\"id\":3}", "c{\"id\":4}"), mirrors.changes(TABLE));
+  }
+
+  @Test
   void aCrashOfTheServerNeedsNoSnapshot() throws Exception {
     server.execute("INSERT INTO orders VALUES (3)");
     mirrors.awaitEqual(server, TABLE);

@@ -36,21 +36,20 @@ final class PostgresCatalog extends SqlCatalog {
           .formatted(TABLE);
 
   /**
-   * Rows are captured by the replica identity index, if there is one. A partial index does not make
-   * its columns unique, and INCLUDE columns are not in its key.
+   * Rows are captured by the index of {@link PostgresKey}. A partial index does not make its
+   * columns unique, and INCLUDE columns are not in its key.
    */
   private static final String UNIQUE_KEYS =
       """
-      SELECT CASE WHEN i.indisreplident OR (i.indisprimary AND NOT EXISTS (
-            SELECT FROM pg_index WHERE indrelid = i.indrelid AND indisreplident))
-          THEN 'PRIMARY' ELSE i.indexrelid::text END, a.attname
-        FROM pg_index i CROSS JOIN unnest(i.indkey) WITH ORDINALITY k(attnum, place)
+      SELECT CASE WHEN i.indexrelid = %s THEN 'PRIMARY' ELSE i.indexrelid::text END, a.attname
+        FROM pg_index i JOIN pg_class c ON c.oid = i.indrelid
+          CROSS JOIN unnest(i.indkey) WITH ORDINALITY k(attnum, place)
           LEFT JOIN pg_attribute a ON a.attrelid = i.indrelid AND a.attnum = k.attnum
         WHERE i.indrelid = %s AND i.indisunique AND i.indisvalid AND i.indpred IS NULL
           AND k.place <= i.indnkeyatts
         ORDER BY i.indexrelid, k.place
       """
-          .formatted(TABLE);
+          .formatted(PostgresKey.INDEX, TABLE);
 
   private static final String FOREIGN_KEYS =
       """

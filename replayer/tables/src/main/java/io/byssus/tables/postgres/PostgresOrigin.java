@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Map;
@@ -22,6 +23,7 @@ import java.util.Optional;
 import java.util.Properties;
 import java.util.function.UnaryOperator;
 import org.postgresql.Driver;
+import org.postgresql.PGConnection;
 import org.postgresql.ssl.DefaultJavaSSLFactory;
 import org.postgresql.ssl.WrappedFactory;
 
@@ -30,11 +32,19 @@ import org.postgresql.ssl.WrappedFactory;
  *
  * @param passwordFile the name of a file in the replayers' secrets directory
  * @param tls empty for unencrypted connections
+ * @param publication the name of an existing publication; empty if capture maintains its own
  */
 public record PostgresOrigin(
-    HostPort address, String database, String user, String passwordFile, Optional<Tls> tls)
+    HostPort address,
+    String database,
+    String user,
+    String passwordFile,
+    Optional<Tls> tls,
+    Optional<String> publication)
     implements Origin {
   private static final String CERTIFICATES = "byssusCertificates";
+  private static final int MAX_NAME_BYTES = 63;
+  private static final String FEATURE_NOT_SUPPORTED = "0A000";
 
   /**
    * Fixes the text of values, and overrides the defaults of the database or the user that would
@@ -62,6 +72,12 @@ public record PostgresOrigin(
     }
   }
 
+  /** Creates an origin without an existing publication. */
+  public PostgresOrigin(
+      HostPort address, String database, String user, String passwordFile, Optional<Tls> tls) {
+    this(address, database, user, passwordFile, tls, Optional.empty());
+  }
+
   /** Reads the block {@code postgresql}. */
   public static PostgresOrigin read(Section r) {
     r.about("the address of a PostgreSQL database, and the credentials for it");
@@ -69,10 +85,23 @@ public record PostgresOrigin(
         r.address("address").about("the address of the primary server").required(),
         r.string("database").about("the name of the database").required(),
         r.string("user")
-            .about("a user with the REPLICATION attribute and the privileges of the tables' owner")
+            .about(
+                "a user with the REPLICATION attribute and the privileges of the tables' owner;"
+                    + " with 'publication', REPLICATION and SELECT are sufficient")
             .required(),
         SecretFile.password(r).required(),
-        Tls.of(r));
+        Tls.of(r),
+        r.string("publication")
+            .about(
+                "an existing publication, which capture never alters or drops; by default capture"
+                    + " maintains its own")
+            .check(PostgresOrigin::isName, "a name of 1 to " + MAX_NAME_BYTES + " bytes")
+            .optional());
+  }
+
+  private static boolean isName(String text) {
+    int bytes = text.getBytes(StandardCharsets.UTF_8).length;
+    return bytes > 0 && bytes <= MAX_NAME_BYTES && text.indexOf(0) < 0;
   }
 
   @Override
@@ -96,6 +125,7 @@ public record PostgresOrigin(
    * Opens a JDBC connection whose {@code search_path} is {@code pg_catalog}.
    *
    * @param secrets returns the content of a file in the secrets directory
+   * @throws SQLException also if the address is that of a connection pooler
    */
   public Connection connect(UnaryOperator<String> secrets) throws SQLException {
     return connect(secrets, Map.of());
@@ -108,6 +138,8 @@ public record PostgresOrigin(
     settings.put("user", user);
     settings.put("password", secrets.apply(passwordFile));
     settings.put("ApplicationName", "byssus");
+    // The driver then sends its settings with the login, instead of executing SET.
+    settings.put("assumeMinServerVersion", "12");
     settings.put("connectTimeout", "10");
     settings.put("socketTimeout", "60");
     settings.put("tcpKeepAlive", "true");
@@ -125,11 +157,28 @@ public record PostgresOrigin(
     Connection connection =
         new Driver().connect("jdbc:postgresql://" + address + "/" + name, settings);
     try (Statement statement = connection.createStatement()) {
+      rejectPooler(connection, statement);
       statement.execute(SESSION);
     } catch (SQLException e) {
       connection.close();
       throw e;
     }
     return connection;
+  }
+
+  /**
+   * A pooler could pass this session's settings on to an application. It answers the login itself,
+   * so the process ID that it reports is not that of the server process.
+   */
+  private static void rejectPooler(Connection connection, Statement statement) throws SQLException {
+    try (ResultSet process = statement.executeQuery("SELECT pg_catalog.pg_backend_pid()")) {
+      process.next();
+      if (process.getInt(1) != connection.unwrap(PGConnection.class).getBackendPID()) {
+        throw new SQLException(
+            "this address belongs to a connection pooler, such as PgBouncer; set 'address' to the"
+                + " PostgreSQL server itself",
+            FEATURE_NOT_SUPPORTED);
+      }
+    }
   }
 }
