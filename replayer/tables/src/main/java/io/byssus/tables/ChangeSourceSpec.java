@@ -25,19 +25,36 @@ import java.util.function.Supplier;
  * @param leftOut columns that are left out: {@code DATABASE.TABLE.COLUMN}
  * @param masked columns whose texts are replaced by ***, in the same form
  * @param partitions of each topic; fixed for a generation
+ * @param snapshotRowsPerSecond the most rows that snapshots read per second; 0 for no limit
  */
 public record ChangeSourceSpec(
-    Origin origin, List<String> tables, List<String> leftOut, List<String> masked, int partitions) {
+    Origin origin,
+    List<String> tables,
+    List<String> leftOut,
+    List<String> masked,
+    int partitions,
+    int snapshotRowsPerSecond) {
   /** Its kind. */
   public static final DefinitionKind<ChangeSourceSpec> KIND = new Kind();
 
   private static final int USUAL_PARTITIONS = 4;
   private static final int MOST_PARTITIONS = 256;
+  private static final int MAX_SNAPSHOT_RATE = 10_000_000;
 
   public ChangeSourceSpec {
     tables = List.copyOf(tables);
     leftOut = List.copyOf(leftOut);
     masked = List.copyOf(masked);
+  }
+
+  /** A source whose snapshots have no limit. */
+  public ChangeSourceSpec(
+      Origin origin,
+      List<String> tables,
+      List<String> leftOut,
+      List<String> masked,
+      int partitions) {
+    this(origin, tables, leftOut, masked, partitions, 0);
   }
 
   private static final class Kind implements DefinitionKind<ChangeSourceSpec> {
@@ -65,7 +82,10 @@ public record ChangeSourceSpec(
               .about(
                   "the number of partitions of each table's Kafka topic; if you change it, all"
                       + " tables are captured again")
-              .orElse(USUAL_PARTITIONS));
+              .orElse(USUAL_PARTITIONS),
+          spec.integer("snapshotRowsPerSecond", 0, MAX_SNAPSHOT_RATE)
+              .about("the most rows that snapshots read per second, or 0 for no limit")
+              .orElse(0));
     }
 
     private static Origin origin(Section spec) {

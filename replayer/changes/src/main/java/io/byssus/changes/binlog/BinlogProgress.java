@@ -35,6 +35,10 @@ final class BinlogProgress extends BinaryLogClient.AbstractLifecycleListener {
   public void onConnect(BinaryLogClient binlog) {
     heardAt = System.nanoTime();
     connected = true;
+    if (binlog.getGtidSet() == null && binlog.getBinlogFilename() != null) {
+      // An idle server sends no event with a position before its first heartbeat.
+      reached = new BinlogPosition(binlog.getBinlogFilename(), binlog.getBinlogPosition());
+    }
     binlog.registerEventListener(
         event -> {
           heardAt = System.nanoTime();

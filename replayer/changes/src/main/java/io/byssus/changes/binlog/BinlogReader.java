@@ -10,6 +10,7 @@ import io.debezium.DebeziumException;
 import io.debezium.connector.mariadb.MariaDbOffsetContext;
 import io.debezium.connector.mariadb.MariaDbPartition;
 import io.debezium.connector.mariadb.MariaDbStreamingChangeEventSource;
+import io.debezium.jdbc.JdbcConnection;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.util.Map;
@@ -80,10 +81,25 @@ final class BinlogReader extends MariaDbStreamingChangeEventSource {
       if (committed != null && !committed.containsKey(FileStamps.KEY)) {
         prepared.discard(tracker);
       }
+      closeWhenConnected(parts.connections().mainConnection());
       super.execute(context, partition, stored);
     } catch (IOException | SQLException e) {
       throw new DebeziumException("Failed to start or stop the binlog reader", e);
     }
+  }
+
+  /** Debezium needs its SQL connection only until then, and the server ends idle sessions. */
+  private void closeWhenConnected(JdbcConnection connection) throws SQLException {
+    connection.close();
+    parts
+        .binlog()
+        .registerLifecycleListener(
+            new BinaryLogClient.AbstractLifecycleListener() {
+              @Override
+              public void onConnect(BinaryLogClient client) {
+                ServerConnections.close(connection);
+              }
+            });
   }
 
   private BinaryLogClient secondClient() {

@@ -1,32 +1,50 @@
 package io.byssus.changes.binlog;
 
+import com.google.common.hash.Hashing;
+import io.byssus.changes.database.ChunkedCopy;
+import io.byssus.changes.database.CopyRequest;
 import io.byssus.changes.database.DatabaseException;
+import io.byssus.changes.database.LogPosition;
 import io.byssus.changes.database.Row;
 import io.byssus.changes.database.RowFormat;
-import io.byssus.changes.database.TableCopy;
 import io.debezium.connector.base.ChangeEventQueueMetrics;
 import io.debezium.connector.mariadb.MariaDbConnectorConfig;
+import io.debezium.relational.Column;
 import io.debezium.relational.Table;
 import io.debezium.relational.TableId;
 import io.debezium.relational.TableSchema;
 import io.debezium.util.ColumnUtils;
+import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
+import java.util.Set;
 
 /**
- * A table read in one consistent snapshot. The server keeps the old versions of changed rows until
- * the copy is closed.
+ * A copy of a MariaDB or MySQL table. Each query commits by itself, so no lock outlasts it.
+ *
+ * <p>The server logs DDL before it unlocks the table. DDL that precedes a chunk therefore precedes
+ * the chunk's position, and outdates the copy before the chunk is emitted.
  */
-final class BinlogTableCopy implements TableCopy {
+final class BinlogTableCopy extends ChunkedCopy {
   /** They may be large. */
   private static final int FETCHED_ROWS = 16;
 
+  /** MariaDB's and MySQL's errors for an expired statement; the last is from a sort. */
+  private static final Set<Integer> TIMEOUTS = Set.of(1969, 3024, 1028);
+
+  /** Invalid dates can be keys, and a sort must compare whole keys. */
+  private static final String SESSION =
+      "SET SESSION sql_mode = 'ALLOW_INVALID_DATES', max_sort_length = 65536,"
+          + " sort_buffer_size = 4194304";
+
+  private final CopyRequest request;
   private final ExactConnection connection;
   private final BinlogProgress progress;
   private final ChangeEventQueueMetrics queue;
@@ -34,59 +52,75 @@ final class BinlogTableCopy implements TableCopy {
   private final TableId id;
   private final TableSchema schema;
   private final Table table;
-  private BinlogPosition position;
-  private ResultSet rows;
-  private ColumnUtils.ColumnArray columns;
+  private String lock;
+  private Connection jdbc;
+  private List<String> columns;
+  private KeyCondition condition;
+  private KeyOrder order;
   private RowFormat format;
+
+  /** How many queued records precede the position; negative until the stream has passed it. */
   private int before = -1;
 
   BinlogTableCopy(
-      ExactConnection connection,
+      CopyRequest request,
+      ServerConnections server,
       BinlogProgress progress,
       ChangeEventQueueMetrics queue,
       ExactSchema known,
       TableId id) {
-    this.connection = connection;
+    super(request);
+    this.request = request;
     this.progress = progress;
     this.queue = queue;
     this.known = known;
     this.id = id;
+    connection = server.open();
     schema = known.schemaFor(id);
     table = known.tableFor(id);
   }
 
   /**
-   * Starts reading.
+   * Connects.
    *
+   * @param topic identifies the table to {@code commits}
    * @return false if the table does not exist
    * @throws DatabaseException if the table's definition is not the one that the stream uses
    */
-  boolean open(MariaDbConnectorConfig config, Function<Table, KeyCondition> selection)
+  boolean open(MariaDbConnectorConfig config, VisibleCommits commits, String topic)
       throws SQLException, DatabaseException {
-    Connection jdbc = connection.connection();
-    jdbc.setAutoCommit(true);
-    try (Statement session = jdbc.createStatement()) {
-      // Rows are fetched as fast as Kafka takes them.
-      session.execute("SET SESSION net_write_timeout = 3600");
-      Catalog.prepare(session);
+    lock =
+        "byssus-"
+            + Hashing.murmur3_128().hashString(config.getLogicalName(), StandardCharsets.UTF_8);
+    try (Statement session = jdbc().createStatement()) {
       if (!isKnown(Catalog.read(session, id))) {
         return false;
       }
-      position = ConsistentRead.start(jdbc);
-      if (!isKnown(Catalog.lock(session, id))) {
-        return false;
+    }
+    if (hasKey()) {
+      columns = ExactSchema.captured(config, table);
+      format = new RowFormat(schema.keySchema(), schema.getEnvelopeSchema().schema());
+      List<String> keys = request.firstKeys();
+      condition =
+          keys == null
+              ? KeyCondition.ALL
+              : KeyCondition.of(table, keys.stream().map(List::of).toList());
+      start(request.isEmpty() ? mark() : commits.position(jdbc(), topic));
+    }
+    return true;
+  }
+
+  private Connection jdbc() throws SQLException {
+    if (jdbc == null) {
+      jdbc = connection.connection();
+      jdbc.setAutoCommit(true);
+      try (Statement session = jdbc.createStatement()) {
+        Catalog.prepare(session);
+        session.execute(SESSION);
+        ServerConnections.replaceSession(session, lock);
       }
     }
-    List<String> columnNames = ExactSchema.captured(config, table);
-    KeyCondition condition = selection.apply(table);
-    // Closed with the connection.
-    PreparedStatement statement =
-        jdbc.prepareStatement(ExactConnection.select(table, columnNames) + condition.sql());
-    statement.setFetchSize(FETCHED_ROWS);
-    condition.bind(statement);
-    rows = statement.executeQuery();
-    columns = ColumnUtils.toArray(rows, table);
-    return true;
+    return jdbc;
   }
 
   private boolean isKnown(Optional<TableDefinition> now) throws DatabaseException {
@@ -106,8 +140,104 @@ final class BinlogTableCopy implements TableCopy {
   }
 
   @Override
-  public BinlogPosition position() {
-    return position;
+  protected String order() throws SQLException {
+    try (Statement session = jdbc().createStatement()) {
+      order = KeyOrder.read(session, table);
+    }
+    return order.signature();
+  }
+
+  @Override
+  protected void begin(Duration timeout) throws SQLException {
+    try (Statement session = jdbc().createStatement()) {
+      // Each engine ignores the other's comment.
+      session.execute(
+          "SET SESSION autocommit = 1 /*M! , max_statement_time = %d */ /*!80000 , max_execution_time = %d */"
+              .formatted(timeout.toSeconds(), timeout.toMillis()));
+    }
+  }
+
+  @Override
+  protected Rows query(List<String> after, int limit) throws SQLException {
+    List<String> selected = new ArrayList<>();
+    columns.forEach(c -> selected.add(ExactConnection.selected(table, Catalog.quoted(c))));
+    selected.addAll(order.selected());
+    PreparedStatement statement =
+        jdbc()
+            .prepareStatement(
+                "SELECT %s FROM %s AS t%s"
+                    .formatted(
+                        String.join(", ", selected),
+                        Catalog.quoted(id),
+                        order.page("t", after, condition, limit)));
+    statement.setFetchSize(FETCHED_ROWS);
+    condition.bind(statement);
+    return new Result(statement);
+  }
+
+  /** A statement that is not read to its end is closed with the connection. */
+  private final class Result implements Rows {
+    private final PreparedStatement statement;
+    private final ResultSet rows;
+    private final ColumnUtils.ColumnArray array;
+    private List<String> key;
+
+    Result(PreparedStatement statement) throws SQLException {
+      this.statement = statement;
+      rows = statement.executeQuery();
+      var captured = columns.stream().map(table::columnWithName).toArray(Column[]::new);
+      array = new ColumnUtils.ColumnArray(captured, table.columns().size());
+    }
+
+    @Override
+    public Row next() throws SQLException {
+      if (!rows.next()) {
+        statement.close();
+        return null;
+      }
+      var texts = new String[order.parts().size()];
+      for (int i = 0; i < texts.length; i++) {
+        texts[i] = rows.getString(columns.size() + i + 1);
+      }
+      key = List.of(texts);
+      try {
+        Object[] values = connection.rowToArray(table, rows, array);
+        return format.row(schema.keyFromColumnData(values), schema.valueFromColumnData(values));
+      } catch (RuntimeException e) {
+        throw new SQLException(e.getMessage(), e);
+      }
+    }
+
+    @Override
+    public List<String> key() {
+      return key;
+    }
+  }
+
+  @Override
+  protected void end(boolean interrupted) throws SQLException {
+    if (interrupted) {
+      jdbc = null;
+      connection.close();
+    } else {
+      begin(Duration.ZERO);
+    }
+  }
+
+  @Override
+  protected LogPosition mark() throws SQLException {
+    before = -1;
+    return new ServerState(jdbc()).binlogEnd();
+  }
+
+  @Override
+  protected boolean isTimeout(SQLException e) {
+    return TIMEOUTS.contains(e.getErrorCode());
+  }
+
+  @Override
+  protected DatabaseException failure(SQLException e) {
+    return BinlogDatabase.failure(e);
   }
 
   @Override
@@ -119,7 +249,7 @@ final class BinlogTableCopy implements TableCopy {
   public boolean isReached(int taken) {
     if (before > 0) {
       before = Math.max(0, before - taken);
-    } else if (before < 0 && progress.isPast(position)) {
+    } else if (before < 0 && progress.isPast((BinlogPosition) position())) {
       before = queue.totalCapacity() - queue.remainingCapacity();
     }
     return before == 0;
@@ -131,29 +261,7 @@ final class BinlogTableCopy implements TableCopy {
   }
 
   @Override
-  public Row next() throws DatabaseException {
-    try {
-      if (!rows.next()) {
-        return null;
-      }
-      Object[] values = connection.rowToArray(table, rows, columns);
-      if (format == null) {
-        format = new RowFormat(schema.keySchema(), schema.getEnvelopeSchema().schema());
-      }
-      return format.row(schema.keyFromColumnData(values), schema.valueFromColumnData(values));
-    } catch (SQLException e) {
-      throw BinlogDatabase.failure(e);
-    } catch (RuntimeException e) {
-      throw new DatabaseException(DatabaseException.Kind.OTHER, e);
-    }
-  }
-
-  @Override
-  public void close() throws DatabaseException {
-    try {
-      connection.close();
-    } catch (SQLException e) {
-      throw BinlogDatabase.failure(e);
-    }
+  public void close() {
+    ServerConnections.close(connection);
   }
 }

@@ -2,10 +2,12 @@ package io.byssus.changes.binlog;
 
 import io.byssus.changes.columns.CharacterSets;
 import io.byssus.changes.columns.ExactValues;
+import io.byssus.changes.database.CopyRequest;
 import io.byssus.changes.database.DatabaseException;
 import io.byssus.changes.database.DebeziumStream;
 import io.byssus.changes.database.LogPosition;
 import io.byssus.changes.database.TableCopy;
+import io.byssus.changes.database.TableNotice;
 import io.byssus.tables.TableName;
 import io.debezium.DebeziumException;
 import io.debezium.bean.StandardBeanNames;
@@ -41,7 +43,6 @@ import io.debezium.pipeline.notification.NotificationService;
 import io.debezium.pipeline.signal.SignalProcessor;
 import io.debezium.pipeline.spi.Offsets;
 import io.debezium.relational.CustomConverterRegistry;
-import io.debezium.relational.Table;
 import io.debezium.relational.TableId;
 import io.debezium.relational.history.HistoryRecordComparator;
 import io.debezium.schema.SchemaFactory;
@@ -55,11 +56,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Function;
 import org.apache.kafka.connect.data.Struct;
 import org.apache.kafka.connect.source.SourceRecord;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Captures MariaDB or MySQL: the parts of Debezium's {@code MariaDbConnectorTask}, in its order,
@@ -68,7 +66,6 @@ import org.slf4j.LoggerFactory;
  */
 final class BinlogTask extends BinlogSourceTask<MariaDbPartition, MariaDbOffsetContext>
     implements DebeziumStream {
-  private static final Logger log = LoggerFactory.getLogger(BinlogTask.class);
   private static final String LOGGED_AS = "mariadb-connector-task";
 
   private final Set<TableId> rechecks = ConcurrentHashMap.newKeySet();
@@ -85,6 +82,8 @@ final class BinlogTask extends BinlogSourceTask<MariaDbPartition, MariaDbOffsetC
   private BinlogClient binlog;
   private BinlogStart start;
   private HistoryOrder historyOrder;
+  private VisibleCommits commits;
+  private TopicNamingStrategy<TableId> topicNames;
   private boolean away;
 
   @Override
@@ -129,6 +128,8 @@ final class BinlogTask extends BinlogSourceTask<MariaDbPartition, MariaDbOffsetC
     @SuppressWarnings("unchecked")
     TopicNamingStrategy<TableId> topics =
         config.getTopicNamingStrategy(BinlogConnectorConfig.TOPIC_NAMING_STRATEGY);
+    topicNames = topics;
+    commits = new VisibleCommits();
     var values =
         new ExactValues(config, new CharacterSets(new BinlogDatabase(settings.asMap())::connect));
     schema =
@@ -155,6 +156,8 @@ final class BinlogTask extends BinlogSourceTask<MariaDbPartition, MariaDbOffsetC
       ServerState state = new ServerState(connection.connection());
       historyOrder = new HistoryOrder(state.supportsGtids());
       start = new BinlogStart(binlog, state, jdbc, stored, positions.getTheOnlyOffset());
+      // It connects again when it is needed, and the server ends idle sessions.
+      connection.close();
     } catch (SQLException e) {
       throw new DebeziumException("the database cannot be reached: " + e.getMessage(), e);
     }
@@ -180,7 +183,6 @@ final class BinlogTask extends BinlogSourceTask<MariaDbPartition, MariaDbOffsetC
       connection.close();
       validateSchemaHistory(
           config, (partition, offset, settings) -> true, positions, schema, snapshotter);
-      connection.setAutoCommit(false);
     } catch (SQLException e) {
       throw new DebeziumException("the database cannot be reached: " + e.getMessage(), e);
     }
@@ -199,7 +201,6 @@ final class BinlogTask extends BinlogSourceTask<MariaDbPartition, MariaDbOffsetC
             .maxQueueSizeInBytes(config.getMaxQueueSizeInBytes())
             .queueProvider(new DefaultQueueProvider<>(config.getMaxQueueSize()))
             .loggingContextSupplier(() -> taskContext.configureLoggingContext(LOGGED_AS))
-            .buffering()
             .build();
     errorHandler = new MariaDbErrorHandler(config, queue, errorHandler);
     var metadata = new BinlogEventMetadataProvider();
@@ -291,34 +292,20 @@ final class BinlogTask extends BinlogSourceTask<MariaDbPartition, MariaDbOffsetC
     return schema.tableFor(id(table)) != null;
   }
 
-  @Override
-  public Optional<TableCopy> copy(TableName name, List<String> firstKeys) throws DatabaseException {
-    return copy(
-        id(name),
-        table ->
-            firstKeys.isEmpty()
-                ? KeyCondition.ALL
-                : KeyCondition.of(table, firstKeys.stream().map(List::of).toList()));
-  }
-
-  @Override
-  public Optional<TableCopy> emptyCopy(TableName name) throws DatabaseException {
-    return copy(id(name), table -> KeyCondition.NONE);
-  }
-
   private static TableId id(TableName table) {
     return new TableId(table.database(), null, table.table());
   }
 
-  private Optional<TableCopy> copy(TableId id, Function<Table, KeyCondition> condition)
-      throws DatabaseException {
+  @Override
+  public Optional<TableCopy> copy(CopyRequest request) throws DatabaseException {
+    TableId id = id(request.table());
     if (!schema.isSelected(id)) {
       return Optional.empty();
     }
-    var copy = new BinlogTableCopy(server.open(), progress, queue, schema, id);
+    var copy = new BinlogTableCopy(request, server, progress, queue, schema, id);
     boolean open = false;
     try {
-      open = copy.open(config, condition);
+      open = copy.open(config, commits, topicNames.dataChangeTopic(id));
       return open ? Optional.of(copy) : Optional.empty();
     } catch (SQLException e) {
       throw BinlogDatabase.failure(e);
@@ -334,7 +321,13 @@ final class BinlogTask extends BinlogSourceTask<MariaDbPartition, MariaDbOffsetC
   @Override
   protected List<SourceRecord> doPoll() throws InterruptedException {
     List<SourceRecord> records = queue.poll().stream().map(DataChangeEvent::getRecord).toList();
-    records.forEach(start::complete);
+    for (SourceRecord record : records) {
+      start.complete(record);
+      commits.returned(
+          record instanceof TableNotice notice
+              ? topicNames.dataChangeTopic(id(notice.table()))
+              : record.topic());
+    }
     away = records.isEmpty() && progress.hasEnded();
     server.check(away);
     return records;
@@ -342,16 +335,8 @@ final class BinlogTask extends BinlogSourceTask<MariaDbPartition, MariaDbOffsetC
 
   @Override
   protected void doStop() {
-    for (BinlogConnectorConnection open :
-        new BinlogConnectorConnection[] {connection, secondConnection}) {
-      try {
-        if (open != null) {
-          open.close();
-        }
-      } catch (SQLException e) {
-        log.warn("Failed to close a database connection", e);
-      }
-    }
+    ServerConnections.close(connection);
+    ServerConnections.close(secondConnection);
     if (schema != null) {
       schema.close();
     }

@@ -58,14 +58,11 @@ final class Catalog {
     }
   }
 
-  /** As {@link #read}, and blocks changes of the definition until the transaction ends. */
-  static Optional<TableDefinition> lock(Statement session, TableId id) throws SQLException {
-
-    session.execute("SELECT 1 FROM " + quoted(id) + " LIMIT 0");
-    return read(session, id);
+  static String quoted(TableId id) {
+    return quoted(id.catalog()) + "." + quoted(id.table());
   }
 
-  private static String quoted(TableId id) {
-    return "`" + id.catalog().replace("`", "``") + "`.`" + id.table().replace("`", "``") + "`";
+  static String quoted(String name) {
+    return "`" + name.replace("`", "``") + "`";
   }
 }

@@ -2,11 +2,16 @@ package io.byssus.changes.binlog;
 
 import io.debezium.config.Configuration;
 import io.debezium.connector.mariadb.MariaDbConnectorConfig;
+import io.debezium.jdbc.JdbcConnection;
 import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.kafka.connect.errors.ConnectException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Opens a task's JDBC connections and ensures that all reach the same server. After a switch-over
@@ -16,6 +21,11 @@ import org.apache.kafka.connect.errors.ConnectException;
 final class ServerConnections {
   private static final Duration RECONNECT_INTERVAL = Duration.ofSeconds(1);
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(30);
+
+  /** With these, the server ends the sessions of a replayer that has stalled or vanished. */
+  private static final String TIMEOUTS = "SET SESSION wait_timeout = 20, net_write_timeout = 2";
+
+  private static final Logger log = LoggerFactory.getLogger(ServerConnections.class);
 
   private final Configuration jdbc;
   private final MariaDbConnectorConfig config;
@@ -39,11 +49,46 @@ final class ServerConnections {
         Connection current = super.connection(initialize);
         if (current != verified) {
           verify(new ServerState(current).id());
+          try (Statement session = current.createStatement()) {
+            session.execute(TIMEOUTS);
+          }
           verified = current;
         }
         return current;
       }
     };
+  }
+
+  /** Closes a connection, which connects again if it is used later. Null is ignored. */
+  static void close(JdbcConnection connection) {
+    try {
+      if (connection != null) {
+        connection.close();
+      }
+    } catch (SQLException e) {
+      log.warn("Failed to close a database connection", e);
+    }
+  }
+
+  /**
+   * Ends the session that has this name, which an earlier task may have left behind, and takes the
+   * name. A user lock serves as the name; no other client waits for it.
+   */
+  static void replaceSession(Statement session, String name) throws SQLException {
+    try {
+      try (ResultSet holder = session.executeQuery("SELECT IS_USED_LOCK('" + name + "')")) {
+        if (holder.next() && holder.getLong(1) > 0) {
+          session.execute("KILL " + holder.getLong(1));
+        }
+      }
+      session.execute("DO GET_LOCK('" + name + "', 1)");
+    } catch (SQLException e) {
+      if (Catalog.isDisconnect(e)) {
+        throw e;
+      }
+      // The session has ended meanwhile, or the server has no user locks. Its timeouts remain.
+      log.debug("Failed to end an earlier session: {}", e.getMessage());
+    }
   }
 
   private void verify(String id) throws SQLException {

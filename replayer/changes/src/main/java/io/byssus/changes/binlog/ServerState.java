@@ -7,6 +7,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 
@@ -66,6 +67,31 @@ record ServerState(Connection connection) {
     return Gtids.hasTags(gtids) ? "" : gtids;
   }
 
+  /** The position after the last transaction that queries can see. Only MariaDB reports it. */
+  BinlogPosition visibleEnd() throws SQLException {
+    Map<String, String> status = new HashMap<>();
+    try (Statement statement = connection.createStatement();
+        ResultSet rows = statement.executeQuery("SHOW STATUS LIKE 'binlog_snapshot_%'")) {
+      while (rows.next()) {
+        status.put(rows.getString(1).toLowerCase(Locale.ROOT), rows.getString(2));
+      }
+    }
+    return new BinlogPosition(
+        status.get("binlog_snapshot_file"), Long.parseLong(status.get("binlog_snapshot_position")));
+  }
+
+  /** MariaDB's GTIDs at a position; empty if there are none. */
+  String gtidsAt(BinlogPosition position) throws SQLException {
+    try (PreparedStatement query = connection.prepareStatement("SELECT BINLOG_GTID_POS(?, ?)")) {
+      query.setString(1, position.file());
+      query.setLong(2, position.offset());
+      try (ResultSet row = query.executeQuery()) {
+        row.next();
+        return Objects.toString(row.getString(1), "");
+      }
+    }
+  }
+
   /** All transactions that the binlog has or had, by the server that first executed them. */
   String gtidHistory() throws SQLException {
     return value(isMySql() ? "SELECT @@global.gtid_executed" : "SELECT @@gtid_binlog_state")
@@ -77,13 +103,7 @@ record ServerState(Connection connection) {
     if (isMySql()) {
       return value("SELECT @@global.gtid_purged").replace("\n", "");
     }
-    try (PreparedStatement query = connection.prepareStatement("SELECT BINLOG_GTID_POS(?, 4)")) {
-      query.setString(1, value("SHOW BINARY LOGS"));
-      try (ResultSet row = query.executeQuery()) {
-        row.next();
-        return Objects.toString(row.getString(1), "");
-      }
-    }
+    return gtidsAt(new BinlogPosition(value("SHOW BINARY LOGS"), 4));
   }
 
   /** Whether the binlog can be requested by GTIDs. */

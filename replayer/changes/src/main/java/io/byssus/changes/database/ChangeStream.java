@@ -11,18 +11,19 @@ import org.apache.kafka.connect.source.SourceRecord;
 import org.apache.kafka.connect.source.SourceTaskContext;
 
 /**
- * The first snapshot of a database, followed by its committed changes in commit order. Records are
- * {@link RowChange}s, {@link StreamMark}s and {@link TableNotice}s. A record of another source
- * partition only stores state. The life cycle is that of a Kafka Connect source task. Not
- * thread-safe.
+ * The committed changes of a database in commit order. Records are {@link RowChange}s, {@link
+ * StreamMark}s and {@link TableNotice}s. A record of another source partition only stores state.
+ * Without a stored offset, a stream starts at the end of the database's log and names its tables,
+ * whose rows are then read by {@link #copy}. The life cycle is that of a Kafka Connect source task.
+ * Not thread-safe.
  */
 public interface ChangeStream {
   /** The connector setting that names the kind of database; absent for MariaDB and MySQL. */
   String ORIGIN = "byssus.origin";
 
   /**
-   * A key of every offset within the first snapshot, and of no later one. A stream that finds it in
-   * the stored offset starts a new snapshot.
+   * A key of every offset before {@link StreamMark#started}, and of no later one. No stream resumes
+   * from such an offset.
    */
   String SNAPSHOT = "snapshot";
 
@@ -46,7 +47,7 @@ public interface ChangeStream {
     return new ChangeTopics(config.get("topic.prefix") + ".");
   }
 
-  /** Supplies the stored offset. Without one, the stream starts with a snapshot. */
+  /** Supplies the stored offset, if there is one. */
   void initialize(SourceTaskContext context);
 
   /** Connects and starts reading. */
@@ -75,14 +76,6 @@ public interface ChangeStream {
   /** Whether the table and its definition are known at the position that the stream has read. */
   boolean isKnown(TableName table);
 
-  /**
-   * Opens a copy of a table while the stream continues.
-   *
-   * @param firstKeys selects rows by the text of their first key column; empty selects all rows
-   * @return empty if the table does not exist now
-   */
-  Optional<TableCopy> copy(TableName table, List<String> firstKeys) throws DatabaseException;
-
-  /** Opens a copy without rows, for its position. */
-  Optional<TableCopy> emptyCopy(TableName table) throws DatabaseException;
+  /** Opens a copy of a table while the stream continues; empty if the table does not exist now. */
+  Optional<TableCopy> copy(CopyRequest request) throws DatabaseException;
 }

@@ -23,14 +23,6 @@ public interface Database {
    */
   Optional<String> obstacle(Map<String, ?> offset);
 
-  /**
-   * Whether the stream's first snapshot has no rows, and reports each table as redefined instead.
-   * The source is then ready when the copies of those tables have ended.
-   */
-  default boolean loadsByCopies() {
-    return false;
-  }
-
   /** Creates a stream that is not started yet. */
   ChangeStream stream();
 

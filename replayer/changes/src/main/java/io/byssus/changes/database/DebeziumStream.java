@@ -2,15 +2,12 @@ package io.byssus.changes.database;
 
 import org.apache.kafka.connect.data.Struct;
 
-/**
- * A stream that also returns Debezium's own records: change envelopes, snapshot notifications and
- * heartbeats.
- */
+/** A stream that also returns Debezium's own records: change envelopes and heartbeats. */
 public interface DebeziumStream extends ChangeStream {
-  /** The topic that Debezium gives to its notifications, which are never written to Kafka. */
+  /** The topic of Debezium's notifications, which only replayers of earlier releases use. */
   String NOTIFICATIONS = "notifications";
 
-  /** The prefix of Debezium's heartbeat topic, which is never written to Kafka either. */
+  /** The prefix of Debezium's heartbeat topic, which is never written to Kafka. */
   String HEARTBEATS = "__heartbeats";
 
   /** Returns the position of a change, given its {@code source} field. */

@@ -4,7 +4,7 @@ import io.byssus.tables.TableName;
 import java.util.Map;
 import org.apache.kafka.connect.source.SourceRecord;
 
-/** A record of a {@link ChangeStream} with one changed row, or one row of the first snapshot. */
+/** A record of a {@link ChangeStream} with one changed row, or one row of a streamed copy. */
 public final class RowChange extends SourceRecord {
   /** What happened to the row. */
   public enum Op {

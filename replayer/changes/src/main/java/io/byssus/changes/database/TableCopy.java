@@ -1,19 +1,20 @@
 package io.byssus.changes.database;
 
 /**
- * The rows of a table at one position of a {@link ChangeStream}. A row may be emitted only after
- * all changes before that position, and only if it has not changed since the copy was opened. Used
- * by the thread that polls the stream.
+ * The rows of a table, read in chunks while its {@link ChangeStream} continues. Every chunk
+ * contains all changes that the stream had returned when the copy was opened, and no change after
+ * its own position. A row may be emitted only after all changes before that position, and only if
+ * it has not changed since the copy was opened. Used by the thread that polls the stream.
  */
 public interface TableCopy extends AutoCloseable {
-  /**
-   * The copy contains no change after this position. It contains every change that the stream had
-   * returned when it was opened, and possibly some between the two.
-   */
+  /** The position of the current chunk. Before the first chunk, the position of the opening. */
   LogPosition position();
 
   /** Whether the table has a key. Rows of a table without one are not read. */
   boolean hasKey();
+
+  /** Reads the next chunk, unless rows are waiting or the stream reads the chunks itself. */
+  default void read() throws DatabaseException {}
 
   /**
    * Whether the stream has returned all changes before the position.
@@ -30,7 +31,7 @@ public interface TableCopy extends AutoCloseable {
     return false;
   }
 
-  /** Whether a new copy is needed, because the table was altered or is about to be. */
+  /** Whether the copy must start again with the first row, because the table was altered. */
   boolean isOutdated();
 
   /**
@@ -42,6 +43,9 @@ public interface TableCopy extends AutoCloseable {
 
   /** Returns the next row, or null after the last. */
   Row next() throws DatabaseException;
+
+  /** Where a later copy of the whole table continues after the rows returned so far; or empty. */
+  String cursor();
 
   @Override
   void close() throws DatabaseException;

@@ -105,11 +105,6 @@ public final class DynamoDbDatabase implements Database {
   }
 
   @Override
-  public boolean loadsByCopies() {
-    return true;
-  }
-
-  @Override
   public ChangeStream stream() {
     stream = new DynamoDbStream(settings, checked);
     return stream;

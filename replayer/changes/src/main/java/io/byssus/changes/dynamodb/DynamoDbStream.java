@@ -1,6 +1,7 @@
 package io.byssus.changes.dynamodb;
 
 import io.byssus.changes.database.ChangeStream;
+import io.byssus.changes.database.CopyRequest;
 import io.byssus.changes.database.DatabaseCheck;
 import io.byssus.changes.database.DatabaseException;
 import io.byssus.changes.database.StreamMark;
@@ -24,9 +25,7 @@ import org.apache.kafka.connect.source.SourceRecord;
 import org.apache.kafka.connect.source.SourceTaskContext;
 
 /**
- * Polls a {@link TableFollower} for each table, and the open {@link TableScan}. The stream has no
- * first snapshot of its own: each new table is reported as redefined, and is then copied like any
- * other. Not thread-safe.
+ * Polls a {@link TableFollower} for each table, and the open {@link TableScan}. Not thread-safe.
  */
 final class DynamoDbStream implements ChangeStream {
   /** Precedes a table's name in the offset. */
@@ -70,7 +69,7 @@ final class DynamoDbStream implements ChangeStream {
     partition = ChangeStream.partition(config);
     clients = settings.connect(false);
     Map<String, Object> stored = context.offsetStorageReader().offset(partition);
-    starting = stored == null || stored.containsKey(SNAPSHOT);
+    starting = stored == null;
     check.leftOut().keySet().forEach(table -> follow(table.table(), null, true));
     if (!starting) {
       stored.forEach(
@@ -113,7 +112,9 @@ final class DynamoDbStream implements ChangeStream {
     Map<String, Object> offset = offset();
     List<SourceRecord> records = new ArrayList<>(batch.records(offset));
     if (started) {
-      records.add(StreamMark.snapshotComplete(partition, offset));
+      List<TableName> tables =
+          followers.keySet().stream().map(DynamoDbSettings::table).filter(this::isKnown).toList();
+      records.add(StreamMark.started(partition, offset, tables));
     }
     if (batch.needsHeartbeat()) {
       records.add(StreamMark.heartbeat(partition, offset));
@@ -197,18 +198,8 @@ final class DynamoDbStream implements ChangeStream {
   }
 
   @Override
-  public Optional<TableCopy> copy(TableName table, List<String> firstKeys)
-      throws DatabaseException {
-    return open(table, firstKeys.isEmpty() ? null : firstKeys);
-  }
-
-  @Override
-  public Optional<TableCopy> emptyCopy(TableName table) throws DatabaseException {
-    return open(table, List.of());
-  }
-
-  private Optional<TableCopy> open(TableName table, List<String> firstKeys)
-      throws DatabaseException {
+  public Optional<TableCopy> copy(CopyRequest request) throws DatabaseException {
+    TableName table = request.table();
     TableFollower follower = follower(table).orElse(null);
     if (follower == null) {
       return Optional.empty();
@@ -218,10 +209,10 @@ final class DynamoDbStream implements ChangeStream {
           DatabaseException.Kind.NOT_READY,
           new IllegalStateException("capture is still reading the backlog of the table's stream"));
     }
-    if (firstKeys == null) {
+    if (request.firstKeys() == null && request.cursor().isEmpty()) {
       follower.scanStarted();
     }
-    scan = new TableScan(clients, follower, firstKeys, interval);
+    scan = new TableScan(clients, follower, request, interval);
     return Optional.of(scan);
   }
 

@@ -1,12 +1,17 @@
 package io.byssus.changes.dynamodb;
 
+import io.byssus.changes.database.CopyRequest;
+import io.byssus.changes.database.Cursors;
 import io.byssus.changes.database.DatabaseException;
 import io.byssus.changes.database.LogPosition;
 import io.byssus.changes.database.Row;
+import io.byssus.changes.database.SnapshotRate;
 import io.byssus.changes.database.TableCopy;
+import io.byssus.tables.RowKey;
 import io.byssus.tables.dynamodb.DynamoDbClients;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
@@ -37,6 +42,7 @@ final class TableScan implements TableCopy {
   private final ItemFormat format;
   private final String table;
   private final Pace pace;
+  private final SnapshotRate rate;
   private final boolean isWatermark;
   private final Deque<Page> held = new ArrayDeque<>();
   private final Deque<Row> released = new ArrayDeque<>();
@@ -45,25 +51,29 @@ final class TableScan implements TableCopy {
   private final Deque<AttributeValue> keys;
 
   private Map<String, AttributeValue> lastKey;
+  private String cursor;
+  private RowKey lastReturned;
   private long bytes;
   private boolean complete;
   private boolean closed;
   private DatabaseException failure;
 
-  /**
-   * Opens a scan.
-   *
-   * @param firstKeys the texts of partition keys; null selects all rows, and empty none
-   */
   TableScan(
-      DynamoDbClients clients, TableFollower follower, List<String> firstKeys, Duration interval) {
+      DynamoDbClients clients, TableFollower follower, CopyRequest request, Duration interval) {
+    List<String> firstKeys = request.firstKeys();
+    rate = request.rate();
+    cursor = request.cursor();
     this.clients = clients;
     this.follower = follower;
     progress = follower.progress();
     format = follower.format();
     table = format.table().table();
     pace = new Pace("a page of " + format.table(), interval);
-    isWatermark = List.of().equals(firstKeys);
+    isWatermark = request.isEmpty();
+    List<String> resumed = Cursors.decode(cursor);
+    if (resumed.size() == format.keyNames().size() + 1) {
+      lastKey = format.key(resumed.subList(1, resumed.size())).orElse(null);
+    }
     keys = firstKeys == null ? null : new ArrayDeque<>();
     if (keys != null) {
       firstKeys.stream()
@@ -87,16 +97,25 @@ final class TableScan implements TableCopy {
         batch.storeOffset();
       }
     }
-    return !complete && failure == null && bytes < MAX_HELD_BYTES && pace.run(this::read);
+    return !complete
+        && failure == null
+        && bytes < MAX_HELD_BYTES
+        && (isWatermark || rate.available() > 0)
+        && pace.run(this::readPage);
   }
 
-  private int read() {
+  private int readPage() {
     try {
       if (keys == null) {
         ScanResponse page =
             clients
                 .tables()
-                .scan(r -> r.tableName(table).consistentRead(true).exclusiveStartKey(lastKey));
+                .scan(
+                    r ->
+                        r.tableName(table)
+                            .consistentRead(true)
+                            .exclusiveStartKey(lastKey)
+                            .limit(rate.available()));
         hold(page, page.items(), page.lastEvaluatedKey());
         complete = lastKey == null;
       } else if (keys.isEmpty()) {
@@ -136,6 +155,7 @@ final class TableScan implements TableCopy {
         .expressionAttributeNames(Map.of("#k", format.keyNames().get(0)))
         .expressionAttributeValues(Map.of(":k", partitionKey))
         .exclusiveStartKey(lastKey)
+        .limit(rate.available())
         .build();
   }
 
@@ -144,6 +164,7 @@ final class TableScan implements TableCopy {
       List<Map<String, AttributeValue>> items,
       Map<String, AttributeValue> lastEvaluated) {
     List<Row> rows = items.stream().map(item -> format.row(item, item)).toList();
+    rate.consume(rows.size());
     held.add(new Page(rows, ServerTime.of(response) + ServerTime.MARGIN_SECONDS));
     bytes += rows.stream().mapToLong(TableScan::bytes).sum();
     lastKey = lastEvaluated.isEmpty() ? null : lastEvaluated;
@@ -189,8 +210,22 @@ final class TableScan implements TableCopy {
       throw failure;
     }
     Row row = released.poll();
-    bytes -= row == null ? 0 : bytes(row);
+    if (row != null) {
+      bytes -= bytes(row);
+      lastReturned = row.key();
+    }
     return row;
+  }
+
+  @Override
+  public String cursor() {
+    if (lastReturned != null) {
+      List<String> parts = new ArrayList<>(List.of(table));
+      parts.addAll(lastReturned.columns(format.keyNames().size()));
+      cursor = Cursors.encode(parts);
+      lastReturned = null;
+    }
+    return cursor;
   }
 
   /** Whether rows can be taken now. */

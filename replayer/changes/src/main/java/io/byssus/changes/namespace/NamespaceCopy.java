@@ -1,7 +1,9 @@
 package io.byssus.changes.namespace;
 
+import io.byssus.changes.database.CopyRequest;
 import io.byssus.changes.database.LogPosition;
 import io.byssus.changes.database.Row;
+import io.byssus.changes.database.SnapshotRate;
 import io.byssus.changes.database.TableCopy;
 import io.byssus.client.ByssusClientException;
 import io.byssus.client.Key;
@@ -14,6 +16,7 @@ import io.byssus.model.Position;
 import io.byssus.model.ShardHash;
 import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
@@ -36,39 +39,42 @@ final class NamespaceCopy implements TableCopy {
   /** Smaller, because a chunk extends beyond the requested partition key. */
   private static final int KEY_CHUNK_BYTES = 16 << 10;
 
+  private static final HexFormat HEX = HexFormat.of();
+
   private final NamespaceChanges namespace;
   private final ShardFollower follower;
   private final Queue<Range> ranges;
   private final boolean withRows;
+  private final SnapshotRate rate;
   private final Backoff backoff = ClusterErrors.backoff();
   private Optional<Key> after = Optional.empty();
+  private String cursor;
   private Chunk pending;
   private boolean failing;
   private long retryAt;
 
-  private NamespaceCopy(
-      NamespaceChanges namespace, ShardFollower follower, Stream<Range> ranges, boolean withRows) {
+  /** A copy without rows is complete after all changes that were acknowledged before now. */
+  NamespaceCopy(NamespaceChanges namespace, ShardFollower follower, CopyRequest request) {
     this.namespace = namespace;
     this.follower = follower;
-    this.ranges = new ArrayDeque<>(ranges.toList());
-    this.withRows = withRows;
-  }
-
-  /** Copies the records whose partition keys have these texts; all records if there are none. */
-  static NamespaceCopy of(NamespaceChanges namespace, ShardFollower follower, List<String> keys) {
-    Stream<Range> ranges =
-        keys.isEmpty()
+    rate = request.rate();
+    withRows = !request.isEmpty();
+    cursor = request.cursor();
+    Stream<Range> selected =
+        request.firstKeys() == null || !withRows
             ? allShards(namespace)
-            : keys.stream()
+            : request.firstKeys().stream()
                 .flatMap(text -> KeyText.parse(text).stream())
                 .filter(key -> key.length > 0 && key.length <= Limits.MAX_KEY_BYTES)
                 .map(key -> new Range(shard(namespace, key), Optional.of(Key.of(key))));
-    return new NamespaceCopy(namespace, follower, ranges, true);
-  }
-
-  /** A copy without rows. It is complete after all changes that were acknowledged before now. */
-  static NamespaceCopy empty(NamespaceChanges namespace, ShardFollower follower) {
-    return new NamespaceCopy(namespace, follower, allShards(namespace), false);
+    if (!cursor.isEmpty()) {
+      String[] parts = cursor.split(",", -1);
+      selected = selected.skip(Integer.parseInt(parts[0]));
+      if (parts.length > 1) {
+        after = Optional.of(Key.of(HEX.parseHex(parts[1]), HEX.parseHex(parts[2])));
+      }
+    }
+    ranges = new ArrayDeque<>(selected.toList());
   }
 
   static int shard(NamespaceChanges namespace, byte[] partitionKey) {
@@ -80,13 +86,22 @@ final class NamespaceCopy implements TableCopy {
         .mapToObj(shard -> new Range(shard, Optional.empty()));
   }
 
-  /** Reads the next chunk, unless one is waiting to be emitted. */
-  void read() {
-    if (pending != null || ranges.isEmpty() || (failing && System.nanoTime() - retryAt < 0)) {
+  /** Whether a chunk is due, and none is waiting to be emitted. */
+  boolean canRead() {
+    return pending == null
+        && !ranges.isEmpty()
+        && !(failing && System.nanoTime() - retryAt < 0)
+        && (!withRows || rate.available() > 0);
+  }
+
+  /** Reads the next chunk, if one is due. */
+  void readChunk() {
+    if (!canRead()) {
       return;
     }
     try {
       pending = read(ranges.element());
+      rate.consume(pending.records.size());
       failing = false;
       backoff.reset();
       follower.advanceTo(pending.shard, pending.position);
@@ -147,6 +162,19 @@ final class NamespaceCopy implements TableCopy {
   /** Records that the pending chunk has been emitted. */
   void emitted() {
     pending = null;
+    if (!ranges.isEmpty()) {
+      cursor =
+          ranges.element().shard
+              + after
+                  .map(
+                      k -> "," + HEX.formatHex(k.partitionKey()) + "," + HEX.formatHex(k.sortKey()))
+                  .orElse("");
+    }
+  }
+
+  @Override
+  public String cursor() {
+    return cursor;
   }
 
   boolean isComplete() {

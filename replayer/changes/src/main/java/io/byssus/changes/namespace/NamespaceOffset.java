@@ -1,6 +1,5 @@
 package io.byssus.changes.namespace;
 
-import io.byssus.changes.database.ChangeStream;
 import io.byssus.model.Position;
 import java.util.Arrays;
 import java.util.List;
@@ -29,14 +28,12 @@ record NamespaceOffset(int namespaceId, List<Position> positions) {
             .toList());
   }
 
-  Map<String, ?> toMap(boolean inFirstSnapshot) {
+  Map<String, ?> toMap() {
     long id = namespaceId;
     String text =
         positions.stream()
             .map(position -> Long.toUnsignedString(position.packed(), RADIX))
             .collect(Collectors.joining(","));
-    return inFirstSnapshot
-        ? Map.of(ID, id, POSITIONS, text, ChangeStream.SNAPSHOT, true)
-        : Map.of(ID, id, POSITIONS, text);
+    return Map.of(ID, id, POSITIONS, text);
   }
 }

@@ -1,6 +1,7 @@
 package io.byssus.changes.namespace;
 
 import io.byssus.changes.database.ChangeStream;
+import io.byssus.changes.database.CopyRequest;
 import io.byssus.changes.database.Row;
 import io.byssus.changes.database.RowChange;
 import io.byssus.changes.database.RowChange.Op;
@@ -58,8 +59,7 @@ final class NamespaceStream implements ChangeStream {
   private NamespaceChanges namespace;
   private ShardFollower follower;
   private NamespaceCopy copy;
-  private boolean firstSnapshot;
-  private boolean announced;
+  private boolean starting;
   private long batchBytes;
   private long storedNanos = System.nanoTime();
 
@@ -78,15 +78,14 @@ final class NamespaceStream implements ChangeStream {
   public void start(Map<String, String> config) {
     partition = ChangeStream.partition(config);
     Map<String, Object> stored = context.offsetStorageReader().offset(partition);
-    firstSnapshot = stored == null || stored.containsKey(SNAPSHOT);
+    starting = stored == null;
     try {
-      if (firstSnapshot) {
+      if (starting) {
         namespace = source.changes();
         follower =
             new ShardFollower(
                 namespace,
                 IntStream.range(0, namespace.shardCount()).mapToObj(namespace::position).toList());
-        copy = NamespaceCopy.of(namespace, follower, List.of());
       } else {
         NamespaceOffset offset = NamespaceOffset.of(stored);
         namespace = source.changes(offset.namespaceId());
@@ -99,13 +98,9 @@ final class NamespaceStream implements ChangeStream {
 
   @Override
   public List<SourceRecord> poll() throws InterruptedException {
-    if (firstSnapshot && !announced) {
-      announced = true;
-      return List.of(StreamMark.snapshotBegins(partition, offset(), table));
-    }
-    if (firstSnapshot && !isCopying()) {
-      firstSnapshot = false;
-      return List.of(StreamMark.snapshotComplete(partition, offset()));
+    if (starting) {
+      starting = false;
+      return List.of(StreamMark.started(partition, offset(), List.of(table)));
     }
     try {
       fill();
@@ -124,11 +119,11 @@ final class NamespaceStream implements ChangeStream {
     long deadline = System.nanoTime() + POLL_NANOS;
     do {
       if (isCopying()) {
-        copy.read();
+        copy.readChunk();
         emitChunkIf(chunk -> follower.position(chunk.shard()).compareTo(chunk.position()) >= 0);
       }
       follower.read();
-      boolean canCopy = isCopying() && copy.pending().isEmpty() && !copy.isFailing();
+      boolean canCopy = isCopying() && copy.canRead();
       Optional<Page> page = follower.take(canCopy ? 0 : deadline - System.nanoTime());
       while (page.isPresent()) {
         emit(page.get());
@@ -191,7 +186,7 @@ final class NamespaceStream implements ChangeStream {
   }
 
   private Map<String, ?> offset() {
-    return new NamespaceOffset(namespace.namespaceId(), follower.positions()).toMap(firstSnapshot);
+    return new NamespaceOffset(namespace.namespaceId(), follower.positions()).toMap();
   }
 
   @Override
@@ -217,20 +212,11 @@ final class NamespaceStream implements ChangeStream {
   }
 
   @Override
-  public Optional<TableCopy> copy(TableName other, List<String> firstKeys) {
-    return open(other, NamespaceCopy.of(namespace, follower, firstKeys));
-  }
-
-  @Override
-  public Optional<TableCopy> emptyCopy(TableName other) {
-    return open(other, NamespaceCopy.empty(namespace, follower));
-  }
-
-  private Optional<TableCopy> open(TableName other, NamespaceCopy next) {
-    if (!isKnown(other)) {
+  public Optional<TableCopy> copy(CopyRequest request) {
+    if (!isKnown(request.table())) {
       return Optional.empty();
     }
-    copy = next;
-    return Optional.of(next);
+    copy = new NamespaceCopy(namespace, follower, request);
+    return Optional.of(copy);
   }
 }

@@ -1,52 +1,65 @@
 package io.byssus.changes.postgres;
 
+import io.byssus.changes.database.ChunkedCopy;
+import io.byssus.changes.database.CopyRequest;
 import io.byssus.changes.database.DatabaseException;
 import io.byssus.changes.database.LogPosition;
 import io.byssus.changes.database.Row;
-import io.byssus.changes.database.TableCopy;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 
-/** The rows of a table in a transaction of their own, read while the stream continues. */
-final class PostgresCopy implements TableCopy {
-  private final WalFollower stream;
-  private final Session session;
-  private final TableDefinition table;
-  private final WalPosition position;
-  private final RowLayout layout;
-  private final String select;
-  private final LockWatcher locks;
-  private RowCursor rows;
-
+/** A copy of a PostgreSQL table. Each chunk has a short transaction of its own. */
+final class PostgresCopy extends ChunkedCopy {
   /**
-   * Opens a copy, which then owns the session.
-   *
-   * @param firstKeys null selects all rows
+   * The wait for a lock is shorter than the default {@code deadlock_timeout}, so that the server
+   * never ends a migration because of a deadlock with a chunk.
    */
-  PostgresCopy(
-      WalFollower stream,
-      PostgresSettings settings,
-      Session session,
-      Catalog catalog,
-      TableDefinition table,
-      List<String> firstKeys)
-      throws SQLException, DatabaseException {
+  private static final String CHUNK =
+      "SET LOCAL lock_timeout = '250ms'; SET LOCAL statement_timeout = %d; SET LOCAL enable_sort ="
+          + " %b";
+
+  private static final String ORDER =
+      """
+      SELECT string_agg(atttypid || '.' || attcollation, '-' ORDER BY attnum) FROM pg_attribute
+      WHERE attrelid = ?::oid AND attname = ANY (?)
+      """;
+
+  private final WalFollower stream;
+  private final Catalog catalog;
+  private final TableDefinition table;
+  private final TableQuery query;
+  private final RowLayout layout;
+  private final boolean whole;
+  private String condition = TableQuery.ALL;
+  private Session session;
+
+  PostgresCopy(CopyRequest request, WalFollower stream, Catalog catalog, TableDefinition table) {
+    super(request);
     this.stream = stream;
-    this.session = session;
+    this.catalog = catalog;
     this.table = table;
-    var query = new TableQuery(table, catalog.selection());
+    whole = request.firstKeys() == null;
+    query = new TableQuery(table, catalog.selection());
     layout = query.layout();
-    select =
-        query.rows(
-            firstKeys == null
-                ? TableQuery.ALL
-                : query.hasKey(query.valid(session, firstKeys.stream().map(List::of).toList())));
-    begin(session, table);
-    if (!catalog.isNow(session, table, table::hasVersionOf)) {
+  }
+
+  /** Connects. The stream returns only changes that queries can see, so it need not wait. */
+  void open(List<String> firstKeys) throws SQLException, DatabaseException {
+    if (!whole) {
+      condition = query.hasKey(query.valid(session(), firstKeys.stream().map(List::of).toList()));
+    }
+    if (!catalog.isNow(session(), table, table::hasVersionOf)) {
       throw notReady();
     }
-    position = stream.mark();
-    locks = new LockWatcher(settings, session, 0);
+    start(stream.mark());
+  }
+
+  private Session session() throws SQLException {
+    if (session == null) {
+      session = stream.connect();
+    }
+    return session;
   }
 
   /**
@@ -57,7 +70,16 @@ final class PostgresCopy implements TableCopy {
     session.execute(Session.BEGIN_SNAPSHOT + "; " + lock(table));
   }
 
-  static String lock(TableDefinition table) {
+  @Override
+  protected void begin(Duration timeout) throws SQLException, DatabaseException {
+    String settings = CHUNK.formatted(timeout.toMillis(), !whole);
+    session().execute(String.join("; ", Session.BEGIN_SNAPSHOT, settings, lock(table)));
+    if (!catalog.isNow(session, table, table::isContainedIn)) {
+      throw notReady();
+    }
+  }
+
+  private static String lock(TableDefinition table) {
     return "LOCK TABLE " + table.sql() + " IN ACCESS SHARE MODE";
   }
 
@@ -68,8 +90,58 @@ final class PostgresCopy implements TableCopy {
   }
 
   @Override
-  public LogPosition position() {
-    return position;
+  protected String order() throws SQLException {
+    String[] key = table.keyNames().toArray(String[]::new);
+    int operators = table.key().toString().hashCode();
+    return Integer.toHexString(operators) + "-" + session().text(ORDER, table.oid(), key);
+  }
+
+  @Override
+  protected Rows query(List<String> after, int limit) throws SQLException {
+    String where = String.join(" AND ", condition, query.isInKnownPartition(), query.after(after));
+    RowCursor cursor = session.cursor(query.rows(where + query.keyOrder() + " LIMIT " + limit));
+    return new Rows() {
+      private List<String> key;
+
+      @Override
+      public Row next() throws SQLException {
+        String[] values = cursor.next();
+        if (values == null) {
+          return null;
+        }
+        key = layout.key(values);
+        return layout.row(key, values);
+      }
+
+      @Override
+      public List<String> key() {
+        return key;
+      }
+    };
+  }
+
+  @Override
+  protected void end(boolean interrupted) throws SQLException {
+    if (interrupted) {
+      close();
+    } else {
+      session.execute("COMMIT");
+    }
+  }
+
+  @Override
+  protected LogPosition mark() throws SQLException {
+    return stream.mark();
+  }
+
+  @Override
+  protected boolean isTimeout(SQLException e) {
+    return Session.isCancelled(e);
+  }
+
+  @Override
+  protected DatabaseException failure(SQLException e) {
+    return Session.failure(e);
   }
 
   @Override
@@ -79,30 +151,19 @@ final class PostgresCopy implements TableCopy {
 
   @Override
   public boolean isReached(int taken) {
-    return stream.hasPassed(position.lsn());
+    return stream.hasPassed(((WalPosition) position()).lsn());
   }
 
   @Override
   public boolean isOutdated() {
-    return locks.hasInterrupted() || !stream.isCurrent(table);
-  }
-
-  @Override
-  public Row next() throws DatabaseException {
-    try {
-      if (rows == null) {
-        rows = session.cursor(select);
-      }
-      String[] values = rows.next();
-      return values == null ? null : layout.row(values);
-    } catch (SQLException e) {
-      throw Session.failure(e);
-    }
+    return !stream.isCurrent(table);
   }
 
   @Override
   public void close() {
-    session.close();
-    locks.close();
+    if (session != null) {
+      session.close();
+      session = null;
+    }
   }
 }

@@ -1,6 +1,7 @@
 package io.byssus.changes.postgres;
 
 import io.byssus.changes.database.ChangeStream;
+import io.byssus.changes.database.CopyRequest;
 import io.byssus.changes.database.DatabaseException;
 import io.byssus.changes.database.StreamMark;
 import io.byssus.changes.database.TableCopy;
@@ -20,7 +21,7 @@ import org.apache.kafka.connect.source.SourceRecord;
 import org.apache.kafka.connect.source.SourceTaskContext;
 
 /**
- * Runs a {@link FirstSnapshot} and then a {@link WalFollower}. After a failure it returns no more
+ * Runs a {@link SlotCreation} and then a {@link WalFollower}. After a failure it returns no more
  * records; the next task continues from the offset that Kafka has committed.
  */
 final class PostgresStream implements ChangeStream {
@@ -32,12 +33,12 @@ final class PostgresStream implements ChangeStream {
   private final Map<TableName, String> obstacles;
   private SourceTaskContext context;
   private Map<String, String> partition;
-  private FirstSnapshot snapshot;
+  private SlotCreation creation;
   private boolean announced;
   private volatile WalFollower follower;
   private SQLException lost;
 
-  /** For the parameters, see {@link FirstSnapshot} and {@link TableTracker}. */
+  /** For the parameters, see {@link SlotCreation} and {@link TableTracker}. */
   PostgresStream(
       PostgresSettings settings, Set<TableName> expected, Map<TableName, String> obstacles) {
     this.settings = settings;
@@ -54,8 +55,8 @@ final class PostgresStream implements ChangeStream {
   public void start(Map<String, String> config) {
     partition = ChangeStream.partition(config);
     Map<String, ?> stored = context.offsetStorageReader().offset(partition);
-    if (stored == null || stored.containsKey(SNAPSHOT)) {
-      snapshot = new FirstSnapshot(settings, partition, expected);
+    if (stored == null) {
+      creation = new SlotCreation(settings, expected);
       return;
     }
     Map<String, ?> versions =
@@ -81,10 +82,10 @@ final class PostgresStream implements ChangeStream {
     try {
       if (lost != null) {
         awaitServer();
-      } else if (snapshot == null) {
+      } else if (creation == null) {
         follower.poll(records);
       } else {
-        pollSnapshot(records);
+        pollCreation(records);
       }
     } catch (SQLException e) {
       if (!Session.isDisconnect(e)) {
@@ -103,18 +104,18 @@ final class PostgresStream implements ChangeStream {
     return records;
   }
 
-  private void pollSnapshot(List<SourceRecord> records)
+  private void pollCreation(List<SourceRecord> records)
       throws SQLException, DivergedException, InterruptedException {
     if (!announced) {
       // Before the slot exists, this replaces the old offset and creates the topic of positions.
       announced = true;
-      records.add(StreamMark.heartbeat(partition, FirstSnapshot.OFFSET));
-    } else if (snapshot.poll(records)) {
-      snapshot.close();
-      follow(snapshot.start(), snapshot.versions());
-      records.add(WalFollower.tablesRecord(partition, snapshot.versions()));
-      records.add(StreamMark.snapshotComplete(partition, snapshot.start().toMap()));
-      snapshot = null;
+      records.add(StreamMark.heartbeat(partition, SlotCreation.OFFSET));
+    } else if (creation.poll()) {
+      creation.close();
+      follow(creation.start(), creation.versions());
+      records.add(WalFollower.tablesRecord(partition, creation.versions()));
+      records.add(StreamMark.started(partition, creation.start().toMap(), expected));
+      creation = null;
     }
   }
 
@@ -156,8 +157,8 @@ final class PostgresStream implements ChangeStream {
 
   @Override
   public void stop() {
-    if (snapshot != null) {
-      snapshot.close();
+    if (creation != null) {
+      creation.close();
     }
     if (follower != null) {
       follower.close();
@@ -176,7 +177,7 @@ final class PostgresStream implements ChangeStream {
 
   @Override
   public Optional<String> waitingFor() {
-    return snapshot == null ? follower.waitingFor() : snapshot.waitingFor();
+    return creation == null ? follower.waitingFor() : creation.waitingFor();
   }
 
   @Override
@@ -185,20 +186,10 @@ final class PostgresStream implements ChangeStream {
   }
 
   @Override
-  public Optional<TableCopy> copy(TableName table, List<String> firstKeys)
-      throws DatabaseException {
-    return open(table, firstKeys.isEmpty() ? null : firstKeys);
-  }
-
-  @Override
-  public Optional<TableCopy> emptyCopy(TableName table) throws DatabaseException {
-    return open(table, List.of());
-  }
-
-  private Optional<TableCopy> open(TableName table, List<String> keys) throws DatabaseException {
+  public Optional<TableCopy> copy(CopyRequest request) throws DatabaseException {
     if (lost != null) {
       throw new DatabaseException(DatabaseException.Kind.NOT_READY, lost);
     }
-    return follower.copy(table, keys);
+    return follower.copy(request);
   }
 }

@@ -48,7 +48,7 @@ final class ReplicationSlot {
 
   /** The replication command that creates the slot. {@link #enableFailover} follows later. */
   String creation() {
-    return "CREATE_REPLICATION_SLOT " + name + " LOGICAL pgoutput EXPORT_SNAPSHOT";
+    return "CREATE_REPLICATION_SLOT " + name + " LOGICAL pgoutput NOEXPORT_SNAPSHOT";
   }
 
   /**
@@ -132,11 +132,12 @@ final class ReplicationSlot {
 
   /** Describes the transaction for which a process that creates a slot is waiting. */
   static Optional<String> awaitedTransaction(Session session, int process) throws SQLException {
-    return Optional.ofNullable(session.text(AWAITED, process))
-        .map(
-            transaction ->
-                "the snapshot of all tables cannot start until transaction %s ends; commit it or roll it back"
-                    .formatted(transaction));
+    return Optional.ofNullable(session.text(AWAITED, process)).map(ReplicationSlot::delayedBy);
+  }
+
+  static String delayedBy(String transaction) {
+    return "the snapshot of all tables cannot start until transaction %s ends; commit it or roll it back"
+        .formatted(transaction);
   }
 
   /** Ends the connection of an earlier task, which may not have noticed that it was replaced. */

@@ -3,6 +3,7 @@ package io.byssus.changes.postgres;
 import io.byssus.runtime.ServiceLoop;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 
 /**
@@ -30,6 +31,15 @@ final class SenderKeepalive implements AutoCloseable {
     loop =
         ServiceLoop.named("keepalive-" + settings.slotName()).interval(INTERVAL).build(this::run);
     loop.start();
+  }
+
+  /** Makes the server end the connection of a vanished replayer within 25 seconds. */
+  static void limitTimeout(Connection replication) throws SQLException {
+    try (Statement statement = replication.createStatement()) {
+      statement.execute(
+          "SELECT set_config(name, '25s', false) FROM pg_settings"
+              + " WHERE name = 'wal_sender_timeout' AND setting::int NOT BETWEEN 1 AND 25000");
+    }
   }
 
   private void run() throws SQLException {

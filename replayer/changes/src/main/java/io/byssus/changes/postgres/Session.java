@@ -22,11 +22,19 @@ final class Session implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Session.class);
 
   /**
-   * A session must not wait long for a lock: its holder may be waiting for an open snapshot of the
-   * same task. The timeout exceeds the default {@code deadlock_timeout}, after which autovacuum
-   * yields its lock.
+   * A session must not wait long for a lock: the task polls no changes meanwhile. The timeout
+   * exceeds the default {@code deadlock_timeout}, after which autovacuum yields its lock.
    */
   private static final String LOCK_TIMEOUT = "SET lock_timeout = '1500ms'";
+
+  /**
+   * With these, the server ends a session whose replayer has vanished, or has stalled while the
+   * session holds a lock. An idle session of a running replayer stays open.
+   */
+  private static final String TIMEOUTS =
+      "SET idle_in_transaction_session_timeout = '5s'; SET tcp_user_timeout = '20s';"
+          + " SET tcp_keepalives_idle = 5; SET tcp_keepalives_interval = 5;"
+          + " SET tcp_keepalives_count = 3";
 
   /** Planning the query of the catalog takes longer than executing it. */
   private static final String GENERIC_PLANS = "SET plan_cache_mode = force_generic_plan";
@@ -46,7 +54,7 @@ final class Session implements AutoCloseable {
     var session = new Session(connection);
     try {
       TruncatingInput.install(connection, WireFormat.COPY_TEXT);
-      session.execute(LOCK_TIMEOUT + "; " + GENERIC_PLANS);
+      session.execute(String.join("; ", LOCK_TIMEOUT, TIMEOUTS, GENERIC_PLANS));
     } catch (SQLException e) {
       session.close();
       throw e;
@@ -82,9 +90,13 @@ final class Session implements AutoCloseable {
     return rows.isEmpty() ? null : rows.get(0);
   }
 
-  /** The ID of the session's server process. */
-  int process() throws SQLException {
-    return connection.unwrap(PGConnection.class).getBackendPID();
+  /** Ends the user's sessions with this application name, and takes the name. */
+  void replace(String name) throws SQLException {
+    text(
+        "SELECT pg_terminate_backend(pid) FROM pg_stat_activity"
+            + " WHERE application_name = ? AND usename = session_user",
+        name);
+    execute("SET application_name = " + literal(name));
   }
 
   /** The server's version, such as 170002 for 17.2. */

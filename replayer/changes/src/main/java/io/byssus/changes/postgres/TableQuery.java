@@ -90,6 +90,17 @@ final class TableQuery {
     return condition;
   }
 
+  /** The condition that a row equals all but the last of a key's first columns, and follows it. */
+  String after(List<String> key) {
+    int last = key.size() - 1;
+    return key.isEmpty()
+        ? ALL
+        : join(
+            key.size(),
+            " AND ",
+            i -> compare(i, i < last ? KeyOrder::equal : KeyOrder::after, literal(i, key)));
+  }
+
   /** The {@code ORDER BY} clause that agrees with {@link #follows}. */
   String keyOrder() {
     return table.key().stream()

@@ -1,6 +1,7 @@
 package io.byssus.changes.postgres;
 
 import io.byssus.changes.database.ChangeStream;
+import io.byssus.changes.database.CopyRequest;
 import io.byssus.changes.database.DatabaseException;
 import io.byssus.changes.database.RowChange;
 import io.byssus.changes.database.StreamMark;
@@ -24,7 +25,7 @@ import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.source.SourceRecord;
 
 /**
- * Follows the WAL after the first snapshot. Not thread-safe, except for {@link #committed}.
+ * Follows the WAL. Not thread-safe, except for {@link #committed}.
  *
  * <p>The server sends a transaction before queries can see it, and much earlier if it waits for a
  * synchronous standby. A change is therefore held back until it is visible. Every later read of a
@@ -80,6 +81,7 @@ final class WalFollower implements AutoCloseable {
     changes = new Changes(tracker, catalog.selection());
     reread = new RereadRows(catalog, tracker, offset.ahead());
     replication = settings.connectForReplication();
+    SenderKeepalive.limitTimeout(replication);
     // The reader checks the history after this, so a concurrent change is never adopted.
     String history = slot.history(session);
     reader = new WalReader(replication, slot, settings.publicationName(), session, offset);
@@ -262,8 +264,21 @@ final class WalFollower implements AutoCloseable {
     return known != null && table.isContainedIn(known);
   }
 
-  /** Opens a copy of all rows if {@code firstKeys} is null. */
-  Optional<TableCopy> copy(TableName name, List<String> firstKeys) throws DatabaseException {
+  /** Opens the session of a copy on the server that sends the changes, and ends any earlier one. */
+  Session connect() throws SQLException {
+    Session other = settings.connect();
+    try {
+      verify(other);
+      other.replace(slot.name());
+      return other;
+    } catch (SQLException e) {
+      other.close();
+      throw e;
+    }
+  }
+
+  Optional<TableCopy> copy(CopyRequest request) throws DatabaseException {
+    TableName name = request.table();
     if (!tracker.exists(name)) {
       return Optional.empty();
     }
@@ -271,22 +286,21 @@ final class WalFollower implements AutoCloseable {
     if (table == null || table.obstacle() != null) {
       throw PostgresCopy.notReady();
     }
-    Session own = null;
+    var copy = new PostgresCopy(request, this, catalog, table);
+    boolean open = false;
     try {
       Optional<String> delay = publication.delay(session, table);
       if (delay.isPresent()) {
         throw new SQLException(delay.get());
       }
-      own = settings.connect();
-      verify(own);
-      var copy = new PostgresCopy(this, settings, own, catalog, table, firstKeys);
-      own = null;
+      copy.open(request.firstKeys());
+      open = true;
       return Optional.of(copy);
     } catch (SQLException e) {
       throw Session.failure(e);
     } finally {
-      if (own != null) {
-        own.close();
+      if (!open) {
+        copy.close();
       }
     }
   }

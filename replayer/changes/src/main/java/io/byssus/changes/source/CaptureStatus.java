@@ -92,7 +92,6 @@ final class CaptureStatus {
   /** Every row that the first snapshot found is committed, and its ends are. */
   void complete() {
     complete = true;
-    progress = FOLLOWING;
   }
 
   boolean isComplete() {
@@ -123,6 +122,11 @@ final class CaptureStatus {
     restarting.put(table, error);
   }
 
+  /** Clears the error of a snapshot that has continued. */
+  void advanced(TableName table) {
+    failing.remove(table);
+  }
+
   /** Clears the errors of a table's snapshot. */
   void succeeded(TableName table) {
     failing.remove(table);
@@ -134,10 +138,6 @@ final class CaptureStatus {
     if (suspects.put(table, why) == null) {
       log.info("Table {} is suspect until a new snapshot completes: {}", table, why);
     }
-  }
-
-  boolean hasSuspects() {
-    return !suspects.isEmpty();
   }
 
   /** The snapshot of a suspect table has ended. */

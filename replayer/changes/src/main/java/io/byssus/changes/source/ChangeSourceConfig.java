@@ -4,6 +4,7 @@ import io.byssus.changes.binlog.BinlogDatabase;
 import io.byssus.changes.binlog.BinlogSettings;
 import io.byssus.changes.database.ChangeStream;
 import io.byssus.changes.database.Database;
+import io.byssus.changes.database.SnapshotRate;
 import io.byssus.changes.dynamodb.DynamoDbDatabase;
 import io.byssus.changes.dynamodb.DynamoDbSettings;
 import io.byssus.changes.namespace.NamespaceDatabase;
@@ -30,6 +31,11 @@ public final class ChangeSourceConfig {
   static final String VERSION = "1";
   static final String TOPICS = "byssus.topics";
   static final String PARTITIONS = "byssus.partitions";
+  static final String SNAPSHOT_RATE = "byssus.snapshot.rows.per.second";
+
+  /** Only tests set this, so that small tables have several chunks. */
+  static final String CHUNK_ROWS = "byssus.snapshot.chunk.rows";
+
   static final String KAFKA = "byssus.kafka.";
 
   private static final String BOOTSTRAP = "bootstrap.servers";
@@ -74,6 +80,9 @@ public final class ChangeSourceConfig {
     config.put(TOPICS, prefix);
     config.put(PARTITIONS, String.valueOf(spec.partitions()));
     config.put("topic.prefix", identity);
+    if (spec.snapshotRowsPerSecond() > 0) {
+      config.put(SNAPSHOT_RATE, String.valueOf(spec.snapshotRowsPerSecond()));
+    }
     clients.forEach((name, text) -> config.put(KAFKA + name, text));
     config.putAll(origin(spec, identity, secrets, clients));
     return config;
@@ -108,6 +117,14 @@ public final class ChangeSourceConfig {
           throw new ConnectException(
               "this replayer cannot capture " + origin + "; upgrade all replayers");
     };
+  }
+
+  /** The limit that a connector's configuration sets for snapshots. */
+  static SnapshotRate rate(Map<String, String> config) {
+    return new SnapshotRate(
+        Integer.parseInt(config.getOrDefault(SNAPSHOT_RATE, "0")),
+        Integer.parseInt(config.getOrDefault(CHUNK_ROWS, "" + SnapshotRate.MAX_CHUNK_ROWS)),
+        System::nanoTime);
   }
 
   private static Map<String, String> common() {

@@ -20,6 +20,8 @@ import io.byssus.tables.TableName;
 import io.debezium.DebeziumException;
 import java.time.Clock;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -40,18 +42,17 @@ import org.slf4j.LoggerFactory;
 /**
  * Runs a {@link ChangeStream} and writes what it captures as ops/docs/capture.md describes it.
  *
- * <p>The stream reports among its records how far its first snapshot is. Before the first row of a
- * table, the ends of its topic are noted; once the snapshot is complete, every partition gets an
- * end of snapshot with them. A sink can then identify the deleted rows. That a snapshot's last row
- * of a table may follow the notice that the table is complete is why all ends wait for the whole.
- * Later snapshots, of single tables, are {@link TableCopies}.
+ * <p>A stream without a stored offset names its tables, and the task requests a snapshot of each
+ * from itself, in the transaction that stores the stream's first offset. The first snapshot is thus
+ * read like any later one, by {@link TableCopies}.
  */
 public final class ChangeSourceTask extends SourceTask {
   private static final Logger log = LoggerFactory.getLogger(ChangeSourceTask.class);
-  private static final String INITIAL_SNAPSHOT = "Initial Snapshot";
   private static final String NEXT_REQUEST = "next_request";
 
-  private final OpenSnapshots snapshots = new OpenSnapshots();
+  /** In the offset of an earlier release's task that had not yet ended its first snapshot. */
+  private static final String OWED_ENDS = "byssus_owed_ends";
+
   private Map<String, String> config;
   private CaptureStatus status;
   private TableTopics topics;
@@ -65,12 +66,13 @@ public final class ChangeSourceTask extends SourceTask {
   private Map<String, ?> stream;
   private Map<String, ?> position;
   private Map<String, ?> previousPosition = Map.of(SNAPSHOT, true);
+  private CopyProgress progress;
   private boolean owing;
 
-  /** What the first snapshot carries out; committed with its ends. */
+  /** The requests that the first snapshot replaces; committed with its own requests. */
   private Optional<Position> carriedOut = Optional.empty();
 
-  /** Whether the records given out last end the first snapshot; the next commit commits them. */
+  /** Whether the first snapshot has ended with the records given out so far. */
   private volatile boolean ended;
 
   @Override
@@ -132,27 +134,35 @@ public final class ChangeSourceTask extends SourceTask {
     Optional<Read> whole =
         asked.stream().filter(r -> r.request().table().isEmpty()).reduce((first, last) -> last);
     carriedOut = whole.map(Read::next).map(this::mark);
-    position = whole.isPresent() ? null : stored;
-    if (position != null && !position.containsKey(SNAPSHOT)) {
+    position = whole.isPresent() || stored == null || stored.containsKey(SNAPSHOT) ? null : stored;
+    if (position != null) {
       server.obstacle(position).ifPresent(this::abandonPosition);
     }
     status.found(database);
-    owing = position != null && position.containsKey(OpenSnapshots.FIELD);
-    if (owing) {
-      snapshots.resume(position);
-    } else if (position != null && server.loadsByCopies()) {
-      ended = !position.containsKey(SNAPSHOT);
-    } else if (position != null && !position.containsKey(SNAPSHOT)) {
-      status.complete();
-    }
-    if (position == null || position.containsKey(SNAPSHOT)) {
-      beginDropped();
+    progress = new CopyProgress(position == null ? Map.of() : position);
+    owing = position != null && position.containsKey(OWED_ENDS);
+    if (position != null) {
+      position = new HashMap<>(position);
+      position.keySet().removeAll(Set.of(OWED_ENDS, CopyProgress.FIELD));
+      if (!owing && !progress.isLoading()) {
+        status.complete();
+        status.progress(CaptureStatus.FOLLOWING);
+      }
     }
     changes = server.stream();
     changes.initialize(position == null ? new WithoutPosition(context) : context);
     named(() -> changes.start(config));
     Clock clock = Clock.systemUTC();
-    copies = new TableCopies(changes, topics, out, status, clock::millis, this::mark);
+    copies =
+        new TableCopies(
+            changes,
+            topics,
+            out,
+            status,
+            new DueCopies(System::nanoTime, progress),
+            ChangeSourceConfig.rate(config),
+            clock::millis,
+            this::mark);
     tables = new TableEvents(server, out, copies, status, clock, database.leftOut().keySet());
     long from = whole.map(Read::next).orElse(0L);
     asked.stream().filter(r -> r.next() > from).forEach(this::add);
@@ -165,20 +175,12 @@ public final class ChangeSourceTask extends SourceTask {
     position = null;
   }
 
-  /** The snapshot finds no row of tables that were dropped among the skipped changes. */
-  private void beginDropped() {
-    Set<TableName> unseen = new HashSet<>(topics.tables());
-    unseen.removeAll(database.tables().values());
-    server.dropped(unseen).forEach(table -> snapshots.begin(table, topics.ends(table)));
-  }
-
   @Override
   public List<SourceRecord> poll() throws InterruptedException {
     List<SourceRecord> records = new ArrayList<>();
     if (owing) {
       owing = false;
-      endSnapshots(records);
-      return records;
+      load(database.tables().values(), records);
     }
     List<Read> asked = requests.poll();
     if (asked.stream().anyMatch(r -> r.request().table().isEmpty())) {
@@ -199,6 +201,8 @@ public final class ChangeSourceTask extends SourceTask {
     if (isFollowing()) {
       copies.poll(taken, at(position), records);
     }
+    TopicRecords.extend(stream, progress.fields(), records);
+    ended = isFollowing() && !progress.isLoading();
     status.stalled(
         changes.isAway()
             ? Optional.of("the database is not responding; capture resumes when it does")
@@ -207,9 +211,9 @@ public final class ChangeSourceTask extends SourceTask {
     return records.isEmpty() ? null : records;
   }
 
-  /** Whether the first snapshot has ended. */
+  /** Whether the stream has found its start. */
   private boolean isFollowing() {
-    return position != null && snapshots.isEmpty() && !position.containsKey(SNAPSHOT);
+    return position != null && !position.containsKey(SNAPSHOT);
   }
 
   private static boolean isChange(SourceRecord record) {
@@ -256,9 +260,8 @@ public final class ChangeSourceTask extends SourceTask {
   /** Called after all records given out so far were committed. */
   @Override
   public void commit() {
-    if (ended && !(server.loadsByCopies() && status.hasSuspects())) {
+    if (ended) {
       status.complete();
-      ended = false;
     }
     if (changes != null) {
       changes.committed();
@@ -306,86 +309,42 @@ public final class ChangeSourceTask extends SourceTask {
       position = FaultPoint.LATE_POSITIONS.isPlanted() ? previous(record) : record.sourceOffset();
     }
     if (record instanceof RowChange change) {
-      tables.change(change, position(), records);
+      tables.change(change, at(position), records);
     } else if (record instanceof StreamMark mark) {
-      switch (mark.kind()) {
-        case SNAPSHOT_BEGINS -> beginSnapshot(mark.table());
-        case SNAPSHOT_COMPLETE -> endSnapshots(records);
-        case HEARTBEAT -> out.position(position(), records);
-      }
+      mark.started().ifPresent(found -> load(found, records));
+      out.position(at(position), records);
     } else if (record instanceof TableNotice notice) {
-      if (position.containsKey(SNAPSHOT)) {
-        snapshots.cancel(notice.table());
-      }
-      tables.notice(notice, position(), records);
+      tables.notice(notice, at(position), records);
     } else if (!(record.value() instanceof Struct value)) {
       if (!record.sourcePartition().equals(stream)) {
         out.position(new Position(record.sourcePartition(), record.sourceOffset()), records);
       }
     } else if (record.topic().startsWith(DebeziumStream.HEARTBEATS)) {
-      out.position(position(), records);
-    } else if (record.topic().equals(DebeziumStream.NOTIFICATIONS)) {
-      notice(value, records);
+      out.position(at(position), records);
     } else if (value.schema().field("op") != null) {
-      tables.change(record, (DebeziumStream) changes, position(), records);
+      tables.change(record, (DebeziumStream) changes, at(position), records);
     }
   }
 
-  private void notice(Struct notice, List<SourceRecord> records) {
-    if (!notice.getString("aggregate_type").equals(INITIAL_SNAPSHOT)) {
-      return;
-    }
-    Map<String, String> details = notice.getMap("additional_data");
-    switch (notice.getString("type")) {
-      case "IN_PROGRESS" ->
-          captured(details.get("current_collection_in_progress")).ifPresent(this::beginSnapshot);
-      case "COMPLETED" -> endSnapshots(records);
-      default -> {}
-    }
-  }
-
-  private void beginSnapshot(TableName table) {
-    snapshots.begin(table, topics.ends(table));
-    status.progress("snapshot of " + table);
-  }
-
-  private Optional<TableName> captured(String name) {
-    if (!database.isKnown(name)) {
-      // It was created after the database was looked at, and before the snapshot.
+  /** Starts the first snapshot, and empties the tables that were dropped among skipped changes. */
+  private void load(Collection<TableName> found, List<SourceRecord> records) {
+    if (!found.stream().map(TableName::toString).allMatch(database::isKnown)) {
+      // A table was created between the check and the start of the stream.
       DatabaseCheck newest = server.check();
       database = newest.serverProblems().isEmpty() ? newest : database;
       database.leftOut().forEach(status::leftOut);
     }
-    return database.captured(name);
-  }
-
-  /** Ends the first snapshot. What is owed until then stands in every position but the last. */
-  private void endSnapshots(List<SourceRecord> records) {
-    Map<String, Object> paid = new HashMap<>(position);
-    paid.remove(OpenSnapshots.FIELD);
-    Position owed = position();
-    position = paid;
-    ended = true;
-    List<SourceRecord> ends = new ArrayList<>();
-    snapshots
-        .end()
-        .forEach((table, begin) -> out.endOfSnapshot(table, begin, List.of(), owed, ends));
-    if (!ends.isEmpty()) {
-      TopicRecords.commit(at(paid), ends);
-      carriedOut.ifPresent(mark -> TopicRecords.commit(mark, ends));
-    }
+    Set<TableName> unseen = new HashSet<>(topics.tables());
+    found.forEach(unseen::remove);
+    copies.load(
+        found.stream()
+            .filter(table -> !status.isLeftOut(table))
+            .sorted(Comparator.comparing(TableName::toString))
+            .toList(),
+        at(position),
+        records);
+    server.dropped(unseen).forEach(table -> out.gone(table, at(position), records));
+    carriedOut.ifPresent(mark -> out.position(mark, records));
     carriedOut = Optional.empty();
-    records.addAll(ends);
-  }
-
-  /** Where to go on after the record that is being translated, with the ends that are owed then. */
-  private Position position() {
-    // Within the first snapshot a new task begins anew, and so owes nothing.
-    if (position.containsKey(SNAPSHOT) || snapshots.isEmpty()) {
-      return at(position);
-    }
-    Map<String, Object> owed = new HashMap<>(position);
-    snapshots.note(owed);
-    return at(owed);
   }
 }

@@ -56,10 +56,16 @@ final class DueCopies {
   private final Set<TableName> requested = new HashSet<>();
   private final Set<TableName> recurring = new HashSet<>();
   private final Set<TableName> waiting = new HashSet<>();
+  private final CopyProgress progress;
   private long highest;
 
-  DueCopies(LongSupplier nanos) {
+  DueCopies(LongSupplier nanos, CopyProgress progress) {
     this.nanos = nanos;
+    this.progress = progress;
+  }
+
+  CopyProgress progress() {
+    return progress;
   }
 
   /**
@@ -85,8 +91,14 @@ final class DueCopies {
   }
 
   void add(Due more) {
-    due.add(more);
     highest = more.next;
+    if (progress.isFinished(more.next)) {
+      return;
+    }
+    due.add(more);
+    if (progress.covers(more)) {
+      return;
+    }
     if (!more.isWatermark() && (!waiting.add(more.table) || !more.isWholeTable())) {
       // A user has asked too, and does not wait for the pause.
       recurring.remove(more.table);
@@ -104,6 +116,7 @@ final class DueCopies {
       boolean paused =
           next.isWholeTable()
               && recurring.contains(next.table)
+              && !progress.covers(next)
               && now - pausedUntil.getOrDefault(next.table, now) < 0;
       if (!paused && (retry == null || now - retry.at >= 0)) {
         return Optional.of(next);
@@ -117,6 +130,10 @@ final class DueCopies {
     if (!first.isWholeTable()) {
       return List.of(first);
     }
+    if (progress.covers(first)) {
+      // A later request needs the rows that the interrupted copy has read already.
+      return due.stream().filter(d -> d.table.equals(first.table) && progress.covers(d)).toList();
+    }
     requested.remove(first.table);
     recurring.remove(first.table);
     waiting.remove(first.table);
@@ -126,16 +143,28 @@ final class DueCopies {
   /**
    * Postpones the requests of a table.
    *
-   * @param rows how many rows the failed copy has written
+   * @param rows how many rows of the failed copy must be read again
    * @return how often in a row they were postponed
    */
   int retry(Due failed, long rows) {
     Retry retry = retries.computeIfAbsent(failed.table, table -> new Retry());
     retry.at = nanos.getAsLong() + retry.backoff.nextNanos() + rows * PAUSE_PER_ROW_NANOS;
-    if (failed.isWholeTable()) {
+    if (failed.isWholeTable() && !progress.covers(failed)) {
       requested.add(failed.table);
     }
     return ++retry.failures;
+  }
+
+  /** Ends a table's series of failures, because its copy has advanced. */
+  void advanced(TableName table) {
+    retries.remove(table);
+  }
+
+  /** Discards the progress of a table's copy, so that the next one starts with the first row. */
+  void discard(TableName table) {
+    if (progress.discard(table)) {
+      requested.add(table);
+    }
   }
 
   /**
@@ -148,7 +177,9 @@ final class DueCopies {
     Due first = satisfied.get(0);
     due.removeAll(new HashSet<>(satisfied));
     retries.remove(first.table);
+    progress.finished(satisfied.get(satisfied.size() - 1).next, due.stream().map(Due::next));
     if (first.isWholeTable()) {
+      progress.discard(first.table);
       long rested = nanos.getAsLong() - BURST_ROWS * PAUSE_PER_ROW_NANOS;
       long earlier = pausedUntil.getOrDefault(first.table, rested);
       pausedUntil.put(

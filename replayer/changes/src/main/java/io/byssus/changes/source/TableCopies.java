@@ -1,9 +1,11 @@
 package io.byssus.changes.source;
 
 import io.byssus.changes.database.ChangeStream;
+import io.byssus.changes.database.CopyRequest;
 import io.byssus.changes.database.DatabaseException;
 import io.byssus.changes.database.LogPosition;
 import io.byssus.changes.database.Row;
+import io.byssus.changes.database.SnapshotRate;
 import io.byssus.changes.database.TableCopy;
 import io.byssus.changes.source.DueCopies.Due;
 import io.byssus.changes.source.TopicRecords.Position;
@@ -11,10 +13,13 @@ import io.byssus.tables.RowKey;
 import io.byssus.tables.SnapshotRequest;
 import io.byssus.tables.TableName;
 import java.io.IOException;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 import org.apache.kafka.connect.errors.ConnectException;
@@ -23,18 +28,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Snapshots of single tables while the stream continues, one at a time.
+ * Snapshots of tables while the stream continues, one table at a time.
  *
- * <p>A copy reflects one position of the stream. Its rows are emitted after every change before
- * that position, and a row that has changed since the copy was opened is left to the stream. So no
- * reader sees a row go back. A table that becomes suspect after its copy was opened is copied once
- * more. Requests are stored in a topic, so a new task starts unfinished copies again. Not
- * thread-safe.
+ * <p>Each chunk of a copy has a position in the stream. Its rows are emitted after every change
+ * before that position, and a row that has changed since the copy was opened is left to the stream.
+ * So no reader sees a row go back. A table that becomes suspect after its copy was started is
+ * copied once more. Requests are stored in a topic, and {@link CopyProgress} with the stream's
+ * offset, so a new task continues unfinished copies. Not thread-safe.
  */
 final class TableCopies implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(TableCopies.class);
-  private static final int ROWS = 4_000;
-  private static final int MAX_BYTES = 4 << 20;
+  private static final int MAX_BYTES = 8 << 20;
 
   /** After this many failures or restarts in a row the table reports an error. */
   private static final int QUIET_FAILURES = 4;
@@ -45,7 +49,13 @@ final class TableCopies implements AutoCloseable {
   private final CaptureStatus status;
   private final LongSupplier clock;
   private final LongFunction<Position> mark;
-  private final DueCopies due = new DueCopies(System::nanoTime);
+  private final CopyProgress progress;
+  private final SnapshotRate rate;
+  private final DueCopies due;
+
+  /** The tables whose first snapshot has neither ended nor failed. */
+  private final Set<TableName> loading = new HashSet<>();
+
   private final Map<TableName, Integer> restarts = new HashMap<>();
   private Due current;
   private List<Due> satisfied;
@@ -54,6 +64,7 @@ final class TableCopies implements AutoCloseable {
   private List<Long> begin;
   private LogPosition newest;
   private long rows;
+  private boolean following;
 
   /**
    * Starts without requests.
@@ -66,21 +77,44 @@ final class TableCopies implements AutoCloseable {
       TableTopics topics,
       TopicRecords out,
       CaptureStatus status,
+      DueCopies due,
+      SnapshotRate rate,
       LongSupplier clock,
       LongFunction<Position> mark) {
     this.database = database;
     this.topics = topics;
     this.out = out;
     this.status = status;
+    this.due = due;
+    progress = due.progress();
+    this.rate = rate;
     this.clock = clock;
     this.mark = mark;
   }
 
   void add(Due more) {
-    if (more.isWholeTable() && !due.isNeeded(more.table())) {
+    boolean whole = more.isWholeTable() && !progress.isFinished(more.next());
+    if (whole && progress.isLoading() && !following) {
+      loading.add(more.table());
+    } else if (whole && !due.isNeeded(more.table())) {
       status.suspect(more.table(), "a snapshot of it was requested");
     }
     due.add(more);
+  }
+
+  /**
+   * Requests the first snapshot of a stream's tables. Their topics are created first, because a
+   * sink is ready when every topic has the end of a snapshot.
+   */
+  void load(Collection<TableName> tables, Position position, List<SourceRecord> records) {
+    progress.loading(true);
+    for (TableName table : tables) {
+      topics.topic(table);
+      loading.add(table);
+      if (due.need(table, false)) {
+        out.request(table, position, records);
+      }
+    }
   }
 
   /**
@@ -94,7 +128,9 @@ final class TableCopies implements AutoCloseable {
       boolean mayRecur,
       Position position,
       List<SourceRecord> records) {
-    status.suspect(table, reason);
+    if (!loading.contains(table) || !due.isNeeded(table)) {
+      status.suspect(table, reason);
+    }
     if (due.need(table, mayRecur)) {
       out.request(table, position, records);
     }
@@ -121,6 +157,7 @@ final class TableCopies implements AutoCloseable {
     if (isCopying(table)) {
       restart("the table was emptied or redefined");
     }
+    due.discard(table);
   }
 
   private boolean isCopying(TableName table) {
@@ -134,6 +171,12 @@ final class TableCopies implements AutoCloseable {
    * @param position where the stream resumes
    */
   void open(Position position, List<SourceRecord> records) {
+    following = true;
+    if (loading.isEmpty() && progress.isLoading()) {
+      progress.loading(false);
+      status.progress(CaptureStatus.FOLLOWING);
+      out.position(position, records);
+    }
     Optional<Due> next = copy == null ? due.next() : Optional.empty();
     if (next.isEmpty()) {
       return;
@@ -144,15 +187,17 @@ final class TableCopies implements AutoCloseable {
     changed = new ChangedKeys();
     TableName table = current.table();
     if (status.isLeftOut(table)) {
-      out.position(done(), records);
+      skip(position, records);
       return;
     }
+    Optional<CopyProgress.Copy> resumed = progress.of(current);
     try {
       List<String> keys =
-          current.request().partitionKeys().stream().map(RowKey::firstColumn).toList();
-      copy =
-          (current.isWatermark() ? database.emptyCopy(table) : database.copy(table, keys))
-              .orElse(null);
+          current.isWholeTable()
+              ? null
+              : current.request().partitionKeys().stream().map(RowKey::firstColumn).toList();
+      String cursor = resumed.map(CopyProgress.Copy::cursor).orElse("");
+      copy = database.copy(new CopyRequest(table, keys, cursor, rate)).orElse(null);
     } catch (DatabaseException e) {
       failed(e);
       return;
@@ -164,12 +209,12 @@ final class TableCopies implements AutoCloseable {
       }
       log.info(
           "Skipping the snapshot of {}: the table does not exist or has no primary key", table);
-      out.position(done(), records);
+      skip(position, records);
     } else if (newest != null && newest.compareTo(copy.position()) > 0) {
       // The database sends a change before queries can see it.
-      again("capture has already read changes that are newer than the snapshot");
+      again("capture has already read changes that are newer than the snapshot", 0);
     } else {
-      begin = topics.ends(table);
+      begin = resumed.map(CopyProgress.Copy::begin).orElseGet(() -> topics.ends(table));
       status.progress("snapshot of " + table);
     }
   }
@@ -181,15 +226,22 @@ final class TableCopies implements AutoCloseable {
    * @param position where the stream resumes
    */
   void poll(int taken, Position position, List<SourceRecord> records) {
-    if (copy == null || !copy.isReached(taken)) {
-      return;
-    }
-    if (copy.isOutdated()) {
-      restart("the table was redefined, or another session needed its lock");
+    if (copy == null) {
       return;
     }
     try {
-      rows(position, records);
+      if (copy.isReached(taken)) {
+        if (copy.isOutdated()) {
+          restart("the table was redefined");
+          return;
+        }
+        rows(position, records);
+      }
+      if (copy != null) {
+        saveProgress(position, records);
+        // The stream can reach this chunk while Kafka commits the previous one.
+        copy.read();
+      }
     } catch (DatabaseException e) {
       failed(e);
     } catch (IOException e) {
@@ -205,7 +257,7 @@ final class TableCopies implements AutoCloseable {
     TableName table = current.table();
     var source = new Change.Source(table, copy.position(), millis, true);
     int bytes = 0;
-    for (int i = 0; i < ROWS && bytes < MAX_BYTES && copy.isNextReady(); i++) {
+    while (bytes < MAX_BYTES && copy.isNextReady()) {
       Row row = copy.next();
       if (row == null) {
         end(position, records);
@@ -219,6 +271,16 @@ final class TableCopies implements AutoCloseable {
     }
   }
 
+  private void saveProgress(Position position, List<SourceRecord> records) {
+    long lastRequest = satisfied.get(satisfied.size() - 1).next();
+    if (current.isWholeTable()
+        && progress.advance(current.table(), lastRequest, begin, copy.cursor())) {
+      out.position(position, records);
+      due.advanced(current.table());
+      status.advanced(current.table());
+    }
+  }
+
   private void end(Position position, List<SourceRecord> records) {
     SnapshotRequest request = current.request();
     if (current.isWatermark()) {
@@ -228,13 +290,21 @@ final class TableCopies implements AutoCloseable {
     }
   }
 
+  private void skip(Position position, List<SourceRecord> records) {
+    out.position(position, records);
+    out.position(done(), records);
+  }
+
   /** Ends the current request, and returns the position that records this. */
   private Position done() {
     close();
     restarts.remove(current.table());
     status.succeeded(current.table());
-    if (current.isWholeTable() && !due.isNeeded(current.table())) {
-      status.trusted(current.table());
+    if (current.isWholeTable()) {
+      loading.remove(current.table());
+      if (!due.isNeeded(current.table())) {
+        status.trusted(current.table());
+      }
     }
     return mark.apply(due.done(satisfied, rows));
   }
@@ -251,7 +321,13 @@ final class TableCopies implements AutoCloseable {
       throw new ConnectException(
           "the database rejected the login of the capture user: " + e.getMessage(), e);
     }
-    int failures = again(CaptureFault.text(e));
+    int failures = again(CaptureFault.text(e), progress.covers(current) ? 0 : rows);
+    if (e.kind() == DatabaseException.Kind.NOT_ALLOWED || failures > QUIET_FAILURES) {
+      // One table must not keep the source from becoming ready. Its sinks still wait for it.
+      if (e.kind() != DatabaseException.Kind.NOT_READY && loading.remove(current.table())) {
+        status.suspect(current.table(), "its first snapshot failed: " + CaptureFault.text(e));
+      }
+    }
     if (e.kind() == DatabaseException.Kind.NOT_ALLOWED) {
       status.failing(
           current.table(),
@@ -268,7 +344,8 @@ final class TableCopies implements AutoCloseable {
 
   /** Discards a copy that the stream has made obsolete. */
   private void restart(String why) {
-    again(why);
+    due.discard(current.table());
+    again(why, rows);
     int count = restarts.merge(current.table(), 1, Integer::sum);
     if (count > QUIET_FAILURES) {
       status.restarting(
@@ -279,10 +356,10 @@ final class TableCopies implements AutoCloseable {
     }
   }
 
-  private int again(String why) {
-    log.info("Restarting the snapshot of {}: {}", current.table(), why);
+  private int again(String why, long lostRows) {
+    log.info("Interrupting the snapshot of {}: {}", current.table(), why);
     close();
-    return due.retry(current, rows);
+    return due.retry(current, lostRows);
   }
 
   /** Closes the open copy, if there is one. */

@@ -79,14 +79,12 @@ final class TableEvents {
     }
     try {
       RowFormat format = format(table, record);
-      String snapshot = source.getString("snapshot");
-      boolean isSnapshot = snapshot != null && !snapshot.equals("false");
       add(
           new Change(
               value.getString("op"),
               format.columns(value.getStruct("before")),
               format.row(key, value.getStruct("after")),
-              new Change.Source(table, logged, source.getInt64("ts_ms"), isSnapshot),
+              new Change.Source(table, logged, source.getInt64("ts_ms"), false),
               value.getInt64("ts_ms")),
           position,
           records);

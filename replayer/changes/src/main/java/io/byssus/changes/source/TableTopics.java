@@ -19,7 +19,7 @@ import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.connect.errors.ConnectException;
 
 /** Creates the topics of tables, and finds where they end. For one thread. */
-final class TableTopics implements AutoCloseable {
+class TableTopics implements AutoCloseable {
   /**
    * A row as it was and as it is, each as large as the store takes, and what stands around them.
    */

@@ -7,6 +7,7 @@ import io.byssus.tables.SnapshotRequest;
 import io.byssus.tables.TableName;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -114,14 +115,24 @@ final class TopicRecords {
    * twice that a snapshot has ended changes nothing.
    */
   static void commit(Position position, List<SourceRecord> records) {
-    SourceRecord last = records.get(records.size() - 1);
-    records.add(
-        record(
-            last.topic(),
-            last.kafkaPartition(),
-            (byte[]) last.key(),
-            (byte[]) last.value(),
-            position));
+    records.add(copy(records.get(records.size() - 1), position));
+  }
+
+  /** Adds fields to the last offset of a source partition, which is the one that is committed. */
+  static void extend(Map<String, ?> source, Map<String, ?> fields, List<SourceRecord> records) {
+    for (int i = records.size() - 1; i >= 0 && !fields.isEmpty(); i--) {
+      SourceRecord last = records.get(i);
+      if (last.sourcePartition().equals(source)) {
+        Map<String, Object> offset = new HashMap<>(last.sourceOffset());
+        offset.putAll(fields);
+        records.set(i, copy(last, new Position(source, offset)));
+        return;
+      }
+    }
+  }
+
+  private static SourceRecord copy(SourceRecord r, Position position) {
+    return record(r.topic(), r.kafkaPartition(), (byte[]) r.key(), (byte[]) r.value(), position);
   }
 
   /** Adds a request for a snapshot of a table, for this source itself. */

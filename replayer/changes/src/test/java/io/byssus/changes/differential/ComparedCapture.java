@@ -94,6 +94,7 @@ final class ComparedCapture implements AutoCloseable {
     mysql = address.engine() != DatabaseConnection.Engine.MARIADB;
     var spec = new ChangeSourceSpec(address, tables, List.of(), List.of(), 1);
     capture = Capture.of(name, spec);
+    capture.chunkRows(5);
     verification = Capture.rows(spec);
     // Small batches let a task stop inside a transaction.
     capture.config().putAll(Map.of("max.batch.size", "64", "poll.interval.ms", "4"));
@@ -134,11 +135,13 @@ final class ComparedCapture implements AutoCloseable {
 
   /** Polls until the topics have all committed changes and no table is suspect. */
   void catchUp() throws Exception {
-    // The first snapshot is complete when the marker table has a record.
     pollUntil(() -> !newestMarker.isEmpty());
     String written = writeMarker();
     pollUntil(() -> newestMarker.contains(written));
-    pollUntil(() -> capture.parts().stream().noneMatch(p -> p.getProgress().startsWith("suspect")));
+    pollUntil(
+        () ->
+            capture.isReady()
+                && capture.parts().stream().noneMatch(p -> p.getProgress().startsWith("suspect")));
   }
 
   private String writeMarker() throws SQLException {

@@ -83,7 +83,7 @@ final class Mirrors implements AutoCloseable {
 
   /** Polls until the first snapshot has ended. */
   Mirrors awaitReady() throws Exception {
-    until(() -> assertEquals(true, records.stream().anyMatch(Written::isEnd)));
+    until(() -> assertEquals(true, capture.isReady()));
     return this;
   }
 

@@ -101,6 +101,7 @@ class PostgresDifferentialTest {
       createTable();
       try (var opened = new Mirrors(server, schema + ".*")) {
         mirrors = opened;
+        mirrors.capture.chunkRows(5);
         mirrors.onRow = this::noteRevision;
         // Creates the topic of requests.
         mirrors.poll();

@@ -1,13 +1,11 @@
 package io.byssus.changes.postgres;
 
-import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
 import io.byssus.changes.source.Capture.Written;
-import io.byssus.clustermap.Threads;
 import io.byssus.databases.PostgresProcess;
 import io.byssus.ports.FreePorts;
 import io.byssus.tables.ChangeSourceSpec;
@@ -20,12 +18,10 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.Statement;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -83,6 +79,9 @@ class PostgresSnapshotTest {
         "CREATE TABLE restless_0 PARTITION OF restless FOR VALUES FROM (100) TO (MAXVALUE)",
         "INSERT INTO restless SELECT generate_series(100, 60000)");
     try (var mirrors = new Mirrors(server, "public.restless").awaitReady()) {
+      mirrors.capture.stopTask();
+      mirrors.capture.chunkRows(500);
+      mirrors.poll();
       mirrors.capture.request(request("restless"));
       for (int i = 1; i <= 5; i++) {
         assertEquals(List.of(), mirrors.failing());
@@ -226,38 +225,40 @@ class PostgresSnapshotTest {
   }
 
   @Test
-  void aSnapshotGivesWayToDdlEvenIfItsTaskIsStalled() throws Exception {
+  void aStalledSnapshotBlocksNoMigrationAndItsSuccessorContinuesIt() throws Exception {
     createTables("migrated");
-    server.administer("GRANT pg_read_all_stats TO app");
-    server.execute(
-        "ALTER TABLE migrated.a ADD pad text DEFAULT noise(1, 10)",
-        "INSERT INTO migrated.a SELECT generate_series(2, 70000)");
+    server.execute("INSERT INTO migrated.a SELECT generate_series(2, 40)");
     try (var mirrors = new Mirrors(server, "migrated.*")) {
-      // The first snapshot loses only this table if its task keeps reading.
-      mirrors.untilEquals("snapshot of migrated.a", mirrors::progress);
-      var altered = new FutureTask<>(() -> addColumn("first"));
-      Threads.start("ddl", altered);
-      String cancelled = "SELECT 1 FROM pg_stat_activity WHERE query LIKE 'SELECT pg_cancel%'";
-      await().atMost(Duration.ofMinutes(1)).until(() -> Mirrors.value(server, cancelled) != null);
+      mirrors.capture.chunkRows(4);
+      mirrors.until(() -> assertTrue(mirrors.rows("migrated.a").size() > 10));
+      mirrors.capture.stopTask();
       mirrors.awaitReady();
-      altered.get();
-      assertEquals(0, mirrors.snapshots("migrated.a"));
-      assertEquals(1, mirrors.rows("migrated.b").size());
-
-      mirrors.untilEquals("snapshot of migrated.a", mirrors::progress);
-      addColumn("second");
-      mirrors.awaitEqual(server, "migrated.a");
-      assertEquals(List.of(), mirrors.failures);
+      assertEquals(41, mirrors.records.stream().filter(PostgresSnapshotTest::isRead).count());
 
       mirrors.capture.request(new SnapshotRequest(Optional.empty(), List.of()));
       mirrors.untilEquals("snapshot of migrated.a", mirrors::progress);
-      addColumn("third");
+      // The task is not polled, so a lock or a snapshot of it would never be released.
+      server.execute(
+          "SET lock_timeout = '4s'",
+          "CREATE INDEX CONCURRENTLY ON migrated.b (id)",
+          "ALTER TABLE migrated.a ADD added int DEFAULT 7");
+      mirrors.awaitEqual(server, "migrated.a");
+      assertEquals(List.of(), mirrors.failures);
     }
   }
 
-  private static Void addColumn(String name) throws Exception {
-    server.execute("SET lock_timeout = '30s'", "ALTER TABLE migrated.a ADD " + name + " int");
-    return null;
+  @Test
+  void aSnapshotLosesNoRowIfTheCollationOfItsKeyChanges() throws Exception {
+    server.execute(
+        "CREATE TABLE sorted (id text COLLATE \"C\" PRIMARY KEY)",
+        "INSERT INTO sorted VALUES ('X'), ('Y'), ('Z'), ('a'), ('b')");
+    try (var mirrors = new Mirrors(server, "public.sorted")) {
+      mirrors.capture.chunkRows(1);
+      mirrors.until(() -> assertFalse(mirrors.rows("public.sorted").isEmpty()));
+      server.execute("ALTER TABLE sorted ALTER id TYPE text COLLATE \"und-x-icu\"");
+      mirrors.awaitReady();
+      assertEquals(5, mirrors.rows("public.sorted").size());
+    }
   }
 
   @Test

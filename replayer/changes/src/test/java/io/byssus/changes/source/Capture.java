@@ -134,6 +134,21 @@ public final class Capture implements AutoCloseable {
     throw new AssertionError("the record did not come within " + LIMIT + "; these did: " + written);
   }
 
+  /** Polls until the first snapshot has ended. Returns all records so far. */
+  public List<Written> untilReady() throws InterruptedException {
+    long deadline = System.nanoTime() + LIMIT.toNanos();
+    do {
+      assertTrue(System.nanoTime() < deadline, () -> "not ready: " + parts());
+      poll();
+    } while (!isReady());
+    return List.copyOf(written);
+  }
+
+  /** Limits the rows in each chunk of the next task's snapshots. */
+  public void chunkRows(int rows) {
+    config.put(ChangeSourceConfig.CHUNK_ROWS, String.valueOf(rows));
+  }
+
   /** As {@link #until}, with a successor for each task that fails. */
   public List<Written> untilByAny(Predicate<Written> last) throws InterruptedException {
     while (true) {
@@ -180,7 +195,9 @@ public final class Capture implements AutoCloseable {
 
   /** Whether the running task reports its generation as ready. */
   public boolean isReady() {
-    return CaptureStatus.of(config.get(ChangeSourceConfig.TOPICS)).orElseThrow().isComplete();
+    return CaptureStatus.of(config.get(ChangeSourceConfig.TOPICS))
+        .filter(CaptureStatus::isComplete)
+        .isPresent();
   }
 
   /** Stores the offset of the requests under the other key that release 262c6f7 could use. */
@@ -252,6 +269,11 @@ public final class Capture implements AutoCloseable {
     positions.put(
         ChangeStream.partition(config).toString(),
         Map.of("file", file, "pos", position, "gtids", gtids, "ts_sec", 0L));
+  }
+
+  /** Adds a field to the stored offset of the stream. */
+  void addToOffset(String field, String value) {
+    positions.get(ChangeStream.partition(config).toString()).put(field, value);
   }
 
   /** Ends the task; the next poll starts its successor. */

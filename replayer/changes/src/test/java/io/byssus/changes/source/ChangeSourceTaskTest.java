@@ -1,13 +1,14 @@
 package io.byssus.changes.source;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.mariadb.EmbeddedMariaDb;
 import io.byssus.tables.TableName;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -26,14 +27,16 @@ class ChangeSourceTaskTest {
         "INSERT INTO first_slice.orders VALUES (1, 'one'), (2, 'two'), (3, NULL)",
         "INSERT INTO first_slice.keyless VALUES (1)");
     try (var capture = Capture.of("slice", Capture.spec(database.port(), "first_slice.*"))) {
-      List<Capture.Written> snapshot = capture.until(lastEnd(2));
+      List<Capture.Written> snapshot = capture.untilReady();
       var orders = new TableName("first_slice", "orders");
       assertEquals(
           List.of("{\"order_id\":1}", "{\"order_id\":2}", "{\"order_id\":3}"),
           snapshot.stream().filter(r -> !r.isEnd()).map(Capture.Written::key).toList());
       assertTrue(
-          snapshot
-              .get(0)
+          snapshot.stream()
+              .filter(r -> !r.isEnd())
+              .findFirst()
+              .orElseThrow()
               .value()
               .startsWith(
                   "{\"op\":\"r\",\"before\":null,\"after\":{\"order_id\":1,\"note\":\"one\"}"),
@@ -64,32 +67,47 @@ class ChangeSourceTaskTest {
   }
 
   @Test
-  void theSuccessorWritesTheEndsThatATaskOwed() throws Exception {
+  void theSuccessorContinuesTheFirstSnapshotAndEndsItOnce() throws Exception {
     database.execute(
         "CREATE DATABASE owed",
         "CREATE TABLE owed.t(id INT PRIMARY KEY)",
         "INSERT INTO owed.t VALUES (1), (2)");
     try (var capture = Capture.of("owed", Capture.spec(database.port(), "owed.t"))) {
-      capture.config().put("max.batch.size", "1");
+      capture.chunkRows(1);
       List<Capture.Written> rows = capture.until(r -> r.key().equals("{\"id\":2}"));
       assertEquals(2, rows.size(), rows.toString());
+      assertFalse(capture.isReady());
       capture.stopTask();
-      database.execute("INSERT INTO owed.t VALUES (3)");
-      List<Capture.Written> all = capture.until(r -> r.key().equals("{\"id\":3}"));
+
+      List<Capture.Written> all = capture.untilReady();
       assertEquals(
           List.of(0, 1, 2, 2),
           all.stream().filter(Capture.Written::isEnd).map(Capture.Written::partition).toList());
-      assertEquals(7, all.size(), all.toString());
+      assertEquals(6, all.size(), all.toString());
       assertTrue(all.get(2).value().contains("\"begin\":0"), all.toString());
+
       capture.stopTask();
       database.execute("INSERT INTO owed.t VALUES (4)");
-      assertEquals(8, capture.until(r -> r.key().equals("{\"id\":4}")).size());
+      assertEquals(7, capture.until(r -> r.key().equals("{\"id\":4}")).size());
     }
   }
 
-  /** Counts ends of snapshots until all partitions of so many tables have one. */
-  private static Predicate<Capture.Written> lastEnd(int tables) {
-    int[] ends = {0};
-    return record -> record.isEnd() && ++ends[0] == tables * 3;
+  @Test
+  void theEndsThatATaskOfAnEarlierReleaseOwedAreWrittenAfterANewSnapshot() throws Exception {
+    database.execute(
+        "CREATE DATABASE earlier",
+        "CREATE TABLE earlier.t(id INT PRIMARY KEY)",
+        "INSERT INTO earlier.t VALUES (1)");
+    try (var capture = Capture.of("earlier", Capture.spec(database.port(), "earlier.t"))) {
+      capture.untilReady();
+      capture.stopTask();
+      capture.forgetRecords();
+      capture.addToOffset(
+          "byssus_owed_ends", "[{\"database\":\"earlier\",\"table\":\"t\",\"begin\":[0,0,0]}]");
+
+      List<Capture.Written> all = capture.untilReady();
+      assertEquals(Map.of("1", "{\"id\":1}"), Mirror.of(new TableName("earlier", "t"), all));
+      assertEquals(4, all.stream().filter(Capture.Written::isEnd).count());
+    }
   }
 }

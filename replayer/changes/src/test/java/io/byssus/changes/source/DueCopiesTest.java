@@ -8,6 +8,7 @@ import io.byssus.changes.source.DueCopies.Due;
 import io.byssus.tables.SnapshotRequest;
 import io.byssus.tables.TableName;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -18,7 +19,8 @@ class DueCopiesTest {
 
   private long nanos;
   private long offset;
-  private final DueCopies due = new DueCopies(() -> nanos);
+  private CopyProgress progress = new CopyProgress(Map.of());
+  private DueCopies due = new DueCopies(() -> nanos, progress);
 
   @Test
   void causesShareARequestUntilItsCopyStarts() {
@@ -62,6 +64,40 @@ class DueCopiesTest {
     Due again = request(A);
     request(A);
     assertEquals(Optional.of(again), due.next());
+  }
+
+  @Test
+  void aResumedCopyDoesNotSatisfyLaterCauses() {
+    Due first = request(A);
+    due.start(first);
+    progress.advance(A, first.next(), List.of(0L), "7");
+    restart(first);
+
+    assertTrue(due.need(A, true));
+    Due second = request(A);
+    assertEquals(List.of(first), due.start(first));
+    due.done(List.of(first), 0);
+    assertEquals(Optional.of(second), due.next());
+    assertEquals(Optional.empty(), progress.of(second));
+  }
+
+  @Test
+  void aNewTaskDoesNotRepeatTheRequestsThatOvertookAFailingTable() {
+    Due failing = request(A);
+    Due other = request(B);
+    due.done(due.start(other), 0);
+    restart(failing, other);
+
+    assertEquals(Optional.of(failing), due.next());
+    assertEquals(2, due.done(due.start(failing), 0));
+    assertEquals(Optional.empty(), due.next());
+    assertEquals(Map.of(), progress.fields());
+  }
+
+  private void restart(Due... stored) {
+    progress = new CopyProgress(progress.fields());
+    due = new DueCopies(() -> nanos, progress);
+    List.of(stored).forEach(due::add);
   }
 
   private Due request(TableName table) {

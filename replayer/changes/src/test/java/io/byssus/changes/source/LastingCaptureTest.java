@@ -69,7 +69,7 @@ class LastingCaptureTest {
         "INSERT INTO gone2.b VALUES (2)");
     var spec = Capture.spec(database.port(), "gone.*", "gone2.*");
     try (var capture = Capture.of("gone", spec)) {
-      capture.until(ends(7));
+      capture.untilReady();
       database.execute(
           "TRUNCATE gone.keyless",
           "CREATE TABLE gone.c(id INT PRIMARY KEY)",
@@ -109,11 +109,11 @@ class LastingCaptureTest {
         "INSERT INTO unseen.a VALUES (1)",
         "INSERT INTO unseen.b VALUES (2)");
     try (var capture = Capture.of("unseen", Capture.spec(database.port(), "unseen.*"))) {
-      capture.until(ends(7));
+      capture.untilReady();
       capture.stopTask();
       database.execute("DROP TABLE unseen.b");
       capture.request(ALL);
-      List<Capture.Written> all = capture.until(ends(8));
+      List<Capture.Written> all = capture.until(ends(7));
       assertEquals(Map.of("1", "{\"id\":1}"), Mirror.of(new TableName("unseen", "a"), all));
       assertEquals(Map.of(), Mirror.of(new TableName("unseen", "b"), all));
     }
@@ -123,10 +123,9 @@ class LastingCaptureTest {
   void aTableThatIsCreatedJustBeforeTheFirstSnapshotHasAnEnd() throws Exception {
     database.execute("CREATE DATABASE late", "CREATE TABLE late.a(id INT PRIMARY KEY)");
     try (var capture = Capture.of("late", Capture.spec(database.port(), "late.*"))) {
-      capture.config().put("snapshot.delay.ms", "2000");
       capture.poll();
       database.execute("CREATE TABLE late.b(id INT PRIMARY KEY)", "INSERT INTO late.b VALUES (1)");
-      capture.until(ends(7));
+      capture.until(r -> r.isEnd() && r.table().table().equals("b"));
     }
   }
 

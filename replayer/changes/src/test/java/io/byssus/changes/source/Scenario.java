@@ -44,9 +44,9 @@ final class Scenario implements AutoCloseable {
         "CREATE TABLE " + name + ".marker(id INT PRIMARY KEY)");
     execute(statements);
     capture = Capture.of(name.replace('_', '-'), Capture.spec(server, name + ".*"));
-    while (written.stream().noneMatch(Capture.Written::isEnd)) {
+    do {
       poll();
-    }
+    } while (!capture.isReady());
   }
 
   Capture capture() {

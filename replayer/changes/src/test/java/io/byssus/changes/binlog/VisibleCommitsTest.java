@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 @Tag("integration")
-class ConsistentReadTest {
+class VisibleCommitsTest {
   private static final int MAX_ATTEMPTS = 5;
 
   private final DatabaseServer mysql = Servers.mysql();
@@ -54,7 +54,7 @@ class ConsistentReadTest {
       } while (visible == rows && rows < MAX_ATTEMPTS);
       assertEquals(rows - 1, visible);
 
-      assertTrue(ConsistentRead.start(copy).compareTo(before) > 0);
+      assertTrue(new VisibleCommits().position(copy, "t").compareTo(before) > 0);
       assertEquals(rows, number(copy, count));
       assertEquals(flushes, number(copy, "SHOW SESSION STATUS LIKE 'Com_flush'"));
       insert.get();

@@ -10,15 +10,12 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * Starts a transaction that reads a table for a {@link BinlogTableCopy}.
- *
- * <p>MariaDB reports the binlog position of a transaction's snapshot. MySQL does not, and it sends
- * a transaction to binlog readers before queries can see it. A copy needs only two guarantees: it
- * contains every change that was read from the binlog before it was opened, and none after its
- * position. So on MySQL it waits for the commits in flight, starts its snapshot, and then takes the
- * end of the binlog as its position. No writer is blocked.
+ * Ensures that a {@link BinlogTableCopy} sees every change that the stream has returned. Both
+ * servers can send a transaction to binlog readers before queries can see it. MariaDB reports how
+ * far queries see. MySQL does not, so there the copy waits for the commits in flight. No writer is
+ * blocked. Used by the thread that polls the stream.
  */
-final class ConsistentRead {
+final class VisibleCommits {
   private static final Duration COMMIT_TIMEOUT = Duration.ofSeconds(2);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(2);
 
@@ -33,39 +30,40 @@ final class ConsistentRead {
           + " WHERE i.name = 'wait/lock/metadata/sql/mdl' AND i.enabled = 'YES'"
           + " AND c.name = 'global_instrumentation' AND c.enabled = 'YES'";
 
-  private static final String START = "START TRANSACTION WITH CONSISTENT SNAPSHOT";
   private static final int TABLE_ACCESS_DENIED = 1142;
 
-  private ConsistentRead() {}
+  /** The topics that have had records since the last wait; null before the first wait. */
+  private Set<String> changed;
 
-  /** Starts the transaction and returns its position. Close the connection if this fails. */
-  static BinlogPosition start(Connection connection) throws SQLException {
-    var server = new ServerState(connection);
-    try (Statement statement = connection.createStatement()) {
-      statement.execute("SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ");
-      if (!server.isMySql()) {
-        statement.execute(START);
-        return new BinlogPosition(
-            status(statement, "file"), Long.parseLong(status(statement, "position")));
-      }
-      if (canSeeCommits(statement)) {
-        awaitCommits(statement);
-      } else {
-        // This waits for commits too, but it blocks writers until running statements have ended.
-        statement.execute("SET SESSION lock_wait_timeout = " + COMMIT_TIMEOUT.toSeconds());
-        statement.execute("FLUSH TABLES WITH READ LOCK");
-        statement.execute("UNLOCK TABLES");
-      }
-      statement.execute(START);
-      return server.binlogEnd();
+  /** Records that the stream has returned a change or a notice of a table. */
+  void returned(String topic) {
+    if (changed != null) {
+      changed.add(topic);
     }
   }
 
-  private static String status(Statement statement, String name) throws SQLException {
-    try (ResultSet row =
-        statement.executeQuery("SHOW STATUS LIKE 'binlog_snapshot_" + name + "'")) {
-      row.next();
-      return row.getString(2);
+  /** Returns a position up to which queries see the changes of a table that the stream returned. */
+  BinlogPosition position(Connection connection, String topic) throws SQLException {
+    var server = new ServerState(connection);
+    if (!server.isMySql()) {
+      return server.visibleEnd();
+    }
+    if (changed == null || changed.contains(topic)) {
+      await(connection);
+      changed = new HashSet<>();
+    }
+    return server.binlogEnd();
+  }
+
+  /** Waits until queries on MySQL see every transaction that is in the binlog now. */
+  static void await(Connection connection) throws SQLException {
+    try (Statement statement = connection.createStatement()) {
+      if (canSeeCommits(statement)) {
+        awaitCommits(statement);
+      } else {
+        // The server closes a binlog file only after all its transactions have committed.
+        statement.execute("FLUSH BINARY LOGS");
+      }
     }
   }
 

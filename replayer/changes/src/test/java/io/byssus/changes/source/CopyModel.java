@@ -1,0 +1,283 @@
+package io.byssus.changes.source;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.byssus.changes.database.ChangeStream;
+import io.byssus.changes.database.CopyRequest;
+import io.byssus.changes.database.SnapshotRate;
+import io.byssus.changes.database.TableCopy;
+import io.byssus.changes.database.TableNotice;
+import io.byssus.changes.source.TopicRecords.Position;
+import io.byssus.tables.SnapshotRequest;
+import io.byssus.tables.TableName;
+import io.byssus.tables.TableRecord;
+import io.byssus.tables.TableRecordReader;
+import io.byssus.testkit.Seed;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.random.RandomGenerator;
+import org.apache.kafka.connect.source.SourceRecord;
+import org.apache.kafka.connect.source.SourceTaskContext;
+
+/**
+ * Runs {@link TableCopies} and its collaborators against a {@link ModelDatabase}, with tasks that
+ * die before or after a commit. No row may return to an older state, the end of a snapshot may
+ * remove no row that the table has had all along, and at rest the mirror must equal the table.
+ */
+final class CopyModel {
+  private static final TableName TABLE = new TableName("d", "t");
+  private static final Map<String, ?> STREAM = Map.of("server", "model");
+  private static final Map<String, ?> REQUESTS = Map.of("requests", "model");
+
+  private record Mirrored(long offset, int value) {}
+
+  private final RandomGenerator random;
+  private final Set<CopyRule> omitted;
+  private final ModelDatabase database;
+  private final List<SnapshotRequest> requests = new ArrayList<>();
+  private final Map<Map<String, ?>, Map<String, ?>> offsets = new HashMap<>();
+  private final Map<String, Mirrored> mirror = new TreeMap<>();
+  private final Map<String, Integer> newest = new HashMap<>();
+  private long topicEnd;
+  private long nanos;
+
+  private CopyModel(Seed seed, Set<CopyRule> omitted) {
+    random = seed.random();
+    this.omitted = omitted;
+    database = new ModelDatabase(random, omitted);
+  }
+
+  /** Throws an {@link AssertionError} if an invariant is violated. */
+  static void run(Seed seed, Set<CopyRule> omitted) {
+    new CopyModel(seed, omitted).run();
+  }
+
+  private void run() {
+    var task = new Task();
+    for (int step = random.nextInt(60); step > 0; step--) {
+      database.maybeWrite(2);
+      List<SourceRecord> records = task.poll();
+      int fate = random.nextInt(12);
+      if (fate > 0 || omitted.contains(CopyRule.ONE_TRANSACTION)) {
+        commit(records, fate > 0);
+      }
+      task = fate < 2 ? new Task() : task;
+    }
+    database.quiet = true;
+    for (int step = 0; !task.isIdle(); step++) {
+      assertTrue(step < 1_000, "the snapshots do not end");
+      commit(task.poll(), true);
+    }
+    Map<String, Integer> mirrored = new TreeMap<>();
+    mirror.forEach((key, row) -> mirrored.put(key, row.value));
+    assertEquals(database.rows, mirrored);
+  }
+
+  private void commit(List<SourceRecord> records, boolean withRows) {
+    for (SourceRecord record : records) {
+      offsets.put(record.sourcePartition(), record.sourceOffset());
+      if (record.topic().equals("requests")) {
+        requests.add(SnapshotRequest.fromJson((byte[]) record.value()));
+      } else if (record.topic().equals("rows")) {
+        TableRecord read = TableRecordReader.read((byte[]) record.key(), (byte[]) record.value());
+        if (withRows || !isFromSnapshot(record)) {
+          apply(read, topicEnd++);
+        }
+      }
+    }
+  }
+
+  private static boolean isFromSnapshot(SourceRecord record) {
+    return record.value() instanceof byte[] json
+        && new String(json, UTF_8).startsWith("{\"op\":\"r\"");
+  }
+
+  private void apply(TableRecord record, long offset) {
+    if (record instanceof TableRecord.Written row) {
+      String key = row.key().partitionKey() + row.key().sortKey();
+      int value = Integer.parseInt(row.row().toStringUtf8().replaceAll("\\D", ""));
+      assertTrue(value >= newest.getOrDefault(key, 0), "row " + key + " went back");
+      newest.put(key, value);
+      mirror.put(key, new Mirrored(offset, value));
+    } else if (record instanceof TableRecord.Deleted row) {
+      String key = row.key().partitionKey() + row.key().sortKey();
+      // The deleted state must not return.
+      Optional.ofNullable(mirror.remove(key)).ifPresent(old -> newest.put(key, old.value + 1));
+    } else if (record instanceof TableRecord.Truncated) {
+      mirror.clear();
+    } else if (record instanceof TableRecord.EndOfSnapshot end) {
+      mirror.forEach(
+          (key, row) ->
+              assertTrue(
+                  row.offset >= end.begin() || database.rows.getOrDefault(key, -1) != row.value,
+                  "the snapshot skipped row " + key));
+      mirror.values().removeIf(row -> row.offset < end.begin());
+    }
+  }
+
+  private final class Topics extends TableTopics {
+    Topics() {
+      super(null, null, 1);
+    }
+
+    @Override
+    Set<TableName> tables() {
+      return Set.of(TABLE);
+    }
+
+    @Override
+    String requests() {
+      return "requests";
+    }
+
+    @Override
+    String positions() {
+      return "positions";
+    }
+
+    @Override
+    String topic(TableName table) {
+      return "rows";
+    }
+
+    @Override
+    List<Long> ends(TableName table) {
+      return List.of(topicEnd);
+    }
+  }
+
+  /** The steps of {@link ChangeSourceTask#poll}, and the stream that they read. */
+  private final class Task implements ChangeStream {
+    private final CaptureStatus status = CaptureStatus.start("model");
+    private final TopicRecords out = new TopicRecords(new Topics(), status);
+    private final CopyProgress progress = new CopyProgress(offsets.getOrDefault(STREAM, Map.of()));
+    private final DueCopies due = new DueCopies(() -> nanos, progress);
+    private final TableCopies copies;
+    private boolean starting = !offsets.containsKey(STREAM);
+    private int streamed;
+    private int nextRequest;
+
+    Task() {
+      streamed = starting ? database.log.size() : (Integer) offsets.get(STREAM).get("index");
+      nextRequest = offsets.containsKey(REQUESTS) ? (Integer) offsets.get(REQUESTS).get("next") : 0;
+      var rate = new SnapshotRate(0, 1 + random.nextInt(5), () -> nanos);
+      copies =
+          new TableCopies(
+              this,
+              new Topics(),
+              out,
+              status,
+              due,
+              rate,
+              () -> 0,
+              next -> new Position(REQUESTS, Map.of("next", (int) next)));
+      readRequests();
+    }
+
+    private void readRequests() {
+      while (nextRequest < requests.size()) {
+        copies.add(new DueCopies.Due(TABLE, requests.get(nextRequest), ++nextRequest));
+      }
+    }
+
+    private Position position() {
+      return new Position(STREAM, Map.of("index", streamed));
+    }
+
+    @Override
+    public List<SourceRecord> poll() {
+      nanos += TimeUnit.SECONDS.toNanos(random.nextInt(3));
+      List<SourceRecord> records = new ArrayList<>();
+      if (random.nextBoolean()) {
+        readRequests();
+      }
+      if (starting) {
+        starting = false;
+        copies.load(List.of(TABLE), position(), records);
+      } else {
+        copies.open(position(), records);
+      }
+      int taken = Math.min(random.nextInt(4), database.log.size() - streamed);
+      for (int i = 0; i < taken; i++) {
+        translate(database.log.get(streamed++), records);
+      }
+      copies.poll(taken, position(), records);
+      TopicRecords.extend(STREAM, progress.fields(), records);
+      return records;
+    }
+
+    private void translate(ModelDatabase.Event event, List<SourceRecord> records) {
+      out.position(position(), records);
+      if (event.row() != null) {
+        var source = new Change.Source(TABLE, new ModelDatabase.Position(streamed), 0, false);
+        String op = event.row().columns() == null ? "d" : "u";
+        out.row(new Change(op, null, event.row(), source, 0), position(), records);
+        if (!omitted.contains(CopyRule.CHANGED_KEYS)) {
+          copies.changed(TABLE, event.row().key());
+        }
+      } else if (event.notice() == TableNotice.Kind.TRUNCATED) {
+        copies.outdated(TABLE);
+        out.truncated(TABLE, position(), records);
+      } else if (event.notice() == TableNotice.Kind.REDEFINED) {
+        if (!omitted.contains(CopyRule.REDEFINITION_RESTARTS)) {
+          copies.outdated(TABLE);
+        } else if (isUnfinished()) {
+          return;
+        }
+        copies.suspect(TABLE, "redefined", false, position(), records);
+      } else if (!omitted.contains(CopyRule.LATER_REQUEST) || !isUnfinished()) {
+        copies.suspect(TABLE, "cascade", true, position(), records);
+      }
+    }
+
+    private boolean isUnfinished() {
+      return progress.fields().toString().contains("cursor");
+    }
+
+    boolean isIdle() {
+      return !starting
+          && streamed == database.log.size()
+          && nextRequest == requests.size()
+          && !due.isNeeded(TABLE)
+          && progress.fields().isEmpty()
+          && due.next().isEmpty();
+    }
+
+    @Override
+    public Optional<TableCopy> copy(CopyRequest request) {
+      return Optional.of(database.copy(request, () -> streamed));
+    }
+
+    @Override
+    public boolean isKnown(TableName table) {
+      return true;
+    }
+
+    @Override
+    public boolean isResumable(Map<String, ?> offset) {
+      return true;
+    }
+
+    @Override
+    public boolean isAway() {
+      return false;
+    }
+
+    @Override
+    public void initialize(SourceTaskContext context) {}
+
+    @Override
+    public void start(Map<String, String> config) {}
+
+    @Override
+    public void stop() {}
+  }
+}

@@ -1,0 +1,17 @@
+package io.byssus.changes.source;
+
+/** The rules of snapshots in chunks that {@link CopyModel} can leave out. */
+enum CopyRule {
+  /** A chunk's rows wait until the stream has passed a position taken after their read. */
+  CHUNK_WAITS,
+  /** A row whose key has changed since the copy was opened is left to the stream. */
+  CHANGED_KEYS,
+  /** The cursor is committed with the rows before it. */
+  ONE_TRANSACTION,
+  /** A cursor is used only in the order in which it was read. */
+  ORDER_CHECKED,
+  /** A redefinition discards the cursor. */
+  REDEFINITION_RESTARTS,
+  /** A table that becomes suspect after its copy has started is copied again. */
+  LATER_REQUEST
+}

@@ -1,0 +1,207 @@
+package io.byssus.changes.source;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.byssus.changes.database.ChunkedCopy;
+import io.byssus.changes.database.CopyRequest;
+import io.byssus.changes.database.DatabaseException;
+import io.byssus.changes.database.LogPosition;
+import io.byssus.changes.database.Row;
+import io.byssus.changes.database.TableCopy;
+import io.byssus.changes.database.TableNotice;
+import io.byssus.tables.RowKey;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.IntSupplier;
+import java.util.random.RandomGenerator;
+
+/**
+ * The table and the log of {@link CopyModel}. A key has two columns of one digit, and a row's value
+ * is the position of its last change.
+ */
+final class ModelDatabase {
+  /** A position in the log. */
+  record Position(int index) implements LogPosition {
+    @Override
+    public int compareTo(LogPosition other) {
+      return Integer.compare(index, ((Position) other).index);
+    }
+
+    @Override
+    public void write(JsonGenerator json) {}
+  }
+
+  /** A changed row, or a notice if {@code row} is null. */
+  record Event(Row row, TableNotice.Kind notice) {}
+
+  final List<Event> log = new ArrayList<>();
+  final Map<String, Integer> rows = new TreeMap<>();
+  boolean quiet;
+
+  private final RandomGenerator random;
+  private final Set<CopyRule> omitted;
+  private boolean descending;
+
+  ModelDatabase(RandomGenerator random, Set<CopyRule> omitted) {
+    this.random = random;
+    this.omitted = omitted;
+    for (int i = random.nextInt(20); i > 0; i--) {
+      rows.put(key(), 0);
+    }
+  }
+
+  private String key() {
+    return "" + random.nextInt(4) + random.nextInt(4);
+  }
+
+  static Row row(String key, Integer value) {
+    List<String> columns = List.of(key.substring(0, 1), key.substring(1));
+    return new Row(
+        RowKey.of(columns),
+        "{\"a\":%s,\"b\":%s}".formatted(columns.toArray()).getBytes(UTF_8),
+        value == null ? null : ("{\"v\":" + value + "}").getBytes(UTF_8));
+  }
+
+  /** Commits a transaction with a probability of one in {@code odds}. */
+  void maybeWrite(int odds) {
+    if (quiet || random.nextInt(odds) > 0) {
+      return;
+    }
+    int position = log.size() + 1;
+    int kind = random.nextInt(40);
+    String key = key();
+    if (kind == 0) {
+      rows.replaceAll((any, value) -> position);
+      log.add(new Event(null, TableNotice.Kind.REDEFINED));
+    } else if (kind == 1) {
+      rows.clear();
+      log.add(new Event(null, TableNotice.Kind.TRUNCATED));
+    } else if (kind < 4) {
+      // A cascade has no row event.
+      rows.remove(key);
+      log.add(new Event(null, TableNotice.Kind.SUSPECT));
+    } else if (kind < 6) {
+      // Neither has a new collation.
+      descending = true;
+    } else if (kind < 14) {
+      rows.remove(key);
+      log.add(new Event(row(key, null), null));
+    } else {
+      rows.put(key, position);
+      log.add(new Event(row(key, position), null));
+    }
+  }
+
+  /** Opens a copy whose queries race with writes, and can fail. */
+  TableCopy copy(CopyRequest request, IntSupplier streamed) {
+    return new Copy(request, streamed);
+  }
+
+  private final class Copy extends ChunkedCopy {
+    private final IntSupplier streamed;
+
+    Copy(CopyRequest request, IntSupplier streamed) {
+      super(request);
+      this.streamed = streamed;
+      try {
+        start(mark());
+      } catch (SQLException e) {
+        throw new AssertionError(e);
+      }
+    }
+
+    @Override
+    protected String order() {
+      maybeWrite(6);
+      return descending && !omitted.contains(CopyRule.ORDER_CHECKED) ? "down" : "up";
+    }
+
+    @Override
+    protected void begin(Duration timeout) throws SQLException {
+      if (!quiet && random.nextInt(10) == 0) {
+        throw new SQLException("the table is locked");
+      }
+    }
+
+    @Override
+    protected Rows query(List<String> after, int limit) {
+      maybeWrite(6);
+      Comparator<String> order = descending ? Comparator.reverseOrder() : Comparator.naturalOrder();
+      String prefix = String.join("", after);
+      Iterator<Row> found =
+          rows.keySet().stream()
+              .filter(
+                  key ->
+                      prefix.isEmpty()
+                          || (key.startsWith(prefix.substring(0, prefix.length() - 1))
+                              && order.compare(key.substring(0, prefix.length()), prefix) > 0))
+              .sorted(order)
+              .limit(limit)
+              .map(key -> row(key, rows.get(key)))
+              .toList()
+              .iterator();
+      return new Rows() {
+        private Row last;
+
+        @Override
+        public Row next() throws SQLException {
+          if (!quiet && random.nextInt(20) == 0) {
+            throw new SQLException("timeout");
+          }
+          last = found.hasNext() ? found.next() : null;
+          return last;
+        }
+
+        @Override
+        public List<String> key() {
+          return last.key().columns(2);
+        }
+      };
+    }
+
+    @Override
+    protected void end(boolean interrupted) {}
+
+    @Override
+    protected LogPosition mark() {
+      return new Position(log.size());
+    }
+
+    @Override
+    protected boolean isTimeout(SQLException e) {
+      return e.getMessage().equals("timeout");
+    }
+
+    @Override
+    protected DatabaseException failure(SQLException e) {
+      return new DatabaseException(DatabaseException.Kind.OTHER, e);
+    }
+
+    @Override
+    public boolean hasKey() {
+      return true;
+    }
+
+    @Override
+    public boolean isReached(int taken) {
+      return omitted.contains(CopyRule.CHUNK_WAITS)
+          || streamed.getAsInt() >= ((Position) position()).index;
+    }
+
+    @Override
+    public boolean isOutdated() {
+      return false;
+    }
+
+    @Override
+    public void close() {}
+  }
+}
