@@ -20,12 +20,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
 
@@ -70,6 +72,8 @@ final class CaptureRun {
   private final Duration arrival;
   private final Violations violations = new Violations();
   private final AtomicBoolean enough = new AtomicBoolean();
+  private final AtomicInteger requests = new AtomicInteger();
+  private List<Long> capturedBeforeRequests;
 
   /**
    * How large a run is.
@@ -145,7 +149,10 @@ final class CaptureRun {
       // A snapshot that came first would stand for what is captured twice or never.
       Map<String, String> sofar = shop.rows(Row.WRITERS);
       await("the capture goes on", () -> mirror.hasReached(sofar));
-      askForSnapshot(client, "shop");
+      capturedBeforeRequests =
+          new TreeMap<>(sofar)
+              .values().stream().map(row -> Journal.transaction(MirrorReader.number(row))).toList();
+      requests.addAndGet(askForSnapshot(client, "shop"));
       kill(ANEW, shop, client, writers);
       while (changes(writers) < size.changes && journals.stream().noneMatch(Future::isDone)) {
         TimeUnit.MILLISECONDS.sleep(100);
@@ -189,7 +196,7 @@ final class CaptureRun {
               Strike.Outage outage = suspendCapture(cluster, client, "shop");
               if (phase == ANEW) {
                 // A reader that goes on never sees what was deleted in the meantime.
-                askForSnapshot(client, "shop");
+                requests.addAndGet(askForSnapshot(client, "shop"));
               }
               return outage;
             });
@@ -197,13 +204,17 @@ final class CaptureRun {
         .run(cluster, () -> changes(writers) + " changes");
   }
 
-  static void askForSnapshot(ByssusClient client, String source) {
+  /** Returns the number of attempts, any of which may have been stored. */
+  static int askForSnapshot(ByssusClient client, String source) {
+    var attempts = new AtomicInteger();
     await(
         "a snapshot is asked for",
         () -> {
+          attempts.incrementAndGet();
           client.changes(source).takeSnapshot();
           return true;
         });
+    return attempts.get();
   }
 
   /** Whoever captures stands still until another replayer does it, and then goes on. */
@@ -264,7 +275,8 @@ final class CaptureRun {
       }
       rows += expected.size();
     }
-    long records = new TopicCheck(reader, journals, violations).run();
+    var asked = new TopicCheck.Requests(requests.get(), capturedBeforeRequests);
+    long records = new TopicCheck(reader, journals, asked, violations).run();
     int kills = size.kills.stream().flatMap(k -> k.values().stream()).mapToInt(i -> i).sum();
     return new Report(
         kills, journals.stream().mapToLong(Journal::total).sum(), records, rows, reads, violations);

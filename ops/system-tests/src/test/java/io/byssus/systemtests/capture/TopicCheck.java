@@ -14,11 +14,13 @@ import java.util.Map;
  * and in its order. The exception are changes between the end of what was read of the binlog and a
  * snapshot of everything: there the reader sees what they came to.
  *
- * <p>Which those are follows from the writers' own rows, that every transaction changes last.
+ * <p>Every transaction changes its writer's row last, so a jump in that row's changes shows which
+ * transactions were skipped. Only the start and each request for all tables may cause one jump.
  */
 final class TopicCheck {
   private final TopicReader reader;
   private final List<Journal> journals;
+  private final Requests requests;
   private final Violations violations;
   private long seen;
 
@@ -30,7 +32,15 @@ final class TopicCheck {
    */
   private record Gap(long after, long upTo) {}
 
-  TopicCheck(TopicReader reader, List<Journal> journals, Violations violations) {
+  /**
+   * The requests for a snapshot of all tables.
+   *
+   * @param captured for each writer, a transaction that was captured before the first request
+   */
+  record Requests(int count, List<Long> captured) {}
+
+  TopicCheck(TopicReader reader, List<Journal> journals, Requests requests, Violations violations) {
+    this.requests = requests;
     this.reader = reader;
     this.journals = journals;
     this.violations = violations;
@@ -65,50 +75,42 @@ final class TopicCheck {
   }
 
   private Map<Journal, List<Gap>> gaps() {
-    Map<Row, List<Long>> reads = new HashMap<>();
-    Map<Row, Long> last = new HashMap<>();
-    Map<Row, List<Gap>> found = new HashMap<>();
+    Map<Row, List<Long>> streamed = new HashMap<>();
     reader.changes(
         Row.WRITERS,
         (row, change) -> {
-          long now = Journal.transaction(change.after());
-          List<Long> open = reads.computeIfAbsent(row, any -> new ArrayList<>());
-          if (change.snapshot()) {
-            open.add(now);
-            return;
+          if (!change.snapshot()) {
+            streamed
+                .computeIfAbsent(row, any -> new ArrayList<>())
+                .add(Journal.transaction(change.after()));
           }
-          close(open, last.getOrDefault(row, -1L), found.computeIfAbsent(row, r -> gapList()));
-          last.put(row, now);
         });
     Map<Journal, List<Gap>> gaps = new HashMap<>();
     for (int writer = 0; writer < journals.size(); writer++) {
-      Row row = Row.writer(writer);
-      List<Gap> all = found.computeIfAbsent(row, any -> gapList());
-      close(reads.getOrDefault(row, List.of()), last.getOrDefault(row, -1L), all);
-      gaps.put(journals.get(writer), all);
+      List<Long> transactions = streamed.getOrDefault(Row.writer(writer), List.of());
+      gaps.put(journals.get(writer), gaps(writer, transactions));
     }
     return gaps;
   }
 
-  private static List<Gap> gapList() {
-    return new ArrayList<>();
-  }
-
-  /** What a snapshot read last counts: it may have begun several times. */
-  private static void close(List<Long> reads, long last, List<Gap> gaps) {
-    if (!reads.isEmpty()) {
-      long upTo = reads.get(reads.size() - 1);
-      if (upTo > last) {
-        gaps.add(new Gap(last, upTo));
+  /** Returns the jumps that are allowed. The changes of any other are then reported as lost. */
+  private List<Gap> gaps(int writer, List<Long> streamed) {
+    List<Gap> gaps = new ArrayList<>();
+    long last = -1;
+    for (int i = 0; i <= streamed.size(); i++) {
+      long now = i < streamed.size() ? streamed.get(i) : Long.MAX_VALUE;
+      boolean requested = last >= requests.captured.get(writer) && gaps.size() <= requests.count;
+      if (i == 0 || (requested && journals.get(writer).next(last) < now)) {
+        gaps.add(new Gap(last, now - 1));
       }
-      reads.clear();
+      last = now;
     }
+    return gaps;
   }
 
   /** Follows one row. */
   private final class RowCheck {
     private final Row row;
-    private final Journal journal;
     private final List<Gap> gaps;
     private final List<Change> changes;
     private int next;
@@ -116,7 +118,6 @@ final class TopicCheck {
 
     RowCheck(Row row, Journal journal, List<Gap> gaps) {
       this.row = row;
-      this.journal = journal;
       this.gaps = gaps;
       this.changes = journal.of(row);
     }
@@ -130,7 +131,7 @@ final class TopicCheck {
           violations.found(Violation.WENT_BACK, row + ": " + change);
         }
         newest = Math.max(newest, index);
-      } else if (index < next || isReadBySnapshot(changes.get(index))) {
+      } else if (index < next || index <= newest) {
         violations.found(Violation.APPLIED_TWICE, row + ": " + change);
       } else {
         skip(index, change.where());
@@ -167,15 +168,6 @@ final class TopicCheck {
     private static boolean is(Change one, Seen change) {
       return one.after() == change.after()
           && (change.snapshot() || one.before() == change.before());
-    }
-
-    /** Whether a change should be seen by its snapshot alone. */
-    private boolean isReadBySnapshot(Change change) {
-      return gaps.stream()
-          .anyMatch(
-              g ->
-                  change.transaction() <= g.upTo
-                      && (g.after < 0 || change.transaction() > journal.next(g.after)));
     }
   }
 }
