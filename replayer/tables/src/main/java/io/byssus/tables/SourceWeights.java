@@ -6,12 +6,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Requests collation weights from the databases of change sources. Thread-safe; keeps one
  * connection for each source.
  */
 public final class SourceWeights implements AutoCloseable {
+  /** The server ends a session that is idle for twice as long. */
+  private static final long MAX_IDLE_NANOS = TimeUnit.SECONDS.toNanos(10);
+
   private final SourceDatabases databases;
   private final Map<String, Server> servers = new ConcurrentHashMap<>();
   private volatile boolean closed;
@@ -40,6 +44,7 @@ public final class SourceWeights implements AutoCloseable {
   private final class Server {
     private final String source;
     private Catalog catalog;
+    private long usedAt;
     private volatile boolean busy;
 
     Server(String source) {
@@ -49,6 +54,10 @@ public final class SourceWeights implements AutoCloseable {
     synchronized Map<String, List<String>> weights(String collation, Set<String> texts) {
       busy = true;
       try {
+        if (System.nanoTime() - usedAt > MAX_IDLE_NANOS) {
+          disconnect();
+        }
+        usedAt = System.nanoTime();
         if (catalog == null) {
           catalog = databases.specs().apply(source).origin().catalog(databases.secrets());
         }

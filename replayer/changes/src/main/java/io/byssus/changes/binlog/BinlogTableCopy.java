@@ -39,10 +39,12 @@ final class BinlogTableCopy extends ChunkedCopy {
   /** MariaDB's and MySQL's errors for an expired statement; the last is from a sort. */
   private static final Set<Integer> TIMEOUTS = Set.of(1969, 3024, 1028);
 
-  /** Invalid dates can be keys, and a sort must compare whole keys. */
+  /**
+   * Invalid dates can be keys, a sort must compare whole keys, and a blocked query holds a lock.
+   */
   private static final String SESSION =
       "SET SESSION sql_mode = 'ALLOW_INVALID_DATES', max_sort_length = 65536,"
-          + " sort_buffer_size = 4194304";
+          + " sort_buffer_size = 4194304, net_write_timeout = 2";
 
   private final CopyRequest request;
   private final ExactConnection connection;

@@ -1,5 +1,6 @@
 package io.byssus.changes.binlog;
 
+import io.byssus.tables.mysql.DatabaseConnection;
 import io.debezium.config.Configuration;
 import io.debezium.connector.mariadb.MariaDbConnectorConfig;
 import io.debezium.jdbc.JdbcConnection;
@@ -21,9 +22,6 @@ import org.slf4j.LoggerFactory;
 final class ServerConnections {
   private static final Duration RECONNECT_INTERVAL = Duration.ofSeconds(1);
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(30);
-
-  /** With these, the server ends the sessions of a replayer that has stalled or vanished. */
-  private static final String TIMEOUTS = "SET SESSION wait_timeout = 20, net_write_timeout = 2";
 
   private static final Logger log = LoggerFactory.getLogger(ServerConnections.class);
 
@@ -50,7 +48,7 @@ final class ServerConnections {
         if (current != verified) {
           verify(new ServerState(current).id());
           try (Statement session = current.createStatement()) {
-            session.execute(TIMEOUTS);
+            session.execute("SET " + DatabaseConnection.TIMEOUTS);
           }
           verified = current;
         }

@@ -35,6 +35,7 @@ final class ServerTextReader implements TableReader {
   /** No such database, or no such table. */
   private static final Set<Integer> NOT_FOUND = Set.of(1049, 1146);
 
+  private static final int PING_TIMEOUT_SECONDS = 10;
   private static final JsonFactory JSON = new JsonFactory();
 
   private final Connector connector;
@@ -96,7 +97,9 @@ final class ServerTextReader implements TableReader {
   }
 
   private Connection connection() throws SQLException {
-    if (connection == null || connection.isClosed()) {
+    // The server ends the session while a verification waits for a sink.
+    if (connection == null || !connection.isValid(PING_TIMEOUT_SECONDS)) {
+      close();
       connection = connector.connect();
       mysql = !connection.getMetaData().getDatabaseProductVersion().contains("MariaDB");
       try (Statement statement = connection.createStatement()) {

@@ -27,14 +27,9 @@ final class Session implements AutoCloseable {
    */
   private static final String LOCK_TIMEOUT = "SET lock_timeout = '1500ms'";
 
-  /**
-   * With these, the server ends a session whose replayer has vanished, or has stalled while the
-   * session holds a lock. An idle session of a running replayer stays open.
-   */
+  /** With these, the server ends the session of a replayer that stalls while it holds a lock. */
   private static final String TIMEOUTS =
-      "SET idle_in_transaction_session_timeout = '5s'; SET tcp_user_timeout = '20s';"
-          + " SET tcp_keepalives_idle = 5; SET tcp_keepalives_interval = 5;"
-          + " SET tcp_keepalives_count = 3";
+      "SET idle_in_transaction_session_timeout = '5s'; SET tcp_user_timeout = '20s'";
 
   /** Planning the query of the catalog takes longer than executing it. */
   private static final String GENERIC_PLANS = "SET plan_cache_mode = force_generic_plan";

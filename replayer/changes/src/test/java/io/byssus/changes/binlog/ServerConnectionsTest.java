@@ -1,5 +1,6 @@
 package io.byssus.changes.binlog;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -7,6 +8,7 @@ import io.byssus.changes.source.Servers;
 import io.byssus.mariadb.DatabaseServer;
 import io.byssus.tables.mysql.DatabaseConnection;
 import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Map;
@@ -27,7 +29,11 @@ class ServerConnectionsTest {
         Statement statement = vanished.createStatement()) {
       assertThrows(SQLException.class, () -> statement.execute("DO SLEEP(60)"));
       assertTrue(other.isValid(60));
-      assertTrue(successor.isValid(60));
+      try (Statement query = successor.createStatement();
+          ResultSet timeout = query.executeQuery("SELECT @@wait_timeout")) {
+        assertTrue(timeout.next());
+        assertEquals(20, timeout.getInt(1));
+      }
     }
   }
 

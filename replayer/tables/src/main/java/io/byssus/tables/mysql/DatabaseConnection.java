@@ -44,6 +44,12 @@ public record DatabaseConnection(
           + " /*M! , max_statement_time = 0 */ /*!80000 , max_execution_time = 0 */"
           + " /*!80030 , show_gipk_in_create_table_and_information_schema = ON */";
 
+  /**
+   * Assignments with which the server ends the session of a vanished replayer. They are not among
+   * the driver's settings, because replayers of earlier releases read those during an upgrade.
+   */
+  public static final String TIMEOUTS = "wait_timeout = 20, net_write_timeout = 20";
+
   /** The databases that can be captured. */
   public enum Engine {
     /** MariaDB. */
@@ -68,6 +74,7 @@ public record DatabaseConnection(
     settings.put("connectTimeout", "10000");
     settings.put("socketTimeout", "60000");
     settings.putAll(driverSettings);
+    settings.put("initSql", SESSION + ", " + TIMEOUTS);
     return DriverManager.getConnection("jdbc:mariadb://" + host + ":" + port + "/", settings);
   }
 

@@ -48,7 +48,8 @@ public record PostgresOrigin(
 
   /**
    * Fixes the text of values, and overrides the defaults of the database or the user that would
-   * hide rows or abort long reads. A setting that the server's version lacks is skipped.
+   * hide rows or abort long reads. Keep-alives end the session of a vanished host. A setting that
+   * the server's version lacks is skipped.
    */
   private static final String SESSION =
       """
@@ -59,6 +60,7 @@ public record PostgresOrigin(
         ('default_transaction_read_only', 'off'), ('synchronous_commit', 'local'),
         ('default_transaction_isolation', 'read committed'), ('lock_timeout', '0'),
         ('statement_timeout', '0'), ('transaction_timeout', '0'), ('idle_session_timeout', '0'),
+        ('tcp_keepalives_idle', '5'), ('tcp_keepalives_interval', '5'), ('tcp_keepalives_count', '3'),
         ('idle_in_transaction_session_timeout', '0')) AS settings (name, value)
       WHERE pg_catalog.current_setting(name, true) IS NOT NULL
       """;
