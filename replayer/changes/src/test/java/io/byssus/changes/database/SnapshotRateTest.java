@@ -15,7 +15,7 @@ class SnapshotRateTest {
   void aReaderThatNeverWaitsReadsTheRateAndSavesNothingWhileIdle(int rowsPerSecond) {
     var rate = new SnapshotRate(rowsPerSecond, SnapshotRate.MAX_CHUNK_ROWS, () -> nanos);
     nanos += TimeUnit.HOURS.toNanos(1);
-    long rows = 0;
+    int rows = 0;
     for (int millis = 0; millis < 100_000; millis++) {
       int chunk = rate.available();
       if (chunk > 0) {
