@@ -30,6 +30,7 @@ public final class Catalog {
             Replays.on(stage),
             Ycsb.on(stage),
             Captures.on(stage),
+            CaptureSnapshots.on(stage),
             Signals.on(stage),
             Views.on(stage),
             Snapshots.on(stage),

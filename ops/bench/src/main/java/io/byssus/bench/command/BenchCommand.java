@@ -89,7 +89,8 @@ final class BenchCommand extends Subcommand {
       paramLabel = "N",
       description =
           "The number of records that the key-value cases use: at least 1,000. Default: 1000000;"
-              + " for server-memory, new-replica and write-during-snapshot: 10000000")
+              + " for server-memory, new-replica, write-during-snapshot and the capture-snapshot"
+              + " cases: 10000000")
   private Integer records;
 
   @Option(

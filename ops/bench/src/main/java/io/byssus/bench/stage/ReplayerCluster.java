@@ -84,6 +84,11 @@ final class ReplayerCluster implements AutoCloseable {
     return String.join(",", processes.addresses(NodeRole.KAFKA));
   }
 
+  /** Reads the metrics of its replayer. */
+  MetricsReader replayerMetrics() {
+    return new MetricsReader(processes.metricsAddress(processes.nodes(NodeRole.REPLAYER).get(0)));
+  }
+
   /** Writes a file that definitions name. */
   void secret(String name, String text) throws IOException {
     Files.writeString(folder.resolve("secrets").resolve(name), text);

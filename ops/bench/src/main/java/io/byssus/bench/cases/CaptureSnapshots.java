@@ -1,0 +1,74 @@
+package io.byssus.bench.cases;
+
+import io.byssus.bench.engine.BenchCase;
+import io.byssus.bench.engine.BenchCase.Ceiling;
+import io.byssus.bench.engine.Conduct;
+import io.byssus.bench.engine.Contender;
+import io.byssus.bench.engine.Target;
+import io.byssus.bench.stage.FirstSnapshotRun;
+import io.byssus.bench.stage.FirstSnapshotRun.Figures;
+import io.byssus.bench.stage.Once;
+import io.byssus.bench.stage.Stage;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.ToDoubleFunction;
+
+/** What the first snapshot of a large table costs an application. The cases share one snapshot. */
+final class CaptureSnapshots {
+  private static final Conduct ONCE = new Conduct(0, Integer.MAX_VALUE, 1, true);
+  private static final int BASELINE_TURNS = 10;
+  private static final double MIB = 1 << 20;
+
+  private final Stage stage;
+  private final Once<Figures> figures = new Once<>();
+
+  private CaptureSnapshots(Stage stage) {
+    this.stage = stage;
+  }
+
+  static List<BenchCase> on(Stage stage) {
+    var cases = new CaptureSnapshots(stage);
+    String during =
+        String.format(
+            Locale.ROOT, " during the first snapshot of %,d MariaDB rows", stage.extent().held());
+    return List.of(
+        new BenchCase(
+            "capture-snapshot",
+            "p99 latency of %s reads and updates per second%s"
+                .formatted(FirstSnapshotRun.REQUESTS_PER_SECOND, during),
+            "ms",
+            cases.contender("an application during a snapshot", Figures::p99During),
+            List.of(
+                new Ceiling(
+                    cases.contender("the same application without capture", Figures::p99Without),
+                    Target.atMost(2))),
+            ONCE),
+        new BenchCase(
+            "capture-snapshot-delay",
+            "longest time from an update until its change is readable in Kafka," + during,
+            "ms",
+            cases.contender("changes during a snapshot", Figures::maxDelay),
+            List.of(new Ceiling(Captures.second(), Target.atMost(5))),
+            ONCE));
+  }
+
+  private Contender contender(String name, ToDoubleFunction<Figures> figure) {
+    return new Contender(
+        name, () -> length -> figure.applyAsDouble(figures.get(() -> measure(length))));
+  }
+
+  private Figures measure(Duration length) throws Exception {
+    Figures measured =
+        FirstSnapshotRun.measure(stage, stage.extent().held(), length.multipliedBy(BASELINE_TURNS));
+    stage.report(
+        String.format(
+            Locale.ROOT,
+            "capture-snapshot: %,.0f rows/s; the replayer's heap peaked at %.0f MiB in the first"
+                + " half and at %.0f MiB in the second",
+            measured.rowsPerSecond(),
+            measured.earlyHeap() / MIB,
+            measured.lateHeap() / MIB));
+    return measured;
+  }
+}
