@@ -16,6 +16,7 @@ import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.TableName;
 import io.byssus.tables.mysql.DatabaseConnection;
 import io.byssus.tables.origin.Tls;
+import io.byssus.tables.postgres.PostgresOrigin;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -84,6 +85,16 @@ class DefinitionsTest {
     String source = SOURCE.replace("  tables:", "    tls: " + yaml + "\n  tables:");
     var spec = (ChangeSourceSpec) Definitions.read(source).get(0).spec();
     return ((DatabaseConnection) spec.origin()).tls();
+  }
+
+  @Test
+  void aPublicationHasANameThatPostgresDoesNotTruncate() {
+    String source = SOURCE.replace("mariadb:", "postgresql:\n    database: a\n    publication: %s");
+    var spec = (ChangeSourceSpec) Definitions.read(source.formatted("Cdc")).get(0).spec();
+    assertEquals(Optional.of("Cdc"), ((PostgresOrigin) spec.origin()).publication());
+    assertProblems(
+        source.formatted("é".repeat(32)),
+        "8:18 spec.postgresql.publication: must be a name of 1 to 63 bytes");
   }
 
   @Test

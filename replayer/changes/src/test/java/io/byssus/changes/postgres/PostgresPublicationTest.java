@@ -1,5 +1,6 @@
 package io.byssus.changes.postgres;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -14,6 +15,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -40,7 +42,10 @@ class PostgresPublicationTest {
   static void startServer(@TempDir Path folder) throws Exception {
     server =
         PostgresProcess.start(
-            Program.POSTGRESQL.require(), folder.resolve("data"), FreePorts.nextUntilExit());
+            Program.POSTGRESQL.require(),
+            folder.resolve("data"),
+            FreePorts.nextUntilExit(),
+            "autovacuum_naptime=1s");
     server.execute(PostgresDifferentialTest.SETUP);
     server.administer(
         "CREATE ROLE reader LOGIN REPLICATION",
@@ -218,6 +223,12 @@ class PostgresPublicationTest {
           List.of("keys.computed", "keys.deferred", "keys.nullable", "keys.plain", "keys.root"),
           mirrors.failing());
 
+      if (Integer.parseInt(Mirrors.value(server, "SHOW server_version_num")) >= 180_000) {
+        server.execute("ALTER TABLE keys.good ADD NOT NULL a NOT VALID");
+        assertEquals(List.of("c", "b"), catalog.table("keys", "good").primaryKey());
+        server.execute("ALTER TABLE keys.good ALTER a DROP NOT NULL");
+      }
+
       server.execute("DROP INDEX keys.pair");
       server.execute("UPDATE keys.good SET b = 0, c = 0");
       mirrors.awaitEqual(server, "keys.good");
@@ -254,6 +265,24 @@ class PostgresPublicationTest {
       index.get();
       assertEquals(1, mirrors.awaitEqual(server, "moving.a"));
       assertEquals(1, mirrors.awaitEqual(server, "moving.b"));
+    }
+  }
+
+  @Test
+  void autovacuumYieldsToThePublication() throws Exception {
+    // With these settings, vacuuming the table takes several minutes.
+    server.execute(
+        """
+        CREATE TABLE vacuumed (id int PRIMARY KEY, pad char(900) DEFAULT '') WITH (fillfactor = 10,
+          autovacuum_vacuum_cost_delay = 100, autovacuum_vacuum_cost_limit = 1);
+        INSERT INTO vacuumed SELECT generate_series(1, 3000)
+        """);
+    String locked = "SELECT 1 FROM pg_locks WHERE relation = 'vacuumed'::regclass";
+    await().atMost(Duration.ofMinutes(1)).until(() -> Mirrors.value(server, locked) != null);
+    try (var mirrors = new Mirrors(server, "public.vacuumed")) {
+      assertEquals(3000, mirrors.awaitEqual(server, "public.vacuumed"));
+    } finally {
+      server.execute("DROP TABLE vacuumed");
     }
   }
 
