@@ -118,6 +118,14 @@ test('a task that has not started is an error only if readers depend on it', () 
   assert.deepEqual(states(signal(1, 'BUILDING'), signal(2, 'SERVING')), ['Building', 'Error']);
 });
 
+test('a definition that the control plane marks as stopped shows its cause, and makes its readers stale', () => {
+  const stop = { nodeId: '', parts: [part('stopped', { error: 'it waits for Kafka Connect' })] };
+  const stopped = definition('ChangeSource', 'shop', [generation(1, [stop, ...replayers([])])]);
+  const view = reader('View', 2, 'shop.a');
+  assert.deepEqual(states(stopped, view), ['Stopped', 'Stale']);
+  assert.equal(assess([stopped, view])[1].causes[0].text, 'it waits for Kafka Connect');
+});
+
 test('frozen, stopped, waiting and failing generations are distinguished', () => {
   const running = replayers([part('events')]);
   const rebuilt = (number, error) => {

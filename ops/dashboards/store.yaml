@@ -96,6 +96,14 @@ groups:
           description: "At the limit, new scans fail with OVERLOADED. Find the clients that do not read their scans, or raise MaxDirectMemorySize"
   - name: byssus-replayers
     rules:
+      # The range covers the time in which a new control-plane leader waits for reports.
+      - alert: ByssusDefinitionsStopped
+        expr: max by (cause) (max_over_time(byssus_control_definitions_stopped[90s])) > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: "No replayer runs {{ $value }} definitions; cause: {{ $labels.cause }}"
+          description: "Their results are not updated. For their names and what they wait for, run: byssus admin status"
       - alert: ByssusDefinitionPartsFailed
         expr: byssus_replayer_parts_failed > 0
         for: 10m

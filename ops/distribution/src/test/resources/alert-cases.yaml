@@ -123,6 +123,11 @@ ByssusUnreadResponses:
   series:
     byssus_grpc_resting_bytes: [80, 81]
     byssus_grpc_resting_limit_bytes: 100
+ByssusDefinitionsStopped:
+  minutes: 2
+  series:
+    byssus_control_definitions_stopped{cause="kafka_connect",instance="leader"}: [0, 1]
+    byssus_control_definitions_stopped{cause="kafka_connect",instance="follower"}: NaN
 ByssusDefinitionPartsFailed:
   minutes: 11
   series:

@@ -253,19 +253,20 @@ final class DispatcherAssembly implements NodeRuntime.Assembly {
     AdminService admin =
         new AdminService(leader, new NamespaceIds(map::current), sizer, eventTopics);
     TailService tails = new TailService(reads, System::nanoTime);
+    DefinitionService definitions = new DefinitionService(leader, context::clusterName);
     List<BindableService> blocking = new ArrayList<>();
     families.forEach(family -> blocking.addAll(family.dispatcherServices(context)));
     blocking.addAll(
         List.of(
             admin,
-            new StatusService(leader, admin),
+            new StatusService(leader, admin, definitions),
             tails,
             () -> Rpcs.of(BackupServiceGrpc.getServiceDescriptor()).forwardRest(leader),
             () -> Rpcs.of(MemberServiceGrpc.getServiceDescriptor()).forwardRest(leader),
             () -> Rpcs.of(PoolServiceGrpc.getServiceDescriptor()).forwardRest(leader),
             () -> Rpcs.of(ReplaceServiceGrpc.getServiceDescriptor()).forwardRest(leader),
             new AccessService(leader),
-            new DefinitionService(leader, context::clusterName),
+            definitions,
             operations));
     GrpcListener listener = listen(node, kv, new MapService(watches), blocking, loops);
     try {

@@ -2,6 +2,7 @@ package io.byssus.dispatcher;
 
 import io.byssus.clustermap.health.ClusterHealth;
 import io.byssus.dispatcher.calls.LeaderCalls;
+import io.byssus.dispatcher.definitions.DefinitionService;
 import io.byssus.proto.admin.v1.BackupServiceGrpc;
 import io.byssus.proto.admin.v1.CheckHealthResponse;
 import io.byssus.proto.admin.v1.CheckTopicsRequest;
@@ -23,10 +24,12 @@ final class StatusService implements BindableService {
 
   private final LeaderCalls leader;
   private final AdminService admin;
+  private final DefinitionService definitions;
 
-  StatusService(LeaderCalls leader, AdminService admin) {
+  StatusService(LeaderCalls leader, AdminService admin, DefinitionService definitions) {
     this.leader = leader;
     this.admin = admin;
+    this.definitions = definitions;
   }
 
   @Override
@@ -41,7 +44,8 @@ final class StatusService implements BindableService {
         leader,
         () -> admin.allTopics(CheckTopicsRequest.getDefaultInstance(), timeout()),
         topic -> Caller.current().may(AdminService.toDescribeTopic(topic)),
-        this::backups);
+        this::backups,
+        definitions::allWithHiddenNames);
   }
 
   private GetBackupStatusResponse backups() {

@@ -9,7 +9,7 @@ import { Empty } from '../../lib/states.js';
 import { Table } from '../../lib/table.js';
 import { Badge, Card, CopyButton, Time } from '../../lib/ui.js';
 import { diffLines } from './diff.js';
-import { keyOf } from './health.js';
+import { keyOf, stopReason } from './health.js';
 
 /**
  * @typedef {byssus.definitions.v1.Generation} Generation
@@ -41,8 +41,11 @@ export function Generations({ health, query, reload }) {
     },
     {
       title: 'State',
-      cell: ({ state, frozen }) =>
-        html`<${Badge} tone=${frozen ? 'bad' : TONES[state]}>${label(state)}${frozen && ', frozen'}<//>`,
+      cell: (generation) => {
+        const { state, frozen } = generation;
+        if (stopReason(generation)) return html`<${Badge} tone="bad">Stopped<//>`;
+        return html`<${Badge} tone=${frozen ? 'bad' : TONES[state]}>${label(state)}${frozen && ', frozen'}<//>`;
+      },
     },
     { title: 'Applied', class: 'nowrap', cell: ({ appliedMs }) => html`<${Time} ms=${appliedMs} />` },
     { title: 'Author', cell: ({ author }) => author || '–' },

@@ -49,6 +49,14 @@ export function partsOf(generation) {
 }
 
 /**
+ * Why no replayer runs a serving generation, if the control plane has marked it as stopped. See StopDetector.
+ * @param {Generation} generation
+ */
+export function stopReason(generation) {
+  return partsOf(generation).find(({ nodeId, part }) => !nodeId && part === 'stopped')?.error;
+}
+
+/**
  * Whether a part processes the table that it is named after, as DATABASE.TABLE. A sink also names parts after an entry
  * of `tables` that matches nothing, and after a table that has no usable namespace name. See SinkRun.report.
  * @param {byssus.definitions.v1.PartStatus} part
@@ -143,6 +151,8 @@ function problemsOf(definition, generation) {
       "Run 'byssus admin rebuild-definitions' to build a new generation.";
     return [problem('bad', 'Frozen', text)];
   }
+  const stop = stopReason(generation);
+  if (stop) return [problem('bad', 'Stopped', stop)];
   const parts = partsOf(generation);
   const building = generation.state === 'BUILDING';
   const starting = generation.status.length > 0 || Date.now() - Number(generation.appliedMs) < START_TIMEOUT_MS;

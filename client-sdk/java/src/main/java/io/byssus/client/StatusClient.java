@@ -17,6 +17,9 @@ import io.byssus.proto.admin.v1.GetBackupStatusRequest;
 import io.byssus.proto.admin.v1.GetTrafficRequest;
 import io.byssus.proto.admin.v1.ListNamespacesRequest;
 import io.byssus.proto.admin.v1.StatusServiceGrpc;
+import io.byssus.proto.definitions.v1.DefinitionServiceGrpc;
+import io.byssus.proto.definitions.v1.ListDefinitionsRequest;
+import io.byssus.proto.definitions.v1.ListDefinitionsResponse;
 import io.grpc.MethodDescriptor;
 import java.time.Duration;
 import java.util.Collections;
@@ -38,7 +41,8 @@ public final class StatusClient {
   }
 
   /**
-   * Checks the nodes, shards, Kafka topics and backups. Requires {@code describe} on the cluster.
+   * Checks the nodes, shards, Kafka topics, definitions and backups. Requires {@code describe} on
+   * the cluster.
    */
   public HealthReport health() {
     try {
@@ -66,7 +70,12 @@ public final class StatusClient {
         () ->
             optionalCheck(
                 BackupServiceGrpc.getGetBackupStatusMethod(),
-                GetBackupStatusRequest.getDefaultInstance()));
+                GetBackupStatusRequest.getDefaultInstance()),
+        () ->
+            Pages.items(
+                ListDefinitionsRequest.newBuilder().setWithoutYaml(true).build(),
+                request -> optionalCheck(DefinitionServiceGrpc.getListDefinitionsMethod(), request),
+                ListDefinitionsResponse::getDefinitionsList));
   }
 
   private <Q, R> R optionalCheck(MethodDescriptor<Q, R> method, Q request) {

@@ -27,6 +27,7 @@ import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Supplier;
 
 /** The definitions API. */
@@ -50,6 +51,16 @@ public final class DefinitionService implements BindableService {
         .unary(DefinitionServiceGrpc.getDeleteDefinitionMethod(), this::deleteDefinition)
         .unary(DefinitionServiceGrpc.getRollbackDefinitionMethod(), this::rollbackDefinition)
         .build();
+  }
+
+  /** All definitions, for a health check. Those that the caller may not describe have no name. */
+  public List<Definition> allWithHiddenNames() {
+    List<StoredDefinition> all = stored.all("");
+    Set<StoredDefinition> visible = Set.copyOf(access().visible(all));
+    return all.stream()
+        .map(each -> visible.contains(each) ? each : each.toBuilder().clearName().build())
+        .map(this::toResponse)
+        .toList();
   }
 
   private ApplyDefinitionsResponse applyDefinitions(ApplyDefinitionsRequest request) {

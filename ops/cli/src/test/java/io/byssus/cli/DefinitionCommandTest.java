@@ -1,6 +1,7 @@
 package io.byssus.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.proto.definitions.v1.PartStatus;
@@ -149,6 +150,22 @@ class DefinitionCommandTest {
         "warning: ChangeSource shop has errors, which 'byssus describe ChangeSource shop' lists:"
             + " shop.log on replayer-1: it has no primary key",
         command.errors().lines().findFirst().orElseThrow());
+  }
+
+  @Test
+  void aStoppedDefinitionIsNotShownAsServing() throws IOException {
+    run(0, "apply --wait -f " + shop);
+    dispatcher.definitions.stop("Sink orders", "it waits for a replayer");
+    for (String line : List.of("get sink", "describe sink orders")) {
+      run(0, line);
+      assertTrue(command.text().contains("STOPPED"), command::text);
+      assertFalse(command.text().contains("SERVING"), command::text);
+    }
+    assertTrue(command.text().contains("  stopped: it waits for a replayer"), command::text);
+    run(0, "describe --json sink orders");
+    assertEquals("it waits for a replayer", command.json().at("/generations/0/stopped").asText());
+    run(0, "apply --wait -f " + shop);
+    assertTrue(command.errors().contains("Sink orders is stopped"), command::errors);
   }
 
   @Test

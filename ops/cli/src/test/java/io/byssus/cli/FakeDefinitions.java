@@ -174,6 +174,18 @@ final class FakeDefinitions extends DefinitionServiceImplBase {
     answer(caller, RollbackDefinitionResponse.newBuilder().setDefinition(definition).build());
   }
 
+  /** Marks a definition as the control plane does if no replayer runs it. */
+  synchronized void stop(String key, String reason) {
+    Definition.Builder changed = definitions.get(key).toBuilder();
+    changed
+        .getGenerationsBuilder(0)
+        .addStatusBuilder()
+        .addPartsBuilder()
+        .setPart("stopped")
+        .setError(reason);
+    definitions.put(key, changed.build());
+  }
+
   /** Freezes every generation, and those that are applied later. */
   synchronized void freeze() {
     frozen = true;

@@ -17,6 +17,7 @@ import io.byssus.proto.admin.v1.Severity;
 import io.byssus.proto.admin.v1.ShardDescription;
 import io.byssus.proto.admin.v1.TopicReplication;
 import io.byssus.proto.admin.v1.TopicReport;
+import io.byssus.proto.definitions.v1.Definition;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -46,17 +47,18 @@ public final class ClusterHealth {
   }
 
   /**
-   * Checks a cluster. A {@link ByssusException} from {@code topics} or {@code backups} becomes a
-   * note.
+   * Checks a cluster. A {@link ByssusException} from a supplier becomes a note.
    *
    * @param topics is called only if the log is ready
    * @param mayDescribeTopic other topics are counted, but not named
+   * @param definitions those that the caller may not describe have no name
    */
   public static CheckHealthResponse check(
       AdminCalls admin,
       Supplier<TopicReport> topics,
       Predicate<String> mayDescribeTopic,
-      Supplier<GetBackupStatusResponse> backups) {
+      Supplier<GetBackupStatusResponse> backups,
+      Supplier<List<Definition>> definitions) {
     DescribeClusterResponse cluster =
         admin.call(
             AdminServiceGrpc.getDescribeClusterMethod(),
@@ -69,6 +71,7 @@ public final class ClusterHealth {
     health.findings.addAll(PoolHealth.check(cluster, health.nodes, health.shards));
     if (cluster.getLogReady()) {
       health.checkTopics(topics, mayDescribeTopic);
+      health.findings.addAll(DefinitionHealth.check(definitions));
     }
     health.checkUpgrade();
     health.checkPorts();

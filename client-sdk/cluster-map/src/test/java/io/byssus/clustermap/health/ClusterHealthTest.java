@@ -22,6 +22,7 @@ import io.byssus.proto.admin.v1.Severity;
 import io.byssus.proto.admin.v1.ShardDescription;
 import io.byssus.proto.admin.v1.TopicReplication;
 import io.byssus.proto.admin.v1.TopicReport;
+import io.byssus.proto.definitions.v1.Definition;
 import io.grpc.MethodDescriptor;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,6 +37,8 @@ class ClusterHealthTest {
 
   private Supplier<TopicReport> topics = TopicReport::getDefaultInstance;
   private Supplier<GetBackupStatusResponse> backups = GetBackupStatusResponse::getDefaultInstance;
+
+  private final List<Definition> definitions = new ArrayList<>();
 
   ClusterHealthTest() {
     for (String id : List.of("cp-1", "cp-2", "cp-3")) {
@@ -99,7 +102,8 @@ class ClusterHealthTest {
             return (R) responses.get(method);
           }
         };
-    return ClusterHealth.check(admin, topics, topic -> !topic.equals("hidden"), backups);
+    return ClusterHealth.check(
+        admin, topics, topic -> !topic.equals("hidden"), backups, () -> definitions);
   }
 
   private void assertFirst(Severity severity, String part) {
@@ -113,6 +117,27 @@ class ClusterHealthTest {
   void anUnprotectedPortIsOnlyANote() {
     nodes.add(node("d1", NodeRole.DISPATCHER, true).toBuilder().setUnprotected(true).build());
     assertFirst(Severity.NOTE, "without credentials to d1");
+  }
+
+  @Test
+  void aStoppedDefinitionIsNamedWithItsCauseUnlessItIsHidden() {
+    for (String name : List.of("orders", "")) {
+      Definition.Builder stopped = Definition.newBuilder().setKind("Sink").setName(name);
+      stopped
+          .addGenerationsBuilder()
+          .addStatusBuilder()
+          .addPartsBuilder()
+          .setPart(DefinitionHealth.STOPPED_PART)
+          .setError("it waits for a replayer");
+      definitions.add(stopped.build());
+    }
+    definitions.add(Definition.newBuilder().setKind("Sink").setName("running").build());
+    assertFirst(Severity.RISK, "orders");
+    assertEquals(
+        List.of(
+            "Sink orders is stopped; it waits for a replayer",
+            "stopped definitions that are not named here: 1"),
+        findings().stream().map(HealthFinding::getProblem).toList());
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.byssus.client.definitions;
 
+import io.byssus.clustermap.health.DefinitionHealth;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -15,7 +16,8 @@ import java.util.Optional;
  * @param keptUntil until when a rollback to it is possible; empty where it is not {@code KEPT}
  * @param inputs the generations that it reads from
  * @param namespaces the namespaces that it writes, by the names under which they are served
- * @param parts what replayers report of it: of one definition that was asked for, else empty
+ * @param parts what replayers report of it: of one definition that was asked for. A listing has
+ *     only the part that {@link #stopReason} reads
  * @param frozen whether it never runs again, because the log was replaced or the cluster was
  *     restored from a backup. If it is {@code SERVING}, its results can still be read
  * @param author the principal that applied its text; empty if that happened without credentials
@@ -36,6 +38,18 @@ public record GenerationDescription(
     inputs = List.copyOf(inputs);
     namespaces = Map.copyOf(namespaces);
     parts = List.copyOf(parts);
+  }
+
+  /**
+   * Why no replayer has run this {@code SERVING} generation for about two minutes; otherwise empty.
+   * The results of a stopped generation can be read, but are not updated.
+   */
+  public Optional<String> stopReason() {
+    return parts.stream()
+        .filter(
+            part -> part.nodeId().isEmpty() && part.part().equals(DefinitionHealth.STOPPED_PART))
+        .map(PartDescription::error)
+        .findFirst();
   }
 
   /** A generation that is not frozen and has no author. */

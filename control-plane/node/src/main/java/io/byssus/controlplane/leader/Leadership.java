@@ -128,7 +128,8 @@ public final class Leadership implements AutoCloseable {
       MeterRegistry registry,
       String name,
       String description,
-      ToDoubleBiFunction<LeaderTerm, ControlPlaneState> value) {
+      ToDoubleBiFunction<LeaderTerm, ControlPlaneState> value,
+      String... tags) {
     Gauge.builder(
             name,
             () ->
@@ -137,6 +138,7 @@ public final class Leadership implements AutoCloseable {
                     .map(term -> value.applyAsDouble(term, state.state()))
                     .orElse(Double.NaN))
         .description(description)
+        .tags(tags)
         .register(registry);
   }
 

@@ -205,6 +205,7 @@ public final class ControlPlaneNode implements AutoCloseable {
     BackupMetrics backupMetrics = new BackupMetrics(metrics, leadership, store.isPresent());
     ComparisonSchedule comparisons = new ComparisonSchedule(config.compareEvery());
     comparisons.register(leadership, metrics);
+    ReplayerWork.register(leadership, metrics);
     Path buffer = data.resolve("restore-buffer");
     IntSupplier format = () -> releases.commonFormat(state.image());
     Function<LeaderTerm, List<LeaderTask>> tasks =

@@ -1,5 +1,6 @@
 package io.byssus.controlplane.replayers;
 
+import io.byssus.clustermap.health.DefinitionHealth;
 import io.byssus.controlplane.leader.LeaderTerm;
 import io.byssus.controlplane.leader.Leadership;
 import io.byssus.controlplane.state.ControlPlaneState;
@@ -14,6 +15,7 @@ import io.byssus.proto.definitions.v1.AppliedDefinition;
 import io.byssus.proto.definitions.v1.Definition;
 import io.byssus.proto.definitions.v1.DefinitionChange;
 import io.byssus.proto.definitions.v1.Generation;
+import io.byssus.proto.definitions.v1.GenerationState;
 import io.byssus.proto.definitions.v1.GenerationStatus;
 import io.byssus.proto.definitions.v1.PartStatus;
 import io.byssus.proto.internal.v1.ControlCommand;
@@ -36,6 +38,7 @@ import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** Keeps definitions for dispatchers and replayers. All of it is the leader's. */
@@ -154,12 +157,14 @@ public final class DefinitionStoreService implements BindableService {
       ListStoredDefinitionsRequest request) {
     LeaderTerm term = leadership.term();
     ControlPlaneState state = term.state();
-    GenerationReports reports = term.task(ReplayerWork.class).generations(state);
+    ReplayerWork work = term.task(ReplayerWork.class);
+    GenerationReports reports = work.generations(state);
     ListPage<StoredDefinition> page =
         ListPage.of(
             state.definitions().after(last(request.getPageToken())).stream()
                 .filter(d -> request.getKind().isEmpty() || d.getKind().equals(request.getKind()))
                 .filter(d -> request.getName().isEmpty() || d.getName().equals(request.getName()))
+                .map(d -> withStop(d, work.stopped()))
                 .map(d -> request.getWithStatus() ? withStatus(state, d, reports) : d)
                 .iterator(),
             request.getPageSize() == 0 ? USUAL_PAGE : request.getPageSize(),
@@ -181,6 +186,23 @@ public final class DefinitionStoreService implements BindableService {
     return slash < 0
         ? new DefinitionKey("", "")
         : new DefinitionKey(token.substring(0, slash), token.substring(slash + 1));
+  }
+
+  /** A stop is also part of listings without status, which would otherwise show only SERVING. */
+  private static StoredDefinition withStop(
+      StoredDefinition definition, Map<Integer, StopReason> stopped) {
+    StoredDefinition.Builder marked = definition.toBuilder();
+    for (Generation.Builder generation : marked.getGenerationsBuilderList()) {
+      StopReason reason = stopped.get(generation.getNumber());
+      if (reason != null && generation.getState() == GenerationState.SERVING) {
+        generation
+            .addStatusBuilder()
+            .addPartsBuilder()
+            .setPart(DefinitionHealth.STOPPED_PART)
+            .setError("no replayer runs this definition: " + reason.detail());
+      }
+    }
+    return marked.build();
   }
 
   private static StoredDefinition withStatus(

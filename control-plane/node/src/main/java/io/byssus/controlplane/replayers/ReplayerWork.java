@@ -3,6 +3,7 @@ package io.byssus.controlplane.replayers;
 import io.byssus.clustermap.ClusterImage;
 import io.byssus.controlplane.leader.LeaderTask;
 import io.byssus.controlplane.leader.LeaderTerm;
+import io.byssus.controlplane.leader.Leadership;
 import io.byssus.controlplane.state.ControlPlaneState;
 import io.byssus.controlplane.state.GenerationPlanner;
 import io.byssus.controlplane.state.GenerationReports;
@@ -15,10 +16,12 @@ import io.byssus.proto.internal.v1.Node;
 import io.byssus.proto.internal.v1.OperationReport;
 import io.byssus.proto.operations.v1.Operation;
 import io.byssus.proto.operations.v1.OperationProgress;
+import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
@@ -26,11 +29,34 @@ import java.util.Optional;
 public final class ReplayerWork implements LeaderTask {
   private final LeaderTerm term;
   private final GenerationPlanner generations;
+  private final StopDetector stops = new StopDetector();
 
   /** Creates the task, which keeps a generation that no longer serves for {@code keep}. */
   public ReplayerWork(LeaderTerm term, Duration keep) {
     this.term = term;
     this.generations = new GenerationPlanner(keep);
+  }
+
+  /** Registers the gauges of the current term's task. */
+  public static void register(Leadership leadership, MeterRegistry registry) {
+    for (StopReason.Cause cause : StopReason.Cause.values()) {
+      leadership.gauge(
+          registry,
+          "byssus.control.definitions.stopped",
+          "Definitions that no replayer runs, by cause: replayer, kafka_connect, partitions or"
+              + " error; NaN unless this member is the leader",
+          (term, state) ->
+              term.task(ReplayerWork.class).stopped().values().stream()
+                  .filter(reason -> reason.cause() == cause)
+                  .count(),
+          "cause",
+          cause.name().toLowerCase(Locale.ROOT));
+    }
+  }
+
+  /** The serving generations that no replayer runs, by number, as of the last {@link #plan}. */
+  Map<Integer, StopReason> stopped() {
+    return stops.stopped();
   }
 
   @Override
@@ -43,7 +69,9 @@ public final class ReplayerWork implements LeaderTask {
 
   /** What can be moved on: commands without their times. */
   public List<ControlCommand> plan(ControlPlaneState state, long nowMs) {
-    List<ControlCommand> plan = new ArrayList<>(generations.plan(state, nowMs, generations(state)));
+    GenerationReports reports = generations(state);
+    stops.update(state.definitions().all(), reports, term.nanos());
+    List<ControlCommand> plan = new ArrayList<>(generations.plan(state, nowMs, reports));
     plan.addAll(OperationPlanner.plan(state, nowMs, operations(state.image())));
     return plan;
   }

@@ -6,23 +6,41 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.clustermap.ClusterImage;
+import io.byssus.clustermap.health.DefinitionHealth;
 import io.byssus.controlplane.leader.Leadership;
 import io.byssus.controlplane.leader.LeaseTable;
 import io.byssus.controlplane.raft.HaltReason;
+import io.byssus.controlplane.replayers.DefinitionStoreService;
 import io.byssus.controlplane.replayers.ReplayerWork;
 import io.byssus.controlplane.shards.ShardPlacement;
+import io.byssus.model.Formats;
 import io.byssus.proto.admin.v1.NodeRole;
 import io.byssus.proto.admin.v1.ReplicaState;
+import io.byssus.proto.definitions.v1.Definition;
+import io.byssus.proto.definitions.v1.Generation;
+import io.byssus.proto.definitions.v1.GenerationState;
 import io.byssus.proto.internal.v1.ChangeNodeCommand;
 import io.byssus.proto.internal.v1.ControlCommand;
+import io.byssus.proto.internal.v1.DefinitionStoreServiceGrpc;
+import io.byssus.proto.internal.v1.DefinitionText;
 import io.byssus.proto.internal.v1.HeartbeatRequest;
 import io.byssus.proto.internal.v1.InitClusterCommand;
+import io.byssus.proto.internal.v1.ListStoredDefinitionsRequest;
 import io.byssus.proto.internal.v1.LogIdentity;
 import io.byssus.proto.internal.v1.LogReadyCommand;
 import io.byssus.proto.internal.v1.Node;
+import io.byssus.proto.internal.v1.RaiseFormatCommand;
 import io.byssus.proto.internal.v1.RegisterNodeCommand;
 import io.byssus.proto.internal.v1.ReplicaReport;
 import io.byssus.proto.internal.v1.ShardAssignment;
+import io.byssus.proto.internal.v1.StoreDefinitionsCommand;
+import io.byssus.runtime.GrpcListener;
+import io.byssus.runtime.Readiness;
+import io.byssus.runtime.config.HostPort;
+import io.grpc.Grpc;
+import io.grpc.InsecureChannelCredentials;
+import io.grpc.ManagedChannel;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
@@ -238,5 +256,71 @@ final class MaintenanceTaskTest {
     task.step();
     assertEquals(HaltReason.LEADER_LOOP_FAILED, node.halted().state().orElseThrow().reason());
     await().atMost(TestGroup.LIMIT).until(() -> !node.leads());
+  }
+
+  @Test
+  void aDefinitionThatNoReplayerRunsIsListedAsStoppedAlsoByTheNextLeader() throws Exception {
+    leadership.submit(
+        command().setRaiseFormat(RaiseFormatCommand.newBuilder().setFormat(Formats.HIGHEST)));
+    Node.Builder replayer =
+        Node.newBuilder()
+            .setNodeId("r")
+            .setInstanceId("i-r")
+            .setRole(NodeRole.REPLAYER)
+            .setAddress("127.0.0.1:7402");
+    leadership.submit(
+        command().setRegisterNode(RegisterNodeCommand.newBuilder().setNode(replayer)));
+    var text = DefinitionText.newBuilder().setKind("ChangeSource").setName("shop").setYaml("a");
+    leadership.submit(
+        command().setStoreDefinitions(StoreDefinitionsCommand.newBuilder().addDefinitions(text)));
+    HeartbeatRequest.Builder heartbeat =
+        HeartbeatRequest.newBuilder().setNodeId("r").setInstanceId("i-r");
+    heartbeat
+        .addGenerationsBuilder()
+        .setGeneration(1)
+        .setReady(true)
+        .addPartsBuilder()
+        .setPart("capture")
+        .setRunning(true);
+    leases.grant(heartbeat.build(), nanos);
+    String[] servers = SERVERS.toArray(String[]::new);
+    turns(Duration.ofSeconds(60), servers);
+    assertStopped(false);
+    turns(Duration.ofSeconds(60), servers);
+    assertStopped(true);
+    newTerm();
+    turns(Duration.ofSeconds(31), servers);
+    assertStopped(true);
+  }
+
+  private void assertStopped(boolean expected) throws Exception {
+    var metrics = new SimpleMeterRegistry();
+    ReplayerWork.register(leadership, metrics);
+    assertEquals(
+        expected ? 1 : 0,
+        metrics.get("byssus.control.definitions.stopped").tag("cause", "replayer").gauge().value());
+    try (GrpcListener listener =
+        GrpcListener.on(new HostPort("127.0.0.1", 0), new Readiness(), metrics)
+            .service(new DefinitionStoreService(leadership, LONG))
+            .start()) {
+      ManagedChannel channel =
+          Grpc.newChannelBuilder(listener.address().toString(), InsecureChannelCredentials.create())
+              .build();
+      try {
+        Generation listed =
+            DefinitionStoreServiceGrpc.newBlockingStub(channel)
+                .listStoredDefinitions(ListStoredDefinitionsRequest.getDefaultInstance())
+                .getDefinitions(0)
+                .getGenerations(0);
+        assertEquals(GenerationState.SERVING, listed.getState());
+        assertEquals(
+            expected,
+            DefinitionHealth.stopReason(Definition.newBuilder().addGenerations(listed).build())
+                .filter(reason -> reason.contains("it waits for a replayer"))
+                .isPresent());
+      } finally {
+        channel.shutdownNow();
+      }
+    }
   }
 }

@@ -150,8 +150,13 @@ public final class DescribeCommand extends ClientCommand {
     return found.generations().stream()
         .flatMap(generation -> generation.parts().stream())
         .filter(part -> !part.error().isEmpty())
-        .map(part -> "  " + part.part() + " on " + part.nodeId() + ": " + part.error())
+        .map(part -> "  " + place(part) + ": " + part.error())
         .toList();
+  }
+
+  /** The control plane's own parts have no node. */
+  static String place(PartDescription part) {
+    return part.nodeId().isEmpty() ? part.part() : part.part() + " on " + part.nodeId();
   }
 
   /** Of the generation that holds; several replayers may have found the same. */

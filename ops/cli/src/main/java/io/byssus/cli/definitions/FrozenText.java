@@ -17,8 +17,11 @@ final class FrozenText {
     return definition.current().filter(GenerationDescription::frozen).isPresent();
   }
 
-  /** A generation's state, such as {@code SERVING (frozen)}. */
+  /** A generation's state, such as {@code SERVING (frozen)} or {@code STOPPED}. */
   static String state(GenerationDescription generation) {
+    if (generation.stopReason().isPresent()) {
+      return "STOPPED";
+    }
     return generation.state().name() + (generation.frozen() ? " (frozen)" : "");
   }
 }

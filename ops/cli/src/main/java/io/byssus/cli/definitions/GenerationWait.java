@@ -138,7 +138,8 @@ public final class GenerationWait {
             "warning: %1$s has errors, which 'byssus describe %1$s' lists: %2$s"
                 .formatted(awaited, doing(generation.parts())));
       }
-      err.println(awaited + " serves, generation " + generation.number());
+      String state = generation.stopReason().isPresent() ? " is stopped" : " serves";
+      err.println(awaited + state + ", generation " + generation.number());
       return true;
     }
     if (generation.frozen()) {
@@ -172,7 +173,7 @@ public final class GenerationWait {
     List<String> errors =
         parts.stream()
             .filter(part -> !part.error().isEmpty())
-            .map(part -> part.part() + " on " + part.nodeId() + ": " + part.error())
+            .map(part -> DescribeCommand.place(part) + ": " + part.error())
             .toList();
     List<String> doing =
         parts.stream().map(GenerationWait::progress).filter(Objects::nonNull).distinct().toList();

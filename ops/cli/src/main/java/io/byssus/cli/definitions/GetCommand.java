@@ -102,7 +102,10 @@ public final class GetCommand extends ClientCommand {
         .map(
             serving ->
                 FrozenText.state(latest)
-                    + (serving.frozen() ? ", frozen generation " : ", generation ")
+                    + (serving.frozen()
+                        ? ", frozen"
+                        : serving.stopReason().isPresent() ? ", stopped" : ",")
+                    + " generation "
                     + serving.number()
                     + " serves reads")
         .orElse(FrozenText.state(latest));

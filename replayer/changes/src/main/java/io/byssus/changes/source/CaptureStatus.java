@@ -27,6 +27,9 @@ final class CaptureStatus {
 
   static final String SUSPECT = "suspect: may be out of date until a new snapshot completes";
 
+  /** The control plane treats a source that keeps reporting this text as stopped. */
+  private static final String STARTING = "starting";
+
   private static final int MAX_TABLES = 100;
   private static final long LAG_VALID_MILLIS = 10_000;
 
@@ -37,7 +40,7 @@ final class CaptureStatus {
   private final Map<TableName, String> restarting = new ConcurrentHashMap<>();
   private final Map<TableName, String> suspects = new ConcurrentHashMap<>();
   private volatile List<String> warnings = List.of();
-  private volatile String progress = "starting";
+  private volatile String progress = STARTING;
   private volatile boolean complete;
   private volatile String stall = "";
   private volatile long lagMillis;
@@ -92,6 +95,9 @@ final class CaptureStatus {
   /** Every row that the first snapshot found is committed, and its ends are. */
   void complete() {
     complete = true;
+    if (progress.equals(STARTING)) {
+      progress = FOLLOWING;
+    }
   }
 
   boolean isComplete() {

@@ -112,6 +112,8 @@ public final class SourceRun implements GenerationRun {
     if (!now.running() && !now.error().isEmpty()) {
       report.clearParts();
       report.addParts(PartStatus.newBuilder().setPart(CONNECTOR).setError(now.error()));
+    } else if (!now.error().isEmpty()) {
+      report.addParts(PartStatus.newBuilder().setPart("connector").setError(now.error()));
     }
     return report.build();
   }

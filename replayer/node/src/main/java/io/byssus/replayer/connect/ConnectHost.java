@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,6 +25,7 @@ public final class ConnectHost implements AutoCloseable {
   private static final Duration LONGEST_PAUSE = Duration.ofMinutes(1);
 
   private final ConnectorKeeper keeper;
+  private final OpenTransactionWatcher transactions;
   private final PeerCredentials credentials;
   private final Map<String, String> lastErrors = new ConcurrentHashMap<>();
   private final Backoff pauses = new Backoff(FIRST_PAUSE, LONGEST_PAUSE);
@@ -44,7 +46,14 @@ public final class ConnectHost implements AutoCloseable {
 
   /** Runs nothing before {@link #start}. */
   public ConnectHost(MeterRegistry metrics, PeerCredentials credentials) {
+    this(metrics, credentials, System::nanoTime);
+  }
+
+  /** {@code transactionClock} measures how long transactions are open, in nanoseconds. */
+  ConnectHost(MeterRegistry metrics, PeerCredentials credentials, LongSupplier transactionClock) {
     this.credentials = credentials;
+    this.transactions =
+        new OpenTransactionWatcher(() -> worker.flatMap(any -> settings), transactionClock);
     this.keeper = new ConnectorKeeper(metrics, System::nanoTime);
   }
 
@@ -56,6 +65,7 @@ public final class ConnectHost implements AutoCloseable {
   public void start(String reachedAt) {
     address = reachedAt;
     loop.start();
+    transactions.start();
   }
 
   /** Says which connectors there are to be. */
@@ -69,6 +79,14 @@ public final class ConnectHost implements AutoCloseable {
 
   /** What is known of a connector. */
   public ConnectorState state(ConnectorName connector) {
+    ConnectorState state = reportedState(connector);
+    // A blocked task keeps the status RUNNING if its previous worker was killed.
+    return state.error().isEmpty()
+        ? new ConnectorState(state.running(), state.nodeId(), transactions.obstacle())
+        : state;
+  }
+
+  private ConnectorState reportedState(ConnectorName connector) {
     Optional<ConnectWorker> running = worker.filter(ConnectWorker::ready);
     if (running.isEmpty()) {
       return new ConnectorState(
@@ -181,6 +199,7 @@ public final class ConnectHost implements AutoCloseable {
   /** Stops the worker, whose connectors go on in others. */
   @Override
   public void close() {
+    transactions.close();
     loop.close();
   }
 }

@@ -29,6 +29,11 @@ public record ConnectSettings(
     return clusterName + ".connect";
   }
 
+  /** The name of the group's config, offset or status topic. */
+  String topic(String purpose) {
+    return group() + "." + purpose;
+  }
+
   /** The worker's configuration, in Kafka Connect's words. */
   Map<String, String> properties(Replication replication) {
     Map<String, String> all = new LinkedHashMap<>();
@@ -43,7 +48,7 @@ public record ConnectSettings(
     all.put("group.id", group());
     all.put("client.id", nodeId);
     for (String topic : List.of("config", "offset", "status")) {
-      all.put(topic + ".storage.topic", group() + "." + topic);
+      all.put(topic + ".storage.topic", topic(topic));
       all.putAll(replication.connectSettings(topic + ".storage."));
     }
     all.put("offset.storage.partitions", "5");

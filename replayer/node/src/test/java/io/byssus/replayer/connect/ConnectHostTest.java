@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.kafka.EmbeddedKafka;
+import io.byssus.runtime.kafka.KafkaClients;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -177,7 +178,50 @@ class ConnectHostTest {
     } finally {
       NumberSource.onStart = () -> {};
     }
-    List<String> all = values("numbers-frozen").stream().map(ConsumerRecord::value).toList();
+    assertConsecutive("numbers-frozen");
+  }
+
+  @Tag("slow")
+  @Test
+  void openTransactionsThatBlockAWorkerOrATaskAreNamedAndAborted() throws Exception {
+    var first = Map.of("30", Map.of("numbers", numbers("numbers-30")));
+    var clients = new KafkaClients(kafka.bootstrapServers());
+    Path secrets = folder.resolve("secrets");
+    try (var replayer = new TestReplayer("open", "one", kafka.bootstrapServers(), secrets)) {
+      replayer.want(first, Set.of(), 30);
+      await()
+          .atMost(LIMIT)
+          .until(() -> state(replayer, first, "30").running() && !values("numbers-30").isEmpty());
+    }
+    int before = values("numbers-30").size();
+    OpenTransactions.abandon(clients, "open.connect.config");
+    try (var replayer = new TestReplayer("open", "one", kafka.bootstrapServers(), secrets)) {
+      replayer.want(first, Set.of(), 30);
+      assertBlockedUntilAborted(replayer, first, "open.connect.config-0");
+      await().atMost(LIMIT).until(() -> values("numbers-30").size() > before);
+
+      OpenTransactions.hang(clients, "open.connect.offset");
+      var second = Map.of("31", Map.of("numbers", numbers("numbers-31")));
+      replayer.want(second, Set.of("30"), 31);
+      assertBlockedUntilAborted(replayer, second, "open.connect.offset-0");
+    }
+    assertConsecutive("numbers-30");
+  }
+
+  private static void assertBlockedUntilAborted(
+      TestReplayer replayer,
+      Map<String, Map<String, Map<String, String>>> connectors,
+      String partition) {
+    String reason = "Kafka Connect waits for an open transaction in " + partition;
+    replayer.awaitTransactionCheck();
+    replayer.ageTransactions(OpenTransactionWatcher.REPORT_AFTER);
+    awaitStates(replayer, connectors, s -> !s.running() && s.error().startsWith(reason));
+    replayer.ageTransactions(OpenTransactionWatcher.MAX_OPEN);
+    awaitStates(replayer, connectors, s -> s.running() && s.error().isEmpty());
+  }
+
+  private static void assertConsecutive(String topic) {
+    List<String> all = values(topic).stream().map(ConsumerRecord::value).toList();
     assertEquals(LongStream.rangeClosed(1, all.size()).mapToObj(Long::toString).toList(), all);
   }
 

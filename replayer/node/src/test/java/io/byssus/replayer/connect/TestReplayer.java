@@ -1,5 +1,7 @@
 package io.byssus.replayer.connect;
 
+import static org.awaitility.Awaitility.await;
+
 import io.byssus.clustermap.PeerCredentials;
 import io.byssus.runtime.GrpcListener;
 import io.byssus.runtime.Readiness;
@@ -8,15 +10,21 @@ import io.byssus.runtime.kafka.KafkaClients;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** As much of a replayer as Kafka Connect needs. */
 final class TestReplayer implements AutoCloseable {
   final SimpleMeterRegistry metrics = new SimpleMeterRegistry();
-  final ConnectHost connect = new ConnectHost(metrics, PeerCredentials.PLAINTEXT);
+
+  private final AtomicLong transactionNanos = new AtomicLong();
+  private final AtomicLong transactionChecks = new AtomicLong();
+  final ConnectHost connect =
+      new ConnectHost(metrics, PeerCredentials.PLAINTEXT, this::transactionTime);
   private final GrpcListener listener;
   private final ConnectSettings settings;
 
@@ -33,6 +41,24 @@ final class TestReplayer implements AutoCloseable {
             .service(new WorkerCallService(connect))
             .start();
     connect.start(listener.address().toString());
+  }
+
+  /** Called once in each check, after the transactions were listed. */
+  private long transactionTime() {
+    long now = transactionNanos.get();
+    transactionChecks.incrementAndGet();
+    return now;
+  }
+
+  /** Waits until a whole check has seen the transactions that are open now. */
+  void awaitTransactionCheck() {
+    long before = transactionChecks.get();
+    await().atMost(Duration.ofMinutes(2)).until(() -> transactionChecks.get() >= before + 2);
+  }
+
+  /** Advances the clock of open transactions, which otherwise stands still. */
+  void ageTransactions(Duration time) {
+    transactionNanos.addAndGet(time.toNanos());
   }
 
   /** Asks for these connectors: owner to name to configuration. */

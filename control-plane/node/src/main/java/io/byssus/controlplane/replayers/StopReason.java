@@ -1,0 +1,77 @@
+package io.byssus.controlplane.replayers;
+
+import io.byssus.proto.definitions.v1.GenerationStatus;
+import io.byssus.proto.definitions.v1.PartStatus;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Why no replayer runs a generation. It is derived from the parts that replayers of every release
+ * report, so it is also correct during an upgrade.
+ *
+ * @param detail the cause in words, with the next step
+ */
+record StopReason(Cause cause, String detail) {
+  /** What a generation waits for. The name in lower case is the value of a metric's label. */
+  enum Cause {
+    REPLAYER,
+    KAFKA_CONNECT,
+    PARTITIONS,
+    ERROR
+  }
+
+  /** If a generation has one of these parts, that part decides whether the generation runs. */
+  private static final Set<String> MAIN_PARTS =
+      Set.of("capture", "connector", "documents", "events", "queue", "schedule");
+
+  private static final Set<String> CONNECT_KINDS = Set.of("ChangeSource", "Connector");
+
+  /** Returns empty if a replayer runs the generation. */
+  static Optional<StopReason> of(String kind, List<GenerationStatus> reports) {
+    List<PartStatus> all = reports.stream().flatMap(each -> each.getPartsList().stream()).toList();
+    List<PartStatus> main = all.stream().filter(p -> MAIN_PARTS.contains(p.getPart())).toList();
+    List<PartStatus> deciding = main.isEmpty() ? all : main;
+    if (deciding.stream().anyMatch(StopReason::isWorking)) {
+      return Optional.empty();
+    }
+    for (GenerationStatus report : reports) {
+      for (PartStatus part : report.getPartsList()) {
+        if (!part.getError().isEmpty() && deciding.contains(part)) {
+          return Optional.of(failed(report.getNodeId(), part));
+        }
+      }
+    }
+    return Optional.of(waiting(kind, reports));
+  }
+
+  private static boolean isWorking(PartStatus part) {
+    return part.getRunning()
+        && switch (part.getPart()) {
+          // A task reports this while it waits for its stored offsets.
+          case "capture" -> !part.getProgress().equals("starting") || part.getRecords() > 0;
+          case "queue" -> !part.getProgress().contains("ready to take over");
+          // These parts of a sink only hold warnings.
+          case "offsets", "dead letters" -> false;
+          default -> true;
+        };
+  }
+
+  private static StopReason failed(String nodeId, PartStatus part) {
+    return new StopReason(
+        part.getError().startsWith("Kafka Connect ") ? Cause.KAFKA_CONNECT : Cause.ERROR,
+        "%s on %s reports: %s".formatted(part.getPart(), nodeId, part.getError()));
+  }
+
+  private static StopReason waiting(String kind, List<GenerationStatus> reports) {
+    if (reports.isEmpty()) {
+      return new StopReason(
+          Cause.REPLAYER, "it waits for a replayer; start one, or check 'byssus admin nodes'");
+    }
+    String next = "; check Kafka and the log of " + reports.get(0).getNodeId();
+    return CONNECT_KINDS.contains(kind)
+        ? new StopReason(Cause.KAFKA_CONNECT, "it waits for Kafka Connect to start its task" + next)
+        : new StopReason(
+            Cause.PARTITIONS, "it waits for Kafka to assign its partitions to a replayer" + next);
+  }
+}
