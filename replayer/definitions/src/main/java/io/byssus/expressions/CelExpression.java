@@ -27,8 +27,10 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -147,6 +149,16 @@ public final class CelExpression {
     return new CelExpression(text, cel, derived);
   }
 
+  /**
+   * Returns this expression with the operations of {@link ColumnValues}, for rows that hold {@link
+   * QuotedNumber}s.
+   *
+   * @param condition whether its result is used as a condition
+   */
+  public CelExpression overColumns(boolean condition) {
+    return withSyntax(ColumnOverloads.rewrite(syntax, condition));
+  }
+
   /** The budget of one evaluation. */
   public static CostBudget newBudget() {
     return new CostBudget(MAX_STEPS);
@@ -162,7 +174,7 @@ public final class CelExpression {
 
   private static Cel environment(List<String> variables) {
     CelBuilder cel =
-        NumberOverloads.addTo(CelFactory.legacyCelBuilder())
+        ColumnOverloads.addTo(NumberOverloads.addTo(CelFactory.legacyCelBuilder()))
             .setOptions(CelOptions.current().enableHeterogeneousNumericComparisons(true).build())
             .setStandardMacros(CelStandardMacro.STANDARD_MACROS)
             .addCompilerLibraries(CelExtensions.strings(), CelExtensions.optional())
@@ -206,12 +218,25 @@ public final class CelExpression {
   }
 
   /**
-   * What goes wrong with variables of these shapes: unknown fields, and mixed types.
+   * Checks it against variables of these shapes.
    *
    * @param condition whether it must come to true or false
    */
-  public List<String> problems(Map<String, ValueShape> variables, boolean condition) {
-    return FieldCheck.problems(syntax.getExpr(), variables, condition);
+  public FieldCheck.Result check(Map<String, ValueShape> variables, boolean condition) {
+    return FieldCheck.of(syntax.getExpr(), variables, condition);
+  }
+
+  /** The names of the fields that it may read: those that it selects, and its string literals. */
+  public Set<String> fieldNames() {
+    return CelNavigableExpr.fromExpr(syntax.getExpr())
+        .allNodes()
+        .map(CelNavigableExpr::expr)
+        .flatMap(
+            node ->
+                node.getKind() == Kind.SELECT
+                    ? Stream.of(node.select().field())
+                    : FieldCheck.text(node).stream())
+        .collect(Collectors.toSet());
   }
 
   /** The string literals that it compares a variable with, by ==, != or in. */

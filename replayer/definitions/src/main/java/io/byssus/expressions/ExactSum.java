@@ -13,7 +13,7 @@ import java.util.List;
  * changes have them, and so is their sum, to the last digit. Nulls count as nothing.
  */
 final class ExactSum {
-  private static final String OVERLOAD = "sum_list";
+  static final String OVERLOAD = "sum_list";
   private static final int MAX_SCALE = 1_000;
 
   static final CelFunctionDecl DECLARATION =
@@ -29,7 +29,7 @@ final class ExactSum {
   private boolean exact;
   private boolean floating;
 
-  private static Object of(List<?> numbers) {
+  static Object of(List<?> numbers) {
     ExactSum total = new ExactSum();
     numbers.forEach(total::add);
     return total.value();

@@ -22,23 +22,36 @@ import java.util.Set;
  * together. CEL's own checker cannot: to it a row is a map, so that {@code row["größe"]} and {@code
  * size(row)} work.
  */
-final class FieldCheck {
+public final class FieldCheck {
   private final Set<String> problems = new LinkedHashSet<>();
 
   /** What {@code has} or {@code in} asked about: the expression allows for it. */
   private final Set<String> expected = new HashSet<>();
 
+  private final Set<String> columns = new HashSet<>();
+  private boolean computesWithQuotedNumbers;
+
+  /**
+   * The result of a check.
+   *
+   * @param problems unknown fields and mixed types
+   * @param columns the columns that the expression names, as {@code TABLE.COLUMN}
+   * @param computesWithQuotedNumbers whether the result can differ if quoted numbers are strings
+   */
+  public record Result(
+      List<String> problems, Set<String> columns, boolean computesWithQuotedNumbers) {}
+
   private FieldCheck() {}
 
-  static List<String> problems(
-      CelExpr expression, Map<String, ValueShape> variables, boolean condition) {
+  static Result of(CelExpr expression, Map<String, ValueShape> variables, boolean condition) {
     var check = new FieldCheck();
     ValueShape value = check.visit(expression, variables);
     if (condition) {
       check.condition(value);
     }
     check.problems.removeAll(check.expected);
-    return List.copyOf(check.problems);
+    return new Result(
+        List.copyOf(check.problems), Set.copyOf(check.columns), check.computesWithQuotedNumbers);
   }
 
   /** Returns the shape of its value. */
@@ -66,12 +79,17 @@ final class FieldCheck {
   }
 
   private ValueShape select(CelSelect select, Map<String, ValueShape> scope) {
-    return field(
-        visit(select.operand(), scope), select.field(), select.testOnly() ? expected : problems);
+    ValueShape value =
+        field(
+            visit(select.operand(), scope),
+            select.field(),
+            select.testOnly() ? expected : problems);
+    return select.testOnly() ? Scalar.BOOL : value;
   }
 
-  private static ValueShape field(ValueShape of, String name, Set<String> found) {
+  private ValueShape field(ValueShape of, String name, Set<String> found) {
     if (of instanceof Row row) {
+      columns.add(row.table() + "." + name);
       row.problem(name).ifPresent(found::add);
       return row.fields().getOrDefault(name, ValueShape.ANY);
     }
@@ -84,8 +102,11 @@ final class FieldCheck {
   }
 
   private ValueShape call(CelCall call, Map<String, ValueShape> scope) {
-    call.target().ifPresent(target -> visit(target, scope));
+    call.target().ifPresent(target -> requireText(call, visit(target, scope)));
     List<ValueShape> arguments = visitAll(call.args(), scope);
+    if (call.function().equals("size")) {
+      arguments.forEach(argument -> requireText(call, argument));
+    }
     return switch (call.function()) {
       case "_[_]" ->
           text(call.args().get(1))
@@ -113,6 +134,15 @@ final class FieldCheck {
         condition(arguments.get(0));
         yield common(arguments.subList(1, 3));
       }
+      case "sum" -> {
+        ValueShape item = item(arguments.get(0));
+        computesWithQuotedNumbers |= item.equals(Scalar.BIGINT);
+        yield item.equals(Scalar.DECIMAL) ? item : ValueShape.ANY;
+      }
+      case "-_" -> {
+        computesWithQuotedNumbers |= isQuoted(arguments.get(0));
+        yield ValueShape.ANY;
+      }
       case "int", "size" -> Scalar.INT;
       case "double" -> Scalar.DOUBLE;
       case "string" -> Scalar.STRING;
@@ -121,24 +151,59 @@ final class FieldCheck {
   }
 
   private ValueShape operands(CelCall call, List<ValueShape> both) {
-    if (both.get(0) instanceof Scalar left
-        && both.get(1) instanceof Scalar right
-        && left != right
-        && !(left.isNumber() && right.isNumber())) {
-      problems.add(
-          left
-              + " "
-              + call.function().replaceAll("[_@]", "")
-              + " "
-              + right
-              + " mixes types; convert one operand with int(), double() or string() (BIGINT and"
-              + " DECIMAL columns are strings, BOOLEAN is an int)");
+    String operator = call.function().replaceAll("[_@]", "");
+    boolean equality = List.of("==", "!=", "in").contains(operator);
+    if (both.get(0) instanceof Scalar left && both.get(1) instanceof Scalar right) {
+      if (left == Scalar.STRING
+          && left == right
+          && List.of("-", "*", "/", "%").contains(operator)) {
+        problems.add(
+            "string %s string needs numbers; convert the operands with int() or double()"
+                .formatted(operator));
+      } else if (!accepts(left, call.args().get(0), right, equality)
+          && !accepts(right, call.args().get(1), left, equality)) {
+        problems.add(
+            "%s %s %s mixes types; convert one operand with int(), double() or string()"
+                .formatted(left, operator, right));
+      }
     }
-    return common(both);
+    if (both.stream().noneMatch(FieldCheck::isQuoted)) {
+      return common(both);
+    }
+    if (both.contains(Scalar.STRING) && (equality || operator.equals("+"))) {
+      return Scalar.STRING;
+    }
+    // Equal integers have equal texts, and an unknown operand of == is usually null.
+    computesWithQuotedNumbers |=
+        !equality
+            || !(both.contains(ValueShape.ANY) || both.stream().allMatch(Scalar.BIGINT::equals));
+    return ValueShape.ANY;
+  }
+
+  private void requireText(CelCall call, ValueShape operand) {
+    if (operand instanceof Scalar type && type != Scalar.STRING && !type.isQuoted()) {
+      problems.add(
+          "%s() does not accept the type %s; convert the value with string()"
+              .formatted(call.function(), type));
+    }
+  }
+
+  private static boolean isQuoted(ValueShape shape) {
+    return shape instanceof Scalar type && type.isQuoted();
+  }
+
+  /** Whether an operand of this type can be combined with one of the other type. */
+  private static boolean accepts(Scalar type, CelExpr operand, Scalar other, boolean equality) {
+    if (type == Scalar.BOOL && equality && other.isNumber()) {
+      return other == Scalar.TINYINT || operand.getKind() != ExprKind.Kind.CONSTANT;
+    }
+    return type == other
+        || (type.isNumber() && other.isNumber())
+        || (type.isQuoted() && other == Scalar.STRING);
   }
 
   private void condition(ValueShape value) {
-    if (value instanceof Scalar type && type != Scalar.BOOL) {
+    if (value instanceof Scalar type && type != Scalar.BOOL && type != Scalar.TINYINT) {
       problems.add(
           "a condition is of type "
               + type

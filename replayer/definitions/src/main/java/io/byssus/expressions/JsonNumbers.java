@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BiPredicate;
 import java.util.function.BinaryOperator;
 import java.util.function.DoubleBinaryOperator;
 import java.util.function.LongBinaryOperator;
@@ -94,23 +95,34 @@ public final class JsonNumbers {
 
   /** CEL's equality, with numbers compared by value at any depth. */
   static boolean equal(Object left, Object right) {
-    if (left instanceof Number a && right instanceof Number b) {
-      return compare(a, b) == 0;
+    return equal(
+        left,
+        right,
+        (x, y) -> x instanceof Number a && y instanceof Number b && compare(a, b) == 0);
+  }
+
+  /** CEL's equality, in which {@code numbers} compares a number with any other value. */
+  static boolean equal(Object left, Object right, BiPredicate<Object, Object> numbers) {
+    if (left instanceof Number || right instanceof Number) {
+      return numbers.test(left, right);
     }
     if (left instanceof String) {
       return left.equals(right);
     }
     if (left instanceof List<?> a && right instanceof List<?> b) {
       var others = b.iterator();
-      return a.size() == b.size() && a.stream().allMatch(item -> equal(item, others.next()));
+      return a.size() == b.size()
+          && a.stream().allMatch(item -> equal(item, others.next(), numbers));
     }
     if (left instanceof Map<?, ?> a && right instanceof Map<?, ?> b) {
       return a.size() == b.size()
           && a.entrySet().stream()
-              .allMatch(e -> b.containsKey(e.getKey()) && equal(e.getValue(), b.get(e.getKey())));
+              .allMatch(
+                  e ->
+                      b.containsKey(e.getKey()) && equal(e.getValue(), b.get(e.getKey()), numbers));
     }
     if (left instanceof Optional<?> a && right instanceof Optional<?> b) {
-      return (a.isPresent() && b.isPresent()) ? equal(a.get(), b.get()) : a.equals(b);
+      return (a.isPresent() && b.isPresent()) ? equal(a.get(), b.get(), numbers) : a.equals(b);
     }
     return isNull(left) ? isNull(right) : Objects.equals(left, right);
   }
@@ -164,8 +176,10 @@ public final class JsonNumbers {
         : divideByType(a, b);
   }
 
-  private static void requireDivisor(Number divisor) {
-    if (divisor.doubleValue() == 0) {
+  static void requireDivisor(Number divisor) {
+    if (divisor instanceof BigDecimal decimal
+        ? decimal.signum() == 0
+        : divisor.doubleValue() == 0) {
       throw new IllegalArgumentException("division by zero");
     }
   }

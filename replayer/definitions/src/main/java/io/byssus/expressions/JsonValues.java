@@ -177,8 +177,8 @@ public final class JsonValues {
         write(json, item);
       }
       json.writeEndArray();
-    } else if (value instanceof String text) {
-      json.writeString(text);
+    } else if (value instanceof String || value instanceof QuotedNumber) {
+      json.writeString(value.toString());
     } else if (value instanceof Long number) {
       json.writeNumber(number);
     } else if (value instanceof BigInteger || value instanceof UnsignedLong) {

@@ -38,10 +38,21 @@ public sealed interface ValueShape {
     STRING,
     INT,
     DOUBLE,
-    BOOL;
+    BOOL,
+    /** An integer that is also a condition, as the {@code BOOLEAN} of MariaDB and MySQL is. */
+    TINYINT,
+    /** An integer that is a {@link QuotedNumber}. */
+    BIGINT,
+    /** A decimal, which is always a {@link QuotedNumber}. */
+    DECIMAL;
 
-    boolean isNumber() {
-      return this == INT || this == DOUBLE;
+    /** Whether it can be an operand of arithmetic. */
+    public boolean isNumber() {
+      return this != STRING && this != BOOL;
+    }
+
+    boolean isQuoted() {
+      return this == BIGINT || this == DECIMAL;
     }
 
     @Override

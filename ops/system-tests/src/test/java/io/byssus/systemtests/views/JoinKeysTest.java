@@ -66,7 +66,7 @@ final class JoinKeysTest {
       """;
 
   @Test
-  void documentsEqualSqlThroughChangesARestartAndARepair() throws Exception {
+  void documentsEqualSqlThroughChangesARestartARepairAndMigrations() throws Exception {
     TestCluster.with(
         "join-keys",
         4,
@@ -115,11 +115,24 @@ final class JoinKeysTest {
           client.operations().start("verify", "Sink", "mirror", Map.of("repair", "true")).id();
       client.operations().await(repair, now -> {});
       awaitEqual(client, database);
+
+      database.execute(
+          "ALTER TABLE shop.item MODIFY n BIGINT",
+          "INSERT INTO shop.item VALUES (X'01', 9007199254740993)");
+      awaitEqual(client, database);
       assertEquals(
           List.of(),
           ViewsRun.serving(client, "invoices").parts().stream()
               .flatMap(part -> part.warnings().stream())
               .toList());
+
+      database.execute("ALTER TABLE shop.coupon DROP percent");
+      Awaitility.await()
+          .atMost(Duration.ofMinutes(3))
+          .until(
+              () ->
+                  ViewsRun.serving(client, "invoices").parts().stream()
+                      .anyMatch(part -> part.error().contains("has no column percent")));
     }
   }
 

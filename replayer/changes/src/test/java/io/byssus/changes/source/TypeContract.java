@@ -68,8 +68,8 @@ public record TypeContract(Table table) {
   private static boolean hasShape(ColumnType type, Object value) {
     return !(type.shape() instanceof Scalar scalar)
         || switch (scalar) {
-          case STRING -> value instanceof String;
-          case INT -> value instanceof Long;
+          case STRING, BIGINT, DECIMAL -> value instanceof String;
+          case INT, TINYINT -> value instanceof Long;
           case DOUBLE -> value instanceof Double;
           case BOOL -> value instanceof Boolean;
         };

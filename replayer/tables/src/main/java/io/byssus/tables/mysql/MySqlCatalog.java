@@ -46,6 +46,9 @@ final class MySqlCatalog extends SqlCatalog {
         MySqlType.named(declared)
             .map(known -> ColumnType.of(declared, known.kind(), scale, known.shape()))
             .orElse(new ColumnType(declared, Kind.INCOMPARABLE, Scalar.STRING));
+    if (declared.equalsIgnoreCase(MySqlType.TINYINT.name())) {
+      type = type.withOperand(Scalar.TINYINT);
+    }
     return new Column(
         row.get(0), type, row.get(3).isEmpty() ? Collation.NONE : weights.collation(row.get(3)));
   }

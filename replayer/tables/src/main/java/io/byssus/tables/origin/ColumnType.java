@@ -13,8 +13,9 @@ import java.util.Set;
  * @param name identifies the type in messages; columns with equal names have the same type
  * @param kind what the values mean
  * @param shape the JSON type of the values; {@link ValueShape#ANY} if expressions are not checked
+ * @param operand the type of the values in expressions that compute with quoted numbers
  */
-public record ColumnType(String name, Kind kind, ValueShape shape) {
+public record ColumnType(String name, Kind kind, ValueShape shape, ValueShape operand) {
   /** The type of an undeclared field. */
   public static final ColumnType JSON = new ColumnType("a JSON value", Kind.JSON, ValueShape.ANY);
 
@@ -59,6 +60,23 @@ public record ColumnType(String name, Kind kind, ValueShape shape) {
     INCOMPARABLE
   }
 
+  /** A type whose operand follows from its kind and its shape. */
+  public ColumnType(String name, Kind kind, ValueShape shape) {
+    this(name, kind, shape, operand(kind, shape));
+  }
+
+  private static ValueShape operand(Kind kind, ValueShape shape) {
+    if (!shape.equals(Scalar.STRING) || !NUMBERS.contains(kind)) {
+      return shape;
+    }
+    return kind == Kind.INTEGER ? Scalar.BIGINT : Scalar.DECIMAL;
+  }
+
+  /** Returns this type with another type in expressions. */
+  public ColumnType withOperand(ValueShape other) {
+    return new ColumnType(name, kind, shape, other);
+  }
+
   /**
    * Returns the type of a database's column. Kinds that several types of a database share have one
    * name, so that those types can be joined.
@@ -68,7 +86,7 @@ public record ColumnType(String name, Kind kind, ValueShape shape) {
    */
   public static ColumnType of(String declared, Kind kind, int scale, ValueShape shape) {
     if (kind == Kind.DECIMAL && scale == 0) {
-      return of(declared, Kind.INTEGER, 0, shape);
+      return of(declared, Kind.INTEGER, 0, shape).withOperand(operand(kind, shape));
     }
     String name =
         switch (kind) {

@@ -82,10 +82,15 @@ public record Table(
         .or(() -> fields.flatMap(field -> field.apply(name)));
   }
 
-  /** Returns the shape of its rows in expressions, with the table's name for messages. */
+  /** Returns the shape of its rows as JSON, with the table's name for messages. */
   public ValueShape.Row row(String name) {
+    return row(name, ColumnType::shape);
+  }
+
+  /** As {@link #row(String)}, with the shapes that a function gives the columns' types. */
+  public ValueShape.Row row(String name, Function<ColumnType, ValueShape> shape) {
     Map<String, ValueShape> shapes = new LinkedHashMap<>();
-    columns.values().forEach(column -> shapes.put(column.name(), column.type().shape()));
+    columns.values().forEach(column -> shapes.put(column.name(), shape.apply(column.type())));
     return new ValueShape.Row(name, shapes, isSchemaless());
   }
 

@@ -1,5 +1,6 @@
 package io.byssus.views.pipeline;
 
+import io.byssus.expressions.QuotedNumber;
 import java.math.BigDecimal;
 import java.util.Base64;
 import java.util.HexFormat;
@@ -54,7 +55,8 @@ public record Comparison(Kind kind, String source, String collation) {
 
   /** Returns a text that exactly the equal values share; empty if the column is NULL or absent. */
   Optional<String> normalize(Map<String, Object> row, String column) {
-    Object value = row.get(kind == Kind.COLLATED ? weightField(column) : column);
+    Object value =
+        QuotedNumber.asStored(row.get(kind == Kind.COLLATED ? weightField(column) : column));
     Optional<String> text = text(value);
     return switch (kind) {
       case EXACT, COLLATED -> text;

@@ -5,6 +5,7 @@ import io.byssus.client.views.DocumentFunction;
 import io.byssus.expressions.CelExpression;
 import io.byssus.expressions.JsonValues;
 import io.byssus.expressions.MissingRow;
+import io.byssus.expressions.QuotedNumber;
 import io.byssus.views.spec.RowExpression;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -31,21 +32,23 @@ public final class DocumentTemplate {
    *
    * @param document as the definition has it; empty: the row with all that is joined
    * @param function makes documents in place of it
+   * @param numbers see {@link ViewLayout#hasNumbers}
    */
-  public DocumentTemplate(Map<String, Object> document, Optional<DocumentFunction> function) {
+  public DocumentTemplate(
+      Map<String, Object> document, Optional<DocumentFunction> function, boolean numbers) {
     this.function = function;
-    this.compiled = document.isEmpty() ? Map.of() : compile(document);
+    this.compiled = document.isEmpty() ? Map.of() : compile(document, numbers);
   }
 
-  private static Object compile(Object part) {
+  private static Object compile(Object part, boolean numbers) {
     if (part instanceof Map<?, ?> fields) {
       Map<Object, Object> compiled = new LinkedHashMap<>();
-      fields.forEach((name, field) -> compiled.put(name, compile(field)));
+      fields.forEach((name, field) -> compiled.put(name, compile(field, numbers)));
       return compiled;
     }
     return part instanceof List<?> items
-        ? items.stream().map(DocumentTemplate::compile).toList()
-        : RowExpression.of((String) part);
+        ? items.stream().map(item -> compile(item, numbers)).toList()
+        : RowExpression.of((String) part, numbers, false);
   }
 
   /** Why an expression or a document came to nothing lately; empty: none did. */
@@ -106,7 +109,7 @@ public final class DocumentTemplate {
       items.forEach(item -> copy.add(plainValue(item)));
       return copy;
     }
-    return value;
+    return QuotedNumber.asStored(value);
   }
 
   private Object evaluate(Object part, Map<String, Object> variables) {

@@ -1,9 +1,6 @@
 package io.byssus.views.pipeline;
 
-import com.google.protobuf.NullValue;
-import io.byssus.expressions.CelExpression;
 import io.byssus.expressions.MissingRow;
-import io.byssus.views.spec.RowExpression;
 import io.byssus.views.spec.ViewJoin;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -20,11 +17,9 @@ final class JoinNode {
   private final Optional<JoinNode> above;
   private final Optional<Link> link;
   private final Optional<ViewJoin> join;
-  private final Optional<CelExpression> where;
+  private final Optional<RowFilter> where;
   private final List<JoinNode> joins = new ArrayList<>();
   private final MissingRow missing;
-  private final String filter;
-  private volatile String problem = "";
 
   /**
    * @param link the columns by which it is joined; empty: it is the root
@@ -36,15 +31,14 @@ final class JoinNode {
       Optional<JoinNode> above,
       Optional<Link> link,
       Optional<ViewJoin> join,
-      String where) {
+      Optional<RowFilter> where) {
     this.number = number;
     this.table = table;
     this.above = above;
     this.link = link;
     this.join = join;
-    this.filter = where;
     this.missing = missing(join.map(ViewJoin::joins).orElse(List.of()));
-    this.where = where.equals(ALL) ? Optional.empty() : Optional.of(RowExpression.of(where));
+    this.where = where;
     above.ifPresent(node -> node.joins.add(this));
   }
 
@@ -108,26 +102,8 @@ final class JoinNode {
     return join.orElseThrow();
   }
 
-  /** Why rows have not counted lately that should; empty: nothing is wrong. */
-  String problem() {
-    return problem;
-  }
-
-  /** Whether a row counts here; one for which the condition cannot be evaluated does not. */
+  /** Whether a row passes the filter. */
   boolean holds(Map<String, Object> row) {
-    try {
-      return where.isEmpty() || where.get().holds(RowExpression.variables(row));
-    } catch (IllegalArgumentException e) {
-      // As in SQL, a comparison with NULL is no fault.
-      if (row.entrySet().stream()
-          .noneMatch(
-              column ->
-                  column.getValue() instanceof NullValue && filter.contains(column.getKey()))) {
-        problem =
-            "joined rows are omitted because the join's 'where' filter failed on them: "
-                + e.getMessage();
-      }
-      return false;
-    }
+    return where.isEmpty() || where.get().holds(row);
   }
 }

@@ -106,6 +106,9 @@ final class JoinedRows {
             .flatMap(found -> found.row().row())
             .map(json -> JsonValues.readObject(json.toByteArray()))
             .orElse(null);
+    if (row != null) {
+      plan.numbers(id.table()).parse(row);
+    }
     if (row != null
         && hasWeights.computeIfAbsent(id.table(), table -> !plan.weighted(table).isEmpty())) {
       weighted.add(row);

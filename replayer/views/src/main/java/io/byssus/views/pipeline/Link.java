@@ -1,5 +1,6 @@
 package io.byssus.views.pipeline;
 
+import io.byssus.expressions.QuotedNumber;
 import io.byssus.tables.RowKey;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,7 +39,10 @@ record Link(
     if (!RowId.fits(target)) {
       return Optional.empty();
     }
-    String order = orderBy.map(column -> OrderedText.ofValue(row.get(column))).orElse("");
+    String order =
+        orderBy
+            .map(column -> OrderedText.ofValue(QuotedNumber.asStored(row.get(column))))
+            .orElse("");
     return Optional.of(new Reference(this, order, target));
   }
 

@@ -2,8 +2,12 @@ package io.byssus.views.pipeline;
 
 import io.byssus.expressions.JsonValues;
 import io.byssus.views.spec.ViewSpec;
+import io.byssus.views.spec.ViewTable;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * The part of a generation's plan that does not follow from its definition. It is stored before the
@@ -12,16 +16,23 @@ import java.util.Map;
  * @param joins the keys of {@link ViewSpec#allJoins}, in that order
  * @param keyIndex whether the generation maintains a {@link KeyIndex}
  * @param schemaless the change sources whose rows need not all have the same fields
+ * @param numbers the numeric columns of every table; empty if the generation was begun before
+ *     format 4, so that its expressions see {@code BIGINT} and {@code DECIMAL} values as strings
  */
-public record ViewLayout(List<JoinKey> joins, boolean keyIndex, List<String> schemaless) {
+public record ViewLayout(
+    List<JoinKey> joins,
+    boolean keyIndex,
+    List<String> schemaless,
+    Map<ViewTable, NumberColumns> numbers) {
   public ViewLayout {
     joins = List.copyOf(joins);
     schemaless = List.copyOf(schemaless);
+    numbers = Map.copyOf(numbers);
   }
 
   /** A layout for tables with fixed columns. */
   public ViewLayout(List<JoinKey> joins, boolean keyIndex) {
-    this(joins, keyIndex, List.of());
+    this(joins, keyIndex, List.of(), Map.of());
   }
 
   /** The layout of every generation that was begun under format 2. */
@@ -29,16 +40,40 @@ public record ViewLayout(List<JoinKey> joins, boolean keyIndex, List<String> sch
     return new ViewLayout(spec.allJoins().map(JoinKey::plain).toList(), false);
   }
 
+  /** Whether expressions compute with {@code BIGINT} and {@code DECIMAL} values. */
+  public boolean hasNumbers() {
+    return !numbers.isEmpty();
+  }
+
+  /** The numeric columns of a table. */
+  public NumberColumns numbers(ViewTable table) {
+    return numbers.getOrDefault(table, NumberColumns.NONE);
+  }
+
   /** The stored form. */
   public byte[] toJson() {
-    return JsonValues.write(
-        Map.of(
-            "joins",
-            joins.stream().map(ViewLayout::fields).toList(),
-            "key_index",
-            keyIndex,
-            "schemaless",
-            schemaless));
+    Map<String, Object> fields = new LinkedHashMap<>();
+    fields.put("joins", joins.stream().map(ViewLayout::fields).toList());
+    fields.put("key_index", keyIndex);
+    fields.put("schemaless", schemaless);
+    if (hasNumbers()) {
+      fields.put(
+          "numbers",
+          numbers.entrySet().stream().map(each -> fields(each.getKey(), each.getValue())).toList());
+    }
+    return JsonValues.write(fields);
+  }
+
+  private static Map<String, Object> fields(ViewTable table, NumberColumns columns) {
+    return Map.of(
+        "source",
+        table.source(),
+        "table",
+        table.table(),
+        "integers",
+        columns.integers(),
+        "decimals",
+        columns.decimals());
   }
 
   private static Map<String, Object> fields(JoinKey key) {
@@ -54,10 +89,19 @@ public record ViewLayout(List<JoinKey> joins, boolean keyIndex, List<String> sch
   /** Reads {@link #toJson}. */
   public static ViewLayout fromJson(byte[] json) {
     Map<String, Object> fields = JsonValues.readObject(json);
+    Map<ViewTable, NumberColumns> numbers = new HashMap<>();
+    for (Object each : (List<?>) fields.getOrDefault("numbers", List.of())) {
+      Map<?, ?> table = (Map<?, ?>) each;
+      numbers.put(
+          new ViewTable((String) table.get("source"), (String) table.get("table")),
+          new NumberColumns(
+              Set.copyOf(texts(table.get("integers"))), Set.copyOf(texts(table.get("decimals")))));
+    }
     return new ViewLayout(
         ((List<?>) fields.get("joins")).stream().map(key -> joinKey((Map<?, ?>) key)).toList(),
         (Boolean) fields.get("key_index"),
-        texts(fields.getOrDefault("schemaless", List.of())));
+        texts(fields.getOrDefault("schemaless", List.of())),
+        numbers);
   }
 
   private static JoinKey joinKey(Map<?, ?> fields) {

@@ -11,7 +11,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
 
 /**
  * The tables of a view with their joins, and the columns by which rows find each other. Numbers
@@ -33,6 +34,8 @@ public final class ViewPlan {
   private final List<ViewTable> tables = new ArrayList<>();
   private final List<Link> links = new ArrayList<>();
   private final List<JoinNode> nodes = new ArrayList<>();
+  private final LongAdder filterFailures = new LongAdder();
+  private volatile String filterProblem = "";
   private volatile String problem = "";
 
   /** Plans a view. */
@@ -45,7 +48,7 @@ public final class ViewPlan {
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
-            spec.where());
+            filter(spec.where(), "documents are omitted because the view's"));
     nodes.add(root);
     Iterator<JoinKey> keys = layout.joins().iterator();
     spec.joins().forEach(join -> add(root, join, keys));
@@ -74,9 +77,25 @@ public final class ViewPlan {
   private JoinNode node(int table, JoinNode above, Link link, ViewJoin join, String where) {
     var node =
         new JoinNode(
-            nodes.size(), table, Optional.of(above), Optional.of(link), Optional.of(join), where);
+            nodes.size(),
+            table,
+            Optional.of(above),
+            Optional.of(link),
+            Optional.of(join),
+            filter(where, "joined rows are omitted because the join's"));
     nodes.add(node);
     return node;
+  }
+
+  private Optional<RowFilter> filter(String where, String consequence) {
+    Consumer<String> failures =
+        reason -> {
+          filterProblem = consequence + " 'where' filter failed on them: " + reason;
+          filterFailures.increment();
+        };
+    return where.equals(JoinNode.ALL)
+        ? Optional.empty()
+        : Optional.of(new RowFilter(where, layout.hasNumbers(), failures));
   }
 
   private int table(ViewTable table) {
@@ -106,6 +125,10 @@ public final class ViewPlan {
   /** What the plan has beyond the definition. */
   public ViewLayout layout() {
     return layout;
+  }
+
+  NumberColumns numbers(int table) {
+    return layout.numbers(tables.get(table));
   }
 
   /** The columns of a table that are joined by their weights. */
@@ -174,10 +197,17 @@ public final class ViewPlan {
    * not.
    */
   public String problem() {
-    return Stream.concat(Stream.of(problem), nodes.stream().map(JoinNode::problem))
-        .filter(text -> !text.isEmpty())
-        .findFirst()
-        .orElse("");
+    return problem;
+  }
+
+  /** The most recent failure of a filter; empty if no filter has failed. */
+  public String filterProblem() {
+    return filterProblem;
+  }
+
+  /** How often a filter has failed on a row. */
+  public long filterFailures() {
+    return filterFailures.sum();
   }
 
   /** Reads {@link Reference#text}. */

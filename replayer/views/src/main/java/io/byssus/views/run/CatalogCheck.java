@@ -2,6 +2,7 @@ package io.byssus.views.run;
 
 import io.byssus.expressions.ValueShape;
 import io.byssus.runtime.config.Section;
+import io.byssus.tables.origin.ColumnType;
 import io.byssus.tables.origin.Table;
 import io.byssus.views.spec.RowExpression;
 import io.byssus.views.spec.TableCheck;
@@ -18,8 +19,11 @@ import java.util.Optional;
  */
 final class CatalogCheck implements TableCheck {
   private final Map<ViewTable, Table> tables;
+  private final boolean numbers;
 
-  CatalogCheck(Map<ViewTable, Table> tables) {
+  /** If {@code numbers} is false, expressions see {@code BIGINT} and {@code DECIMAL} as strings. */
+  CatalogCheck(Map<ViewTable, Table> tables, boolean numbers) {
+    this.numbers = numbers;
     this.tables = Map.copyOf(tables);
   }
 
@@ -54,20 +58,30 @@ final class CatalogCheck implements TableCheck {
     return problem(expression, shape(table, joins), false);
   }
 
-  private static Optional<String> problem(String expression, ValueShape row, boolean condition) {
+  private Optional<String> problem(String expression, ValueShape row, boolean condition) {
     List<String> problems =
-        RowExpression.of(expression).problems(Map.of(RowExpression.ROW, row), condition);
-    return problems.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", problems));
+        RowExpression.of(expression).check(Map.of(RowExpression.ROW, row), condition).problems();
+    String hint =
+        numbers
+            ? ""
+            : " (until byssus admin finish-upgrade has raised the cluster format to "
+                + ViewCatalog.FORMAT_OF_NUMBERS
+                + ", BIGINT and DECIMAL columns are strings, and BOOLEAN is an int)";
+    return problems.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", problems) + hint);
   }
 
   /** A table that is not there is reported once, and not with each of its columns. */
-  private ValueShape shape(ViewTable table, List<ViewJoin> joins) {
+  ValueShape shape(ViewTable table, List<ViewJoin> joins) {
     return isUsable(table) ? row(table, joins) : ValueShape.ANY;
   }
 
   private ValueShape.Row row(ViewTable table, List<ViewJoin> joins) {
     Map<String, ValueShape> fields =
-        new LinkedHashMap<>(tables.get(table).row(table.table()).fields());
+        new LinkedHashMap<>(
+            tables
+                .get(table)
+                .row(table.table(), numbers ? ColumnType::operand : ColumnType::shape)
+                .fields());
     for (ViewJoin join : joins) {
       ValueShape joined = shape(join.table(), join.joins());
       fields.put(join.name(), join.many() ? new ValueShape.ListOf(joined) : joined);

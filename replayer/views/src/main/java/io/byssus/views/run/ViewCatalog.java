@@ -5,6 +5,7 @@ import io.byssus.tables.SourceDatabases;
 import io.byssus.tables.TableName;
 import io.byssus.tables.origin.Table;
 import io.byssus.views.pipeline.JoinKey;
+import io.byssus.views.pipeline.NumberColumns;
 import io.byssus.views.pipeline.ViewLayout;
 import io.byssus.views.spec.ViewJoin;
 import io.byssus.views.spec.ViewSpec;
@@ -21,6 +22,9 @@ import java.util.stream.Collectors;
 record ViewCatalog(ViewSpec spec, Map<ViewTable, Table> tables) {
   /** The first format whose replayers read a stored layout. */
   static final int FORMAT_OF_LAYOUTS = 3;
+
+  /** The first format whose replayers compute with {@code BIGINT} and {@code DECIMAL} values. */
+  static final int FORMAT_OF_NUMBERS = 4;
 
   private record Resolved(
       ViewJoin join, JoinResolver resolver, Optional<JoinKey> key, List<String> problems) {}
@@ -50,11 +54,15 @@ record ViewCatalog(ViewSpec spec, Map<ViewTable, Table> tables) {
    * @throws IllegalStateException if a join needs a higher format
    */
   ViewLayout layout(String yaml, int format) {
-    Definitions.readStored(yaml, ViewSpec.checked(new CatalogCheck(tables)));
+    Definitions.readStored(
+        yaml, ViewSpec.checked(new CatalogCheck(tables, format >= FORMAT_OF_NUMBERS)));
     List<Resolved> joins = resolve();
     if (format >= FORMAT_OF_LAYOUTS) {
       return new ViewLayout(
-          joins.stream().map(join -> join.key.orElseThrow()).toList(), true, schemaless());
+          joins.stream().map(join -> join.key.orElseThrow()).toList(),
+          true,
+          schemaless(),
+          numbers(format));
     }
     for (Resolved each : joins) {
       if (!each.resolver.hasPlainForm(each.key.orElseThrow())) {
@@ -64,6 +72,23 @@ record ViewCatalog(ViewSpec spec, Map<ViewTable, Table> tables) {
       }
     }
     return ViewLayout.plain(spec);
+  }
+
+  /** Returns the layout for a view without joins whose database does not respond. */
+  static ViewLayout uncheckedLayout(ViewSpec spec, int format) {
+    return new ViewLayout(
+        List.of(),
+        format >= FORMAT_OF_LAYOUTS,
+        List.of(),
+        new ViewCatalog(spec, Map.of(spec.root(), Table.ABSENT)).numbers(format));
+  }
+
+  private Map<ViewTable, NumberColumns> numbers(int format) {
+    Map<ViewTable, NumberColumns> numbers = new HashMap<>();
+    if (format >= FORMAT_OF_NUMBERS) {
+      tables.forEach((name, table) -> numbers.put(name, ExpressionCheck.numbers(table)));
+    }
+    return numbers;
   }
 
   private List<String> schemaless() {

@@ -24,7 +24,6 @@ import io.byssus.tables.SourceDatabases;
 import io.byssus.tables.TopicClock;
 import io.byssus.tables.TopicClock.Stage;
 import io.byssus.tables.ViewNames;
-import io.byssus.views.pipeline.ViewLayout;
 import io.byssus.views.spec.ViewSource;
 import io.byssus.views.spec.ViewSpec;
 import io.byssus.views.spec.ViewTable;
@@ -48,7 +47,6 @@ import org.slf4j.LoggerFactory;
 public final class ViewRun implements GenerationRun {
   private static final Logger log = LoggerFactory.getLogger(ViewRun.class);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
-  private static final Duration JOIN_CHECK_INTERVAL = Duration.ofMinutes(1);
   private static final Clock CLOCK = Clock.systemUTC();
 
   private final RunnableGeneration generation;
@@ -58,11 +56,11 @@ public final class ViewRun implements GenerationRun {
   private final ReplayerContext context;
   private final ResultSink sink;
   private final Meters meters;
+  private final ViewProblems problems;
   private final ServiceLoop loop;
   private volatile String problem = "the view has not started yet";
   private volatile Optional<ViewTasks> tasks = Optional.empty();
   private volatile boolean refused;
-  private volatile List<String> warnings = List.of();
   private volatile long lag;
   private volatile long reachedMs = CLOCK.millis();
 
@@ -73,6 +71,7 @@ public final class ViewRun implements GenerationRun {
     this.generation = generation;
     this.spec = (ViewSpec) generation.spec();
     this.databases = new SourceDatabases(this::source, context.secrets());
+    this.problems = new ViewProblems(spec, databases);
     this.names = ViewInputs.names(generation, context);
     this.context = context;
     this.sink =
@@ -127,7 +126,7 @@ public final class ViewRun implements GenerationRun {
             () -> tasks.map(ViewTasks::documents).orElse(0L))
         .counter(
             "byssus.views.failures",
-            "Fields and documents that could not be computed",
+            "Filters, fields and documents that could not be computed",
             () -> tasks.map(ViewTasks::failures).orElse(0L))
         .counter(
             "byssus.views.dead.letters",
@@ -155,7 +154,6 @@ public final class ViewRun implements GenerationRun {
             .setRunning(problem.isEmpty())
             .setError(problem)
             .setRefused(refused)
-            .addAllWarnings(warnings)
             .setLagRecords(lag);
     GenerationReport.Builder report = GenerationReport.newBuilder();
     tasks.ifPresent(
@@ -163,6 +161,7 @@ public final class ViewRun implements GenerationRun {
           report.addAllParts(running.parts());
           running.report(documents);
         });
+    problems.report(documents);
     report.addParts(documents).addAllParts(sink.parts()).setReady(sink.ready());
     if (sink.complete().contains(names.documents())) {
       report.putNamespaces(names.view(), names.documentNamespace());
@@ -236,11 +235,10 @@ public final class ViewRun implements GenerationRun {
                 + e.getMessage(),
             e);
       }
-      layouts.propose(new ViewLayout(List.of(), format >= ViewCatalog.FORMAT_OF_LAYOUTS));
-      warnings =
-          List.of(
-              "the view's columns and keys were not checked because the database did not respond: "
-                  + e.getMessage());
+      layouts.propose(ViewCatalog.uncheckedLayout(spec, format));
+      problems.warn(
+          "the view's columns and keys were not checked because the database did not respond: "
+              + e.getMessage());
     }
   }
 
@@ -262,27 +260,13 @@ public final class ViewRun implements GenerationRun {
                     kind + " " + name + " was changed while the view was reading its definition"));
   }
 
-  /** Keys and collations can change in the database, but not in a running generation. */
-  private void checkJoins(ViewLayout layout) {
-    try {
-      warnings = ViewCatalog.read(spec, databases).warnings(layout);
-    } catch (IOException | RuntimeException e) {
-      // The change source reports an unreachable database; the last warnings stay.
-      log.info("Failed to check the joins of view {}: {}", names.application(), e.toString());
-    }
-  }
-
   /** Once all tables are mirrored, one replayer notifies every document. */
   private void look(ViewInputs inputs, ViewTasks running, List<TopicPartition> results) {
     boolean notified = false;
     boolean said = false;
     Optional<TopicClock> clock = Optional.empty();
-    long checkAt = System.nanoTime();
     while (loop.isOpen()) {
-      if (!spec.joins().isEmpty() && System.nanoTime() - checkAt >= 0) {
-        checkJoins(inputs.plan().layout());
-        checkAt = System.nanoTime() + JOIN_CHECK_INTERVAL.toNanos();
-      }
+      problems.update(inputs.plan(), running.failures(), CLOCK.instant());
       if (running.mirrored()) {
         boolean due = !notified && running.leads() && !isServed();
         if (due || clock.isEmpty()) {

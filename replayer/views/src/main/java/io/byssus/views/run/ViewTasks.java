@@ -164,7 +164,7 @@ final class ViewTasks implements AutoCloseable {
   }
 
   long failures() {
-    return templates.stream().mapToLong(DocumentTemplate::failures).sum();
+    return templates.stream().mapToLong(DocumentTemplate::failures).sum() + plan.filterFailures();
   }
 
   long deadLetters() {

@@ -20,6 +20,16 @@ public final class RowExpression {
     return new CelExpression(text, VARIABLES);
   }
 
+  /**
+   * Compiles an expression for a generation.
+   *
+   * @param numbers whether the generation computes with {@code BIGINT} and {@code DECIMAL} values
+   * @param condition whether the expression is a filter
+   */
+  public static CelExpression of(String text, boolean numbers, boolean condition) {
+    return numbers ? of(text).overColumns(condition) : of(text);
+  }
+
   /** What such an expression computes with. */
   public static Map<String, Object> variables(Object row) {
     return Map.of(ROW, row);

@@ -74,9 +74,12 @@ class DocumentBuilderTest {
     view.put("orders", 2, Map.of("total", "200"), 10);
 
     assertEquals("none", view.document(1));
-    assertEquals("", view.plan.problem());
+    assertEquals("", view.plan.filterProblem());
     assertEquals("none", view.document(2));
+    assertEquals(1, view.plan.filterFailures());
     assertTrue(
-        view.plan.problem().contains("the join's 'where' filter failed on them: row.total > 100"));
+        view.plan
+            .filterProblem()
+            .contains("the view's 'where' filter failed on them: row.total > 100"));
   }
 }

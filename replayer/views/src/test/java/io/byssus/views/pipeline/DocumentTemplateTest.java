@@ -3,6 +3,7 @@ package io.byssus.views.pipeline;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.byssus.client.views.DocumentFunction;
 import io.byssus.expressions.JsonValues;
 import io.byssus.expressions.MissingRow;
 import java.nio.charset.StandardCharsets;
@@ -36,15 +37,14 @@ class DocumentTemplateTest {
 
   @Test
   void whatComesToNothingIsNull() {
-    var template = new DocumentTemplate(Map.of("greeting", "'Hi ' + row.nick"), Optional.empty());
+    var template = template(Map.of("greeting", "'Hi ' + row.nick"), Optional.empty());
     assertEquals("{\"greeting\":null}", text(template.write(row())));
     assertTrue(template.problem().startsWith("'Hi ' + row.nick"), template.problem());
   }
 
   @Test
   void whatJsonHasNothingForIsNull() {
-    var template =
-        new DocumentTemplate(Map.of("rates", "row.n.map(n, double(n) / 0.0)"), Optional.empty());
+    var template = template(Map.of("rates", "row.n.map(n, double(n) / 0.0)"), Optional.empty());
     assertEquals("{\"rates\":null}", text(template.write(row())));
     assertTrue(template.problem().contains("Infinity"), template.problem());
   }
@@ -64,14 +64,14 @@ class DocumentTemplateTest {
   void withoutFieldsADocumentIsTheRowWithAllThatIsJoined() {
     assertEquals(
         "{\"name\":\"Ada\",\"address\":null}",
-        text(new DocumentTemplate(Map.of(), Optional.empty()).write(new LinkedHashMap<>(small()))));
+        text(template(Map.of(), Optional.empty()).write(new LinkedHashMap<>(small()))));
   }
 
   @Test
   void aClassMakesTheDocumentOfARowThatItMayChange() {
     Map<String, Object> row = row();
     var template =
-        new DocumentTemplate(
+        template(
             Map.of(),
             Optional.of(
                 given -> {
@@ -87,7 +87,7 @@ class DocumentTemplateTest {
   @Test
   void aClassThatThrowsLeavesAMarkerWithTheReason() {
     var template =
-        new DocumentTemplate(
+        template(
             Map.of(),
             Optional.of(
                 given -> {
@@ -102,7 +102,7 @@ class DocumentTemplateTest {
   @Test
   void anErrorOfAClassLeavesAMarkerToo() {
     var template =
-        new DocumentTemplate(
+        template(
             Map.of(),
             Optional.of(
                 given -> {
@@ -111,6 +111,11 @@ class DocumentTemplateTest {
     assertEquals(
         "DOCUMENT_FAILED", JsonValues.readObject(template.write(row())).get("byssus_error"));
     assertTrue(template.problem().endsWith("AssertionError: no nick"));
+  }
+
+  private static DocumentTemplate template(
+      Map<String, Object> document, Optional<DocumentFunction> function) {
+    return new DocumentTemplate(document, function, true);
   }
 
   private static Map<String, Object> small() {
@@ -131,7 +136,7 @@ class DocumentTemplateTest {
     Map<String, Object> ordered = new LinkedHashMap<>();
     List.of("who", "all", "list", "city", "none", "row")
         .forEach(name -> ordered.computeIfAbsent(name, document::get));
-    return text(new DocumentTemplate(ordered, Optional.empty()).write(row()));
+    return text(template(ordered, Optional.empty()).write(row()));
   }
 
   private static String text(byte[] json) {

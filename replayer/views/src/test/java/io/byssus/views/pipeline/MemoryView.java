@@ -73,7 +73,8 @@ final class MemoryView implements RowStore {
   }
 
   DocumentBuilder builder() {
-    return new DocumentBuilder(plan, this, new DocumentTemplate(spec.document(), Optional.empty()));
+    return new DocumentBuilder(
+        plan, this, new DocumentTemplate(spec.document(), Optional.empty(), false));
   }
 
   String document(long id) {

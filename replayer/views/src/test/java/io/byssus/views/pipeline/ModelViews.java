@@ -75,7 +75,7 @@ final class ModelViews {
       this(
           spec,
           new ViewPlan(spec, layout(spec)),
-          new DocumentTemplate(spec.document(), Optional.empty()));
+          new DocumentTemplate(spec.document(), Optional.empty(), false));
     }
   }
 

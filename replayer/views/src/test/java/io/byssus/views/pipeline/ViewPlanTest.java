@@ -40,13 +40,13 @@ class ViewPlanTest {
   void aColumnThatIsNullIsNoProblem() {
     assertFalse(plan.root().holds(Map.of("length", NullValue.NULL_VALUE)));
     assertEquals(Set.of(), plan.references(0, Map.of("language_id", NullValue.NULL_VALUE)));
-    assertEquals("", plan.problem());
+    assertEquals("", plan.problem() + plan.filterProblem());
   }
 
   @Test
   void aColumnThatIsGoneIsNamed() {
     assertFalse(plan.root().holds(Map.of("minutes", 90L)));
-    assertTrue(plan.problem().contains("'length'"), plan.problem());
+    assertTrue(plan.filterProblem().contains("'length'"), plan.filterProblem());
     plan.references(0, Map.of("tongue_id", 1L));
     assertTrue(plan.problem().contains("language_id"), plan.problem());
   }

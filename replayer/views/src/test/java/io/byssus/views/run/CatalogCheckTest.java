@@ -198,6 +198,6 @@ class CatalogCheckTest {
         """
             + String.join("\n    - ", joins)
             + "\n";
-    return Definitions.readStored(yaml, ViewSpec.checked(new CatalogCheck(TABLES)));
+    return Definitions.readStored(yaml, ViewSpec.checked(new CatalogCheck(TABLES, true)));
   }
 }

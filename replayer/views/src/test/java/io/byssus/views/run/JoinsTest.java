@@ -24,6 +24,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -59,6 +60,14 @@ final class JoinsTest {
             + " (NUMBER), FOREIGN KEY (tenant, seat) REFERENCES customers (tenant, seat),"
             + " FOREIGN KEY (region) REFERENCES customers (region))",
         "CREATE TABLE items (invoice INT, n INT, PRIMARY KEY (invoice, n))");
+  }
+
+  @Nested
+  final class Numbers extends NumberCases {
+    @Override
+    TestServer server() {
+      return server;
+    }
   }
 
   private static String yaml(String join, String more) {

@@ -42,6 +42,8 @@ final class LocalView implements AutoCloseable {
   private static final int PAGE_SIZE = 3;
 
   final MemoryRows store = new MemoryRows();
+  final ViewPlan plan;
+  final DocumentTemplate template;
   private final Map<TableName, Integer> numbers = new HashMap<>();
   private final Set<RowKey> notified = new LinkedHashSet<>();
   private final List<CompletableFuture<Void>> walks = new ArrayList<>();
@@ -52,14 +54,18 @@ final class LocalView implements AutoCloseable {
   private final SourceWeights weights;
 
   LocalView(SourceDatabases databases, String yaml) throws IOException {
+    this(databases, yaml, ViewCatalog.FORMAT_OF_NUMBERS);
+  }
+
+  /** A generation that was begun under a cluster format. */
+  LocalView(SourceDatabases databases, String yaml, int format) throws IOException {
     ViewSpec spec = Definitions.readStored(yaml, ViewSpec.KIND);
-    ViewLayout layout =
-        ViewCatalog.read(spec, databases).layout(yaml, ViewCatalog.FORMAT_OF_LAYOUTS);
-    var plan = new ViewPlan(spec, ViewLayout.fromJson(layout.toJson()));
+    ViewLayout layout = ViewCatalog.read(spec, databases).layout(yaml, format);
+    plan = new ViewPlan(spec, ViewLayout.fromJson(layout.toJson()));
     plan.tables().forEach(table -> numbers.put(table.name(), numbers.size()));
     pages = new PageFollower(plan, store, this::take, PAGE_SIZE);
-    builder =
-        new DocumentBuilder(plan, store, new DocumentTemplate(spec.document(), Optional.empty()));
+    template = new DocumentTemplate(spec.document(), Optional.empty(), layout.hasNumbers());
+    builder = new DocumentBuilder(plan, store, template);
     weights = new SourceWeights(databases);
     var indexer = new RowIndexer(plan, store, this::take, PAGE_SIZE);
     target =

@@ -1,0 +1,303 @@
+package io.byssus.expressions;
+
+import dev.cel.bundle.CelBuilder;
+import dev.cel.common.CelAbstractSyntaxTree;
+import dev.cel.common.ast.CelExpr;
+import dev.cel.common.ast.CelExpr.CelCall;
+import dev.cel.common.ast.CelExpr.ExprKind.Kind;
+import dev.cel.common.ast.CelExprFactory;
+import dev.cel.common.ast.CelReference;
+import dev.cel.common.navigation.CelNavigableAst;
+import dev.cel.common.types.CelType;
+import dev.cel.common.types.MapType;
+import dev.cel.common.types.SimpleType;
+import dev.cel.runtime.CelFunctionBinding;
+import dev.cel.runtime.CelFunctionOverload;
+import io.byssus.expressions.ColumnValues.Operator;
+import java.math.BigDecimal;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.DoublePredicate;
+import java.util.stream.Stream;
+
+/**
+ * Makes an expression compute with {@link ColumnValues}. In the result of {@link
+ * NumberOverloads#rewrite}, it replaces the overloads of operators, and inserts a conversion before
+ * each operand that must be a condition, a text or a plain number.
+ */
+final class ColumnOverloads {
+  private static final Map<String, Operator> ARITHMETIC =
+      Map.of(
+          "_+_", new Operator(JsonNumbers::add, BigDecimal::add),
+          "_-_", new Operator(JsonNumbers::subtract, BigDecimal::subtract),
+          "_*_", new Operator(JsonNumbers::multiply, BigDecimal::multiply),
+          "_/_", new Operator(JsonNumbers::divideByType, ColumnValues::divide),
+          "_%_", new Operator(JsonNumbers::remainder, ColumnValues::remainder));
+
+  private static final Map<String, DoublePredicate> ORDERINGS =
+      Map.of("_<_", c -> c < 0, "_<=_", c -> c <= 0, "_>_", c -> c > 0, "_>=_", c -> c >= 0);
+
+  /** The overloads that are replaced one for one. */
+  private static final Set<String> REPLACED =
+      Set.of("any_equals", "any_not_equals", "any_in_list", ExactSum.OVERLOAD);
+
+  /** The functions that get an additional overload for a {@link QuotedNumber}. */
+  private static final Set<String> UNARY = Set.of("int", "double", "string");
+
+  /** The other functions whose operands must remain numbers. */
+  private static final Set<String> TRANSPARENT =
+      Set.of("dyn", "or", "orValue", "optional.of", "sum", "_==_", "_!=_", "_?._", "-_");
+
+  private static final Set<String> TAKE_INTEGERS = Set.of("charAt", "substring", "timestamp");
+
+  private static final String COLUMN = "column_";
+  private static final String LITERAL = "literal_";
+  private static final String CONDITION = "as_condition";
+  private static final String TEXT = "as_text";
+  private static final String TEXTS = "as_texts";
+  private static final String NUMBER = "as_number";
+
+  private final CelAbstractSyntaxTree checked;
+  private final Map<Long, CelReference> references;
+  private final Map<Long, CelType> types;
+  private long lastId;
+
+  private ColumnOverloads(CelAbstractSyntaxTree checked) {
+    this.checked = checked;
+    references = new HashMap<>(checked.getReferenceMap());
+    types = new HashMap<>(checked.getTypeMap());
+    lastId =
+        CelNavigableAst.fromAst(checked)
+            .getRoot()
+            .allNodes()
+            .mapToLong(n -> n.id())
+            .max()
+            .orElse(0);
+  }
+
+  /** Adds the implementations. Only a rewritten expression refers to them. */
+  static CelBuilder addTo(CelBuilder cel) {
+    ARITHMETIC.forEach(
+        (function, operator) -> {
+          bind(cel, COLUMN + function, (a, b) -> apply(function, operator, a, b, false));
+          bind(cel, LITERAL + function, (a, b) -> apply(function, operator, a, b, true));
+        });
+    ORDERINGS.forEach(
+        (function, test) ->
+            bind(cel, COLUMN + function, (a, b) -> test.test(ColumnValues.compare(a, b))));
+    Class<Object> any = Object.class;
+    Class<QuotedNumber> quoted = QuotedNumber.class;
+    return cel.addFunctionBindings(
+        CelFunctionBinding.from(COLUMN + "any_equals", any, any, ColumnValues::equal),
+        CelFunctionBinding.from(
+            COLUMN + "any_not_equals", any, any, (a, b) -> !ColumnValues.equal(a, b)),
+        CelFunctionBinding.from(COLUMN + "any_in_list", any, List.class, ColumnOverloads::contains),
+        CelFunctionBinding.from(COLUMN + ExactSum.OVERLOAD, List.class, ColumnValues::sum),
+        CelFunctionBinding.from(COLUMN + "int", quoted, ColumnValues::truncate),
+        CelFunctionBinding.from(COLUMN + "double", quoted, QuotedNumber::doubleValue),
+        CelFunctionBinding.from(COLUMN + "string", quoted, QuotedNumber::toString),
+        CelFunctionBinding.from(COLUMN + "-_n", Number.class, ColumnValues::negate),
+        CelFunctionBinding.from(COLUMN + "-_s", String.class, ColumnValues::negate),
+        CelFunctionBinding.from(CONDITION, any, ColumnValues::asCondition),
+        CelFunctionBinding.from(TEXT, any, QuotedNumber::asStored),
+        CelFunctionBinding.from(TEXTS, any, ColumnOverloads::asTexts),
+        CelFunctionBinding.from(NUMBER, any, ColumnValues::unquote));
+  }
+
+  private static void bind(
+      CelBuilder cel, String id, CelFunctionOverload.Binary<Object, Object> function) {
+    cel.addFunctionBindings(
+        CelFunctionBinding.from(id + "nn", Number.class, Number.class, function::apply),
+        CelFunctionBinding.from(id + "ns", Number.class, String.class, function::apply),
+        CelFunctionBinding.from(id + "sn", String.class, Number.class, function::apply),
+        CelFunctionBinding.from(id + "ss", String.class, String.class, function::apply));
+  }
+
+  private static Object apply(
+      String function, Operator operator, Object a, Object b, boolean literal) {
+    return function.equals("_+_") && (concatenates(a, b) || concatenates(b, a))
+        ? a.toString() + b
+        : operator.apply(a, b, literal);
+  }
+
+  private static boolean concatenates(Object a, Object b) {
+    return a instanceof String text
+        && b instanceof Number number
+        && ColumnValues.concatenates(text, number);
+  }
+
+  private static boolean contains(Object wanted, List<?> items) {
+    return items.stream().anyMatch(item -> ColumnValues.equal(wanted, item));
+  }
+
+  private static Object asTexts(Object value) {
+    return value instanceof List<?> items
+        ? items.stream().map(QuotedNumber::asStored).toList()
+        : QuotedNumber.asStored(value);
+  }
+
+  /**
+   * Rewrites an expression.
+   *
+   * @param condition whether its result is used as a condition
+   */
+  static CelAbstractSyntaxTree rewrite(CelAbstractSyntaxTree checked, boolean condition) {
+    var rewriter = new ColumnOverloads(checked);
+    CelExpr root = rewriter.visit(checked.getExpr());
+    return CelAbstractSyntaxTree.newCheckedAst(
+        condition ? rewriter.convert(root, CONDITION) : root,
+        checked.getSource(),
+        rewriter.references,
+        rewriter.types);
+  }
+
+  private CelExpr visit(CelExpr node) {
+    CelExpr.Builder copy = node.toBuilder();
+    switch (node.getKind()) {
+      case CALL -> copy.setCall(call(node));
+      case SELECT ->
+          copy.setSelect(
+              node.select().toBuilder().setOperand(visit(node.select().operand())).build());
+      case LIST -> {
+        var list = node.list().toBuilder();
+        for (int i = 0; i < node.list().elements().size(); i++) {
+          list.setElement(i, visit(node.list().elements().get(i)));
+        }
+        copy.setList(list.build());
+      }
+      case MAP -> {
+        var map = node.map().toBuilder();
+        for (int i = 0; i < node.map().entries().size(); i++) {
+          var entry = node.map().entries().get(i);
+          CelExpr key = convert(visit(entry.key()), TEXT);
+          map.setEntry(i, entry.toBuilder().setKey(key).setValue(visit(entry.value())).build());
+        }
+        copy.setMap(map.build());
+      }
+      case COMPREHENSION -> {
+        var loop = node.comprehension();
+        copy.setComprehension(
+            loop.toBuilder()
+                .setIterRange(visit(loop.iterRange()))
+                .setAccuInit(visit(loop.accuInit()))
+                .setLoopStep(visit(loop.loopStep()))
+                .setResult(visit(loop.result()))
+                .build());
+      }
+      default -> {}
+    }
+    return copy.build();
+  }
+
+  private CelCall call(CelExpr node) {
+    CelCall call = node.call();
+    List<String> overloads = checked.getReferenceOrThrow(node.id()).overloadIds();
+    references.put(node.id(), reference(overloads(call, overloads)));
+    var copy =
+        call.toBuilder()
+            .setTarget(call.target().map(target -> operand(call, overloads, -1, target)));
+    for (int i = 0; i < call.args().size(); i++) {
+      copy.setArg(i, operand(call, overloads, i, call.args().get(i)));
+    }
+    return copy.build();
+  }
+
+  private CelExpr operand(CelCall call, List<String> overloads, int index, CelExpr operand) {
+    CelExpr visited = visit(operand);
+    return conversion(call, overloads, index).map(to -> convert(visited, to)).orElse(visited);
+  }
+
+  private static List<String> overloads(CelCall call, List<String> overloads) {
+    String function = call.function();
+    if (function.equals("-_")) {
+      return List.of(COLUMN + "-_n", COLUMN + "-_s");
+    }
+    List<String> result = new ArrayList<>();
+    boolean numeric = overloads.stream().anyMatch(id -> id.startsWith("any_"));
+    if (ORDERINGS.containsKey(function) || (numeric && ARITHMETIC.containsKey(function))) {
+      boolean literal =
+          ARITHMETIC.containsKey(function)
+              && call.args().stream().anyMatch(ColumnOverloads::isLiteral);
+      String prefix = (literal ? LITERAL : COLUMN) + function;
+      overloads.stream()
+          .filter(id -> !id.startsWith("any_") && !id.endsWith("_uint64"))
+          .forEach(result::add);
+      Stream.of("nn", "ns", "sn").forEach(operands -> result.add(prefix + operands));
+      if (!function.equals("_+_") && !ORDERINGS.containsKey(function)) {
+        result.add(prefix + "ss");
+      }
+      return result;
+    }
+    overloads.forEach(id -> result.add(REPLACED.contains(id) ? COLUMN + id : id));
+    if (UNARY.contains(function)) {
+      result.add(COLUMN + function);
+    }
+    return result;
+  }
+
+  /** Whether every possible value comes from literals, as in {@code row.vip ? 0.8 : 1}. */
+  private static boolean isLiteral(CelExpr node) {
+    if (node.getKind() != Kind.CALL) {
+      return node.getKind() == Kind.CONSTANT;
+    }
+    String function = node.call().function();
+    return (ARITHMETIC.containsKey(function) || function.equals("-_") || function.equals("_?_:_"))
+        && node.call().args().stream()
+            .skip(function.equals("_?_:_") ? 1 : 0)
+            .allMatch(ColumnOverloads::isLiteral);
+  }
+
+  /** The conversion that an argument needs. The target of a call has the index -1. */
+  private Optional<String> conversion(CelCall call, List<String> overloads, int index) {
+    String function = call.function();
+    return switch (function) {
+      case "_&&_", "_||_", "!_" -> Optional.of(CONDITION);
+      case "_?_:_" -> Optional.of(CONDITION).filter(first -> index == 0);
+      case "_[_]", "_[?_]" -> Optional.of(keyOf(call.args().get(0))).filter(key -> index == 1);
+      case "@in" ->
+          Optional.of(keyOf(call.args().get(1)))
+              .filter(key -> index == 0 && !overloads.contains("any_in_list"));
+      case "_+_" -> Optional.of(TEXT).filter(text -> overloads.equals(List.of("add_string")));
+      case "join" -> Optional.of(TEXTS);
+      default -> {
+        if (TAKE_INTEGERS.contains(function) && index >= 0) {
+          yield Optional.of(NUMBER);
+        }
+        boolean takesNumbers =
+            ARITHMETIC.containsKey(function)
+                || ORDERINGS.containsKey(function)
+                || UNARY.contains(function)
+                || TRANSPARENT.contains(function);
+        yield takesNumbers ? Optional.empty() : Optional.of(TEXT);
+      }
+    };
+  }
+
+  /** The conversion for a key of a map or an index of a list. */
+  private String keyOf(CelExpr container) {
+    return types.get(container.id()) instanceof MapType map && !map.keyType().equals(SimpleType.INT)
+        ? TEXT
+        : NUMBER;
+  }
+
+  private CelExpr convert(CelExpr operand, String conversion) {
+    CelType type = types.get(operand.id());
+    if (operand.getKind() == Kind.CONSTANT || SimpleType.BOOL.equals(type)) {
+      return operand;
+    }
+    long id = ++lastId;
+    references.put(id, reference(List.of(conversion)));
+    types.put(id, SimpleType.DYN);
+    return CelExprFactory.newInstance().newGlobalCall(conversion, operand).toBuilder()
+        .setId(id)
+        .build();
+  }
+
+  private static CelReference reference(List<String> overloads) {
+    return CelReference.newBuilder().addOverloadIds(overloads).build();
+  }
+}

@@ -1,0 +1,94 @@
+package io.byssus.expressions;
+
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/**
+ * A number whose JSON form is a string: the value of a {@code BIGINT} or {@code DECIMAL} column, or
+ * a computed decimal. Operators use its value. Text functions and JSON use its text.
+ */
+public final class QuotedNumber extends Number {
+  private static final long serialVersionUID = 1;
+  private static final int MAX_DIGITS = 1_000;
+  private static final Pattern DECIMAL = Pattern.compile("-?(0|[1-9]\\d*+)([.]\\d++)?");
+
+  /** The special values of PostgreSQL's {@code numeric}. */
+  private static final Set<String> NOT_FINITE = Set.of("NaN", "Infinity", "-Infinity");
+
+  private final String text;
+  private final boolean integer;
+  private final boolean computed;
+
+  private QuotedNumber(String text, boolean integer, boolean computed) {
+    this.text = text;
+    this.integer = integer;
+    this.computed = computed;
+  }
+
+  /**
+   * Returns the text of a numeric column as a number, or unchanged if it is not a number.
+   *
+   * @param integer whether a text without a decimal point is an integer rather than a decimal
+   */
+  public static Object parse(String text, boolean integer) {
+    return DECIMAL.matcher(text).matches() || NOT_FINITE.contains(text)
+        ? new QuotedNumber(text, integer && text.indexOf('.') < 0, false)
+        : text;
+  }
+
+  /** Returns the text of a quoted number, and any other value unchanged. */
+  public static Object asStored(Object value) {
+    return value instanceof QuotedNumber number ? number.text : value;
+  }
+
+  static QuotedNumber computed(BigDecimal value) {
+    return new QuotedNumber(value.toPlainString(), false, true);
+  }
+
+  /** Whether it is the result of an operator. */
+  boolean isComputed() {
+    return computed;
+  }
+
+  /**
+   * Returns an integer as in {@link JsonNumbers}, a {@code BigDecimal}, or a {@code Double} that is
+   * not finite.
+   */
+  Number value() {
+    if (NOT_FINITE.contains(text)) {
+      return Double.valueOf(text);
+    }
+    // The sign and the point are not digits.
+    if (text.length() > MAX_DIGITS + 2) {
+      throw new IllegalArgumentException("a decimal has more than " + MAX_DIGITS + " digits");
+    }
+    return integer ? JsonNumbers.narrow(new BigInteger(text)) : new BigDecimal(text);
+  }
+
+  @Override
+  public int intValue() {
+    return value().intValue();
+  }
+
+  @Override
+  public long longValue() {
+    return value().longValue();
+  }
+
+  @Override
+  public float floatValue() {
+    return Float.parseFloat(text);
+  }
+
+  @Override
+  public double doubleValue() {
+    return Double.parseDouble(text);
+  }
+
+  @Override
+  public String toString() {
+    return text;
+  }
+}

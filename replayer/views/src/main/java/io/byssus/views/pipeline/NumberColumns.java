@@ -1,0 +1,32 @@
+package io.byssus.views.pipeline;
+
+import io.byssus.expressions.QuotedNumber;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * The numeric columns of a table when a generation began. A captured row does not show whether a
+ * string is a number. Columns that are JSON numbers are included, so that their values remain
+ * numbers if the column is widened.
+ */
+public record NumberColumns(Set<String> integers, Set<String> decimals) {
+  /** A table without known numeric columns. */
+  public static final NumberColumns NONE = new NumberColumns(Set.of(), Set.of());
+
+  public NumberColumns {
+    integers = Set.copyOf(integers);
+    decimals = Set.copyOf(decimals);
+  }
+
+  /** Replaces the strings in a row's numeric columns by {@link QuotedNumber}s. */
+  void parse(Map<String, Object> row) {
+    integers.forEach(column -> parse(row, column, true));
+    decimals.forEach(column -> parse(row, column, false));
+  }
+
+  private static void parse(Map<String, Object> row, String column, boolean integer) {
+    if (row.get(column) instanceof String text) {
+      row.put(column, QuotedNumber.parse(text, integer));
+    }
+  }
+}

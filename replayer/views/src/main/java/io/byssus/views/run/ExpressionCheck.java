@@ -1,0 +1,116 @@
+package io.byssus.views.run;
+
+import io.byssus.expressions.CelExpression;
+import io.byssus.expressions.FieldCheck;
+import io.byssus.expressions.ValueShape;
+import io.byssus.expressions.ValueShape.Scalar;
+import io.byssus.tables.origin.Column;
+import io.byssus.tables.origin.Table;
+import io.byssus.views.pipeline.NumberColumns;
+import io.byssus.views.pipeline.ViewLayout;
+import io.byssus.views.spec.RowExpression;
+import io.byssus.views.spec.ViewJoin;
+import io.byssus.views.spec.ViewSpec;
+import io.byssus.views.spec.ViewTable;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** Checks the expressions of a running generation against the current table definitions. */
+final class ExpressionCheck {
+  private static final String REBUILD =
+      "To rebuild the view, change its definition, for example by putting an expression in"
+          + " parentheses, and apply it";
+
+  private final Map<ViewTable, Table> tables;
+  private final ViewLayout layout;
+  private final Set<String> errors = new LinkedHashSet<>();
+  private final Set<String> warnings = new LinkedHashSet<>();
+
+  ExpressionCheck(ViewCatalog catalog, ViewLayout layout) {
+    this.tables = catalog.tables();
+    this.layout = layout;
+    ViewSpec spec = catalog.spec();
+    check(spec.where(), spec.root(), List.of(), true);
+    spec.allJoins().forEach(join -> check(join.where(), join.table(), List.of(), true));
+    checkDocument(spec.document(), spec);
+  }
+
+  /** The expressions that fail on the current columns. */
+  List<String> errors() {
+    return List.copyOf(errors);
+  }
+
+  /** The reasons why a new generation would compute other results. */
+  List<String> warnings() {
+    return List.copyOf(warnings);
+  }
+
+  /** Returns the numeric columns that a table has now. */
+  static NumberColumns numbers(Table table) {
+    Set<String> integers = new HashSet<>();
+    Set<String> decimals = new HashSet<>();
+    for (Column column : table.columns().values()) {
+      if (column.type().operand() instanceof Scalar type && type.isNumber()) {
+        (type == Scalar.DECIMAL || type == Scalar.DOUBLE ? decimals : integers).add(column.name());
+      }
+    }
+    return new NumberColumns(integers, decimals);
+  }
+
+  private void checkDocument(Object part, ViewSpec spec) {
+    if (part instanceof String expression) {
+      check(expression, spec.root(), spec.joins(), false);
+    } else {
+      Collection<?> items = part instanceof Map<?, ?> fields ? fields.values() : (List<?>) part;
+      items.forEach(item -> checkDocument(item, spec));
+    }
+  }
+
+  private void check(String text, ViewTable table, List<ViewJoin> joins, boolean condition) {
+    CelExpression expression = RowExpression.of(text);
+    FieldCheck.Result typed = check(expression, shape(true, table, joins), condition);
+    List<String> problems = typed.problems();
+    if (layout.hasNumbers()) {
+      tables.keySet().forEach(each -> checkTypes(each, typed.columns()));
+    } else {
+      problems = check(expression, shape(false, table, joins), condition).problems();
+      if (typed.computesWithQuotedNumbers()) {
+        warnings.add(
+            "%s: this generation treats BIGINT and DECIMAL values as strings. A rebuild under cluster format %d is recommended, and treats them as numbers. %s"
+                .formatted(text, ViewCatalog.FORMAT_OF_NUMBERS, REBUILD));
+      }
+    }
+    problems.forEach(problem -> errors.add(text + ": " + problem));
+  }
+
+  private static FieldCheck.Result check(
+      CelExpression expression, ValueShape row, boolean condition) {
+    return expression.check(Map.of(RowExpression.ROW, row), condition);
+  }
+
+  private ValueShape shape(boolean numbers, ViewTable table, List<ViewJoin> joins) {
+    return new CatalogCheck(tables, numbers).shape(table, joins);
+  }
+
+  /** Warns of the columns in use whose strings the generation reads as another type. */
+  private void checkTypes(ViewTable table, Set<String> used) {
+    NumberColumns built = layout.numbers(table);
+    NumberColumns current = numbers(tables.get(table));
+    for (Column column : tables.get(table).columns().values()) {
+      String name = column.name();
+      String qualified = table.table() + "." + name;
+      if (used.contains(qualified)
+          && column.type().shape().equals(Scalar.STRING)
+          && (built.integers().contains(name) != current.integers().contains(name)
+              || built.decimals().contains(name) != current.decimals().contains(name))) {
+        warnings.add(
+            "%s is now %s, which it was not known to be when the view was built, so a rebuild is recommended. %s"
+                .formatted(qualified, column.type(), REBUILD));
+      }
+    }
+  }
+}
