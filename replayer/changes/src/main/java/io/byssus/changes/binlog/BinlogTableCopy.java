@@ -54,6 +54,7 @@ final class BinlogTableCopy extends ChunkedCopy {
   private final TableId id;
   private final TableSchema schema;
   private final Table table;
+  private final long revision;
   private String lock;
   private Connection jdbc;
   private List<String> columns;
@@ -78,6 +79,7 @@ final class BinlogTableCopy extends ChunkedCopy {
     this.known = known;
     this.id = id;
     connection = server.open();
+    revision = known.revision(id);
     schema = known.schemaFor(id);
     table = known.tableFor(id);
   }
@@ -259,7 +261,7 @@ final class BinlogTableCopy extends ChunkedCopy {
 
   @Override
   public boolean isOutdated() {
-    return !schema.equals(known.schemaFor(id));
+    return revision != known.revision(id);
   }
 
   @Override

@@ -1,16 +1,26 @@
 package io.byssus.changes.binlog;
 
+import io.byssus.changes.binlog.TableDefinition.ForeignKey;
 import io.debezium.relational.TableId;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Reads the current definitions of tables. */
 final class Catalog {
+  private static final Logger log = LoggerFactory.getLogger(Catalog.class);
   private static final String USER_TABLES =
       "SELECT table_schema, table_name FROM information_schema.tables"
           + " WHERE table_type IN ('BASE TABLE', 'SYSTEM VERSIONED') AND table_schema NOT IN"
@@ -56,6 +66,38 @@ final class Catalog {
       }
       throw e;
     }
+  }
+
+  /**
+   * Reads tables, and the tables that their foreign keys lead to.
+   *
+   * @param isKnown accepts the parents that need not be read
+   * @param unreadable receives the tables that could not be read
+   */
+  static Map<TableId, Optional<TableDefinition>> readWithParents(
+      Statement session, Set<TableId> tables, Predicate<TableId> isKnown, Set<TableId> unreadable)
+      throws SQLException {
+    Map<TableId, Optional<TableDefinition>> found = new LinkedHashMap<>();
+    Set<TableId> seen = new HashSet<>(tables);
+    for (Deque<TableId> open = new ArrayDeque<>(tables); !open.isEmpty(); ) {
+      TableId id = open.remove();
+      try {
+        found.put(id, read(session, id));
+      } catch (SQLException e) {
+        if (isDisconnect(e)) {
+          throw e;
+        }
+        log.warn("Failed to read the definition of {}: {}", id, e.getMessage());
+        unreadable.add(id);
+        continue;
+      }
+      for (ForeignKey key : found.get(id).map(TableDefinition::foreignKeys).orElse(List.of())) {
+        if (!isKnown.test(key.parent()) && seen.add(key.parent())) {
+          open.add(key.parent());
+        }
+      }
+    }
+    return found;
   }
 
   static String quoted(TableId id) {

@@ -1,6 +1,7 @@
 package io.byssus.changes.binlog;
 
 import io.byssus.changes.columns.ExactValues;
+import io.byssus.changes.database.RowFormat;
 import io.debezium.config.CommonConnectorConfig;
 import io.debezium.connector.binlog.BinlogConnectorConfig;
 import io.debezium.connector.common.CdcSourceTaskContext;
@@ -23,13 +24,19 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.apache.kafka.connect.data.Field;
 
 /**
  * The definitions of the captured tables at the reader's position, kept in Debezium's schema
  * history. They come from {@link TableDefinition}; Debezium's DDL parser is not used.
  */
 final class ExactSchema extends MariaDbDatabaseSchema {
+  private final MariaDbConnectorConfig config;
+  private final ExactValues values;
   private final boolean ignoresCase;
+  private final Map<TableId, Long> revisions = new ConcurrentHashMap<>();
   private final Map<TableId, RuntimeException> failures = new ConcurrentHashMap<>();
 
   ExactSchema(
@@ -40,16 +47,33 @@ final class ExactSchema extends MariaDbDatabaseSchema {
       CustomConverterRegistry converters,
       CdcSourceTaskContext<? extends CommonConnectorConfig> context) {
     super(config, values, topics, config.schemaNameAdjuster(), anyLetterCase, converters, context);
+    this.config = config;
+    this.values = values;
     ignoresCase = anyLetterCase;
   }
 
   /** The names of a table's columns without those that are left out. */
   static List<String> captured(MariaDbConnectorConfig config, Table table) {
-    TableId id = table.id();
     return table.columns().stream()
         .map(Column::name)
-        .filter(c -> config.getColumnFilter().matches(id.catalog(), id.schema(), id.table(), c))
+        .filter(columnFilter(config, table.id()))
         .toList();
+  }
+
+  /** Rejects the names of a table's columns that are left out. */
+  Predicate<String> columnFilter(TableId id) {
+    return columnFilter(config, id);
+  }
+
+  private static Predicate<String> columnFilter(MariaDbConnectorConfig config, TableId id) {
+    return column ->
+        config.getColumnFilter().matches(id.catalog(), id.schema(), id.table(), column);
+  }
+
+  /** Converts the binlog's values of a key column to their text in keys. */
+  Function<Object, String> keyText(Column column) {
+    var field = new Field(column.name(), 0, values.schemaBuilder(column).build());
+    return RowFormat.keyText(field.schema()).compose(values.converter(column, field)::convert);
   }
 
   /** Whether the server compares the names of tables without regard to case. */
@@ -69,10 +93,32 @@ final class ExactSchema extends MariaDbDatabaseSchema {
    * @param offset a task that resumes at or after this offset recovers the change
    */
   void define(TableId id, Optional<Table> table, Map<String, ?> partition, Map<String, ?> offset) {
+    outdateCopies(id);
     tables().removeTable(id);
     removeSchema(id);
     failures.remove(id);
     table.ifPresent(this::refresh);
+    store(id, table, partition, offset);
+  }
+
+  /** As {@link #define}, for a definition under which all captured values are the same. */
+  void alter(Table table, Map<String, ?> partition, Map<String, ?> offset) {
+    refresh(table);
+    store(table.id(), Optional.of(table), partition, offset);
+  }
+
+  /** Makes the running copy of a table start again. */
+  void outdateCopies(TableId id) {
+    revisions.merge(id, 1L, Long::sum);
+  }
+
+  /** Changes when a running copy of the table must start again. Thread-safe. */
+  long revision(TableId id) {
+    return revisions.getOrDefault(id, 0L);
+  }
+
+  private void store(
+      TableId id, Optional<Table> table, Map<String, ?> partition, Map<String, ?> offset) {
     var changes = table.map(new TableChanges()::create).orElse(new TableChanges().drop(id));
     schemaHistory.record(partition, offset, id.catalog(), null, null, changes, Instant.now());
   }

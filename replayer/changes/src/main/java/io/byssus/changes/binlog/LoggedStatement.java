@@ -1,6 +1,7 @@
 package io.byssus.changes.binlog;
 
 import com.github.shyiko.mysql.binlog.event.EventType;
+import io.byssus.changes.binlog.ColumnChange.Effect;
 import io.debezium.relational.TableId;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -42,14 +43,18 @@ final class LoggedStatement {
   /** The event flag of a statement that used a temporary table, which may hide another table. */
   private static final int THREAD_SPECIFIC = 0x4;
 
-  private static final long NO_BACKSLASH_ESCAPES = 1L << 20;
+  static final long NO_BACKSLASH_ESCAPES = 1L << 20;
+
+  /** The bits of {@code STRICT_TRANS_TABLES} and {@code STRICT_ALL_TABLES} in an SQL mode. */
+  private static final long STRICT = 3L << 21;
+
   private static final int QUERY_HEADER_BYTES = 13;
   private static final int LOAD_HEADER_BYTES = 26;
   private static final int MAX_EXCERPT_CHARS = 160;
 
   private final String database;
   private final String text;
-  private final boolean backslashEscapes;
+  private final long sqlMode;
   private final List<TableId> tables = new ArrayList<>();
   private final Set<String> databases = new HashSet<>();
   private Kind kind;
@@ -57,6 +62,8 @@ final class LoggedStatement {
   private String name = "";
   private boolean garbled;
   private boolean ifNotExists;
+  private boolean ignoresErrors;
+  private boolean overridesMode;
 
   /** Reads the body of a QUERY or EXECUTE_LOAD_QUERY event. */
   static LoggedStatement of(RawEvent event) {
@@ -73,7 +80,7 @@ final class LoggedStatement {
     return new LoggedStatement(
         new String(body, database, databaseBytes, StandardCharsets.UTF_8),
         new String(body, text, body.length - text, StandardCharsets.UTF_8),
-        (sqlMode & NO_BACKSLASH_ESCAPES) == 0,
+        sqlMode,
         failed || (event.flags() & THREAD_SPECIFIC) != 0);
   }
 
@@ -83,10 +90,10 @@ final class LoggedStatement {
    * @param database the session's default database
    * @param doubtful whether its effect on the tables that it names is uncertain
    */
-  LoggedStatement(String database, String text, boolean backslashEscapes, boolean doubtful) {
+  LoggedStatement(String database, String text, long sqlMode, boolean doubtful) {
     this.database = database;
     this.text = text;
-    this.backslashEscapes = backslashEscapes;
+    this.sqlMode = sqlMode;
     kind = classify(tokens());
     // A client's character set other than UTF-8 garbles names.
     garbled = (tables.toString() + databases).indexOf('\uFFFD') >= 0;
@@ -120,6 +127,16 @@ final class LoggedStatement {
     return columns;
   }
 
+  /** Whether this is an {@code ALTER IGNORE}, which deletes the rows that violate a constraint. */
+  boolean ignoresErrors() {
+    return ignoresErrors;
+  }
+
+  /** Whether the statement ran in a strict SQL mode. */
+  boolean isStrict() {
+    return (sqlMode & STRICT) != 0 && !overridesMode;
+  }
+
   /** Whether the statement has no effect if its table exists. MySQL logs it even then. */
   boolean onlyCreates() {
     return ifNotExists && columns.isPresent();
@@ -146,9 +163,10 @@ final class LoggedStatement {
   }
 
   private SqlTokens tokens() {
-    var sql = new SqlTokens(text, backslashEscapes);
+    var sql = new SqlTokens(text, (sqlMode & NO_BACKSLASH_ESCAPES) == 0);
     while (sql.accept("SET", "STATEMENT")) {
       while (!sql.atEnd() && !sql.accept("FOR")) {
+        overridesMode |= sql.at("sql_mode", "`sql_mode`");
         sql.skip();
       }
     }
@@ -213,7 +231,11 @@ final class LoggedStatement {
     boolean unique = sql.accept("UNIQUE");
     sql.skipAny("FULLTEXT", "SPATIAL", "VECTOR");
     if (sql.accept("INDEX")) {
-      return index(new ColumnChange(List.of(), List.of(), unique, replaces), sql);
+      Set<Effect> effects = new HashSet<>(unique ? Set.of(Effect.ADDS_UNIQUE) : Set.of());
+      if (replaces) {
+        effects.add(Effect.DROPS_INDEX);
+      }
+      return index(ColumnChange.of(effects), sql);
     }
     if (sql.accept("TABLE") || (replaces && sql.accept("SEQUENCE"))) {
       if (sql.accept("IF", "NOT", "EXISTS")) {
@@ -227,6 +249,8 @@ final class LoggedStatement {
   }
 
   private Kind alter(SqlTokens sql) {
+    sql.skipAny("ONLINE", "OFFLINE");
+    ignoresErrors = sql.at("IGNORE");
     sql.skipAny("ONLINE", "OFFLINE", "IGNORE");
     if (!sql.accept("TABLE")) {
       return Kind.HARMLESS;
@@ -253,7 +277,7 @@ final class LoggedStatement {
   private Kind drop(SqlTokens sql) {
     sql.skipAny("ONLINE", "OFFLINE");
     if (sql.accept("INDEX")) {
-      return index(new ColumnChange(List.of(), List.of(), false, true), sql);
+      return index(ColumnChange.of(Set.of(Effect.DROPS_INDEX)), sql);
     }
     if (sql.at("TABLE", "TABLES")) {
       return list(Kind.DROP, sql);

@@ -1,6 +1,8 @@
 package io.byssus.changes.binlog;
 
 import io.debezium.relational.TableId;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 
 /**
@@ -85,6 +87,21 @@ final class SqlTokens {
     return accept(".")
         ? new TableId(first, null, name())
         : new TableId(defaultDatabase, null, first);
+  }
+
+  /** Consumes the arguments of a type and their closing parenthesis; returns them as written. */
+  List<String> arguments() {
+    List<String> arguments = new ArrayList<>();
+    do {
+      // MySQL prints a binary label that is not valid text as two tokens: x'f09f9880'.
+      var argument = new StringBuilder();
+      while (!atElementEnd()) {
+        argument.append(next());
+      }
+      arguments.add(argument.toString());
+    } while (accept(","));
+    accept(")");
+    return arguments;
   }
 
   /** Whether the current element of a comma-separated list has ended. */

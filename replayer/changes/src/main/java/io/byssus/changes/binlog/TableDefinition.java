@@ -9,8 +9,10 @@ import io.debezium.relational.TableId;
 import java.sql.Types;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -42,10 +44,13 @@ final class TableDefinition {
   private final List<List<String>> uniqueKeys = new ArrayList<>();
   private final List<List<String>> hashedKeys = new ArrayList<>();
   private final List<ForeignKey> foreignKeys = new ArrayList<>();
+  private final List<String> generated = new ArrayList<>();
+  private final Map<String, String> collations = new HashMap<>();
   private final Table table;
   private List<String> primaryKey = List.of();
   private String engine = "";
   private String charset;
+  private String collation = "";
   private String rowEnd;
   private boolean sequence;
 
@@ -68,6 +73,8 @@ final class TableDefinition {
     while (!sql.atEnd()) {
       if (sql.accept("CHARSET", "=")) {
         charset = sql.name();
+      } else if (sql.accept("COLLATE", "=")) {
+        collation = sql.name();
       } else if (sql.accept("ENGINE", "=")) {
         engine = sql.keyword();
       } else if (sql.accept("SEQUENCE", "=", "1")) {
@@ -97,6 +104,18 @@ final class TableDefinition {
     return foreignKeys;
   }
 
+  /** The names of the generated columns. */
+  List<String> generated() {
+    return generated;
+  }
+
+  /**
+   * The collation of a text column; empty if the server omits it as its character set's default.
+   */
+  String collation(String column) {
+    return collations.getOrDefault(column, collation);
+  }
+
   /** Whether the key is a primary key, rather than a unique key that serves as one. */
   boolean hasPrimaryKey() {
     return !primaryKey.isEmpty();
@@ -120,21 +139,24 @@ final class TableDefinition {
         && signature(a).equals(signature(b));
   }
 
+  /** Whether two columns have the same name and decode values in the same way. */
+  static boolean same(Column a, Column b) {
+    return signature(a).equals(signature(b));
+  }
+
   private static List<List<Object>> signature(Table table) {
-    return table.columns().stream()
-        .map(
-            c ->
-                Arrays.<Object>asList(
-                    c.name(),
-                    c.typeName(),
-                    c.length(),
-                    c.scale(),
-                    c.jdbcType() == Types.CHAR || c.jdbcType() == Types.VARCHAR
-                        ? c.charsetName()
-                        : null,
-                    c.isOptional(),
-                    c.enumValues() == null ? List.of() : c.enumValues()))
-        .toList();
+    return table.columns().stream().map(TableDefinition::signature).toList();
+  }
+
+  private static List<Object> signature(Column c) {
+    return Arrays.asList(
+        c.name(),
+        c.typeName(),
+        c.length(),
+        c.scale(),
+        c.jdbcType() == Types.CHAR || c.jdbcType() == Types.VARCHAR ? c.charsetName() : null,
+        c.isOptional(),
+        c.enumValues() == null ? List.of() : c.enumValues());
   }
 
   private void element(SqlTokens sql) {
@@ -206,7 +228,7 @@ final class TableDefinition {
     }
     column.jdbcType(MySqlType.named(type).map(MySqlType::jdbcType).orElse(Types.OTHER));
     if (sql.accept("(")) {
-      arguments(column, type, sql);
+      arguments(column, type, sql.arguments());
     }
     while (sql.at("UNSIGNED", "ZEROFILL")) {
       type += " " + sql.keyword();
@@ -220,20 +242,14 @@ final class TableDefinition {
     columns.add(column.position(columns.size() + 1));
   }
 
-  private static void arguments(ColumnEditor column, String type, SqlTokens sql) {
-    List<String> arguments = new ArrayList<>();
-    do {
-      // MySQL prints a binary label that is not valid text as two tokens: x'f09f9880'.
-      var argument = new StringBuilder();
-      while (!sql.atElementEnd()) {
-        argument.append(sql.next());
-      }
-      arguments.add(argument.toString());
-    } while (sql.accept(","));
-    sql.accept(")");
-    // The lengths of ENUM and SET are those that Debezium's parser stored in schema histories.
+  /** The lengths of ENUM and SET are those that Debezium's parser stored in schema histories. */
+  static ColumnEditor withMembers(ColumnEditor column, String type, List<String> members) {
+    return column.enumValues(members).length(type.equals("SET") ? members.size() * 2 - 1 : 1);
+  }
+
+  private static void arguments(ColumnEditor column, String type, List<String> arguments) {
     if (type.equals("ENUM") || type.equals("SET")) {
-      column.enumValues(arguments).length(type.equals("SET") ? arguments.size() * 2 - 1 : 1);
+      withMembers(column, type, arguments);
     } else if (MySqlType.named(type).isPresent()) {
       column.length(Integer.parseInt(arguments.get(0)));
       if (arguments.size() > 1) {
@@ -246,10 +262,15 @@ final class TableDefinition {
     while (!sql.atElementEnd()) {
       if (sql.accept("CHARACTER", "SET")) {
         column.charsetName(sql.name());
+        collations.put(column.name(), "");
+      } else if (sql.accept("COLLATE")) {
+        collations.put(column.name(), sql.name());
       } else if (sql.accept("NOT", "NULL")) {
         column.optional(false);
       } else if (sql.accept("AS", "ROW", "END")) {
         rowEnd = column.name();
+      } else if (sql.accept("AS")) {
+        generated.add(column.name());
       } else {
         sql.skip();
       }

@@ -1,5 +1,7 @@
 package io.byssus.changes.binlog;
 
+import io.byssus.changes.binlog.ColumnChange.Effect;
+import io.byssus.changes.binlog.Redefinition.Ahead;
 import io.byssus.changes.binlog.TableDefinition.ForeignKey;
 import io.byssus.changes.database.TableNotice.Kind;
 import io.byssus.clustermap.Backoff;
@@ -8,9 +10,6 @@ import io.debezium.relational.TableId;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Collection;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -30,9 +29,9 @@ import org.slf4j.LoggerFactory;
  * <p>Definitions come from the catalog, which may be newer than that position. The server logs DDL
  * before it unlocks the table, so a definition that was read while the binlog ended at E holds from
  * the table's last DDL before E. After a statement, {@link LookAhead} lists the DDL up to E. If
- * there is none for the table, or it can be undone ({@link ColumnChange}), the definition applies
+ * there is none for the table, or it can be undone ({@link Redefinition}), the definition applies
  * at once. Otherwise it applies when the reader reaches E, and the table's rows are skipped until
- * then. Every change of a definition comes with a notice, upon which the table is read again.
+ * then. A notice then has the table read again, unless the statement kept all captured values.
  *
  * <p>Used by the thread that reads the binlog.
  */
@@ -146,7 +145,7 @@ final class TableTracker {
   void suspect(Predicate<TableId> tables, String reason) throws InterruptedException {
     Set<TableId> all = new LinkedHashSet<>(schema.tableIds());
     all.removeIf(tables.negate());
-    all.addAll(descendants(cascades.parents().stream().filter(tables).toList()));
+    all.addAll(cascades.descendants(cascades.parents().stream().filter(tables).toList()));
     for (TableId id : all) {
       if (isCaptured(id)) {
         out.suspect(id, reason);
@@ -228,8 +227,16 @@ final class TableTracker {
             .filter(p -> statement.affects(p, schema.ignoresCase()))
             .toList();
     // Earlier rows were matched against foreign keys that already reflected this statement.
-    Set<TableId> doubtful =
-        lastReading != null && lastReading.compareTo(end) >= 0 ? descendants(parents) : Set.of();
+    boolean early = lastReading != null && lastReading.compareTo(end) >= 0;
+    boolean hidesCascades =
+        early && statement.columns().filter(c -> !c.has(Effect.DROPS_FOREIGN_KEY)).isEmpty();
+    Map<TableId, Set<TableId>> doubtful = new LinkedHashMap<>();
+    if (hidesCascades || (early && statement.columns().orElseThrow().affectsColumns())) {
+      parents.forEach(parent -> doubtful.put(parent, cascades.descendants(List.of(parent))));
+    }
+    Map<TableId, TableDefinition> previous = new HashMap<>();
+    tables.forEach(id -> newest(id).ifPresent(definition -> previous.put(id, definition)));
+    String reason = "changed at " + out.where() + " by " + statement.excerpt();
     Set<TableId> outdated = new LinkedHashSet<>(tables);
     for (TableId parent : parents) {
       outdated.add(parent);
@@ -253,30 +260,43 @@ final class TableTracker {
         set(id, Optional.empty());
         out.notice(Kind.GONE, id, statement.excerpt());
       } else if (isCaptured(id)) {
-        set(
-            id,
-            later
-                .flatMap(all -> reading.definition.flatMap(now -> undo(now, all)))
-                .or(() -> known(id).flatMap(t -> statement.columns().flatMap(c -> c.apply(t)))));
-        if (known(id).isEmpty()) {
-          skipping.add(id);
+        var change =
+            new Redefinition(
+                statement,
+                known(id),
+                later.flatMap(all -> reading.definition.map(now -> new Ahead(now, all))));
+        if (!hidesCascades
+            && previous.containsKey(id)
+            && ColumnChange.ENGINES.contains(previous.get(id).engine())
+            && change.keepsValues(schema.columnFilter(id))) {
+          if (change.mayReorder(Optional.of(previous.get(id)).filter(d -> !early))) {
+            schema.outdateCopies(id);
+          }
+          alter(id, change.after().orElseThrow(), reason);
+          doubtful.remove(id);
+        } else {
+          set(id, change.after());
+          if (known(id).isEmpty()) {
+            skipping.add(id);
+          }
+          out.notice(Kind.REDEFINED, id, reason);
         }
-        out.notice(Kind.REDEFINED, id, "changed at " + out.where() + " by " + statement.excerpt());
       }
     }
-    for (TableId id : doubtful) {
+    for (TableId id : doubtful.values().stream().flatMap(Set::stream).distinct().toList()) {
       if (isCaptured(id) && !tables.contains(id)) {
         out.suspect(id, "a table that it references was changed by " + statement.excerpt());
       }
     }
   }
 
-  private static Optional<Table> undo(TableDefinition now, List<LoggedStatement> latestFirst) {
-    Optional<Table> table = Optional.of(now.table());
-    for (LoggedStatement statement : latestFirst) {
-      table = table.flatMap(t -> statement.columns().flatMap(c -> c.undo(t, now.hasPrimaryKey())));
+  /** Applies a definition under which all captured values are the same. */
+  private void alter(TableId id, Table table, String reason) throws InterruptedException {
+    if (!TableDefinition.same(table, known(id).orElseThrow())) {
+      version++;
+      schema.alter(table, out.partition(), out.nextOffset());
     }
-    return table;
+    out.notice(Kind.ALTERED, id, reason);
   }
 
   /** The captured tables that a statement affects. */
@@ -301,12 +321,6 @@ final class TableTracker {
     } catch (SQLException e) {
       throw new IllegalStateException("the list of tables cannot be read", e);
     }
-  }
-
-  private Set<TableId> descendants(Collection<TableId> parents) {
-    Set<TableId> all = new LinkedHashSet<>();
-    parents.forEach(parent -> all.addAll(cascades.reached(parent, true, column -> true).keySet()));
-    return all;
   }
 
   private void set(TableId id, Optional<Table> definition) {
@@ -337,7 +351,8 @@ final class TableTracker {
     try (ExactConnection connection = connections.get();
         Statement session = connection.connection().createStatement()) {
       Catalog.prepare(session);
-      Map<TableId, Optional<TableDefinition>> found = readWithParents(session, tables);
+      Map<TableId, Optional<TableDefinition>> found =
+          Catalog.readWithParents(session, tables, newest::containsKey, unreadable);
       lastReading = connection.binlogEnd();
       found.forEach(this::note);
     } catch (SQLException e) {
@@ -348,31 +363,6 @@ final class TableTracker {
     } else {
       retryAt = System.nanoTime() + retry.nextNanos();
     }
-  }
-
-  private Map<TableId, Optional<TableDefinition>> readWithParents(
-      Statement session, Set<TableId> tables) throws SQLException {
-    Map<TableId, Optional<TableDefinition>> found = new LinkedHashMap<>();
-    Set<TableId> seen = new HashSet<>(tables);
-    for (Deque<TableId> open = new ArrayDeque<>(tables); !open.isEmpty(); ) {
-      TableId id = open.remove();
-      try {
-        found.put(id, Catalog.read(session, id));
-      } catch (SQLException e) {
-        if (Catalog.isDisconnect(e)) {
-          throw e;
-        }
-        log.warn("Failed to read the definition of {}: {}", id, e.getMessage());
-        unreadable.add(id);
-        continue;
-      }
-      for (ForeignKey key : found.get(id).map(TableDefinition::foreignKeys).orElse(List.of())) {
-        if (!newest.containsKey(key.parent()) && seen.add(key.parent())) {
-          open.add(key.parent());
-        }
-      }
-    }
-    return found;
   }
 
   private void note(TableId id, Optional<TableDefinition> definition) {

@@ -56,9 +56,8 @@ final class Catalog {
           WHERE attrelid = c.oid AND attnum = ANY (listed.prattrs)) AS column_list,
         key.indisprimary OR key.indisreplident AS key_is_identity,
         columns.*, parts.*, key.indimmediate,
-        concat_ws('|', c.oid, published.oid, column_versions, type_versions,
-          coalesce((SELECT min(oid) FROM pg_constraint WHERE conrelid = c.oid
-            AND conindid = key.indexrelid AND contype IN ('p', 'u')), key.indexrelid)) AS versions
+        concat_ws('|', c.oid, published.oid, column_versions, type_versions, key_version) AS versions,
+        key_version, type_members, %s
       FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
       LEFT JOIN pg_publication pub ON pubname = ?
       LEFT JOIN pg_publication_rel listed ON prrelid = c.oid AND prpubid = pub.oid
@@ -93,21 +92,25 @@ final class Catalog {
           coalesce(string_agg(DISTINCT p.relreplident::text, ''), '') AS part_identities
         FROM tree JOIN pg_class p USING (oid)) AS parts,
       LATERAL (
-        WITH RECURSIVE used (oid) AS (
-          SELECT atttypid FROM pg_attribute WHERE attrelid = c.oid AND atttypid >= 16384
-          UNION SELECT nested.oid FROM used JOIN pg_type t USING (oid), LATERAL (
+        SELECT coalesce(min(oid), key.indexrelid) AS key_version FROM pg_constraint
+        WHERE conrelid = c.oid AND conindid = key.indexrelid AND contype IN ('p', 'u')) AS keys,
+      LATERAL (
+        WITH RECURSIVE used (number, oid) AS (
+          SELECT attnum, atttypid FROM pg_attribute WHERE attrelid = c.oid AND atttypid >= 16384
+          UNION SELECT number, nested.oid FROM used JOIN pg_type t USING (oid), LATERAL (
             VALUES (t.typbasetype), (t.typelem)
             UNION ALL SELECT atttypid FROM pg_attribute WHERE attrelid = t.typrelid
             UNION ALL SELECT rngsubtype FROM pg_range WHERE t.oid IN (rngtypid, rngmultitypid))
             AS nested (oid) WHERE nested.oid >= 16384)
-        SELECT string_agg(version, ',' ORDER BY version) AS type_versions
+        SELECT string_agg(DISTINCT version, ',' ORDER BY version) AS type_versions,
+          array_agg(ARRAY[number::text, t.oid::text, version, label] ORDER BY version) AS type_members
         FROM used JOIN pg_type t USING (oid), LATERAL (
-          SELECT e.oid || ':' || e.xmin FROM pg_enum e WHERE enumtypid = t.oid
-          UNION ALL SELECT attrelid || '.' || attnum || ':' || a.xmin FROM pg_attribute a
-            WHERE attrelid = t.typrelid) AS members (version)) AS types
+          SELECT e.oid || ':' || e.xmin, enumlabel::text FROM pg_enum e WHERE enumtypid = t.oid
+          UNION ALL SELECT attrelid || '.' || attnum || ':' || a.xmin, NULL FROM pg_attribute a
+            WHERE attrelid = t.typrelid) AS members (version, label)) AS types
       WHERE c.oid = ANY (?::oid[]) AND NOT c.relispartition ORDER BY n.nspname, c.relname
       """
-          .formatted(PostgresKey.INDEX, KeyOrder.SQL);
+          .formatted(TableContent.SQL, PostgresKey.INDEX, KeyOrder.SQL);
 
   private static final String INHERITING =
       """
@@ -206,6 +209,7 @@ final class Catalog {
   private TableDefinition definition(ResultSet row) throws SQLException {
     TableName name = name(row);
     List<Column> columns = new ArrayList<>();
+    List<String> types = new ArrayList<>();
     var key = new TreeMap<Integer, KeyColumn>();
     boolean virtual = false;
     String keyObstacle = null;
@@ -214,6 +218,7 @@ final class Catalog {
       var column =
           new Column(fields[0], PostgresType.of(Long.parseLong(fields[1])), !fields[2].isEmpty());
       columns.add(column);
+      types.add(fields[1]);
       virtual |= fields[2].equals("v");
       if (fields[4] != null) {
         key.put(
@@ -246,7 +251,8 @@ final class Catalog {
         row.getLong("relfilenode"),
         row.getString("published") != null,
         obstacle,
-        version(obstacle == null ? rootVersion : obstacle),
+        TableContent.of(
+            row, name + "|" + obstacle + "|", columns, types, c -> !selection.leavesOut(name, c)),
         version(obstacle == null ? rootVersion + partitions : obstacle));
   }
 
@@ -318,7 +324,7 @@ final class Catalog {
     return new TableName(row.getString("nspname"), row.getString("relname"));
   }
 
-  private static List<Object> elements(Array array) throws SQLException {
+  static List<Object> elements(Array array) throws SQLException {
     return array == null ? List.of() : List.of((Object[]) array.getArray());
   }
 }

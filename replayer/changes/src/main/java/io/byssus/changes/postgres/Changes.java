@@ -6,11 +6,13 @@ import io.byssus.changes.postgres.Pgoutput.Event;
 import io.byssus.changes.postgres.Pgoutput.Kind;
 import io.byssus.changes.postgres.Pgoutput.Relation;
 import io.byssus.changes.postgres.TableDefinition.Column;
+import io.byssus.tables.postgres.PostgresType;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Converts events into changes of keys. A row has the columns that its table had when it was
@@ -36,9 +38,14 @@ final class Changes {
    * How the events of a relation are converted.
    *
    * @param lacksColumns whether the events omit generated columns that are captured
+   * @param enums the indexes of the captured enum columns
    */
   private record Format(
-      Relation relation, TableDefinition table, RowLayout layout, boolean lacksColumns) {}
+      Relation relation,
+      TableDefinition table,
+      RowLayout layout,
+      boolean lacksColumns,
+      List<Integer> enums) {}
 
   private final TableTracker tracker;
   private final Selection selection;
@@ -69,7 +76,7 @@ final class Changes {
     }
   }
 
-  private static boolean addRow(Event event, Format format, Collection<Change> changes) {
+  private boolean addRow(Event event, Format format, Collection<Change> changes) {
     RowLayout layout = format.layout;
     String[] old = event.old();
     String[] values = event.values();
@@ -79,6 +86,7 @@ final class Changes {
         values[i] = old[i];
       }
     }
+    checkLabels(format, values);
     List<String> oldKey = old == null ? null : layout.key(old);
     List<String> key = values == null ? null : layout.key(values);
     if ((old != null && oldKey == null) || (values != null && key == null)) {
@@ -106,6 +114,24 @@ final class Changes {
     return true;
   }
 
+  private void checkLabels(Format format, String[] values) {
+    for (int i : values == null ? List.<Integer>of() : format.enums) {
+      String column = format.relation.columns().get(i).name();
+      if (values[i] != null && !format.table.content().hasLabel(column, values[i])) {
+        tracker.usedLabel(format.table, column, values[i]);
+      }
+    }
+  }
+
+  /** The names and types of those columns that are captured. */
+  private List<Map.Entry<String, PostgresType>> captured(
+      TableDefinition table, Stream<Column> columns) {
+    return columns
+        .filter(column -> !selection.leavesOut(table.name(), column.name()))
+        .map(column -> Map.entry(column.name(), TableContent.jsonType(column)))
+        .toList();
+  }
+
   /** Returns null if the relation has another name or another key than the table. */
   @SuppressWarnings("ReferenceEquality") // Each message and each observation creates new objects.
   private Format format(Relation relation, TableDefinition table) {
@@ -125,9 +151,20 @@ final class Changes {
     boolean lacksColumns =
         new TableQuery(table, selection)
             .columns().stream().anyMatch(c -> c.generated() && !sent.contains(c.name()));
+    Stream<Column> expected =
+        table.columns().stream().filter(c -> !c.generated() || sent.contains(c.name()));
+    if (!captured(table, relation.columns().stream()).equals(captured(table, expected))) {
+      tracker.suspect(table, "its definition has changed");
+    }
+    List<Integer> enums =
+        table.content().labels().keySet().stream().map(sent::indexOf).filter(i -> i >= 0).toList();
     format =
         new Format(
-            relation, table, new RowLayout(table, relation.columns(), selection), lacksColumns);
+            relation,
+            table,
+            new RowLayout(table, relation.columns(), selection),
+            lacksColumns,
+            enums);
     formats.put(relation.oid(), format);
     return format;
   }

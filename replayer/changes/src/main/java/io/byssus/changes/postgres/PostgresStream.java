@@ -73,7 +73,11 @@ final class PostgresStream implements ChangeStream {
   private void follow(WalOffset offset, Map<String, ?> versions)
       throws SQLException, DivergedException {
     follower = new WalFollower(settings, partition, offset);
-    follower.start(versions, obstacles);
+    Map<String, ?> contents =
+        context.offsetStorageReader().offset(WalFollower.contentsPartition(partition));
+    follower.start(
+        new TableTracker.Stored(versions, Objects.requireNonNullElse(contents, Map.of())),
+        obstacles);
   }
 
   @Override

@@ -14,7 +14,7 @@ import java.util.Map;
  * @param file changes when an unpartitioned table is truncated or rewritten
  * @param published whether the table is in the source's publication
  * @param obstacle why the table cannot be captured; null if it can
- * @param rootVersion as {@code version}, but ignoring the partitions
+ * @param content shows whether DDL that changed the version has kept all captured values
  * @param version differs after any DDL that may have changed the rows or their text, even if later
  *     DDL has restored the earlier definition
  */
@@ -28,7 +28,7 @@ record TableDefinition(
     long file,
     boolean published,
     String obstacle,
-    String rootVersion,
+    TableContent content,
     String version) {
 
   record Column(String name, PostgresType type, boolean generated) {}
@@ -44,13 +44,15 @@ record TableDefinition(
     return obstacle == null && published;
   }
 
+  /** Whether the DDL between two definitions, in either order, has kept all captured values. */
   boolean hasVersionOf(TableDefinition other) {
-    return version.equals(other.version);
+    return partitions.equals(other.partitions)
+        && (isContainedIn(other) || other.isContainedIn(this));
   }
 
-  /** Whether a later definition equals this one, apart from new partitions. */
+  /** Whether a later definition has the same captured values, apart from new partitions. */
   boolean isContainedIn(TableDefinition later) {
-    return rootVersion.equals(later.rootVersion)
+    return content.fingerprint().isKeptBy(later.content)
         && later.partitions.entrySet().containsAll(partitions.entrySet());
   }
 

@@ -1,12 +1,16 @@
 package io.byssus.changes.postgres;
 
+import com.google.common.collect.HashMultimap;
+import com.google.common.collect.SetMultimap;
 import io.byssus.changes.database.TableNotice;
+import io.byssus.changes.postgres.TableContent.Fingerprint;
 import io.byssus.tables.TableName;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 
 /**
  * Tracks the definitions of the tables at the stream's position.
@@ -15,6 +19,10 @@ import java.util.Set;
  * was made. A table whose version differs is then read again. So no change from before the DDL can
  * follow the start of that snapshot, and every change that was skipped is part of it. The versions
  * are stored beside the stream's offset, which reveals DDL that ran while capture was stopped.
+ *
+ * <p>A new version needs no snapshot if {@link TableContent} shows that the values are the same,
+ * and if all changes in between fitted the definition. The second condition reveals DDL that was
+ * reverted before the observation, such as a column or an enum member that was renamed twice.
  *
  * <p>New partitions need no snapshot if they were empty at the observation and had no changes
  * before it, because the stream then contains all their rows.
@@ -29,6 +37,17 @@ final class TableTracker {
   }
 
   private record Observation(Map<TableName, TableDefinition> tables, Set<Long> empty, long lsn) {}
+
+  /**
+   * What is stored beside the stream's offset, by {@link #key}. Earlier releases read only the
+   * versions, so a content applies only with the version that it names.
+   */
+  record Stored(Map<String, ?> versions, Map<String, ?> contents) {}
+
+  private record Label(String column, String text) {}
+
+  /** The enum labels that changes contained, and that the definitions lack. */
+  private final SetMultimap<TableName, Label> newLabels = HashMultimap.create();
 
   private final Map<TableName, String> versions = new HashMap<>();
   private final Map<TableName, TableDefinition> byName = new HashMap<>();
@@ -46,16 +65,17 @@ final class TableTracker {
    * @param obstacles the tables that the task treats as left out; the tracker updates the map
    */
   TableTracker(
-      Map<String, ?> stored,
-      Map<TableName, TableDefinition> current,
-      Map<TableName, String> obstacles) {
+      Stored stored, Map<TableName, TableDefinition> current, Map<TableName, String> obstacles) {
     this.obstacles = obstacles;
-    stored.forEach(
+    stored.versions.forEach(
         (key, version) -> {
           String[] parts = key.split("\0", -1);
           var name = new TableName(parts[0], parts[1]);
           TableDefinition table = current.get(name);
-          boolean same = table != null && table.version().equals(version);
+          boolean same =
+              table != null
+                  && (table.version().equals(version)
+                      || isKept(version, stored.contents.get(key), table));
           if (same && table.obstacle() == null && !obstacles.containsKey(name)) {
             put(table);
           } else {
@@ -63,6 +83,17 @@ final class TableTracker {
           }
         });
     obstacles.forEach((name, obstacle) -> versions.put(name, Catalog.version(obstacle)));
+  }
+
+  private static boolean isKept(Object version, Object content, TableDefinition now) {
+    String prefix = contentPrefix(version, now);
+    return content instanceof String text
+        && text.startsWith(prefix)
+        && Fingerprint.parse(text.substring(prefix.length())).isKeptBy(now.content());
+  }
+
+  private static String contentPrefix(Object version, TableDefinition table) {
+    return version + "/" + Catalog.version(new TreeMap<>(table.partitions()).toString()) + "/";
   }
 
   /** The key of a table in the stored versions. */
@@ -94,11 +125,24 @@ final class TableTracker {
 
   /** Skips a table's changes from now on, until a new snapshot can replace them. */
   void invalidate(TableDefinition table, String reason) {
-    versions.put(table.name(), UNKNOWN);
-    reasons.put(table.name(), reason);
+    suspect(table, reason);
     byName.remove(table.name());
     byOid.remove(table.oid());
+  }
+
+  /** Has a table read again after the next observation. Its changes continue. */
+  void suspect(TableDefinition table, String reason) {
+    versions.put(table.name(), UNKNOWN);
+    reasons.put(table.name(), reason);
     unsaved = true;
+  }
+
+  /** Notes an enum label that the table's definition lacks. The next observation must have it. */
+  void usedLabel(TableDefinition table, String column, String label) {
+    if (newLabels.put(table.name(), new Label(column, label))) {
+      pending = null;
+      unsaved = true;
+    }
   }
 
   /**
@@ -121,7 +165,24 @@ final class TableTracker {
   boolean needs(Map<TableName, TableDefinition> tables) {
     return pending == null
         && (tables.size() != versions.size()
-            || tables.values().stream().anyMatch(t -> !t.version().equals(versions.get(t.name()))));
+            || !newLabels.isEmpty()
+            || tables.values().stream().anyMatch(this::differs));
+  }
+
+  /** A rewrite keeps the version, but must not be attributed to later DDL. */
+  private boolean differs(TableDefinition now) {
+    TableDefinition known = byName.get(now.name());
+    return !now.version().equals(versions.get(now.name()))
+        || (known != null && !known.content().fingerprint().equals(now.content().fingerprint()));
+  }
+
+  /** Whether the stream has returned all that changed in a table up to the pending observation. */
+  private boolean isKept(TableDefinition now) {
+    TableDefinition known = captured(now.oid());
+    return known != null
+        && !UNKNOWN.equals(versions.get(now.name()))
+        && known.isContainedIn(now)
+        && pending.empty.containsAll(addedPartitions(now));
   }
 
   /** The new partitions of a captured table; none if anything else has changed. */
@@ -153,8 +214,10 @@ final class TableTracker {
     gone.removeAll(pending.tables.keySet());
     gone.forEach(table -> notices.add(TableNotice.Kind.GONE, table, "it was dropped or renamed"));
     for (TableDefinition table : pending.tables.values()) {
-      List<Long> added = addedPartitions(table);
-      if (!added.isEmpty() && pending.empty.containsAll(added)) {
+      if (!newLabels.get(table.name()).stream()
+          .allMatch(label -> table.content().hasLabel(label.column, label.text))) {
+        suspect(table, "a member of an enum was renamed");
+      } else if (isKept(table)) {
         put(table);
       }
     }
@@ -175,18 +238,27 @@ final class TableTracker {
       }
     }
     reasons.clear();
+    newLabels.clear();
     pending = null;
     unsaved = true;
   }
 
   /** Returns the versions if they have changed since the last call, and null otherwise. */
-  Map<String, String> save() {
+  Stored save() {
     if (!unsaved) {
       return null;
     }
     unsaved = false;
     Map<String, String> stored = new HashMap<>();
-    versions.forEach((table, version) -> stored.put(key(table), version));
-    return stored;
+    versions.forEach(
+        (table, version) ->
+            stored.put(key(table), newLabels.containsKey(table) ? UNKNOWN : version));
+    Map<String, String> contents = new HashMap<>();
+    byName.forEach(
+        (name, table) ->
+            contents.put(
+                key(name),
+                contentPrefix(table.version(), table) + table.content().fingerprint().text()));
+    return new Stored(stored, contents);
   }
 }

@@ -73,8 +73,13 @@ final class WalFollower implements AutoCloseable {
     return ChangeStream.partition(partition, "tables", "versions");
   }
 
+  /** The source partition in which their {@link TableContent contents} are stored. */
+  static Map<String, ?> contentsPartition(Map<String, String> partition) {
+    return ChangeStream.partition(partition, "tables", "contents");
+  }
+
   /** Connects. For the parameters, see {@link TableTracker}. */
-  void start(Map<String, ?> versions, Map<TableName, String> obstacles)
+  void start(TableTracker.Stored versions, Map<TableName, String> obstacles)
       throws SQLException, DivergedException {
     session = settings.connect();
     tracker = new TableTracker(versions, catalog.tables(session), obstacles);
@@ -110,15 +115,18 @@ final class WalFollower implements AutoCloseable {
     if (queue.isEmpty() && invisible.isEmpty()) {
       advance(records);
     }
-    Map<String, String> versions = tracker.save();
+    TableTracker.Stored versions = tracker.save();
     if (versions != null) {
       // The versions apply from this offset on, so both are committed together.
       records.add(StreamMark.heartbeat(partition, offset.toMap()));
-      records.add(tablesRecord(partition, versions));
+      records.add(tablesRecord(partition, versions.versions()));
+      records.add(
+          new SourceRecord(
+              contentsPartition(partition), versions.contents(), "tables", null, null));
     }
   }
 
-  static SourceRecord tablesRecord(Map<String, String> partition, Map<String, String> versions) {
+  static SourceRecord tablesRecord(Map<String, String> partition, Map<String, ?> versions) {
     return new SourceRecord(tablesPartition(partition), versions, "tables", null, null);
   }
 

@@ -128,9 +128,15 @@ final class TableEvents {
         out.gone(table, position, records);
       }
       case REDEFINED -> redefined(notice, position, records);
+      case ALTERED -> {
+        // A longer key can exceed the limit, and a dropped column can remove an obstacle.
+        if (status.isLeftOut(table) || server.check(table).isPresent()) {
+          redefined(notice, position, records);
+        }
+      }
       case SUSPECT -> {
         if (!status.isLeftOut(table)) {
-          copies.suspect(table, notice.reason(), true, position, records);
+          copies.suspect(notice, position, records);
         }
       }
     }

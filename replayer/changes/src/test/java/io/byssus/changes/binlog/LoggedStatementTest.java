@@ -77,7 +77,7 @@ class LoggedStatementTest {
           """)
   void onlyRemovingColumnsDerivesADefinition(String clauses, String after, String before) {
     Optional<ColumnChange> change = statement("ALTER TABLE t " + clauses).columns();
-    assertEquals(after, names(change.flatMap(c -> c.apply(TABLE))));
+    assertEquals(after, names(change.flatMap(c -> c.apply(TABLE, false))));
     assertEquals(before, names(change.flatMap(c -> c.undo(TABLE, true))));
   }
 
@@ -85,7 +85,9 @@ class LoggedStatementTest {
   void aBackslashEscapesAQuoteUnlessTheSessionDisablesThat() {
     String sql = "ALTER TABLE t COMMENT 'a\\', RENAME u -- '";
     assertFalse(statement(sql).affects(TableId.parse("d.u"), false));
-    assertTrue(new LoggedStatement("d", sql, false, false).affects(TableId.parse("d.u"), false));
+    assertTrue(
+        new LoggedStatement("d", sql, LoggedStatement.NO_BACKSLASH_ESCAPES, false)
+            .affects(TableId.parse("d.u"), false));
   }
 
   @Test
@@ -97,7 +99,7 @@ class LoggedStatementTest {
   }
 
   private static LoggedStatement statement(String sql) {
-    return new LoggedStatement("d", sql, true, false);
+    return new LoggedStatement("d", sql, 0, false);
   }
 
   private static String names(Optional<Table> table) {

@@ -129,7 +129,7 @@ class CaptureDifferentialTest {
   }
 
   /**
-   * A schema change causes a new snapshot of the table, which would hide wrong values from the
+   * A schema change can cause a new snapshot of the table, which would hide wrong values from the
    * binlog. Rounds that change only rows therefore come before and after.
    */
   private void rounds(ComparedCapture capture, RandomGenerator random) throws Exception {
@@ -146,6 +146,14 @@ class CaptureDifferentialTest {
     each(Workload::changeRows);
     each(Workload::changeSchema);
     capture.stopAfter(random.nextInt(1, 30 * workloads.size()));
+    compare(capture);
+
+    capture.follow(() -> each(Workload::migrate));
+    compare(capture);
+
+    capture.stop();
+    each(Workload::migrate);
+    capture.stopAfter(random.nextInt(1, 10 * workloads.size()));
     compare(capture);
 
     capture.stop();

@@ -36,6 +36,7 @@ final class RandomDdl {
   private final RandomTypes types;
   private final RandomValues values;
   private final RandomWrites writes;
+  private final RandomMigrations migrations;
 
   RandomDdl(Choices choose, Session session, RandomTypes types, RandomWrites writes) {
     this.choose = choose;
@@ -43,6 +44,7 @@ final class RandomDdl {
     this.types = types;
     this.writes = writes;
     values = new RandomValues(choose);
+    migrations = new RandomMigrations(choose);
   }
 
   void createDatabase(String database) throws SQLException {
@@ -153,8 +155,14 @@ final class RandomDdl {
       alter(table, key(table));
       return;
     }
-    switch (choose.between(0, 21)) {
-      case 20, 21 -> createChild(table, choose.oneIn(4) ? other : database);
+    switch (choose.between(0, 22)) {
+      case 20, 21, 22 -> {
+        for (String sql : migrations.child(table, freeName(choose.oneIn(4) ? other : database))) {
+          if (!execute(sql)) {
+            break;
+          }
+        }
+      }
       case 0 -> createTable(database);
       case 1, 2, 3 -> alter(table, key(table));
       case 4, 5, 6 -> replaceTable(table, choose.of(tables), other);
@@ -164,6 +172,22 @@ final class RandomDdl {
       case 11, 12 -> otherObject(table, other);
       default ->
           alter(table, choose.several(1, choose.oneIn(3) ? 2 : 1, ", ", () -> columns(table)));
+    }
+  }
+
+  /** Several small migrations of one table with writes between them. Most keep all values. */
+  void migrate(String database) throws SQLException {
+    int index = choose.between(0, TABLES.size());
+    for (int i = choose.between(1, 4); i > 0; i--) {
+      List<Table> tables = session.tables(database);
+      if (!tables.isEmpty()) {
+        Table table = tables.get(index % tables.size());
+        session.require("SET @mode = @@sql_mode");
+        session.require("SET sql_mode = " + choose.of("''", "'STRICT_TRANS_TABLES'", "@mode"));
+        execute(migrations.statement(table));
+        session.require("SET sql_mode = @mode");
+        writes.change(session.tables(database).get(index % tables.size()));
+      }
     }
   }
 
@@ -309,21 +333,6 @@ final class RandomDdl {
         }
         alter(table, "EXCHANGE PARTITION " + partition + " WITH TABLE " + plain);
       }
-    }
-  }
-
-  /** The binlog lacks what a foreign key does to the rows of this table. */
-  private void createChild(Table parent, String database) throws SQLException {
-    if (parent.key().size() != 1) {
-      return;
-    }
-    Column key = parent.key().get(0);
-    String child = freeName(database);
-    String select = "SELECT " + key.quoted() + " AS parent FROM " + parent.quoted();
-    if (execute("CREATE TABLE " + child + " (id INT AUTO_INCREMENT PRIMARY KEY) " + select)) {
-      execute(
-          "ALTER TABLE %s ADD FOREIGN KEY (parent) REFERENCES %s (%s) ON DELETE CASCADE ON UPDATE %s"
-              .formatted(child, parent.quoted(), key.quoted(), choose.of("CASCADE", "RESTRICT")));
     }
   }
 

@@ -92,6 +92,10 @@ final class Workload implements AutoCloseable {
     }
   }
 
+  void migrate() throws SQLException {
+    ddl.migrate(database);
+  }
+
   /** May leave an XA transaction prepared until the next {@link #changeRows}. */
   void prepareTransaction() throws SQLException {
     if (choose.oneIn(4)) {

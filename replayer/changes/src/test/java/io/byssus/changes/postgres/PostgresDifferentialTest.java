@@ -148,7 +148,7 @@ class PostgresDifferentialTest {
     private void step() throws Exception {
       int writer = random.nextInt(writers.size());
       RandomTable table = oneOf(random, tables);
-      int choice = random.nextInt(200);
+      int choice = random.nextInt(208);
       if (choice < 140) {
         execute(writer, table.write());
       } else if (choice < 155) {
@@ -171,6 +171,8 @@ class PostgresDifferentialTest {
             new SnapshotRequest(Optional.of(new TableName(schema, table.name)), keys));
       } else if (choice < 199) {
         mirrors.capture.stopTask();
+      } else if (choice < 207) {
+        ddl(table.migrate());
       } else if (random.nextBoolean()) {
         crash();
       }

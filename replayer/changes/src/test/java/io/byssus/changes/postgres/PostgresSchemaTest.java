@@ -1,13 +1,18 @@
 package io.byssus.changes.postgres;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.databases.PostgresProcess;
 import io.byssus.ports.FreePorts;
+import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.testkit.Program;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -17,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Which keys and schema changes cause a snapshot. Each test has its own schema on one server. */
 @Tag("slow")
 class PostgresSchemaTest {
+  private static final AtomicInteger MARKERS = new AtomicInteger();
   private static PostgresProcess server;
 
   @BeforeAll
@@ -73,5 +79,124 @@ class PostgresSchemaTest {
         mirrors.assertVerified("keys." + name);
       }
     }
+  }
+
+  @Test
+  void ddlThatKeepsAllCapturedValuesCausesNoSnapshot() throws Exception {
+    String everyType =
+        IntStream.range(0, RandomTypes.ALL.size())
+            .mapToObj(i -> ", c" + i + " " + RandomTypes.ALL.get(i).sql())
+            .collect(Collectors.joining());
+    server.execute(
+        "CREATE SCHEMA kept; SET search_path = kept, public; " + RandomTypes.DEFINITIONS,
+        "CREATE TYPE size AS ENUM ('s')",
+        "CREATE TABLE t (id varchar(9) PRIMARY KEY, v varchar(9) DEFAULT '', e size, photo int"
+            + everyType
+            + ")",
+        "ALTER TABLE t ADD n numeric(5, 1) DEFAULT 1; INSERT INTO t (id) VALUES ('0')");
+    List<String> statements =
+        """
+        CREATE INDEX CONCURRENTLY i# ON t (v)
+        COMMENT ON COLUMN t.v IS '#'
+        VACUUM FULL t
+        ALTER TABLE t ALTER v SET DEFAULT '#', ALTER v SET NOT NULL, ALTER v SET STATISTICS #
+        ALTER TABLE t ALTER v TYPE varchar(#0), ALTER n TYPE numeric(#0, 1)
+        ALTER TABLE t ALTER id TYPE varchar(#0)
+        ALTER TABLE t ADD CHECK (n > 0), ADD FOREIGN KEY (id) REFERENCES t; GRANT SELECT (v) ON t TO PUBLIC
+        ALTER TYPE size ADD VALUE 'size#'
+        UPDATE t SET e = 'size#'
+        ALTER TABLE t ALTER photo TYPE bigint USING #
+        CLUSTER t USING t_pkey
+        ALTER TABLE t DROP photo, ADD photo int\
+        """
+            .lines()
+            .toList();
+    try (var mirrors = withoutPhotos("kept.t")) {
+      int id = 0;
+      for (String statement : statements) {
+        server.execute(
+            "SET search_path = kept",
+            statement.replace("#", "1"),
+            "INSERT INTO t (id) VALUES (" + ++id + ")");
+        awaitObservation(mirrors, "kept");
+      }
+      // A rewrite that coincides with an altered column cannot be told from a USING clause.
+      mirrors.capture.stopTask();
+      for (String statement : statements) {
+        if (!statement.matches("VACUUM.*|CLUSTER.*|.*USING #")) {
+          server.execute(
+              "SET search_path = kept",
+              statement.replace("#", "2"),
+              "INSERT INTO t (id) VALUES (" + ++id + ")");
+        }
+      }
+      awaitObservation(mirrors, "kept");
+      assertEquals(id, mirrors.changes("kept.t").stream().filter(c -> c.startsWith("c")).count());
+      assertEquals(1, mirrors.snapshots("kept.t"));
+      mirrors.assertVerified("kept.t");
+    }
+  }
+
+  @Test
+  void ddlThatChangesValuesCausesASnapshotEvenIfItRestoresTheDefinition() throws Exception {
+    List<String> scripts =
+        """
+        ALTER TABLE t# ALTER a TYPE int USING a + 1
+        ALTER TABLE t# ALTER b TYPE int USING b + 1
+        ALTER TABLE t# DROP b, ADD b int DEFAULT 5
+        ALTER TABLE t# RENAME a TO x; UPDATE t# SET b = 3; ALTER TABLE t# RENAME x TO a
+        ALTER TABLE t# ALTER a TYPE oid; UPDATE t# SET a = 4294967295; ALTER TABLE t# ALTER a TYPE int
+        ALTER TABLE t# ADD x int; UPDATE t# SET b = 3; ALTER TABLE t# DROP x
+        ALTER TYPE e# RENAME VALUE 'a' TO 'b'
+        ALTER TYPE e# ADD VALUE 'b'; UPDATE t# SET e = 'b'; ALTER TYPE e# RENAME VALUE 'b' TO 'c'\
+        """
+            .lines()
+            .toList();
+    server.execute("CREATE SCHEMA changed");
+    for (int i = 0; i < 2 * scripts.size(); i++) {
+      server.execute(
+          """
+          SET search_path = changed; CREATE TYPE e# AS ENUM ('a');
+          CREATE TABLE t# (id int PRIMARY KEY, e e#, a int, b int DEFAULT 2);
+          INSERT INTO t# VALUES (1, 'a', 1)
+          """
+              .replace("#", "" + i));
+    }
+    try (var mirrors = withoutPhotos("changed.t*")) {
+      for (int i = 0; i < 2 * scripts.size(); i++) {
+        if (i == scripts.size()) {
+          awaitObservation(mirrors, "changed");
+          mirrors.capture.stopTask();
+        }
+        String script = "SET search_path = changed; " + scripts.get(i % scripts.size());
+        server.execute(script.replace("#", "" + i).split("; ", -1));
+      }
+      awaitObservation(mirrors, "changed");
+      for (int i = 0; i < 2 * scripts.size(); i++) {
+        mirrors.awaitEqual(server, "changed.t" + i);
+      }
+    }
+  }
+
+  private static Mirrors withoutPhotos(String tables) throws Exception {
+    String schema = tables.substring(0, tables.indexOf('.'));
+    var spec =
+        new ChangeSourceSpec(
+            Mirrors.origin(server.port()),
+            List.of(tables, schema + ".marker*"),
+            List.of("*.*.photo"),
+            List.of(),
+            2);
+    var mirrors = new Mirrors(spec).awaitReady();
+    awaitObservation(mirrors, schema);
+    return mirrors;
+  }
+
+  /** Waits until capture has read the catalog, and has taken the snapshots that follow from it. */
+  private static void awaitObservation(Mirrors mirrors, String schema) throws Exception {
+    String marker = schema + ".marker" + MARKERS.incrementAndGet();
+    server.execute("CREATE TABLE " + marker + " (id int PRIMARY KEY)");
+    mirrors.until(() -> assertTrue(mirrors.snapshots(marker) > 0));
+    mirrors.until(() -> assertEquals(1, mirrors.capture.parts().size()));
   }
 }

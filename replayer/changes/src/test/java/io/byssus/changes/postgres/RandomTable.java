@@ -159,6 +159,28 @@ final class RandomTable {
     };
   }
 
+  /** A statement that keeps all values, or changes some and restores the definition. */
+  Ddl migrate() {
+    String alter = "ALTER TABLE " + name + " ";
+    String column = oneOf(random, List.copyOf(columns.keySet()));
+    return ddl(
+        switch (random.nextInt(8)) {
+          case 0 -> "CREATE INDEX ON " + name + " (n)";
+          case 1 -> alter + "ALTER n SET DEFAULT " + random.nextInt(9);
+          case 2 -> alter + "ALTER n " + oneOf(random, List.of("SET", "DROP")) + " NOT NULL";
+          case 3 ->
+              alter
+                  + "ALTER origin TYPE "
+                  + oneOf(random, List.of("text", "varchar", "varchar(99)"));
+          case 4 -> "VACUUM FULL " + name;
+          case 5 -> alter + "ALTER " + column + " SET STATISTICS 5, ADD CHECK (id >= 0)";
+          case 6 -> alter + "ALTER n TYPE int USING n + 7";
+          default ->
+              "%1$sRENAME %2$s TO x; UPDATE %3$s SET %4$s; %1$sRENAME x TO %2$s"
+                  .formatted(alter, column, name, REVISION);
+        });
+  }
+
   private String alterPartition(String alter, int number) {
     String partition = origin + "_p" + number;
     return switch (random.nextInt(4)) {

@@ -1,5 +1,6 @@
 package io.byssus.changes.source;
 
+import com.google.common.collect.Maps;
 import io.byssus.tables.RowKey;
 import io.byssus.tables.TableName;
 import io.byssus.tables.TableRecord;
@@ -18,15 +19,20 @@ final class Mirror {
 
   /** The rows by their partition keys, after these records. */
   static Map<String, String> of(TableName table, List<Capture.Written> records) {
+    Map<String, String> columns = new TreeMap<>();
+    byKey(table, records).forEach((key, row) -> columns.put(key.partitionKey(), row));
+    return columns;
+  }
+
+  /** The rows by their whole keys, after these records. */
+  static Map<RowKey, String> byKey(TableName table, List<Capture.Written> records) {
     Map<RowKey, Row> rows = new HashMap<>();
     for (Capture.Written record : records) {
       if (record.table().equals(table)) {
         apply(record, rows);
       }
     }
-    Map<String, String> columns = new TreeMap<>();
-    rows.forEach((key, row) -> columns.put(key.partitionKey(), row.columns));
-    return columns;
+    return Maps.transformValues(rows, Row::columns);
   }
 
   private static void apply(Capture.Written record, Map<RowKey, Row> rows) {

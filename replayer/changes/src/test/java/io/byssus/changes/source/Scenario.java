@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.byssus.mariadb.DatabaseServer;
 import io.byssus.proto.definitions.v1.PartStatus;
+import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.TableName;
 import java.io.IOException;
 import java.sql.Connection;
@@ -29,6 +30,7 @@ final class Scenario implements AutoCloseable {
 
   private final DatabaseServer server;
   private final String name;
+  private final List<String> leftOut;
   private final Capture capture;
   private final List<Capture.Written> written = new ArrayList<>();
   private final Set<String> warnings = new LinkedHashSet<>();
@@ -36,6 +38,13 @@ final class Scenario implements AutoCloseable {
 
   /** Creates the database, runs statements in it, and waits for the first snapshot. */
   Scenario(DatabaseServer server, String name, String... statements) throws Exception {
+    this(server, name, List.of(), statements);
+  }
+
+  /** As the other constructor, and leaves out the columns with these names. */
+  Scenario(DatabaseServer server, String name, List<String> leftOut, String... statements)
+      throws Exception {
+    this.leftOut = leftOut;
     this.server = server;
     this.name = name;
     server.execute(
@@ -43,7 +52,13 @@ final class Scenario implements AutoCloseable {
         "CREATE DATABASE " + name + "_other",
         "CREATE TABLE " + name + ".marker(id INT PRIMARY KEY)");
     execute(statements);
-    capture = Capture.of(name.replace('_', '-'), Capture.spec(server, name + ".*"));
+    ChangeSourceSpec all = Capture.spec(server, name + ".*");
+    List<String> patterns = leftOut.stream().map(column -> name + ".*." + column).toList();
+    capture =
+        Capture.of(
+            name.replace('_', '-'),
+            new ChangeSourceSpec(
+                all.origin(), all.tables(), patterns, List.of(), all.partitions()));
     do {
       poll();
     } while (!capture.isReady());
@@ -139,7 +154,7 @@ final class Scenario implements AutoCloseable {
 
   Set<String> mirror(String table) throws IOException {
     Set<String> rows = new TreeSet<>();
-    for (String json : Mirror.of(new TableName(name, table), written).values()) {
+    for (String json : Mirror.byKey(new TableName(name, table), written).values()) {
       Map<String, String> row = new LinkedHashMap<>();
       JSON.readTree(json).properties().forEach(c -> row.put(c.getKey(), c.getValue().asText()));
       rows.add(row.toString());
@@ -183,6 +198,7 @@ final class Scenario implements AutoCloseable {
         for (int i = 1; i <= rows.getMetaData().getColumnCount(); i++) {
           row.put(rows.getMetaData().getColumnName(i), rows.getString(i));
         }
+        leftOut.forEach(row::remove);
         all.add(row.toString());
       }
     }
