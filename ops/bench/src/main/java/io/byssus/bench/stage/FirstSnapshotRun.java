@@ -171,7 +171,9 @@ public final class FirstSnapshotRun {
     }
     long written = Long.parseLong(update.group(1));
     maxDelayNanos = Math.max(maxDelayNanos, now - written);
-    caughtUp |= snapshotEnded && written - start > snapshotNanos;
+    if (snapshotEnded && written - start > snapshotNanos) {
+      caughtUp = true;
+    }
   }
 
   private static List<TopicPartition> partitions(KafkaConsumer<byte[], byte[]> consumer) {
