@@ -372,7 +372,7 @@ public record SinkSpec(DefinitionName from, List<String> tables, Target target) 
       return inputs.get(spec.from()) instanceof ChangeSourceSpec captured
           ? spec.tables().stream()
               .filter(table -> !TablePattern.isPattern(table))
-              .filter(table -> !new TablePatterns(captured.tables()).match(TableName.parse(table)))
+              .filter(table -> !captured.captures(TableName.parse(table)))
               .map(table -> spec.from() + " does not capture " + table)
               .toList()
           : List.of();

@@ -22,6 +22,7 @@ import java.util.function.Supplier;
  *
  * @param origin the system that is read
  * @param tables which tables: {@code DATABASE.TABLE}, in which * stands for any characters
+ * @param excluded tables that are not captured although 'tables' matches them
  * @param leftOut columns that are left out: {@code DATABASE.TABLE.COLUMN}
  * @param masked columns whose texts are replaced by ***, in the same form
  * @param partitions of each topic; fixed for a generation
@@ -30,6 +31,7 @@ import java.util.function.Supplier;
 public record ChangeSourceSpec(
     Origin origin,
     List<String> tables,
+    List<String> excluded,
     List<String> leftOut,
     List<String> masked,
     int partitions,
@@ -45,16 +47,29 @@ public record ChangeSourceSpec(
     tables = List.copyOf(tables);
     leftOut = List.copyOf(leftOut);
     masked = List.copyOf(masked);
+    excluded = List.copyOf(excluded);
   }
 
-  /** A source whose snapshots have no limit. */
+  /** A source that excludes no table, and whose snapshots have no limit. */
   public ChangeSourceSpec(
       Origin origin,
       List<String> tables,
       List<String> leftOut,
       List<String> masked,
       int partitions) {
-    this(origin, tables, leftOut, masked, partitions, 0);
+    this(origin, tables, List.of(), leftOut, masked, partitions, 0);
+  }
+
+  /** Whether 'tables' matches a table, and the source does not skip it. */
+  public boolean captures(TableName table) {
+    return new TablePatterns(tables).match(table) && !skips(table);
+  }
+
+  /** Whether a table is excluded, or is a shadow table in an SQL database. */
+  public boolean skips(TableName table) {
+    var selection = new TableSelection(tables, excluded, leftOut, masked);
+    return selection.excludes(table)
+        || (!(origin instanceof DynamoDbOrigin) && selection.skipsAsShadow(table));
   }
 
   private static final class Kind implements DefinitionKind<ChangeSourceSpec> {
@@ -70,6 +85,9 @@ public record ChangeSourceSpec(
       return new ChangeSourceSpec(
           origin,
           tables(spec, origin),
+          TablePattern.tables(spec, "exclude")
+              .about("the tables that are not captured although 'tables' matches them")
+              .orElse(List.of()),
           TablePattern.columns(spec, "leaveOutColumns")
               .about("the columns that are not captured, each as DATABASE.TABLE.COLUMN")
               .orElse(List.of()),
@@ -122,6 +140,9 @@ public record ChangeSourceSpec(
 
     @Override
     public void check(String name, ChangeSourceSpec value, Section spec) {
+      if (!value.excluded().isEmpty() && value.origin() instanceof NamespaceOrigin) {
+        spec.problem("exclude", "remove it; this source always captures " + value.tables().get(0));
+      }
       boolean hides = !value.leftOut().isEmpty() || !value.masked().isEmpty();
       if (hides && value.origin() instanceof NamespaceOrigin) {
         spec.problem(

@@ -25,14 +25,13 @@ public record SourceDatabases(
   public Map<TableName, Table> tables(String source, Collection<TableName> names)
       throws IOException {
     ChangeSourceSpec spec = specs.apply(source);
-    var selected = new TablePatterns(spec.tables());
     var leftOut = new TablePatterns(spec.leftOut());
     var masked = new TablePatterns(spec.masked());
     Map<TableName, Table> tables = new HashMap<>();
     try (Catalog catalog = spec.origin().catalog(secrets)) {
       for (TableName name : names) {
         Table table =
-            selected.match(name) ? catalog.table(name.database(), name.table()) : Table.ABSENT;
+            spec.captures(name) ? catalog.table(name.database(), name.table()) : Table.ABSENT;
         tables.put(
             name,
             table.captured(

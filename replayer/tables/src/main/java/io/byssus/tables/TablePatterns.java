@@ -2,9 +2,14 @@ package io.byssus.tables;
 
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Which tables are meant: {@code DATABASE.TABLE} each, in which * stands for any characters. */
 public final class TablePatterns {
+  /** During a migration, pgroll keeps a copy of a column under the column's name with a prefix. */
+  private static final Pattern PGROLL_PREFIX = Pattern.compile("^(_pgroll_(new|dup|del)_)+");
+
   private final List<String> patterns;
 
   /** The tables that any of the patterns names; without a pattern, all. */
@@ -20,10 +25,17 @@ public final class TablePatterns {
 
   /**
    * Whether one of the patterns, read as {@code DATABASE.TABLE.COLUMN}, names a column, in any
-   * letter case.
+   * letter case, or the column of which it is a temporary copy.
    */
   public boolean matchColumn(TableName table, String column) {
-    String name = (table + "." + column).toLowerCase(Locale.ROOT);
+    Matcher copy = PGROLL_PREFIX.matcher(column);
+    return matchIgnoringCase(table + "." + column)
+        || (copy.lookingAt() && matchIgnoringCase(table + "." + column.substring(copy.end())));
+  }
+
+  /** Whether one of the patterns matches a qualified name in any letter case. */
+  public boolean matchIgnoringCase(String qualified) {
+    String name = qualified.toLowerCase(Locale.ROOT);
     return patterns.stream().anyMatch(pattern -> matches(pattern.toLowerCase(Locale.ROOT), name));
   }
 

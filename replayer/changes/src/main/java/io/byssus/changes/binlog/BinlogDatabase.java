@@ -7,6 +7,7 @@ import io.byssus.changes.database.DatabaseException;
 import io.byssus.changes.database.TableReader;
 import io.byssus.runtime.certs.TrustedCertificates;
 import io.byssus.tables.TableName;
+import io.byssus.tables.TableSelection;
 import io.byssus.tables.mysql.DatabaseConnection;
 import io.debezium.config.Configuration;
 import java.sql.Connection;
@@ -108,6 +109,11 @@ public final class BinlogDatabase implements Database {
       result.problems().add(unreachable(e));
     }
     return result;
+  }
+
+  @Override
+  public Optional<TableSelection> selection() {
+    return Optional.of(BinlogSettings.selection(config));
   }
 
   @Override

@@ -4,13 +4,17 @@ import io.byssus.changes.database.DebeziumStream;
 import io.byssus.model.XxHash64;
 import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.ChangeTopics;
+import io.byssus.tables.TableSelection;
 import io.byssus.tables.mysql.DatabaseConnection;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The connector settings of a MariaDB or MySQL source. Any change restarts the running connectors,
@@ -28,6 +32,9 @@ public final class BinlogSettings {
   private static final long SERVER_IDS = (1L << 32) - 1 - FIRST_SERVER_ID;
 
   private static final int MAX_QUEUED_BYTES = 4 * 1024 * 1024;
+
+  private static final String EXCLUDED = "byssus.exclude";
+  private static final Pattern ESCAPE = Pattern.compile("\\\\x\\{(\\p{XDigit}+)}");
 
   private BinlogSettings() {}
 
@@ -75,12 +82,41 @@ public final class BinlogSettings {
         "database.include.list",
         patterns(spec.tables().stream().map(t -> t.substring(0, t.indexOf('.'))).toList()));
     config.put("table.include.list", patterns(spec.tables()));
+    if (!spec.excluded().isEmpty()) {
+      config.put(EXCLUDED, patterns(spec.excluded()));
+    }
     if (!spec.leftOut().isEmpty()) {
       config.put("column.exclude.list", patterns(spec.leftOut()));
     }
     if (!spec.masked().isEmpty()) {
       config.put(BinlogDatabase.MASKED, patterns(spec.masked()));
     }
+  }
+
+  /** Reads the lists of the definition from a connector's settings. */
+  static TableSelection selection(Map<String, String> config) {
+    return new TableSelection(
+        entries(config, "table.include.list"),
+        entries(config, EXCLUDED),
+        entries(config, "column.exclude.list"),
+        entries(config, BinlogDatabase.MASKED));
+  }
+
+  private static List<String> entries(Map<String, String> config, String setting) {
+    return Stream.of(config.getOrDefault(setting, "").split(",", -1))
+        .filter(pattern -> !pattern.isEmpty())
+        .map(BinlogSettings::asWritten)
+        .toList();
+  }
+
+  /** The inverse of {@link #pattern}. */
+  static String asWritten(String pattern) {
+    return ESCAPE
+        .matcher(pattern.replace(".*", "*"))
+        .replaceAll(
+            escape ->
+                Matcher.quoteReplacement(
+                    Character.toString(Integer.parseInt(escape.group(1), 16))));
   }
 
   private static Map<String, String> debezium() {

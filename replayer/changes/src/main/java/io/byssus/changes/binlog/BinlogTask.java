@@ -95,6 +95,14 @@ final class BinlogTask extends BinlogSourceTask<MariaDbPartition, MariaDbOffsetC
             .build();
     config =
         new MariaDbConnectorConfig(withHistory) {
+          private final SelectedTables tables =
+              new SelectedTables(settings, super.getTableFilters());
+
+          @Override
+          public SelectedTables getTableFilters() {
+            return tables;
+          }
+
           @Override
           public HistoryRecordComparator getHistoryRecordComparator() {
             return historyOrder;

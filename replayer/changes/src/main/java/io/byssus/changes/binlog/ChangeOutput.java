@@ -1,6 +1,7 @@
 package io.byssus.changes.binlog;
 
 import com.google.common.collect.Lists;
+import io.byssus.changes.database.ColumnNotice;
 import io.byssus.changes.database.TableNotice;
 import io.byssus.tables.SnapshotRequest;
 import io.byssus.tables.TableName;
@@ -11,6 +12,7 @@ import io.debezium.connector.mariadb.MariaDbPartition;
 import io.debezium.data.Envelope.Operation;
 import io.debezium.pipeline.DataChangeEvent;
 import io.debezium.relational.Column;
+import io.debezium.relational.Table;
 import io.debezium.relational.TableId;
 import java.io.Serializable;
 import java.time.Instant;
@@ -115,6 +117,15 @@ final class ChangeOutput {
             keys,
             reason,
             eventFile == null ? position(0) : new BinlogPosition(eventFile, eventStart)));
+  }
+
+  /** Reports the columns of a table, before any row that has them. */
+  void columns(Table table) throws InterruptedException {
+    columns(table.id(), new ColumnNotice.Columns("", table.retrieveColumnNames()));
+  }
+
+  void columns(TableId table, ColumnNotice.Event event) throws InterruptedException {
+    enqueue(new ColumnNotice(partition(), new TableName(table.catalog(), table.table()), event));
   }
 
   /** Reports that rows may have changed without events; once per table and event. */

@@ -162,7 +162,7 @@ final class LoggedStatement {
     return ignoreCase ? a.equalsIgnoreCase(b) : a.equals(b);
   }
 
-  private SqlTokens tokens() {
+  SqlTokens tokens() {
     var sql = new SqlTokens(text, (sqlMode & NO_BACKSLASH_ESCAPES) == 0);
     while (sql.accept("SET", "STATEMENT")) {
       while (!sql.atEnd() && !sql.accept("FOR")) {

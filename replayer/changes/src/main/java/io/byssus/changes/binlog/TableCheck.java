@@ -3,10 +3,12 @@ package io.byssus.changes.binlog;
 import io.byssus.changes.binlog.TableDefinition.ForeignKey;
 import io.byssus.changes.columns.Options;
 import io.byssus.changes.database.ChangeStream;
+import io.byssus.changes.database.ColumnNotice;
 import io.byssus.changes.database.DatabaseCheck;
 import io.byssus.model.Limits;
 import io.byssus.tables.ChangeTopics;
 import io.byssus.tables.TableName;
+import io.byssus.tables.TableSelection;
 import io.byssus.tables.mysql.MySqlType;
 import io.debezium.relational.Column;
 import io.debezium.relational.Table;
@@ -82,9 +84,11 @@ final class TableCheck {
     var tables = new UnmatchedEntries(wanted);
     var excluded = new UnmatchedEntries(check.excluded);
     var masked = new UnmatchedEntries(check.masked);
+    TableSelection selection = BinlogSettings.selection(config);
+    result.warnOfShadowTables(selection, all.stream().map(TableCheck::name).toList());
     for (TableId id : all) {
-      if (matches(wanted, id.toString())) {
-        tables.found(id.toString());
+      tables.found(id.toString());
+      if (matches(wanted, id.toString()) && selection.selects(name(id))) {
         for (String column : check.add(id, result)) {
           excluded.found(id + "." + column);
           masked.found(id + "." + column);
@@ -135,6 +139,10 @@ final class TableCheck {
     return new ServerState(statement.getConnection()).binlogFilter();
   }
 
+  private static TableName name(TableId id) {
+    return new TableName(id.catalog(), id.table());
+  }
+
   private static TableId id(TableName table) {
     return new TableId(table.database(), null, table.table());
   }
@@ -154,10 +162,11 @@ final class TableCheck {
 
   /** Adds the findings about one table, and returns the names of its columns. */
   private List<String> add(TableId id, DatabaseCheck result) throws SQLException {
-    var name = new TableName(id.catalog(), id.table());
+    TableName name = name(id);
     Optional<TableDefinition> definition = read(id);
     Optional<Table> table = definition.map(TableDefinition::table);
     List<String> columns = table.map(Table::retrieveColumnNames).orElse(List.of());
+    table.ifPresent(t -> result.columns().put(name, new ColumnNotice.Columns("", columns)));
     Optional<String> obstacle = table.flatMap(this::obstacle);
     table.ifPresent(t -> result.problems().addAll(hidingProblems(t)));
     if (obstacle.isPresent()) {

@@ -79,7 +79,7 @@ final class TableTracker {
   }
 
   /** Reads all captured tables, to check the recovered definitions and to find foreign keys. */
-  void start() throws SQLException {
+  void start() throws SQLException, InterruptedException {
     try (ExactConnection connection = connections.get()) {
       filter = connection.state().binlogFilter();
     }
@@ -89,6 +89,8 @@ final class TableTracker {
       if (!filter.logs(id.catalog())) {
         // Also if it is unknown: the history may define it just after this offset.
         schema.define(id, Optional.empty(), out.partition(), out.offset());
+      } else if (schema.isSelected(id) && known(id).isPresent()) {
+        out.columns(schema.tableFor(id));
       }
     }
     read(all);
@@ -294,6 +296,7 @@ final class TableTracker {
   private void alter(TableId id, Table table, String reason) throws InterruptedException {
     if (!TableDefinition.same(table, known(id).orElseThrow())) {
       version++;
+      out.columns(table);
       schema.alter(table, out.partition(), out.nextOffset());
     }
     out.notice(Kind.ALTERED, id, reason);
@@ -310,7 +313,7 @@ final class TableTracker {
   }
 
   /** Returns a name in the letter case in which the server stores it. */
-  private TableId spelled(TableId id) {
+  TableId spelled(TableId id) {
     if (!schema.ignoresCase()) {
       return id;
     }
@@ -323,11 +326,12 @@ final class TableTracker {
     }
   }
 
-  private void set(TableId id, Optional<Table> definition) {
+  private void set(TableId id, Optional<Table> definition) throws InterruptedException {
     // A table that is not logged stays unknown, so that it is read again once it is logged.
     Optional<Table> table = definition.filter(t -> filter.logs(id.catalog()));
     if (table.isPresent()) {
       skipping.remove(id);
+      out.columns(table.get());
     }
     if (table.isPresent() || known(id).isPresent()) {
       version++;

@@ -170,7 +170,9 @@ final class Transactions implements AutoCloseable {
     if (RawEvent.isRows(event.type())) {
       rows.rows(event, skippedRows);
     } else {
-      tracker.apply(LoggedStatement.of(event), out.position(last.end()));
+      var statement = LoggedStatement.of(event);
+      ColumnStatements.report(statement, !standalone, tracker, out);
+      tracker.apply(statement, out.position(last.end()));
     }
   }
 

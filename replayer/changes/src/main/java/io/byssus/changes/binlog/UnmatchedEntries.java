@@ -2,7 +2,6 @@ package io.byssus.changes.binlog;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -10,8 +9,6 @@ import java.util.regex.Pattern;
  * a migration may be about to create what it names, but it is more often misspelt.
  */
 final class UnmatchedEntries {
-  private static final Pattern ESCAPE = Pattern.compile("\\\\x\\{(\\p{XDigit}+)}");
-
   private final List<Pattern> unmatched;
 
   UnmatchedEntries(List<Pattern> entries) {
@@ -25,15 +22,8 @@ final class UnmatchedEntries {
 
   /** Returns a warning for each entry; {@code %s} in the format stands for the entry. */
   List<String> warnings(String format) {
-    return unmatched.stream().map(entry -> format.formatted(asWritten(entry))).toList();
-  }
-
-  private static String asWritten(Pattern entry) {
-    return ESCAPE
-        .matcher(entry.pattern().replace(".*", "*"))
-        .replaceAll(
-            escape ->
-                Matcher.quoteReplacement(
-                    Character.toString(Integer.parseInt(escape.group(1), 16))));
+    return unmatched.stream()
+        .map(entry -> format.formatted(BinlogSettings.asWritten(entry.pattern())))
+        .toList();
   }
 }

@@ -12,10 +12,10 @@ import org.apache.kafka.connect.source.SourceTaskContext;
 
 /**
  * The committed changes of a database in commit order. Records are {@link RowChange}s, {@link
- * StreamMark}s and {@link TableNotice}s. A record of another source partition only stores state.
- * Without a stored offset, a stream starts at the end of the database's log and names its tables,
- * whose rows are then read by {@link #copy}. The life cycle is that of a Kafka Connect source task.
- * Not thread-safe.
+ * StreamMark}s, {@link TableNotice}s and {@link ColumnNotice}s. A record of another source
+ * partition only stores state. Without a stored offset, a stream starts at the end of the
+ * database's log and names its tables, whose rows are then read by {@link #copy}. The life cycle is
+ * that of a Kafka Connect source task. Not thread-safe.
  */
 public interface ChangeStream {
   /** The connector setting that names the kind of database; absent for MariaDB and MySQL. */

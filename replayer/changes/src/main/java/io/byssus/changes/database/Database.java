@@ -1,6 +1,7 @@
 package io.byssus.changes.database;
 
 import io.byssus.tables.TableName;
+import io.byssus.tables.TableSelection;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -10,6 +11,11 @@ import java.util.Optional;
 public interface Database {
   /** Checks the server and the selected tables. An unreachable server is reported as a problem. */
   DatabaseCheck check();
+
+  /** The selected tables and hidden columns; empty unless the tables have declared columns. */
+  default Optional<TableSelection> selection() {
+    return Optional.empty();
+  }
 
   /** Returns why a table cannot be captured with its current definition. */
   Optional<String> check(TableName table);

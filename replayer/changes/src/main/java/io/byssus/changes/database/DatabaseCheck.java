@@ -3,6 +3,8 @@ package io.byssus.changes.database;
 import io.byssus.tables.ChangeTopics;
 import io.byssus.tables.ControlRecords;
 import io.byssus.tables.TableName;
+import io.byssus.tables.TableSelection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -14,12 +16,14 @@ import java.util.Optional;
  * @param leftOut tables that cannot be captured, with the reason
  * @param problems what prevents any capture; each names the next step
  * @param warnings what is allowed but may be unexpected
+ * @param columns the declared columns of the selected tables
  */
 public record DatabaseCheck(
     Map<String, TableName> tables,
     Map<TableName, String> leftOut,
     List<String> problems,
-    List<String> warnings) {
+    List<String> warnings,
+    Map<TableName, ColumnNotice.Columns> columns) {
   /** The reason for leaving out a table without a key. */
   public static final String NO_KEY =
       "it has no primary key and is not captured; add one to capture the table";
@@ -29,7 +33,28 @@ public record DatabaseCheck(
 
   /** That problem with the next step for an SQL database. */
   public static final String NO_TABLES =
-      NO_MATCH + "; check the names, or GRANT SELECT on the tables to the database user";
+      NO_MATCH
+          + "; check the names and 'exclude', or GRANT SELECT on the tables to the database user";
+
+  /** Creates a result without columns. */
+  public DatabaseCheck(
+      Map<String, TableName> tables,
+      Map<TableName, String> leftOut,
+      List<String> problems,
+      List<String> warnings) {
+    this(tables, leftOut, problems, warnings, new LinkedHashMap<>());
+  }
+
+  /** Adds a warning if some of the database's tables are skipped as shadow tables. */
+  public void warnOfShadowTables(TableSelection selection, List<TableName> all) {
+    List<TableName> skipped = all.stream().filter(selection::skipsAsShadow).toList();
+    if (!skipped.isEmpty()) {
+      warnings.add(
+          ("tables named like those of an online schema change are not captured (%d, such as %s);"
+                  + " to capture one, add it to 'tables' without a wildcard")
+              .formatted(skipped.size(), skipped.get(0)));
+    }
+  }
 
   /** Returns why the topic format cannot represent a table, whatever the kind of database. */
   public static Optional<String> unsupportedName(

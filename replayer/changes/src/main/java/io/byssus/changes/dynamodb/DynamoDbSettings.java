@@ -33,6 +33,7 @@ public final class DynamoDbSettings {
   private static final String POLL_INTERVAL = "dynamodb.poll.interval.ms";
   private static final String TABLES = "dynamodb.tables";
   private static final String LEFT_OUT = "dynamodb.left.out";
+  private static final String EXCLUDED = "dynamodb.exclude";
   private static final String MASKED = "dynamodb.masked";
 
   private final Map<String, String> config;
@@ -57,6 +58,9 @@ public final class DynamoDbSettings {
     origin.keyFiles().ifPresent(files -> config.put(KEY_SECRET, secrets.apply(files.secret())));
     config.put(POLL_INTERVAL, String.valueOf(origin.pollInterval().toMillis()));
     config.put(TABLES, encoded(spec.tables()));
+    if (!spec.excluded().isEmpty()) {
+      config.put(EXCLUDED, encoded(spec.excluded()));
+    }
     config.put(LEFT_OUT, encoded(spec.leftOut()));
     config.put(MASKED, encoded(spec.masked()));
     return config;
@@ -68,7 +72,7 @@ public final class DynamoDbSettings {
   }
 
   private List<String> list(String setting) {
-    return Stream.of(config.get(setting).split(","))
+    return Stream.of(config.getOrDefault(setting, "").split(","))
         .filter(name -> !name.isEmpty())
         .map(name -> URLDecoder.decode(name, UTF_8))
         .toList();
@@ -116,7 +120,12 @@ public final class DynamoDbSettings {
     return tables().stream()
         .filter(name -> name.matches(DynamoDbOrigin.DATABASE + "\\.[\\w-]{3,255}"))
         .map(name -> TableName.parse(name).table())
+        .filter(name -> !isExcluded(name))
         .toList();
+  }
+
+  private boolean isExcluded(String name) {
+    return new TablePatterns(list(EXCLUDED)).matchIgnoringCase(table(name).toString());
   }
 
   /** The selected table names. Those without a wildcard need not exist. */
@@ -125,7 +134,7 @@ public final class DynamoDbSettings {
     if (tables().stream().anyMatch(TablePattern::isPattern)) {
       var patterns = new TablePatterns(tables());
       clients.tables().listTablesPaginator().tableNames().stream()
-          .filter(name -> patterns.match(table(name)))
+          .filter(name -> patterns.match(table(name)) && !isExcluded(name))
           .forEach(names::add);
     }
     return names;

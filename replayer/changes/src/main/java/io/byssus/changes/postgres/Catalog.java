@@ -2,6 +2,7 @@ package io.byssus.changes.postgres;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.byssus.changes.database.ColumnNotice;
 import io.byssus.changes.database.DatabaseCheck;
 import io.byssus.changes.postgres.TableDefinition.Column;
 import io.byssus.changes.postgres.TableDefinition.KeyColumn;
@@ -55,6 +56,8 @@ final class Catalog {
         (SELECT array_agg(attname::text) FROM pg_attribute
           WHERE attrelid = c.oid AND attnum = ANY (listed.prattrs)) AS column_list,
         key.indisprimary OR key.indisreplident AS key_is_identity,
+        ARRAY(SELECT CASE WHEN attisdropped THEN '' ELSE attname::text END FROM pg_attribute
+          WHERE attrelid = c.oid AND attnum > 0 ORDER BY attnum) AS numbered,
         columns.*, parts.*, key.indimmediate,
         concat_ws('|', c.oid, published.oid, column_versions, type_versions, key_version) AS versions,
         key_version, type_members, %s
@@ -152,6 +155,11 @@ final class Catalog {
     return tables;
   }
 
+  /** The names of all tables, selected or not. */
+  static List<TableName> names(Session session) throws SQLException {
+    return session.query(TABLES, Catalog::name);
+  }
+
   Optional<TableDefinition> table(Session session, TableName name) throws SQLException {
     String oid =
         session.text(TABLES + " AND nspname = ? AND relname = ?", name.database(), name.table());
@@ -246,6 +254,8 @@ final class Catalog {
         name,
         row.getBoolean("partitioned"),
         List.copyOf(columns),
+        new ColumnNotice.Columns(
+            row.getString("oid"), List.of((String[]) row.getArray("numbered").getArray())),
         List.copyOf(key.values()),
         Map.copyOf(partitions),
         row.getLong("relfilenode"),

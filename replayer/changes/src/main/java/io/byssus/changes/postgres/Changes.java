@@ -68,7 +68,7 @@ final class Changes {
     }
     Format format = format(event.relation(), table);
     if (format == null) {
-      tracker.invalidate(table, "its name or its key has changed");
+      tracker.invalidate(table, "its name, its key or its hidden columns have changed");
     } else if (event.kind() == Kind.TRUNCATE) {
       changes.add(new Change(event, table, null, null, null, null));
     } else if (!addRow(event, format, changes)) {
@@ -132,7 +132,7 @@ final class Changes {
         .toList();
   }
 
-  /** Returns null if the relation has another name or another key than the table. */
+  /** Returns null if the relation has another name, key or hidden columns than the table. */
   @SuppressWarnings("ReferenceEquality") // Each message and each observation creates new objects.
   private Format format(Relation relation, TableDefinition table) {
     Format format = formats.get(relation.oid());
@@ -148,6 +148,9 @@ final class Changes {
       return null;
     }
     List<String> sent = relation.columns().stream().map(Column::name).toList();
+    if (selection.mayExpose(table, sent)) {
+      return null;
+    }
     boolean lacksColumns =
         new TableQuery(table, selection)
             .columns().stream().anyMatch(c -> c.generated() && !sent.contains(c.name()));

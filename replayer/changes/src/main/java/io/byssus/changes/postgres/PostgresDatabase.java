@@ -6,6 +6,7 @@ import io.byssus.changes.database.DatabaseCheck;
 import io.byssus.changes.database.TableReader;
 import io.byssus.runtime.certs.TrustedCertificates;
 import io.byssus.tables.TableName;
+import io.byssus.tables.TableSelection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -58,6 +59,7 @@ public final class PostgresDatabase implements Database {
       if (result.problems().isEmpty()) {
         Collection<TableDefinition> tables = catalog.tables(session).values();
         addTables(tables, result);
+        result.warnOfShadowTables(catalog.selection().entries(), Catalog.names(session));
         result.warnings().addAll(Catalog.inheritanceWarnings(session, tables));
         long[] oids =
             tables.stream()
@@ -79,6 +81,7 @@ public final class PostgresDatabase implements Database {
 
   private void addTables(Collection<TableDefinition> tables, DatabaseCheck result) {
     for (TableDefinition table : tables) {
+      result.columns().put(table.name(), table.numbered());
       if (table.obstacle() == null) {
         result.tables().put(table.name().toString(), table.name());
       } else {
@@ -92,6 +95,11 @@ public final class PostgresDatabase implements Database {
     if (tables.isEmpty()) {
       result.problems().add(DatabaseCheck.NO_TABLES);
     }
+  }
+
+  @Override
+  public Optional<TableSelection> selection() {
+    return Optional.of(catalog.selection().entries());
   }
 
   @Override

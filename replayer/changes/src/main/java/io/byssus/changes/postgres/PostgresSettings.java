@@ -7,6 +7,7 @@ import io.byssus.model.XxHash64;
 import io.byssus.runtime.config.HostPort;
 import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.ChangeTopics;
+import io.byssus.tables.TableSelection;
 import io.byssus.tables.origin.Tls;
 import io.byssus.tables.postgres.PostgresOrigin;
 import java.net.URLDecoder;
@@ -35,6 +36,7 @@ public final class PostgresSettings {
   private static final String TLS = "postgresql.tls";
   private static final String CERTIFICATES = "postgresql.certificates";
   private static final String TABLES = "postgresql.tables";
+  private static final String EXCLUDED = "postgresql.exclude";
   private static final String LEFT_OUT = "postgresql.leave.out.columns";
   private static final String MASKED = "postgresql.mask.columns";
 
@@ -80,6 +82,9 @@ public final class PostgresSettings {
         .flatMap(Tls::certificateFile)
         .ifPresent(file -> config.put(CERTIFICATES, secrets.apply(file)));
     config.put(TABLES, encode(spec.tables()));
+    if (!spec.excluded().isEmpty()) {
+      config.put(EXCLUDED, encode(spec.excluded()));
+    }
     config.put(LEFT_OUT, encode(spec.leftOut()));
     config.put(MASKED, encode(spec.masked()));
     return config;
@@ -128,7 +133,8 @@ public final class PostgresSettings {
   }
 
   Selection selection() {
-    return new Selection(decode(TABLES), decode(LEFT_OUT), decode(MASKED));
+    return new Selection(
+        new TableSelection(decode(TABLES), decode(EXCLUDED), decode(LEFT_OUT), decode(MASKED)));
   }
 
   Optional<String> certificates() {

@@ -2,29 +2,52 @@ package io.byssus.changes.postgres;
 
 import io.byssus.tables.TableName;
 import io.byssus.tables.TablePatterns;
+import io.byssus.tables.TableSelection;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Locale;
+import java.util.stream.Stream;
 
 /** The tables and columns that a definition names. Letter case is ignored. */
-record Selection(List<String> tables, List<String> leftOut, List<String> masked) {
+record Selection(TableSelection entries) {
   boolean selects(TableName table) {
-    return tables.stream().anyMatch(pattern -> matches(pattern, table));
+    return entries.selects(table);
   }
 
   boolean leavesOut(TableName table, String column) {
-    return matches(leftOut, table, column);
+    return entries.leavesOut(table, column);
   }
 
   boolean masks(TableName table, String column) {
-    return matches(masked, table, column);
+    return entries.masks(table, column);
+  }
+
+  /**
+   * Whether the columns of a change may have hidden values under other names than in the table's
+   * definition, which may be older or newer. Left-out columns may be dropped, or added at the end.
+   */
+  boolean mayExpose(TableDefinition table, List<String> sent) {
+    TableName name = table.name();
+    if (Stream.concat(entries.leftOut().stream(), entries.masked().stream())
+        .noneMatch(entry -> matches(entry.substring(0, entry.lastIndexOf('.')), name))) {
+      return false;
+    }
+    int end = sent.size();
+    while (end > 0 && leavesOut(name, sent.get(end - 1))) {
+      end--;
+    }
+    List<String> leading = sent.subList(0, end);
+    return !table.columns().stream()
+        .filter(c -> leading.contains(c.name()) || (!c.generated() && !leavesOut(name, c.name())))
+        .map(TableDefinition.Column::name)
+        .toList()
+        .equals(leading);
   }
 
   /** Returns a warning for each entry that matches nothing, and so is probably misspelt. */
   List<String> unmatched(Collection<TableDefinition> found) {
     List<String> warnings = new ArrayList<>();
-    for (String entry : tables) {
+    for (String entry : entries.tables()) {
       if (found.stream().noneMatch(table -> matches(entry, table.name()))) {
         warnings.add(
             ("'tables' has %s, which matched no table when capture started; check the name, which"
@@ -32,8 +55,8 @@ record Selection(List<String> tables, List<String> leftOut, List<String> masked)
                 .formatted(entry));
       }
     }
-    unmatched("leaveOutColumns", leftOut, found, warnings);
-    unmatched("maskColumns", masked, found, warnings);
+    unmatched("leaveOutColumns", entries.leftOut(), found, warnings);
+    unmatched("maskColumns", entries.masked(), found, warnings);
     return warnings;
   }
 
@@ -58,11 +81,6 @@ record Selection(List<String> tables, List<String> leftOut, List<String> masked)
   }
 
   private static boolean matches(String pattern, TableName table) {
-    return new TablePatterns(List.of(lower(pattern)))
-        .match(new TableName(lower(table.database()), lower(table.table())));
-  }
-
-  private static String lower(String text) {
-    return text.toLowerCase(Locale.ROOT);
+    return new TablePatterns(List.of(pattern)).matchIgnoringCase(table.toString());
   }
 }

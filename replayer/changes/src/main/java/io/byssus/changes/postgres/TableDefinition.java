@@ -1,5 +1,6 @@
 package io.byssus.changes.postgres;
 
+import io.byssus.changes.database.ColumnNotice;
 import io.byssus.tables.TableName;
 import io.byssus.tables.postgres.PostgresType;
 import java.util.List;
@@ -9,6 +10,7 @@ import java.util.Map;
  * A table as the catalog describes it at one moment.
  *
  * @param columns all columns, including those that are not captured
+ * @param numbered the names of the columns by their numbers, which a rename does not change
  * @param key the columns of the replica identity in index order; empty if there is none
  * @param partitions the versions of all partitions at any depth, by their OIDs
  * @param file changes when an unpartitioned table is truncated or rewritten
@@ -23,6 +25,7 @@ record TableDefinition(
     TableName name,
     boolean partitioned,
     List<Column> columns,
+    ColumnNotice.Columns numbered,
     List<KeyColumn> key,
     Map<Long, String> partitions,
     long file,

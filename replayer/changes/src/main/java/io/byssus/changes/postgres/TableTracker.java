@@ -5,6 +5,7 @@ import com.google.common.collect.SetMultimap;
 import io.byssus.changes.database.TableNotice;
 import io.byssus.changes.postgres.TableContent.Fingerprint;
 import io.byssus.tables.TableName;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -115,6 +116,11 @@ final class TableTracker {
   /** The definition of a table; null if it is unknown. */
   TableDefinition definition(TableName table) {
     return byName.get(table);
+  }
+
+  /** The known definitions. */
+  Collection<TableDefinition> definitions() {
+    return byName.values();
   }
 
   /** The definition of a table whose changes are captured; null for any other. */

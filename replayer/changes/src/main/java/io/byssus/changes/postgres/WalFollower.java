@@ -1,6 +1,7 @@
 package io.byssus.changes.postgres;
 
 import io.byssus.changes.database.ChangeStream;
+import io.byssus.changes.database.ColumnNotice;
 import io.byssus.changes.database.CopyRequest;
 import io.byssus.changes.database.DatabaseException;
 import io.byssus.changes.database.RowChange;
@@ -117,6 +118,9 @@ final class WalFollower implements AutoCloseable {
     }
     TableTracker.Stored versions = tracker.save();
     if (versions != null) {
+      tracker
+          .definitions()
+          .forEach(t -> records.add(new ColumnNotice(partition, t.name(), t.numbered())));
       // The versions apply from this offset on, so both are committed together.
       records.add(StreamMark.heartbeat(partition, offset.toMap()));
       records.add(tablesRecord(partition, versions.versions()));

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Stream;
@@ -30,6 +31,10 @@ final class CaptureStatus {
   /** The control plane treats a source that keeps reporting this text as stopped. */
   private static final String STARTING = "starting";
 
+  static final String NO_TABLES =
+      "the change source captures no table; fix the errors of its tables if there are any, or check"
+          + " 'tables' and 'exclude', and that the tables exist and the user may read them";
+
   private static final int MAX_TABLES = 100;
   private static final long LAG_VALID_MILLIS = 10_000;
 
@@ -39,6 +44,8 @@ final class CaptureStatus {
   private final Map<TableName, String> failing = new ConcurrentHashMap<>();
   private final Map<TableName, String> restarting = new ConcurrentHashMap<>();
   private final Map<TableName, String> suspects = new ConcurrentHashMap<>();
+  private final Set<TableName> existing = ConcurrentHashMap.newKeySet();
+  private volatile boolean checked;
   private volatile List<String> warnings = List.of();
   private volatile String progress = STARTING;
   private volatile boolean complete;
@@ -70,6 +77,18 @@ final class CaptureStatus {
     List.of(leftOut, incomplete, failing, restarting, suspects).forEach(Map::clear);
     leftOut.putAll(database.leftOut());
     warnings = List.copyOf(database.warnings());
+    existing.addAll(database.tables().values());
+    existing.retainAll(Set.copyOf(database.tables().values()));
+    checked = true;
+  }
+
+  /** Records whether a selected table exists. */
+  void exists(TableName table, boolean exists) {
+    if (exists) {
+      existing.add(table);
+    } else {
+      existing.remove(table);
+    }
   }
 
   /** More changes of rows were captured. */
@@ -169,6 +188,9 @@ final class CaptureStatus {
             .setLagMs(recent ? lagMillis : 0)
             .setProgress(progress)
             .addAllWarnings(warnings);
+    if (checked && leftOut.keySet().containsAll(existing)) {
+      capture.addWarnings(NO_TABLES);
+    }
     parts.add(capture.build());
     Stream.of(leftOut, incomplete, failing, restarting, suspects)
         .flatMap(

@@ -3,6 +3,7 @@ package io.byssus.changes.source;
 import static io.byssus.changes.database.ChangeStream.SNAPSHOT;
 
 import io.byssus.changes.database.ChangeStream;
+import io.byssus.changes.database.ColumnNotice;
 import io.byssus.changes.database.Database;
 import io.byssus.changes.database.DatabaseCheck;
 import io.byssus.changes.database.DebeziumStream;
@@ -63,6 +64,7 @@ public final class ChangeSourceTask extends SourceTask {
   private RequestReader requests;
   private TableCopies copies;
   private TableEvents tables;
+  private WithheldTables withheld;
   private Map<String, ?> stream;
   private Map<String, ?> position;
   private Map<String, ?> previousPosition = Map.of(SNAPSHOT, true);
@@ -104,6 +106,7 @@ public final class ChangeSourceTask extends SourceTask {
     String requestsTopic = topics.requests();
     requests =
         new RequestReader(clients.consumer(requestsTopic, kafka), requestsTopic, nextRequest());
+    withheld = new WithheldTables(server, stream, context.offsetStorageReader(), topics);
     capture(requests.all());
   }
 
@@ -138,6 +141,7 @@ public final class ChangeSourceTask extends SourceTask {
     if (position != null) {
       server.obstacle(position).ifPresent(this::abandonPosition);
     }
+    withheld.start(database, position != null);
     status.found(database);
     progress = new CopyProgress(position == null ? Map.of() : position);
     owing = position != null && position.containsKey(OWED_ENDS);
@@ -163,7 +167,8 @@ public final class ChangeSourceTask extends SourceTask {
             ChangeSourceConfig.rate(config),
             clock::millis,
             this::mark);
-    tables = new TableEvents(server, out, copies, status, clock, database.leftOut().keySet());
+    tables =
+        new TableEvents(server, out, copies, status, clock, withheld, database.leftOut().keySet());
     long from = whole.map(Read::next).orElse(0L);
     asked.stream().filter(r -> r.next() > from).forEach(this::add);
   }
@@ -201,6 +206,7 @@ public final class ChangeSourceTask extends SourceTask {
     if (isFollowing()) {
       copies.poll(taken, at(position), records);
     }
+    withheld.save(out, records);
     TopicRecords.extend(stream, progress.fields(), records);
     ended = isFollowing() && !progress.isLoading();
     status.stalled(
@@ -313,6 +319,8 @@ public final class ChangeSourceTask extends SourceTask {
     } else if (record instanceof StreamMark mark) {
       mark.started().ifPresent(found -> load(found, records));
       out.position(at(position), records);
+    } else if (record instanceof ColumnNotice notice) {
+      tables.columns(notice, at(position), records);
     } else if (record instanceof TableNotice notice) {
       tables.notice(notice, at(position), records);
     } else if (!(record.value() instanceof Struct value)) {
@@ -336,6 +344,7 @@ public final class ChangeSourceTask extends SourceTask {
     }
     Set<TableName> unseen = new HashSet<>(topics.tables());
     found.forEach(unseen::remove);
+    found.forEach(table -> status.exists(table, true));
     copies.load(
         found.stream()
             .filter(table -> !status.isLeftOut(table))

@@ -26,6 +26,9 @@ public final class SourceRun implements GenerationRun {
   private static final Logger log = LoggerFactory.getLogger(SourceRun.class);
   private static final String CONNECTOR = "capture";
 
+  /** A replayer of an earlier format could run the task, and would capture the excluded tables. */
+  private static final int FORMAT_OF_EXCLUDE = 4;
+
   private final Map<String, String> connector;
   private final Function<String, ReplayerContext.ConnectorStatus> status;
   private final ClusterClients.Registration client;
@@ -46,6 +49,12 @@ public final class SourceRun implements GenerationRun {
   public static SourceRun start(RunnableGeneration generation, ReplayerContext context) {
     String name = generation.definition().name();
     var spec = (ChangeSourceSpec) generation.spec();
+    if (!spec.excluded().isEmpty()
+        && context.client().admin().describeCluster().format() < FORMAT_OF_EXCLUDE) {
+      throw new IllegalStateException(
+          "'exclude' needs cluster format %d; upgrade all processes, then run byssus admin finish-upgrade"
+              .formatted(FORMAT_OF_EXCLUDE));
+    }
     return new SourceRun(
         ChangeSourceConfig.of(
             context.clusterName(), name, generation.number(), spec, context.kafka()),

@@ -200,6 +200,9 @@ final class TableCopies implements AutoCloseable {
     changed = new ChangedKeys();
     TableName table = current.table();
     if (status.isLeftOut(table)) {
+      if (current.isWatermark() && topics.exists(table)) {
+        out.watermark(table, current.request().watermark(), position, records);
+      }
       skip(position, records);
       return;
     }

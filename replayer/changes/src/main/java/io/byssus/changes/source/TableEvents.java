@@ -1,5 +1,6 @@
 package io.byssus.changes.source;
 
+import io.byssus.changes.database.ColumnNotice;
 import io.byssus.changes.database.Database;
 import io.byssus.changes.database.DebeziumStream;
 import io.byssus.changes.database.LogPosition;
@@ -29,6 +30,7 @@ final class TableEvents {
   private final TableCopies copies;
   private final CaptureStatus status;
   private final Clock clock;
+  private final WithheldTables withheld;
   private final Set<TableName> toEmpty;
   private final Map<TableName, RowFormat> formats = new HashMap<>();
 
@@ -43,12 +45,14 @@ final class TableEvents {
       TableCopies copies,
       CaptureStatus status,
       Clock clock,
+      WithheldTables withheld,
       Set<TableName> leftOut) {
     this.server = server;
     this.out = out;
     this.copies = copies;
     this.status = status;
     this.clock = clock;
+    this.withheld = withheld;
     toEmpty = new HashSet<>(leftOut);
   }
 
@@ -56,6 +60,7 @@ final class TableEvents {
   void emptyLeftOut(Position position, List<SourceRecord> records) {
     toEmpty.stream().filter(status::isLeftOut).forEach(t -> out.gone(t, position, records));
     toEmpty.clear();
+    withheld.takeSkipped().forEach(table -> out.gone(table, position, records));
   }
 
   /** Adds the change of a row. */
@@ -125,13 +130,15 @@ final class TableEvents {
       case GONE -> {
         copies.outdated(table);
         status.forget(table);
+        status.exists(table, false);
+        withheld.guard().gone(table);
         out.gone(table, position, records);
       }
-      case REDEFINED -> redefined(notice, position, records);
+      case REDEFINED -> redefined(table, notice.reason(), position, records);
       case ALTERED -> {
         // A longer key can exceed the limit, and a dropped column can remove an obstacle.
         if (status.isLeftOut(table) || server.check(table).isPresent()) {
-          redefined(notice, position, records);
+          redefined(table, notice.reason(), position, records);
         }
       }
       case SUSPECT -> {
@@ -142,16 +149,25 @@ final class TableEvents {
     }
   }
 
-  private void redefined(TableNotice notice, Position position, List<SourceRecord> records) {
-    TableName table = notice.table();
-    Optional<String> obstacle = server.check(table);
+  /** Withholds or releases a table, if its columns require that. */
+  void columns(ColumnNotice notice, Position position, List<SourceRecord> records) {
+    withheld
+        .guard()
+        .apply(notice.table(), notice.event())
+        .ifPresent(table -> redefined(table, "its columns have changed", position, records));
+  }
+
+  private void redefined(
+      TableName table, String reason, Position position, List<SourceRecord> records) {
+    Optional<String> obstacle = withheld.guard().obstacle(table).or(() -> server.check(table));
+    status.exists(table, true);
     copies.outdated(table);
     status.forget(table);
     if (obstacle.isPresent()) {
       status.leftOut(table, obstacle.get());
       out.gone(table, position, records);
     } else {
-      copies.suspect(table, notice.reason(), false, position, records);
+      copies.suspect(table, reason, false, position, records);
     }
   }
 }

@@ -65,6 +65,11 @@ class TableTopics implements AutoCloseable {
     return Set.copyOf(tables);
   }
 
+  /** Whether a table has a topic, even if the table was forgotten. */
+  boolean exists(TableName table) {
+    return kafka.names().stream().anyMatch(topic -> names.table(topic).equals(Optional.of(table)));
+  }
+
   /** Takes note that there is no such table any more; its topic stays. */
   void forget(TableName table) {
     created.remove(table);

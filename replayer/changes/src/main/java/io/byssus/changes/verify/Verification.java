@@ -99,7 +99,7 @@ public final class Verification {
                 () ->
                     new IllegalStateException(
                         "this replayer does not have the definition of the sink's change source"));
-    List<TableName> tables = tables();
+    List<TableName> tables = tables(database);
     try (TableRows rows =
         database.origin() instanceof NamespaceOrigin namespace
             ? TableRows.of(namespace, context.client())
@@ -117,7 +117,7 @@ public final class Verification {
   }
 
   /** The tables that have a topic. */
-  private List<TableName> tables() throws InterruptedException {
+  private List<TableName> tables(ChangeSourceSpec database) throws InterruptedException {
     String wanted = task.arguments().getOrDefault(TABLES, "");
     var patterns = new TablePatterns(wanted.isEmpty() ? List.of() : List.of(wanted.split(",")));
     Set<String> all;
@@ -128,6 +128,7 @@ public final class Verification {
         all.stream()
             .flatMap(topic -> topics.table(topic).stream())
             .filter(spec()::carries)
+            .filter(table -> !database.skips(table))
             .filter(patterns::match)
             .sorted(Comparator.comparing(TableName::toString))
             .toList();

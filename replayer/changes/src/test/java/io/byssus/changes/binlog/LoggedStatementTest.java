@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.debezium.relational.Table;
 import io.debezium.relational.TableId;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -104,5 +105,18 @@ class LoggedStatementTest {
 
   private static String names(Optional<Table> table) {
     return table.map(t -> t.retrieveColumnNames().toString()).orElse("unknown");
+  }
+
+  @Test
+  void renamedAndDroppedColumnsAreFound() {
+    String sql =
+        """
+        ALTER TABLE d.change CHANGE COLUMN IF EXISTS `a b` c INT COMMENT 'CHANGE x y', DROP KEY k,
+        RENAME COLUMN d TO `e`, RENAME INDEX i TO j, ALTER f SET DEFAULT 1, ALTER g DROP DEFAULT,
+        /*!50000 change h i ENUM('DROP') */, DROP COLUMN `key`
+        """;
+    assertEquals(
+        Map.of("a b", "c", "d", "e", "h", "i", "key", ""),
+        ColumnStatements.newNames(new SqlTokens(sql, true)));
   }
 }

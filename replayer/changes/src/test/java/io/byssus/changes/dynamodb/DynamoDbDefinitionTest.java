@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.definitions.yaml.Definitions;
 import io.byssus.tables.ChangeSourceSpec;
+import io.byssus.tables.TableName;
 import io.byssus.tables.dynamodb.DynamoDbOrigin;
 import java.util.List;
 import java.util.Map;
@@ -56,7 +57,7 @@ class DynamoDbDefinitionTest {
         "[read secret/(aws-default)@dynamodb.eu-west-1.amazonaws.com:443,"
             + " read secret/(aws-default)@streams.internal:443]",
         read("region: eu-west-1, streamsEndpoint: 'https://streams.internal', defaultCredentials:"
-                 + " true")
+                + " true")
             .origin()
             .needs()
             .toList()
@@ -78,6 +79,27 @@ class DynamoDbDefinitionTest {
   void anInvalidBlockIsRefused(String block, String problem) {
     String message = assertThrows(RuntimeException.class, () -> read(block)).getMessage();
     assertTrue(message.contains(problem), message);
+  }
+
+  @Test
+  void excludedTablesAreNotCaptured() {
+    ChangeSourceSpec spec =
+        (ChangeSourceSpec)
+            Definitions.read(
+                    """
+                    apiVersion: byssus/v1
+                    kind: ChangeSource
+                    metadata: {name: carts}
+                    spec:
+                      dynamodb: {region: eu-west-1, defaultCredentials: true}
+                      tables: [dynamodb.carts, dynamodb.tmp-carts, dynamodb._*]
+                      exclude: [dynamodb.tmp-*]
+                    """)
+                .get(0)
+                .spec();
+    assertEquals(List.of("carts"), new DynamoDbSettings(settings(spec)).namedTables());
+    assertFalse(spec.captures(TableName.parse("dynamodb.tmp-carts")));
+    assertTrue(spec.captures(TableName.parse("dynamodb._carts_old")));
   }
 
   @Test

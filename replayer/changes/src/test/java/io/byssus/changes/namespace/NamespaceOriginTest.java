@@ -37,6 +37,7 @@ class NamespaceOriginTest {
           namespace: '${file:secret}' | that applications write to
           namespace: a, tables: [namespace.a] | always captures namespace.a
           namespace: a, leaveOutColumns: [namespace.a.b] | captured whole
+          namespace: a, exclude: [namespace.a] | always captures
           namespace: a, maskColumns: [namespace.a.b] | captured whole
           """)
   void aSpecThatCannotBeHonouredIsRefused(String spec, String expected) {

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.byssus.runtime.config.HostPort;
 import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.ChangeTopics;
+import io.byssus.tables.TableSelection;
 import io.byssus.tables.postgres.PostgresOrigin;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +28,8 @@ class PostgresSettingsTest {
     assertEquals(
         List.of("${file:pg}"), config.values().stream().filter(v -> v.contains("$")).toList());
     var read = new PostgresSettings(config);
-    assertEquals(new Selection(names, names, List.of()), read.selection());
+    assertEquals(
+        new TableSelection(names, List.of(), names, List.of()), read.selection().entries());
     assertEquals(
         List.of(origin.address(), name, name),
         List.of(read.origin().address(), read.origin().database(), read.origin().user()));

@@ -10,7 +10,6 @@ import io.byssus.runtime.config.Section;
 import io.byssus.runtime.config.SettingTree;
 import io.byssus.sinks.SinkSpec;
 import io.byssus.tables.ChangeSourceSpec;
-import io.byssus.tables.TablePatterns;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -137,8 +136,7 @@ public record ViewSpec(
     }
 
     private static boolean isCaptured(ViewTable table, Object source) {
-      return !(source instanceof ChangeSourceSpec captured)
-          || new TablePatterns(captured.tables()).match(table.name());
+      return !(source instanceof ChangeSourceSpec captured) || captured.captures(table.name());
     }
   }
 }

@@ -1,0 +1,376 @@
+package io.byssus.changes.hiding;
+
+import io.byssus.changes.database.ColumnNotice;
+import io.byssus.changes.database.ColumnNotice.Columns;
+import io.byssus.changes.hiding.ColumnHistory.Table;
+import io.byssus.tables.TableName;
+import io.byssus.tables.TablePattern;
+import io.byssus.tables.TablePatterns;
+import io.byssus.tables.TableSelection;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Decides which tables are withheld, because a column that the definition does not hide may contain
+ * the values of one that it hides. The definition hides columns by name; the guard follows their
+ * values through renames and into copies. It does no I/O. Not thread-safe.
+ *
+ * <p>The rules are listed in ops/docs/hidden-columns.md. The guard never masks a column itself; see
+ * decision 0057.
+ */
+public final class HiddenColumnGuard {
+  private static final String QUERY = "a hidden column, selected by CREATE TABLE ... SELECT";
+
+  private final TableSelection selection;
+  private final List<String> entries;
+  private final Map<String, String> origins = new TreeMap<>();
+  private final Map<TableName, Table> tables = new LinkedHashMap<>();
+  private boolean started;
+  private boolean unsaved;
+
+  /**
+   * Creates a guard.
+   *
+   * @param stored the last result of {@link #save}; null if there is none
+   */
+  public HiddenColumnGuard(TableSelection selection, Map<String, ?> stored) {
+    this.selection = selection;
+    entries = Stream.concat(selection.leftOut().stream(), selection.masked().stream()).toList();
+    if (stored != null) {
+      ColumnHistory history = ColumnHistory.of(stored);
+      origins.putAll(history.origins());
+      history.tables().forEach(table -> tables.put(table.name(), table));
+      started = true;
+    }
+  }
+
+  /**
+   * Takes the tables that exist when the task starts.
+   *
+   * @param resumes whether the stream continues from an offset, and so reports what has changed
+   * @param captured the tables that a release without this guard has captured; they stay captured
+   */
+  public void start(Map<TableName, Columns> current, boolean resumes, Set<TableName> captured) {
+    if (entries.isEmpty()) {
+      return;
+    }
+    if (!started) {
+      started = true;
+      unsaved = true;
+      startWithoutHistory(current, captured);
+    } else if (!resumes) {
+      List.copyOf(tables.keySet()).stream()
+          .filter(t -> !current.containsKey(t))
+          .forEach(this::gone);
+      current.forEach(this::define);
+    }
+  }
+
+  /** Existing tables often share a column name by chance, so a name alone raises no doubt here. */
+  private void startWithoutHistory(Map<TableName, Columns> current, Set<TableName> captured) {
+    current.forEach((name, columns) -> put(table(name, columns, Map.of())));
+    Map<String, String> ofMissingTables = new HashMap<>();
+    for (String entry : entries) {
+      int dot = entry.lastIndexOf('.');
+      String column = lower(entry.substring(dot + 1));
+      var owner = new TablePatterns(List.of(entry.substring(0, dot)));
+      if (!TablePattern.isPattern(column)) {
+        origins.putIfAbsent(column, entry);
+        if (current.keySet().stream().noneMatch(t -> owner.matchIgnoringCase(t.toString()))) {
+          ofMissingTables.put(column, entry);
+        }
+      }
+    }
+    for (Table table : List.copyOf(tables.values())) {
+      if (!captured.contains(table.name()) && !selection.names(table.name())) {
+        doubt(table, table.visible(), resemblesHidingTable(table) ? origins : ofMissingTables);
+      }
+    }
+  }
+
+  /** Takes a notice of the stream, and returns the table if its {@link #obstacle} has changed. */
+  public Optional<TableName> apply(TableName table, ColumnNotice.Event event) {
+    if (entries.isEmpty()) {
+      return Optional.empty();
+    }
+    TableName name = event instanceof Columns ? table : find(table).map(Table::name).orElse(table);
+    Optional<String> before = obstacle(name);
+    if (event instanceof Columns columns) {
+      define(table, columns);
+    } else if (event instanceof ColumnNotice.Renamed renamed) {
+      rename(table, renamed.newNames());
+    } else if (event instanceof ColumnNotice.CreatedFromQuery created) {
+      createFromQuery(table, created.names());
+    }
+    return obstacle(name).equals(before) ? Optional.empty() : Optional.of(name);
+  }
+
+  /** Takes note that a table was dropped or renamed. */
+  public void gone(TableName name) {
+    Table table = tables.get(name);
+    if (table != null && !table.gone()) {
+      unsaved = true;
+      // A migration may rename another table to this name next.
+      if (table.columns().names().stream().anyMatch(origins::containsKey)) {
+        tables.put(name, table.asGone());
+      } else {
+        tables.remove(name);
+      }
+    }
+  }
+
+  private void define(TableName name, Columns columns) {
+    Table before = tables.get(name);
+    if (before != null && !before.gone() && before.columns().equals(lower(columns))) {
+      return;
+    }
+    Table now = table(name, columns, before == null ? Map.of() : before.doubts());
+    List<String> added = new ArrayList<>(now.visible());
+    if (before != null) {
+      added.removeAll(before.columns().names());
+    }
+    Optional<Table> same = withId(columns.id(), before);
+    same.ifPresent(earlier -> doubt(now, now.visible(), byIndex(earlier, now)));
+    if (before != null && same.filter(before::equals).isEmpty()) {
+      lostOrigin(before, now).ifPresent(origin -> doubtAll(now, added, origin));
+    }
+    if (isNew(before, now) && !selection.names(name)) {
+      doubt(now, added, origins);
+    }
+    if (resemblesHidingTable(now) && (before == null || !resemblesHidingTable(before))) {
+      doubt(now, now.visible(), origins);
+    }
+    if (before == null) {
+      doubtRenamedInCopy(now);
+    }
+    put(now);
+  }
+
+  /**
+   * Whether a table is neither the earlier one of its name nor a copy of that with more columns.
+   */
+  private static boolean isNew(Table before, Table now) {
+    return before == null
+        || ((before.gone() || !before.columns().id().equals(now.columns().id()))
+            && !now.columns().names().containsAll(before.visible()));
+  }
+
+  /** The latest state of the table with an id, under any name. */
+  private Optional<Table> withId(String id, Table sameName) {
+    return Stream.concat(Stream.ofNullable(sameName), tables.values().stream())
+        .filter(table -> !id.isEmpty() && table.columns().id().equals(id))
+        .findFirst();
+  }
+
+  /** The origins of the columns of a table, by their current names. */
+  private static Map<String, String> byIndex(Table earlier, Table now) {
+    Map<String, String> found = new HashMap<>();
+    List<String> old = earlier.columns().names();
+    List<String> names = now.columns().names();
+    for (int i = 0; i < Math.min(old.size(), names.size()); i++) {
+      found.put(names.get(i), earlier.origin(old.get(i)));
+    }
+    return found;
+  }
+
+  /** The origin of hidden values whose column has vanished, unless a hidden column replaces it. */
+  private static Optional<String> lostOrigin(Table before, Table now) {
+    List<String> lost =
+        before.columns().names().stream()
+            .filter(c -> before.origin(c) != null && !now.columns().names().contains(c))
+            .toList();
+    long replacements = now.hidden().stream().filter(c -> !before.hidden().contains(c)).count();
+    return lost.size() > replacements ? Optional.of(before.origin(lost.get(0))) : Optional.empty();
+  }
+
+  /** Whether a table has a column with a hidden name, and is probably a copy of its owner. */
+  private boolean resemblesHidingTable(Table table) {
+    List<String> visible = table.visible();
+    return visible.stream().anyMatch(origins::containsKey)
+        && tables.values().stream()
+            .filter(other -> !other.name().equals(table.name()))
+            .filter(other -> other.hidden().stream().anyMatch(visible::contains))
+            .anyMatch(other -> resembles(table, other));
+  }
+
+  private static boolean resembles(Table copy, Table original) {
+    List<String> names = present(copy);
+    List<String> originals = present(original);
+    return names.containsAll(originals)
+        || (isNamedAfter(copy.name(), original.name())
+            && 2 * names.stream().filter(originals::contains).count() > names.size());
+  }
+
+  /** Finds a copy in which a hidden column was renamed before the stream first reported it. */
+  private void doubtRenamedInCopy(Table copy) {
+    for (Table original : tables.values()) {
+      if (isNamedAfter(copy.name(), original.name())
+          && copy.columns().names().containsAll(original.visible())) {
+        List<String> unknown = new ArrayList<>(copy.visible());
+        unknown.removeAll(original.columns().names());
+        lostOrigin(original, copy).ifPresent(origin -> doubtAll(copy, unknown, origin));
+      }
+    }
+  }
+
+  private void rename(TableName name, Map<String, String> spelled) {
+    Map<String, String> newNames = new HashMap<>();
+    spelled.forEach((old, now) -> newNames.put(lower(old), lower(now)));
+    Optional<Table> known = find(name).filter(table -> !table.gone());
+    Map<String, String> moved = new HashMap<>();
+    newNames.forEach(
+        (old, now) -> {
+          String origin =
+              selection.hides(name, old)
+                  ? name + "." + old
+                  : known.map(Table::doubts).orElse(origins).get(old);
+          if (origin != null && !now.isEmpty()) {
+            moved.put(now, origin);
+          }
+        });
+    unsaved |= !moved.isEmpty();
+    moved.forEach(origins::putIfAbsent);
+    if (known.isPresent()) {
+      Table before = known.get();
+      List<String> names =
+          before.columns().names().stream()
+              .map(c -> newNames.getOrDefault(c, c))
+              .filter(c -> !c.isEmpty())
+              .toList();
+      Table now = table(before.name(), new Columns("", names), before.doubts());
+      now.doubts().putAll(moved);
+      put(now);
+    } else {
+      // A shadow table takes the place of its original later.
+      tables.values().stream()
+          .filter(table -> !table.hidden().isEmpty() && isNamedAfter(name, table.name()))
+          .forEach(
+              table ->
+                  moved.forEach(
+                      (column, origin) -> {
+                        if (!table.columns().names().contains(column)) {
+                          table.doubts().put(column, origin);
+                        }
+                      }));
+    }
+  }
+
+  /** A column name that no table has is an alias, which may stand for any column. */
+  private void createFromQuery(TableName name, List<String> columns) {
+    Set<String> known =
+        tables.values().stream().flatMap(t -> t.visible().stream()).collect(Collectors.toSet());
+    Optional<Table> before = find(name);
+    Table now =
+        table(
+            before.map(Table::name).orElse(name),
+            new Columns("", columns),
+            before.map(Table::doubts).orElse(Map.of()));
+    doubtAll(now, now.visible().stream().filter(c -> !known.contains(c)).toList(), QUERY);
+    doubt(now, now.visible(), origins);
+    put(now);
+  }
+
+  /** A statement may spell the name of a table in another letter case. */
+  private Optional<Table> find(TableName name) {
+    return Stream.concat(Stream.ofNullable(tables.get(name)), tables.values().stream())
+        .filter(table -> table.name().toString().equalsIgnoreCase(name.toString()))
+        .findFirst();
+  }
+
+  private void doubt(Table table, List<String> columns, Map<String, String> originByColumn) {
+    for (String column : columns) {
+      String origin = originByColumn.get(column);
+      if (origin != null) {
+        doubtAll(table, List.of(column), origin);
+      }
+    }
+  }
+
+  private void doubtAll(Table table, List<String> columns, String origin) {
+    for (String column : columns) {
+      table.doubts().putIfAbsent(column, origin);
+      origins.putIfAbsent(column, origin);
+    }
+  }
+
+  private Table table(TableName name, Columns columns, Map<String, String> doubts) {
+    Columns lower = lower(columns);
+    List<String> hidden =
+        lower.names().stream().filter(c -> !c.isEmpty() && selection.hides(name, c)).toList();
+    return new Table(name, lower, hidden, new TreeMap<>(doubts), false);
+  }
+
+  private void put(Table table) {
+    table.hidden().forEach(column -> origins.putIfAbsent(column, table.origin(column)));
+    tables.put(table.name(), table);
+    unsaved = true;
+  }
+
+  /** Returns why a table is withheld, with the next step. */
+  public Optional<String> obstacle(TableName name) {
+    return Optional.ofNullable(tables.get(name))
+        .filter(table -> !table.gone())
+        .flatMap(HiddenColumnGuard::obstacle);
+  }
+
+  private static Optional<String> obstacle(Table table) {
+    List<String> doubtful = table.visible().stream().filter(table.doubts()::containsKey).toList();
+    if (doubtful.isEmpty()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        ("it is withheld to keep hidden columns hidden: %s; add %s to 'maskColumns' or"
+                + " 'leaveOutColumns', or add %s to 'exclude'; if the values are not confidential,"
+                + " add %3$s to 'tables' without a wildcard")
+            .formatted(
+                doubtful.stream()
+                    .map(c -> c + " may contain the values of " + table.origin(c))
+                    .collect(Collectors.joining(", and ")),
+                doubtful.stream()
+                    .map(c -> table.name() + "." + c)
+                    .collect(Collectors.joining(", ")),
+                table.name()));
+  }
+
+  /** The withheld tables, with the reasons. */
+  public Map<TableName, String> withheld() {
+    Map<TableName, String> withheld = new LinkedHashMap<>();
+    tables.keySet().forEach(name -> obstacle(name).ifPresent(why -> withheld.put(name, why)));
+    return withheld;
+  }
+
+  /** Returns the state as a Kafka Connect offset, if it has changed since the last call. */
+  public Optional<Map<String, ?>> save() {
+    if (!unsaved) {
+      return Optional.empty();
+    }
+    unsaved = false;
+    return Optional.of(new ColumnHistory(origins, List.copyOf(tables.values())).toOffset());
+  }
+
+  private static boolean isNamedAfter(TableName copy, TableName original) {
+    return lower(copy.table()).contains(lower(original.table()));
+  }
+
+  private static List<String> present(Table table) {
+    return table.columns().names().stream().filter(c -> !c.isEmpty()).toList();
+  }
+
+  private static Columns lower(Columns columns) {
+    return new Columns(
+        columns.id(), columns.names().stream().map(HiddenColumnGuard::lower).toList());
+  }
+
+  private static String lower(String text) {
+    return text.toLowerCase(Locale.ROOT);
+  }
+}

@@ -1,0 +1,170 @@
+package io.byssus.changes.source;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.byssus.mariadb.DatabaseServer;
+import io.byssus.proto.definitions.v1.PartStatus;
+import io.byssus.tables.ChangeSourceSpec;
+import io.byssus.tables.SnapshotRequest;
+import io.byssus.tables.TableName;
+import io.byssus.tables.mysql.DatabaseConnection.Engine;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Migrations of a table with hidden columns on MariaDB and MySQL. */
+@Tag("slow")
+class HiddenColumnsTest {
+  private static final Duration TIMEOUT = Duration.ofSeconds(90);
+  private static final String ADA = "{\"id\":1,\"name\":\"Ada\",\"hash\":\"***\"";
+
+  private final List<Capture.Written> records = new ArrayList<>();
+  private DatabaseServer server;
+  private String database;
+  private Capture capture;
+
+  @AfterEach
+  void noRecordHasAHiddenValue() {
+    if (capture != null) {
+      capture.close();
+    }
+    assertEquals(List.of(), records.stream().filter(r -> r.toString().contains("SECRET")).toList());
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void shadowTablesAreSkippedAndCopiesAreWithheld(Engine engine) throws Exception {
+    start(engine, "copied");
+    execute(
+        "CREATE TABLE _users_gho LIKE users",
+        "ALTER TABLE _users_gho ADD city TEXT",
+        "INSERT INTO _users_gho SELECT *, 'Rome' FROM users",
+        "CREATE TABLE backup LIKE users",
+        "INSERT INTO backup SELECT * FROM users",
+        "CREATE TABLE part (PRIMARY KEY (id)) SELECT id, passport FROM users",
+        "CREATE TABLE aliased (PRIMARY KEY (id)) SELECT id, hash AS h FROM users",
+        "CREATE TABLE harmless (PRIMARY KEY (id)) SELECT id, name FROM users",
+        "CREATE TABLE tmp_users (PRIMARY KEY (id)) SELECT * FROM users");
+    await(Map.of("1", "{\"id\":1,\"name\":\"Ada\"}"), () -> mirror("harmless"));
+    execute(
+        "RENAME TABLE users TO _users_del, _users_gho TO users",
+        "RENAME TABLE aliased TO moved",
+        "UPDATE moved SET h = 'SECRET-2'");
+    await(Map.of("1", ADA + ",\"city\":\"Rome\"}"), () -> mirror("users"));
+    await(List.of("backup", "moved", "part"), this::withheld);
+    for (String table : List.of("_users_gho", "_users_del", "tmp_users")) {
+      assertFalse(capture.hasTopic(new TableName(database, table)), table);
+    }
+
+    capture.stopTask();
+    capture.request(new SnapshotRequest(Optional.empty(), List.of()));
+    execute("UPDATE users SET city = 'Oslo'", "UPDATE part SET passport = 'SECRET-3'");
+    await(Map.of("1", ADA + ",\"city\":\"Oslo\"}"), () -> mirror("users"));
+    assertEquals(List.of("backup", "moved", "part"), withheld());
+    assertTrue(warnings().contains("such as copied._users_del"), warnings());
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aTableIsWithheldWhileItsHiddenColumnHasAnotherName(Engine engine) throws Exception {
+    start(engine, "renamed");
+    execute("ALTER TABLE users RENAME COLUMN hash TO digest", "UPDATE users SET name = 'Bea'");
+    await(List.of("users"), this::withheld);
+    await(Map.of(), () -> mirror("users"));
+    assertTrue(capture.parts().get(1).getError().contains("add renamed.users.digest to 'mask"));
+    assertTrue(warnings().contains(CaptureStatus.NO_TABLES), warnings());
+    capture.request(SnapshotRequest.ofWatermark(new TableName(database, "users"), "verifying"));
+    await(true, () -> records.toString().contains("verifying"));
+
+    capture.stopTask();
+    execute("UPDATE users SET name = 'Ada'", "ALTER TABLE users CHANGE digest hash TEXT");
+    await(Map.of("1", ADA + "}"), () -> mirror("users"));
+    assertEquals(List.of(), withheld());
+    assertFalse(warnings().contains(CaptureStatus.NO_TABLES), warnings());
+
+    capture.stopTask();
+    execute(
+        "ALTER TABLE users CHANGE passport papers TEXT, ADD passport TEXT AFTER hash",
+        "UPDATE users SET name = 'Cy'",
+        "RENAME TABLE users TO people",
+        "CREATE TABLE last (id INT PRIMARY KEY)",
+        "INSERT INTO last VALUES (1)");
+    await(1, () -> mirror("last").size());
+    assertEquals(List.of("people"), withheld());
+  }
+
+  @Test
+  void aSourceWhoseTablesWereDroppedSaysSo() throws Exception {
+    start(Engine.MARIADB, "emptied");
+    execute("DROP TABLE users");
+    await(true, () -> warnings().contains(CaptureStatus.NO_TABLES));
+    capture.stopTask();
+    await(true, () -> warnings().contains(CaptureStatus.NO_TABLES));
+  }
+
+  private void start(Engine engine, String name) throws Exception {
+    server = Servers.of(engine);
+    database = name;
+    server.execute("CREATE DATABASE " + name);
+    execute(
+        "CREATE TABLE users (id INT PRIMARY KEY, name TEXT, hash TEXT, passport TEXT)",
+        "INSERT INTO users VALUES (1, 'Ada', 'SECRET-0', 'SECRET-1')",
+        "CREATE TABLE tmp_first (PRIMARY KEY (id)) SELECT * FROM users");
+    var spec =
+        new ChangeSourceSpec(
+            Capture.spec(server).origin(),
+            List.of(name + ".*"),
+            List.of(name + ".TMP_*"),
+            List.of(name + ".users.passport"),
+            List.of(name + ".users.hash"),
+            3,
+            0);
+    capture = Capture.of(name + "-" + engine, spec);
+    await(Map.of("1", ADA + "}"), () -> mirror("users"));
+    await(true, capture::isReady);
+  }
+
+  private void execute(String... statements) {
+    server.execute(
+        Stream.concat(Stream.of("USE " + database), Stream.of(statements)).toArray(String[]::new));
+  }
+
+  private <T> void await(T expected, Callable<T> actual) throws Exception {
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
+    T found;
+    do {
+      records.addAll(capture.poll());
+      found = actual.call();
+    } while (!expected.equals(found) && System.nanoTime() - deadline < 0);
+    assertEquals(expected, found, () -> capture.parts().toString());
+  }
+
+  private Map<String, String> mirror(String table) {
+    return Mirror.of(
+        new TableName(database, table),
+        records.stream().filter(r -> !r.key().contains("watermark")).toList());
+  }
+
+  private List<String> withheld() {
+    return capture.parts().stream()
+        .filter(part -> part.getError().startsWith("it is withheld"))
+        .map(PartStatus::getPart)
+        .map(part -> TableName.parse(part).table())
+        .toList();
+  }
+
+  private String warnings() {
+    return capture.parts().get(0).getWarningsList().toString();
+  }
+}
