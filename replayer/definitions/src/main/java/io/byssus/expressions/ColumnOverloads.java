@@ -80,6 +80,7 @@ final class ColumnOverloads {
   }
 
   /** Adds the implementations. Only a rewritten expression refers to them. */
+  @SuppressWarnings("Immutable") // The operators and the tests are stateless functions.
   static CelBuilder addTo(CelBuilder cel) {
     ARITHMETIC.forEach(
         (function, operator) -> {
