@@ -11,4 +11,7 @@ public interface FaultInjector {
    * @param offset the log offset of the affected record, or 0 if the point has none
    */
   boolean injects(FaultPoint point, long offset);
+
+  /** Blocks the calling thread if a test delays the records that it is about to pass on. */
+  void delay(FaultPoint point, String definition, int records) throws InterruptedException;
 }

@@ -22,7 +22,10 @@ public enum FaultPoint {
   /** A namespace sink keeps the rows that a snapshot did not find. */
   SKIP_SWEEPS,
   /** A change source adds 1 to every SMALLINT of MariaDB or MySQL. */
-  SMALLINT_ERROR;
+  SMALLINT_ERROR,
+
+  /** Kafka Connect is slow to accept the records that a change source has polled. */
+  SLOW_CONSUMER;
 
   private static final FaultInjector INJECTOR =
       ServiceLoader.load(FaultInjector.class, FaultInjector.class.getClassLoader())
@@ -37,5 +40,12 @@ public enum FaultPoint {
   /** Returns whether a test has planted this fault for the log record at an offset. */
   public boolean isPlantedAt(long offset) {
     return INJECTOR != null && INJECTOR.injects(this, offset);
+  }
+
+  /** Blocks for as long as a test delays this number of records of a definition. */
+  public void delay(String definition, int records) throws InterruptedException {
+    if (INJECTOR != null) {
+      INJECTOR.delay(this, definition, records);
+    }
   }
 }

@@ -3,8 +3,10 @@ package io.byssus.fakes;
 import io.byssus.runtime.FaultInjector;
 import io.byssus.runtime.FaultPoint;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
  * A fault that stays planted until it is closed.
@@ -20,7 +22,16 @@ public final class PlantedFault implements AutoCloseable {
   private static final ThreadLocal<Map<FaultPoint, String>> IN_THREAD =
       ThreadLocal.withInitial(() -> new EnumMap<>(FaultPoint.class));
 
+  private static final List<Map.Entry<FaultPoint, Delay>> DELAYS = new CopyOnWriteArrayList<>();
+
   private final Runnable removal;
+
+  /** Runs in the thread that reaches a fault point, and may block it. */
+  @FunctionalInterface
+  public interface Delay {
+    /** Returns when the thread may pass on this number of records of a definition. */
+    void await(String definition, int records) throws InterruptedException;
+  }
 
   private PlantedFault(Runnable removal) {
     this.removal = removal;
@@ -30,6 +41,13 @@ public final class PlantedFault implements AutoCloseable {
   public static PlantedFault inThisJvm(FaultPoint point) {
     System.setProperty(PROPERTIES.get(point), "true");
     return new PlantedFault(() -> System.clearProperty(PROPERTIES.get(point)));
+  }
+
+  /** Plants a delay for all threads of this JVM. */
+  public static PlantedFault delay(FaultPoint point, Delay delay) {
+    Map.Entry<FaultPoint, Delay> planted = Map.entry(point, delay);
+    DELAYS.add(planted);
+    return new PlantedFault(() -> DELAYS.remove(planted));
   }
 
   /** Plants a fault for the calling thread only. */
@@ -71,6 +89,16 @@ public final class PlantedFault implements AutoCloseable {
         return false;
       }
       return value.equals("true") || (offset + 1) % Integer.parseInt(value) == 0;
+    }
+
+    @Override
+    public void delay(FaultPoint point, String definition, int records)
+        throws InterruptedException {
+      for (Map.Entry<FaultPoint, Delay> planted : DELAYS) {
+        if (planted.getKey() == point) {
+          planted.getValue().await(definition, records);
+        }
+      }
     }
   }
 }

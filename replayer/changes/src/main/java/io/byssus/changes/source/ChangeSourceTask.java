@@ -214,6 +214,7 @@ public final class ChangeSourceTask extends SourceTask {
             ? Optional.of("the database is not responding; capture resumes when it does")
             : changes.waitingFor());
     status.captured(records.stream().filter(ChangeSourceTask::isChange).count());
+    FaultPoint.SLOW_CONSUMER.delay(topics.source(), records.size());
     return records.isEmpty() ? null : records;
   }
 
