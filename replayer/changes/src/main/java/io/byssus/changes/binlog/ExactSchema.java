@@ -1,7 +1,6 @@
 package io.byssus.changes.binlog;
 
 import io.byssus.changes.columns.ExactValues;
-import io.byssus.changes.database.RowFormat;
 import io.debezium.config.CommonConnectorConfig;
 import io.debezium.connector.binlog.BinlogConnectorConfig;
 import io.debezium.connector.common.CdcSourceTaskContext;
@@ -24,9 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Function;
 import java.util.function.Predicate;
-import org.apache.kafka.connect.data.Field;
 
 /**
  * The definitions of the captured tables at the reader's position, kept in Debezium's schema
@@ -34,7 +31,6 @@ import org.apache.kafka.connect.data.Field;
  */
 final class ExactSchema extends MariaDbDatabaseSchema {
   private final MariaDbConnectorConfig config;
-  private final ExactValues values;
   private final boolean ignoresCase;
   private final Map<TableId, Long> revisions = new ConcurrentHashMap<>();
   private final Map<TableId, RuntimeException> failures = new ConcurrentHashMap<>();
@@ -48,7 +44,6 @@ final class ExactSchema extends MariaDbDatabaseSchema {
       CdcSourceTaskContext<? extends CommonConnectorConfig> context) {
     super(config, values, topics, config.schemaNameAdjuster(), anyLetterCase, converters, context);
     this.config = config;
-    this.values = values;
     ignoresCase = anyLetterCase;
   }
 
@@ -70,12 +65,6 @@ final class ExactSchema extends MariaDbDatabaseSchema {
         config.getColumnFilter().matches(id.catalog(), id.schema(), id.table(), column);
   }
 
-  /** Converts the binlog's values of a key column to their text in keys. */
-  Function<Object, String> keyText(Column column) {
-    var field = new Field(column.name(), 0, values.schemaBuilder(column).build());
-    return RowFormat.keyText(field.schema()).compose(values.converter(column, field)::convert);
-  }
-
   /** Whether the server compares the names of tables without regard to case. */
   boolean ignoresCase() {
     return ignoresCase;
@@ -93,7 +82,7 @@ final class ExactSchema extends MariaDbDatabaseSchema {
    * @param offset a task that resumes at or after this offset recovers the change
    */
   void define(TableId id, Optional<Table> table, Map<String, ?> partition, Map<String, ?> offset) {
-    outdateCopies(id);
+    revisions.merge(id, 1L, Long::sum);
     tables().removeTable(id);
     removeSchema(id);
     failures.remove(id);
@@ -105,11 +94,6 @@ final class ExactSchema extends MariaDbDatabaseSchema {
   void alter(Table table, Map<String, ?> partition, Map<String, ?> offset) {
     refresh(table);
     store(table.id(), Optional.of(table), partition, offset);
-  }
-
-  /** Makes the running copy of a table start again. */
-  void outdateCopies(TableId id) {
-    revisions.merge(id, 1L, Long::sum);
   }
 
   /** Changes when a running copy of the table must start again. Thread-safe. */

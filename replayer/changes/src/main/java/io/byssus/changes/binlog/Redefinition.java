@@ -1,9 +1,7 @@
 package io.byssus.changes.binlog;
 
 import io.byssus.changes.binlog.ColumnChange.Effect;
-import io.byssus.changes.columns.ColumnTypes;
 import io.byssus.changes.columns.Widening;
-import io.byssus.tables.mysql.MySqlType;
 import io.debezium.relational.Column;
 import io.debezium.relational.Table;
 import io.debezium.relational.TableEditor;
@@ -121,11 +119,10 @@ final class Redefinition {
         || !before.get().primaryKeyColumnNames().equals(after.get().primaryKeyColumnNames())) {
       return false;
     }
-    // A generated column may depend on a left-out column that has new values.
-    boolean changesLeftOut =
-        (!change.added().isEmpty() && !change.dropped().isEmpty())
-            || change.modified().stream().anyMatch(d -> !isCaptured.test(d.name()));
-    if (changesLeftOut
+    // A generated column may depend on a new collation, or on a left-out column with new values.
+    boolean changesInputs =
+        (!change.added().isEmpty() && !change.dropped().isEmpty()) || !change.modified().isEmpty();
+    if (changesInputs
         && ahead.filter(a -> a.definition.generated().stream().noneMatch(isCaptured)).isEmpty()) {
       return false;
     }
@@ -136,24 +133,6 @@ final class Redefinition {
       kept = keepsValues(old.get(i), now.get(i), change.declaration(old.get(i).name()));
     }
     return kept;
-  }
-
-  /**
-   * Whether a statement that kept all values may have changed the collation of the key, and so the
-   * order in which a copy reads the rows.
-   *
-   * @param previous the catalog's definition before the statement, if it is known
-   */
-  boolean mayReorder(Optional<TableDefinition> previous) {
-    return after.orElseThrow().primaryKeyColumns().stream()
-        .filter(column -> ColumnTypes.of(column) == MySqlType.TEXT)
-        .map(Column::name)
-        .filter(name -> statement.columns().flatMap(c -> c.declaration(name)).isPresent())
-        .anyMatch(
-            name ->
-                !previous
-                    .map(d -> d.collation(name))
-                    .equals(ahead.map(a -> a.definition.collation(name))));
   }
 
   private boolean keepsValues(Column old, Column now, Optional<ColumnDeclaration> declaration) {

@@ -271,9 +271,6 @@ final class TableTracker {
             && previous.containsKey(id)
             && ColumnChange.ENGINES.contains(previous.get(id).engine())
             && change.keepsValues(schema.columnFilter(id))) {
-          if (change.mayReorder(Optional.of(previous.get(id)).filter(d -> !early))) {
-            schema.outdateCopies(id);
-          }
           alter(id, change.after().orElseThrow(), reason);
           doubtful.remove(id);
         } else {

@@ -1,7 +1,6 @@
 package io.byssus.changes.database;
 
 import io.byssus.tables.TableName;
-import java.util.List;
 import java.util.Map;
 import org.apache.kafka.connect.source.SourceRecord;
 
@@ -26,7 +25,6 @@ public final class TableNotice extends SourceRecord {
 
   private final Kind kind;
   private final TableName table;
-  private final List<String> partitionKeys;
   private final String reason;
   private final LogPosition position;
 
@@ -43,22 +41,9 @@ public final class TableNotice extends SourceRecord {
       TableName table,
       String reason,
       LogPosition position) {
-    this(partition, offset, kind, table, List.of(), reason, position);
-  }
-
-  /** Creates a notice that has {@link #partitionKeys}. */
-  public TableNotice(
-      Map<String, ?> partition,
-      Map<String, ?> offset,
-      Kind kind,
-      TableName table,
-      List<String> partitionKeys,
-      String reason,
-      LogPosition position) {
     super(partition, offset, "notices", null, null);
     this.kind = kind;
     this.table = table;
-    this.partitionKeys = List.copyOf(partitionKeys);
     this.reason = reason;
     this.position = position;
   }
@@ -71,11 +56,6 @@ public final class TableNotice extends SourceRecord {
   /** The affected table. */
   public TableName table() {
     return table;
-  }
-
-  /** The partition keys of the suspect rows; empty if the notice concerns all rows. */
-  public List<String> partitionKeys() {
-    return partitionKeys;
   }
 
   /** The cause, for users. */

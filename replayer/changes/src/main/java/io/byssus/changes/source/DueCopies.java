@@ -1,7 +1,5 @@
 package io.byssus.changes.source;
 
-import com.google.common.collect.HashMultiset;
-import com.google.common.collect.Multiset;
 import io.byssus.clustermap.Backoff;
 import io.byssus.tables.SnapshotRequest;
 import io.byssus.tables.TableName;
@@ -34,17 +32,6 @@ final class DueCopies {
     boolean isWholeTable() {
       return !isWatermark() && request.partitionKeys().isEmpty();
     }
-
-    /** Combines a result of {@link DueCopies#start} into one request. */
-    static Due merged(List<Due> all) {
-      Due first = all.get(0);
-      List<String> keys =
-          all.stream().flatMap(d -> d.request.partitionKeys().stream()).distinct().toList();
-      return new Due(
-          first.table,
-          new SnapshotRequest(first.request.table(), keys, first.request.watermark()),
-          first.next);
-    }
   }
 
   /** Limits a table that is read again and again to an average of 1,000 rows a second. */
@@ -52,12 +39,6 @@ final class DueCopies {
 
   /** How many rows of a table may be read again before that limit applies. */
   private static final long BURST_ROWS = 1_000_000;
-
-  /** If more partition keys of a table are waiting, the whole table is read instead. */
-  static final int MAX_WAITING_KEYS = 100_000;
-
-  /** Limits the end-of-snapshot record of merged requests, which lists their keys. */
-  private static final int MAX_MERGED_CHARS = 64 << 10;
 
   private static final Duration MIN_RETRY = Duration.ofMillis(100);
   private static final Duration MAX_RETRY = Duration.ofSeconds(10);
@@ -76,11 +57,6 @@ final class DueCopies {
   private final Set<TableName> recurring = new HashSet<>();
   private final Set<TableName> waiting = new HashSet<>();
   private final CopyProgress progress;
-  private final Multiset<TableName> waitingKeys = HashMultiset.create();
-
-  /** The requests of {@link #needRows} that have not been read back from their topic. */
-  private final Multiset<SnapshotRequest> unread = HashMultiset.create();
-
   private long highest;
 
   DueCopies(LongSupplier nanos, CopyProgress progress) {
@@ -109,28 +85,6 @@ final class DueCopies {
     return first;
   }
 
-  /**
-   * Takes note that the rows with some partition keys must be read again.
-   *
-   * @return true if the request must be written; false if the whole table must be read instead
-   */
-  boolean needRows(TableName table, SnapshotRequest request) {
-    int keys = request.partitionKeys().size();
-    if (isNeeded(table) || waitingKeys.count(table) + keys > MAX_WAITING_KEYS) {
-      return false;
-    }
-    waitingKeys.add(table, keys);
-    unread.add(request);
-    return true;
-  }
-
-  /** Whether {@link #isNeeded} holds, or a request for rows of the table is not done. */
-  boolean isSuspect(TableName table) {
-    return isNeeded(table)
-        || waitingKeys.contains(table)
-        || due.stream().anyMatch(d -> d.isWholeTable() && d.table.equals(table));
-  }
-
   /** Whether a copy of the whole table is needed that has not started yet. */
   boolean isNeeded(TableName table) {
     return requested.contains(table);
@@ -145,10 +99,6 @@ final class DueCopies {
     if (progress.covers(more)) {
       return;
     }
-    if (unread.remove(more.request)) {
-      return;
-    }
-    waitingKeys.add(more.table, more.request.partitionKeys().size());
     if (!more.isWatermark() && (!waiting.add(more.table) || !more.isWholeTable())) {
       // A user has asked too, and does not wait for the pause.
       recurring.remove(more.table);
@@ -178,7 +128,7 @@ final class DueCopies {
   /** Starts a request, and returns all requests that its copy satisfies. */
   List<Due> start(Due first) {
     if (!first.isWholeTable()) {
-      return first.isWatermark() ? List.of(first) : withMoreKeys(first);
+      return List.of(first);
     }
     if (progress.covers(first)) {
       // A later request needs the rows that the interrupted copy has read already.
@@ -188,24 +138,6 @@ final class DueCopies {
     recurring.remove(first.table);
     waiting.remove(first.table);
     return due.stream().filter(d -> d.isWholeTable() && d.table.equals(first.table)).toList();
-  }
-
-  private List<Due> withMoreKeys(Due first) {
-    List<Due> merged = new ArrayList<>();
-    int keys = 0;
-    int chars = 0;
-    for (Due next : due.subList(due.indexOf(first), due.size())) {
-      List<String> more = next.request.partitionKeys();
-      if (next.table.equals(first.table) && !more.isEmpty()) {
-        keys += more.size();
-        chars += more.stream().mapToInt(String::length).sum();
-        if (!merged.isEmpty() && (keys > SnapshotRequest.MAX_KEYS || chars > MAX_MERGED_CHARS)) {
-          break;
-        }
-        merged.add(next);
-      }
-    }
-    return merged;
   }
 
   /**
@@ -244,7 +176,6 @@ final class DueCopies {
   long done(List<Due> satisfied, long rows) {
     Due first = satisfied.get(0);
     due.removeAll(new HashSet<>(satisfied));
-    satisfied.forEach(d -> waitingKeys.remove(d.table, d.request.partitionKeys().size()));
     retries.remove(first.table);
     progress.finished(satisfied.get(satisfied.size() - 1).next, due.stream().map(Due::next));
     if (first.isWholeTable()) {

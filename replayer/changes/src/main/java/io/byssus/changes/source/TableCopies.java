@@ -7,7 +7,6 @@ import io.byssus.changes.database.LogPosition;
 import io.byssus.changes.database.Row;
 import io.byssus.changes.database.SnapshotRate;
 import io.byssus.changes.database.TableCopy;
-import io.byssus.changes.database.TableNotice;
 import io.byssus.changes.source.DueCopies.Due;
 import io.byssus.changes.source.TopicRecords.Position;
 import io.byssus.tables.RowKey;
@@ -94,10 +93,10 @@ final class TableCopies implements AutoCloseable {
   }
 
   void add(Due more) {
-    boolean reads = !more.isWatermark() && !progress.isFinished(more.next());
-    if (reads && more.isWholeTable() && progress.isLoading() && !following) {
+    boolean whole = more.isWholeTable() && !progress.isFinished(more.next());
+    if (whole && progress.isLoading() && !following) {
       loading.add(more.table());
-    } else if (reads && !due.isSuspect(more.table())) {
+    } else if (whole && !due.isNeeded(more.table())) {
       status.suspect(more.table(), "a snapshot of it was requested");
     }
     due.add(more);
@@ -113,7 +112,7 @@ final class TableCopies implements AutoCloseable {
       topics.topic(table);
       loading.add(table);
       if (due.need(table, false)) {
-        out.request(new SnapshotRequest(Optional.of(table), List.of()), position, records);
+        out.request(table, position, records);
       }
     }
   }
@@ -133,19 +132,7 @@ final class TableCopies implements AutoCloseable {
       status.suspect(table, reason);
     }
     if (due.need(table, mayRecur)) {
-      out.request(new SnapshotRequest(Optional.of(table), List.of()), position, records);
-    }
-  }
-
-  /** Has the rows of a {@code SUSPECT} notice read again. */
-  void suspect(TableNotice notice, Position position, List<SourceRecord> records) {
-    TableName table = notice.table();
-    var request = new SnapshotRequest(Optional.of(table), notice.partitionKeys());
-    if (!request.partitionKeys().isEmpty() && due.needRows(table, request)) {
-      status.suspect(table, notice.reason());
-      out.request(request, position, records);
-    } else {
-      suspect(table, notice.reason(), true, position, records);
+      out.request(table, position, records);
     }
   }
 
@@ -194,8 +181,8 @@ final class TableCopies implements AutoCloseable {
     if (next.isEmpty()) {
       return;
     }
-    satisfied = due.start(next.get());
-    current = Due.merged(satisfied);
+    current = next.get();
+    satisfied = due.start(current);
     rows = 0;
     changed = new ChangedKeys();
     TableName table = current.table();
@@ -318,12 +305,11 @@ final class TableCopies implements AutoCloseable {
     status.succeeded(current.table());
     if (current.isWholeTable()) {
       loading.remove(current.table());
+      if (!due.isNeeded(current.table())) {
+        status.trusted(current.table());
+      }
     }
-    long nextRequest = due.done(satisfied, rows);
-    if (!current.isWatermark() && !due.isSuspect(current.table())) {
-      status.trusted(current.table());
-    }
-    return mark.apply(nextRequest);
+    return mark.apply(due.done(satisfied, rows));
   }
 
   private void failed(IOException e) {

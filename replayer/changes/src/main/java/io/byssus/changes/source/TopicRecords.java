@@ -10,6 +10,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.IntFunction;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.source.SourceRecord;
@@ -134,9 +135,10 @@ final class TopicRecords {
     return record(r.topic(), r.kafkaPartition(), (byte[]) r.key(), (byte[]) r.value(), position);
   }
 
-  /** Adds a request for a snapshot, for this source itself. */
-  void request(SnapshotRequest request, Position position, List<SourceRecord> records) {
-    records.add(record(topics.requests(), 0, null, request.toJson(), position));
+  /** Adds a request for a snapshot of a table, for this source itself. */
+  void request(TableName table, Position position, List<SourceRecord> records) {
+    byte[] request = new SnapshotRequest(Optional.of(table), List.of()).toJson();
+    records.add(record(topics.requests(), 0, null, request, position));
   }
 
   private List<SourceRecord> everywhere(

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.byssus.changes.source.DueCopies.Due;
 import io.byssus.tables.SnapshotRequest;
 import io.byssus.tables.TableName;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -99,25 +98,6 @@ class DueCopiesTest {
     progress = new CopyProgress(progress.fields());
     due = new DueCopies(() -> nanos, progress);
     List.of(stored).forEach(due::add);
-  }
-
-  @Test
-  void requestsForRowsShareACopyAndTooManyGiveWayToTheWholeTable() {
-    List<Due> written = new ArrayList<>();
-    for (int i = 0; i < DueCopies.MAX_WAITING_KEYS; i++) {
-      var request = new SnapshotRequest(Optional.of(A), List.of("" + i));
-      assertTrue(due.needRows(A, request));
-      written.add(new Due(A, request, ++offset));
-    }
-    assertFalse(due.needRows(A, written.get(0).request()));
-    written.forEach(due::add);
-    for (int done = 0; done < written.size(); done += SnapshotRequest.MAX_KEYS) {
-      assertTrue(due.isSuspect(A));
-      List<Due> merged = due.start(due.next().orElseThrow());
-      assertEquals(SnapshotRequest.MAX_KEYS, Due.merged(merged).request().partitionKeys().size());
-      assertEquals(done + SnapshotRequest.MAX_KEYS, due.done(merged, 0));
-    }
-    assertFalse(due.isSuspect(A));
   }
 
   private Due request(TableName table) {
