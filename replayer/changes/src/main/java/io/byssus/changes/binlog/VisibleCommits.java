@@ -46,6 +46,12 @@ final class VisibleCommits {
   BinlogPosition position(Connection connection, String topic) throws SQLException {
     var server = new ServerState(connection);
     if (!server.isMySql()) {
+      if (changed == null) {
+        // The caller knows the positions that this task has returned, but not its predecessor's.
+        BinlogPosition end = server.binlogEnd();
+        awaitCommits(() -> server.visibleEnd().compareTo(end) >= 0);
+        changed = new HashSet<>();
+      }
       return server.visibleEnd();
     }
     if (changed == null || changed.contains(topic)) {
@@ -59,7 +65,12 @@ final class VisibleCommits {
   static void await(Connection connection) throws SQLException {
     try (Statement statement = connection.createStatement()) {
       if (canSeeCommits(statement)) {
-        awaitCommits(statement);
+        Set<String> waiting = values(statement, COMMITS_IN_FLIGHT);
+        awaitCommits(
+            () -> {
+              waiting.retainAll(values(statement, COMMITS_IN_FLIGHT));
+              return waiting.isEmpty();
+            });
       } else {
         // The server closes a binlog file only after all its transactions have committed.
         statement.execute("FLUSH BINARY LOGS");
@@ -79,24 +90,18 @@ final class VisibleCommits {
     }
   }
 
-  private static void awaitCommits(Statement statement) throws SQLException {
-    long deadline = System.nanoTime() + COMMIT_TIMEOUT.toNanos();
-    Set<String> waiting = values(statement, COMMITS_IN_FLIGHT);
-    while (!waiting.isEmpty()) {
-      if (System.nanoTime() - deadline > 0) {
+  private static void awaitCommits(Await.Poll<Boolean, SQLException> visible) throws SQLException {
+    try {
+      if (!Await.until(COMMIT_TIMEOUT, POLL_INTERVAL, visible)) {
         throw new SQLException(
             "the snapshot cannot start yet, because a commit in the database has not finished after"
                 + " "
                 + COMMIT_TIMEOUT.toSeconds()
                 + " s");
       }
-      try {
-        Await.pause(POLL_INTERVAL);
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        throw new SQLException("interrupted while waiting for commits", e);
-      }
-      waiting.retainAll(values(statement, COMMITS_IN_FLIGHT));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new SQLException("interrupted while waiting for commits", e);
     }
   }
 

@@ -18,8 +18,8 @@ import org.apache.kafka.connect.errors.ConnectException;
  * How far the requested snapshots are, so that a new task continues them. Not thread-safe.
  *
  * <p>It is a field of the stream's offset, and so is committed with the rows and the notices that
- * it reflects. A task of an earlier release drops the field with its first commit. Unfinished
- * snapshots then start again, which is always correct.
+ * it reflects. A task of an earlier release drops the field with its stream's first record.
+ * Unfinished snapshots then start again, which is always correct.
  */
 final class CopyProgress {
   /** The name of the field. */

@@ -162,7 +162,8 @@ final class DueCopies {
 
   /** Discards the progress of a table's copy, so that the next one starts with the first row. */
   void discard(TableName table) {
-    if (progress.discard(table)) {
+    if (progress.discard(table)
+        && due.stream().anyMatch(d -> d.isWholeTable() && d.table.equals(table))) {
       requested.add(table);
     }
   }

@@ -10,6 +10,7 @@ import io.byssus.proto.internal.v1.GenerationReport;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.ChangeTopics;
+import io.byssus.tables.dynamodb.DynamoDbOrigin;
 import io.byssus.tables.origin.Origin;
 import io.byssus.tables.postgres.PostgresOrigin;
 import java.util.Map;
@@ -26,8 +27,8 @@ public final class SourceRun implements GenerationRun {
   private static final Logger log = LoggerFactory.getLogger(SourceRun.class);
   private static final String CONNECTOR = "capture";
 
-  /** A replayer of an earlier format could run the task, and would capture the excluded tables. */
-  private static final int FORMAT_OF_EXCLUDE = 4;
+  /** A replayer of an earlier format could run the task, and would ignore these settings. */
+  private static final int FORMAT_OF_NEW_SETTINGS = 4;
 
   private final Map<String, String> connector;
   private final Function<String, ReplayerContext.ConnectorStatus> status;
@@ -49,17 +50,33 @@ public final class SourceRun implements GenerationRun {
   public static SourceRun start(RunnableGeneration generation, ReplayerContext context) {
     String name = generation.definition().name();
     var spec = (ChangeSourceSpec) generation.spec();
-    if (!spec.excluded().isEmpty()
-        && context.client().admin().describeCluster().format() < FORMAT_OF_EXCLUDE) {
+    Optional<String> setting = newSetting(spec);
+    if (setting.isPresent()
+        && context.client().admin().describeCluster().format() < FORMAT_OF_NEW_SETTINGS) {
       throw new IllegalStateException(
-          "'exclude' needs cluster format %d; upgrade all processes, then run byssus admin finish-upgrade"
-              .formatted(FORMAT_OF_EXCLUDE));
+          "'%s' needs cluster format %d; upgrade all processes, then run byssus admin finish-upgrade"
+              .formatted(setting.get(), FORMAT_OF_NEW_SETTINGS));
     }
     return new SourceRun(
         ChangeSourceConfig.of(
             context.clusterName(), name, generation.number(), spec, context.kafka()),
         spec.origin(),
         context);
+  }
+
+  private static Optional<String> newSetting(ChangeSourceSpec spec) {
+    if (!spec.excluded().isEmpty()) {
+      return Optional.of("exclude");
+    }
+    if (spec.snapshotRowsPerSecond() > 0) {
+      return Optional.of("snapshotRowsPerSecond");
+    }
+    if (spec.origin() instanceof PostgresOrigin postgres) {
+      return postgres.publication().map(name -> "publication");
+    }
+    return spec.origin() instanceof DynamoDbOrigin dynamoDb
+        ? dynamoDb.streamsEndpoint().map(endpoint -> "streamsEndpoint")
+        : Optional.empty();
   }
 
   /**

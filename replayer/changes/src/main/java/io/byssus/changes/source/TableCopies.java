@@ -348,7 +348,7 @@ final class TableCopies implements AutoCloseable {
   /** Discards a copy that the stream has made obsolete. */
   private void restart(String why) {
     due.discard(current.table());
-    again(why, rows);
+    again(why, 0);
     int count = restarts.merge(current.table(), 1, Integer::sum);
     if (count > QUIET_FAILURES) {
       status.restarting(

@@ -96,7 +96,7 @@ class PostgresPublicationTest {
     String published;
     try (var mirrors = readOnly("Gap's, \"all\"", "gaps")) {
       published = Mirrors.value(server, PUBLICATIONS);
-      mirrors.awaitEqual(server, "gaps.good");
+      mirrors.awaitReady().awaitEqual(server, "gaps.good");
       Map.of(
               "missing", "ALTER PUBLICATION " + publication + " ADD TABLE \"gaps\".\"missing\"",
               "filtered", "has a row filter",
@@ -107,6 +107,7 @@ class PostgresPublicationTest {
       server.execute("UPDATE gaps.good SET n = 1", "INSERT INTO gaps.hiding VALUES (1, 'a')");
       mirrors.awaitEqual(server, "gaps.good");
       mirrors.untilEquals(List.of("{\"id\":1}"), () -> mirrors.rows("gaps.hiding"));
+      assertEquals(List.of("c{\"id\":1}"), mirrors.changes("gaps.hiding"));
       mirrors.assertVerified("gaps.good");
       assertEquals(published, Mirrors.value(server, PUBLICATIONS));
 

@@ -94,6 +94,13 @@ class DueCopiesTest {
     assertEquals(Map.of(), progress.fields());
   }
 
+  @Test
+  void aCursorWithoutARequestDoesNotReplaceTheNextRequest() {
+    progress.advance(A, 1, List.of(0L), "7");
+    due.discard(A);
+    assertTrue(due.need(A, false));
+  }
+
   private void restart(Due... stored) {
     progress = new CopyProgress(progress.fields());
     due = new DueCopies(() -> nanos, progress);

@@ -148,6 +148,13 @@ final class OpenTransactionWatcher implements AutoCloseable {
   /** Returns the outcome in words. */
   private String abort(Transaction transaction) throws InterruptedException {
     try {
+      // A coordinator without a leader would be missing from the list of transactions.
+      String states = "__transaction_state";
+      TopicDescription stored =
+          admin.describeTopics(List.of(states)).allTopicNames().get().get(states);
+      if (stored.partitions().stream().anyMatch(p -> p.leader() == null || p.leader().isEmpty())) {
+        return "a partition of " + states + " has no leader; check the brokers";
+      }
       var ofProducer =
           new ListTransactionsOptions()
               .filterProducerIds(List.of(transaction.producerId()))

@@ -228,6 +228,13 @@ public final class ViewRun implements GenerationRun {
     try {
       layouts.propose(ViewCatalog.read(spec, databases).layout(yaml, format));
     } catch (IOException e) {
+      boolean calculates = !spec.where().equals("true") || !spec.document().isEmpty();
+      if (calculates && format >= ViewCatalog.FORMAT_OF_NUMBERS && spec.joins().isEmpty()) {
+        throw new IllegalStateException(
+            "waiting for the database, because the view's expressions depend on its column types: "
+                + e.getMessage(),
+            e);
+      }
       if (!spec.joins().isEmpty()) {
         throw new IllegalStateException(
             "waiting for the database, because the view must read the tables' keys and collations"
