@@ -113,10 +113,14 @@ class DynamoDbDifferentialTest {
           capture.capture.request(new SnapshotRequest(name, List.of(table.partitionKey())));
       case 10 -> capture.capture.request(new SnapshotRequest(Optional.empty(), List.of()));
       case 11 -> {
-        server.disableStream(table.name);
-        table.write();
-        interlude(capture, random);
-        server.enableStream(table.name, random.nextBoolean() ? "NEW_IMAGE" : "NEW_AND_OLD_IMAGES");
+        // Moto 5.2 fails writes to a table whose stream is disabled, and cannot enable it again.
+        if (server instanceof FakeDynamoDb) {
+          server.disableStream(table.name);
+          table.write();
+          interlude(capture, random);
+          server.enableStream(
+              table.name, random.nextBoolean() ? "NEW_IMAGE" : "NEW_AND_OLD_IMAGES");
+        }
       }
       case 12 -> {
         table.drop();
