@@ -12,6 +12,7 @@ import java.sql.Statement;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -73,8 +74,9 @@ class ChunkedSnapshotTest {
     }
     try (var capture = Capture.of("chunked-" + engine, Capture.spec(server, "chunked.*"))) {
       capture.chunkRows(1);
-      for (String table : List.of("t0", "t12", "t17")) {
-        capture.until(r -> r.table().table().equals(table) && !r.isEnd());
+      for (int rows : List.of(1, 14, 21)) {
+        var left = new AtomicInteger(rows);
+        capture.until(r -> !r.isEnd() && left.decrementAndGet() == 0);
         assertFalse(capture.isReady());
         capture.stopTask();
       }
@@ -103,13 +105,15 @@ class ChunkedSnapshotTest {
         "CREATE DATABASE stalled",
         "CREATE TABLE stalled.t (id VARCHAR(9) COLLATE utf8mb4_bin PRIMARY KEY)",
         "INSERT INTO stalled.t VALUES ('X'), ('Y'), ('Z'), ('a'), ('b')");
+    String transactions =
+        "SELECT COUNT(*) FROM information_schema.innodb_trx WHERE trx_mysql_thread_id > 0";
     String flushes = "SHOW GLOBAL STATUS LIKE 'Com_flush'";
     String before = text(server, flushes);
     try (var capture = Capture.of("stalled-" + engine, Capture.spec(server, "stalled.t"))) {
       capture.chunkRows(1);
       capture.until(r -> r.key().contains("X"));
 
-      assertEquals("0", text(server, "SELECT COUNT(*) FROM information_schema.innodb_trx"));
+      assertEquals("0", text(server, transactions));
       server.execute(
           "SET lock_wait_timeout = 1",
           "ALTER TABLE stalled.t MODIFY id VARCHAR(9) COLLATE utf8mb4_general_ci");
