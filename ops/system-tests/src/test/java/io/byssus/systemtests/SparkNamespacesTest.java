@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.Consistency;
 import io.byssus.client.Key;
+import io.byssus.client.OverloadedException;
 import io.byssus.client.ReadOptions;
 import io.byssus.client.ScanAll;
 import io.byssus.client.ScanAllCursor;
@@ -14,6 +15,7 @@ import io.byssus.client.admin.Quota;
 import io.byssus.cluster.ChildProcess;
 import io.byssus.cluster.LocalCluster;
 import io.byssus.cluster.LocalClusterConfig;
+import io.byssus.model.ErrorCode;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -74,11 +76,10 @@ final class SparkNamespacesTest {
           "src/test/resources/spark/NamespaceJob.java",
           cluster.endpoint(),
           data.toString());
-      // A read can be refused while the load uses up the quota.
       Awaitility.await()
           .atMost(TIMEOUT)
           .ignoreExceptions()
-          .until(() -> !job.isAlive() || client.namespace("slow").get(Key.of("0")).isPresent());
+          .until(() -> !job.isAlive() || isLoading(client));
       Files.createFile(data.resolve("cancel"));
       Awaitility.await().atMost(TIMEOUT).until(() -> !job.isAlive());
       assertEquals(0, job.exitCode().orElseThrow(), () -> job.logTail(60));
@@ -97,6 +98,15 @@ final class SparkNamespacesTest {
           () -> assertEquals(0, count(client, "failed")),
           () -> assertEquals(10, count(client, "streamed")),
           () -> assertTrue(slow > 0 && slow < 2_500, slow + " of 5000 records were written"));
+    }
+  }
+
+  /** Reads can be refused for as long as the load uses up the quota, which shows the load too. */
+  private static boolean isLoading(ByssusClient client) {
+    try {
+      return client.namespace("slow").get(Key.of("0")).isPresent();
+    } catch (OverloadedException e) {
+      return e.code() == ErrorCode.OVERLOADED;
     }
   }
 
