@@ -87,9 +87,4 @@ public record DatabaseCheck(
     return tables.containsKey(name)
         || leftOut.keySet().stream().anyMatch(table -> table.toString().equals(name));
   }
-
-  /** Returns the table that Debezium names so, if it is captured. */
-  public Optional<TableName> captured(String name) {
-    return Optional.ofNullable(tables.get(name));
-  }
 }

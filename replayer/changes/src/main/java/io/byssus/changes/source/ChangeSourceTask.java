@@ -150,7 +150,6 @@ public final class ChangeSourceTask extends SourceTask {
       position.keySet().removeAll(Set.of(OWED_ENDS, CopyProgress.FIELD));
       if (!owing && !progress.isLoading()) {
         status.complete();
-        status.progress(CaptureStatus.FOLLOWING);
       }
     }
     changes = server.stream();

@@ -120,7 +120,7 @@ class PostgresSchemaTest {
             "INSERT INTO t (id) VALUES (" + ++id + ")");
         awaitObservation(mirrors, "kept");
       }
-      // A rewrite that coincides with an altered column cannot be told from a USING clause.
+      // Capture cannot distinguish a rewrite together with an altered column from a USING clause.
       mirrors.capture.stopTask();
       for (String statement : statements) {
         if (!statement.matches("VACUUM.*|CLUSTER.*|.*USING #")) {
