@@ -112,8 +112,16 @@ final class MemberList {
         answer.setNextPageToken(ByteString.copyFrom(number).concat(next)).build());
   }
 
-  private static Member member(NamespaceRecord record) {
-    Map<String, Object> value = JsonValues.readObject(record.getRecord().getValue().toByteArray());
+  private Member member(NamespaceRecord record) {
+    Map<String, Object> value;
+    try {
+      value = JsonValues.readObject(record.getRecord().getValue().toByteArray());
+    } catch (IllegalArgumentException e) {
+      throw ByssusException.invalid(
+          "segment",
+          "does not name a segment; the namespace '%s' has a value that is not a member: %s"
+              .formatted(SegmentSpec.members(request.getSegment()), e.getMessage()));
+    }
     return Member.newBuilder()
         .setUser(RowKey.firstColumn(record.getKey().getPartitionKey().toStringUtf8()))
         .setSinceMs(SignalKey.timeMs(String.valueOf(value.get("since"))))

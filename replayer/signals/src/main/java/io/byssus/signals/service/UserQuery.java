@@ -134,7 +134,15 @@ final class UserQuery {
   /** Results that lack a field which the filter names do not match. */
   private boolean matches(
       CelExpression wanted, Result.Builder result, ScanRecord record, CostBudget budget) {
-    Map<String, Object> event = JsonValues.readObject(record.getValue().toByteArray());
+    Map<String, Object> event;
+    try {
+      event = JsonValues.readObject(record.getValue().toByteArray());
+    } catch (IllegalArgumentException e) {
+      throw ByssusException.invalid(
+          "names",
+          "contains '%s', which has a value that is not a signal's result and cannot be filtered: %s"
+              .formatted(answer.getName(), e.getMessage()));
+    }
     event.put("user", user);
     event.put("time", result.getTimeMs());
     event.put("id", result.getId());

@@ -1,6 +1,7 @@
 package io.byssus.signals.service;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -39,6 +40,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -48,6 +50,7 @@ final class SignalServiceTest {
   /** Answers in pages of three records: less than the store does. */
   private static final class FakeReads implements StoreReads {
     private final TreeMap<String, String> records = new TreeMap<>();
+    private String member = "{}";
 
     @Override
     public CompletableFuture<MultiScanResponse> multiScan(MultiScanRequest request) {
@@ -93,7 +96,7 @@ final class SignalServiceTest {
         piece.addRecords(
             NamespaceRecord.newBuilder()
                 .setKey(Key.newBuilder().setPartitionKey(ByteString.copyFromUtf8(user)))
-                .setRecord(Record.newBuilder().setValue(ByteString.copyFromUtf8("{}"))));
+                .setRecord(Record.newBuilder().setValue(ByteString.copyFromUtf8(member))));
       }
       if (to < all) {
         piece.setNextPageToken(ByteString.copyFrom(new byte[] {(byte) to}));
@@ -204,6 +207,29 @@ final class SignalServiceTest {
     for (String field : List.of("names[0]", "users", "latest", "filter")) {
       assertTrue(refused.getMessage().contains(field), refused::getMessage);
     }
+  }
+
+  @Test
+  void aFilterOnANamespaceWithoutJsonIsAnInvalidRequest() {
+    reads.records.put("ada key", "plain text");
+    QueryRequest request =
+        QueryRequest.newBuilder().addNames("notes").addUsers("ada").setFilter("true").build();
+    assertInvalid(service.query(request), "names contains 'notes'");
+  }
+
+  @Test
+  void listingTheMembersOfANamespaceWithoutJsonIsAnInvalidRequest() {
+    reads.member = "plain text";
+    assertInvalid(
+        service.listMembers(ListMembersRequest.newBuilder().setSegment("notes").build()),
+        "segment does not name a segment");
+  }
+
+  private static void assertInvalid(CompletableFuture<?> response, String prefix) {
+    Throwable failure = assertThrows(CompletionException.class, response::join).getCause();
+    assertEquals(
+        ErrorCode.INVALID_REQUEST, assertInstanceOf(ByssusException.class, failure).code());
+    assertTrue(failure.getMessage().startsWith(prefix), failure::getMessage);
   }
 
   @Test
