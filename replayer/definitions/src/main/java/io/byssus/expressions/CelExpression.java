@@ -27,10 +27,8 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -226,19 +224,6 @@ public final class CelExpression {
     return FieldCheck.of(syntax.getExpr(), variables, condition);
   }
 
-  /** The names of the fields that it may read: those that it selects, and its string literals. */
-  public Set<String> fieldNames() {
-    return CelNavigableExpr.fromExpr(syntax.getExpr())
-        .allNodes()
-        .map(CelNavigableExpr::expr)
-        .flatMap(
-            node ->
-                node.getKind() == Kind.SELECT
-                    ? Stream.of(node.select().field())
-                    : FieldCheck.text(node).stream())
-        .collect(Collectors.toSet());
-  }
-
   /** The string literals that it compares a variable with, by ==, != or in. */
   public List<String> literalsComparedWith(String variable) {
     List<CelExpr> nodes =
@@ -328,6 +313,21 @@ public final class CelExpression {
   /** As {@link #holds(Map)}, with a cost limit that many evaluations share. */
   public boolean holds(Map<String, ?> variables, CostBudget budget) {
     return condition(interpret(variables, budget));
+  }
+
+  /**
+   * Whether {@link #holds} fails only because operands are null. Call it after a failure other than
+   * the cost limit: it repeats the evaluation without that limit.
+   */
+  public boolean failsOnlyOnNull(Map<String, ?> variables) {
+    var trace = new FailureTrace(syntax.getExpr());
+    CelVariableResolver resolver = name -> Optional.ofNullable(variables.get(name));
+    try {
+      program.trace(resolver, trace);
+    } catch (CelEvaluationException expected) {
+      // The trace has every failure.
+    }
+    return trace.failedOnlyOnNull();
   }
 
   private boolean condition(Object value) {

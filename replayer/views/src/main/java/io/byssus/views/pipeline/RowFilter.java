@@ -1,18 +1,14 @@
 package io.byssus.views.pipeline;
 
-import com.google.protobuf.NullValue;
 import io.byssus.expressions.CelExpression;
 import io.byssus.expressions.CostLimitException;
-import io.byssus.expressions.MissingFieldException;
 import io.byssus.views.spec.RowExpression;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Consumer;
 
 /** The {@code where} of a view or of a join. Thread-safe. */
 final class RowFilter {
   private final CelExpression condition;
-  private final Set<String> columns;
   private final Consumer<String> failures;
 
   /**
@@ -23,7 +19,6 @@ final class RowFilter {
    */
   RowFilter(String text, boolean numbers, Consumer<String> failures) {
     this.condition = RowExpression.of(text, numbers, true);
-    this.columns = condition.fieldNames();
     this.failures = failures;
   }
 
@@ -31,11 +26,11 @@ final class RowFilter {
   boolean holds(Map<String, Object> row) {
     try {
       return condition.holds(RowExpression.variables(row));
-    } catch (MissingFieldException | CostLimitException e) {
+    } catch (CostLimitException e) {
       failures.accept(e.getMessage());
     } catch (IllegalArgumentException e) {
       // As in SQL, an operation on NULL is not an error.
-      if (columns.stream().noneMatch(column -> row.get(column) instanceof NullValue)) {
+      if (!condition.failsOnlyOnNull(RowExpression.variables(row))) {
         failures.accept(e.getMessage());
       }
     }
