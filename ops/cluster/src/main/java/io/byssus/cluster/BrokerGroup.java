@@ -1,10 +1,12 @@
 package io.byssus.cluster;
 
 import io.byssus.kafka.KafkaNodeSettings;
+import io.byssus.runtime.Await;
 import java.io.IOException;
 import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -19,14 +21,17 @@ import org.apache.kafka.common.Uuid;
 final class BrokerGroup {
   private static final String MAIN = "io.byssus.kafka.KafkaNodeMain";
   private static final String CONTROLLER = "kafka-controller";
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
   private final String clusterId = Uuid.randomUuid().toString();
+  private final List<ClusterNode> brokers;
   private final Path controllerSettings;
   private final ChildProcess controller;
 
   /** Writes the settings of all, with {@code more} for each broker; starts nothing. */
   BrokerGroup(Path directory, List<ClusterNode> brokers, Map<String, Object> more)
       throws IOException {
+    this.brokers = List.copyOf(brokers);
     Path folder = Files.createDirectories(directory.resolve(CONTROLLER));
     controllerSettings = folder.resolve("kafka.properties");
     controller = new ChildProcess(CONTROLLER, directory.resolve(CONTROLLER + ".log"));
@@ -70,6 +75,24 @@ final class BrokerGroup {
     if (!controller.isAlive()) {
       JavaCommand command = command(controllerSettings, jvm, Map.of());
       controller.start(command.words(), command.environment());
+    }
+  }
+
+  /**
+   * Waits until every broker lists all brokers. A broker serves before the others have registered,
+   * and a cluster that is initialized then cannot have a copy of its log on each.
+   */
+  void awaitAllListed(Duration timeout) throws InterruptedException {
+    long deadline = System.nanoTime() + timeout.toNanos();
+    for (ClusterNode broker : brokers) {
+      KafkaProbe probe = new KafkaProbe(broker.listenAddress());
+      Duration left = Duration.ofNanos(deadline - System.nanoTime());
+      int listed = Await.value(left, POLL_INTERVAL, probe::brokers, n -> n == brokers.size());
+      if (listed != brokers.size()) {
+        throw new ClusterFailure(
+            "%s lists %d of %d brokers after %d s; see the logs of the brokers"
+                .formatted(broker.name(), listed, brokers.size(), timeout.toSeconds()));
+      }
     }
   }
 

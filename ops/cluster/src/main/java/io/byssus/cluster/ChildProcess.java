@@ -91,6 +91,12 @@ public final class ChildProcess implements AutoCloseable {
         : OptionalInt.of(process.exitValue());
   }
 
+  /** The exit code in parentheses, to append to a message; empty if the process has not exited. */
+  String exitSuffix() {
+    OptionalInt code = exitCode();
+    return code.isPresent() ? " (exit code " + code.getAsInt() + ")" : "";
+  }
+
   /** Ends it by SIGKILL, and returns when it is gone. Nothing happens where it does not run. */
   public synchronized void kill() {
     if (process == null) {

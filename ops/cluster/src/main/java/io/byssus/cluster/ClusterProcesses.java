@@ -266,11 +266,15 @@ public final class ClusterProcesses implements AutoCloseable {
   }
 
   /**
-   * Initialises the cluster; waits for the control plane and for Kafka.
+   * Initialises the cluster; waits for the control plane, and until Kafka lists all brokers.
    *
+   * @throws ClusterFailure if one of several brokers is not listed in time
    * @throws io.byssus.model.ByssusException where that is refused or does not happen in time
    */
-  public void init(InitClusterRequest request, Duration limit) {
+  public void init(InitClusterRequest request, Duration limit) throws InterruptedException {
+    if (brokers.isPresent()) {
+      brokers.get().awaitAllListed(limit);
+    }
     try (ControlPlaneClient client = connectToControlPlane()) {
       client.call(limit, channel -> AdminServiceGrpc.newBlockingStub(channel).initCluster(request));
     }
@@ -323,11 +327,11 @@ public final class ClusterProcesses implements AutoCloseable {
           Await.FOREVER,
           POLL,
           () -> {
-            if (node.role() == NodeRole.KAFKA ? kafka.serving() : health.serving()) {
+            if (node.role() == NodeRole.KAFKA ? kafka.brokers() > 0 : health.serving()) {
               return true;
             }
             if (!isRunning(name)) {
-              throw failure(name, "exited unexpectedly" + exit(process(name)));
+              throw failure(name, "exited unexpectedly" + process(name).exitSuffix());
             }
             if (timeIsUp.getAsBoolean()) {
               throw failure(name, "has not become ready " + why);
@@ -341,7 +345,7 @@ public final class ClusterProcesses implements AutoCloseable {
   public String logTails(int lines) {
     StringBuilder text = new StringBuilder();
     for (ChildProcess process : allProcesses()) {
-      text.append("--- ").append(process.name()).append(exit(process)).append('\n');
+      text.append("--- ").append(process.name()).append(process.exitSuffix()).append('\n');
       text.append(process.logTail(lines)).append('\n');
     }
     return text.toString();
@@ -381,12 +385,6 @@ public final class ClusterProcesses implements AutoCloseable {
           "the cluster has no node " + name + "; its nodes are " + nodes.keySet());
     }
     return node;
-  }
-
-  private static String exit(ChildProcess process) {
-    return process.exitCode().isPresent()
-        ? " (exit code " + process.exitCode().getAsInt() + ")"
-        : "";
   }
 
   private ClusterFailure failure(String node, String problem) {

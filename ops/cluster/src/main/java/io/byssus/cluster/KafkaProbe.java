@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.apache.kafka.clients.admin.Admin;
 
-/** Asks a broker whether it is there. */
+/** Checks whether a Kafka broker responds. */
 final class KafkaProbe {
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
@@ -17,17 +17,13 @@ final class KafkaProbe {
     this.kafka = new KafkaClients(address);
   }
 
-  /** Whether it answers within a second. */
-  boolean serving() throws InterruptedException {
+  /** The number of live brokers that Kafka lists; 0 if it does not respond within a second. */
+  int brokers() throws InterruptedException {
     Admin admin = kafka.admin("byssus-probe", TIMEOUT);
     try {
-      return !admin
-          .describeCluster()
-          .nodes()
-          .get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-          .isEmpty();
+      return admin.describeCluster().nodes().get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS).size();
     } catch (ExecutionException | TimeoutException e) {
-      return false;
+      return 0;
     } finally {
       admin.close(TIMEOUT);
     }
