@@ -81,6 +81,7 @@ public final class EmbeddedMySql extends DatabaseServer {
             "--no-defaults",
             "--user=" + System.getProperty("user.name"),
             "--datadir=" + data.toAbsolutePath(),
+            ServerProcess.tmpdirOption(data),
             "--innodb-redo-log-capacity=16M",
             "--innodb-buffer-pool-size=64M",
             "--innodb-use-native-aio=0",

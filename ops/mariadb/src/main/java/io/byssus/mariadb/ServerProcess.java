@@ -161,6 +161,7 @@ final class ServerProcess {
                 "--no-defaults",
                 "--basedir=" + files.folder(),
                 "--datadir=" + data.toAbsolutePath(),
+                tmpdirOption(data),
                 "--innodb-log-file-size=16M",
                 "--innodb-buffer-pool-size=64M",
                 "--innodb-use-native-aio=0",
@@ -170,6 +171,14 @@ final class ServerProcess {
       command.add("--user=root");
     }
     return command;
+  }
+
+  /**
+   * A starting server deletes all temporary tables in its tmpdir, so servers must not share one. It
+   * is the data directory itself, because MariaDB lists a subdirectory as a database.
+   */
+  static String tmpdirOption(Path data) {
+    return "--tmpdir=" + data.toAbsolutePath();
   }
 
   static Path log(Path data) {

@@ -12,6 +12,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -47,6 +48,21 @@ class EmbeddedMariaDbTest {
       Files.writeString(dump, "no SQL");
       String message = assertThrows(IOException.class, () -> server.load(dump)).getMessage();
       assertTrue(message.contains("You have an error in your SQL syntax"), message);
+    }
+  }
+
+  @Test
+  void aStartingServerKeepsTheTemporaryTablesOfAnother() throws Exception {
+    Path data = folder.resolve("first");
+    try (var first = EmbeddedMariaDb.start(data);
+        Connection connection = first.connect();
+        Statement statement = connection.createStatement()) {
+      statement.execute("CREATE TEMPORARY TABLE mysql.scratch(n INT) ENGINE = Aria");
+      EmbeddedMariaDb.start(folder.resolve("second")).close();
+      assertEquals(data.toString(), value(first, "SELECT @@tmpdir"));
+      try (Stream<Path> files = Files.list(data)) {
+        assertTrue(files.anyMatch(file -> file.getFileName().toString().startsWith("#sql")));
+      }
     }
   }
 
