@@ -8,8 +8,12 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 import org.apache.kafka.connect.errors.ConnectException;
@@ -18,8 +22,9 @@ import org.apache.kafka.connect.errors.ConnectException;
  * The stored state of a {@link HiddenColumnGuard}. Column names are in lower case.
  *
  * @param origins for each column name that hidden values have had, where the values came from
+ * @param exposed the names that a rename has given to hidden values, and that did not hide them
  */
-record ColumnHistory(Map<String, String> origins, List<Table> tables) {
+record ColumnHistory(Map<String, String> origins, Set<String> exposed, List<Table> tables) {
   private static final String FIELD = "history";
   private static final ObjectMapper JSON =
       new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
@@ -40,12 +45,47 @@ record ColumnHistory(Map<String, String> origins, List<Table> tables) {
       boolean gone) {
     /** The columns whose values the definition does not hide. */
     List<String> visible() {
-      return columns.names().stream().filter(c -> !c.isEmpty() && !hidden.contains(c)).toList();
+      return present().stream().filter(c -> !hidden.contains(c)).toList();
+    }
+
+    /** The columns that have not been dropped. */
+    List<String> present() {
+      return columns.names().stream().filter(c -> !c.isEmpty()).toList();
     }
 
     /** Where the hidden values in a column came from; null if it has none. */
     String origin(String column) {
       return hidden.contains(column) ? name + "." + column : doubts.get(column);
+    }
+
+    /** The origins of the columns, by the names that they have in a later state of this table. */
+    Map<String, String> originsByIndex(Table now) {
+      Map<String, String> found = new HashMap<>();
+      List<String> names = now.columns.names();
+      for (int i = 0; i < Math.min(columns.names().size(), names.size()); i++) {
+        found.put(names.get(i), origin(columns.names().get(i)));
+      }
+      return found;
+    }
+
+    /** The origin of hidden values whose column has vanished, unless a hidden one replaces it. */
+    Optional<String> lostOrigin(Table now) {
+      List<String> lost =
+          present().stream().filter(c -> origin(c) != null && !now.present().contains(c)).toList();
+      long replacements = now.hidden.stream().filter(c -> !hidden.contains(c)).count();
+      return lost.size() > replacements ? Optional.of(origin(lost.get(0))) : Optional.empty();
+    }
+
+    /** Whether another table is probably a copy of this one. */
+    boolean isOriginalOf(Table copy) {
+      List<String> names = copy.present();
+      return names.containsAll(present())
+          || (isPartOfName(copy.name)
+              && 2 * names.stream().filter(present()::contains).count() > names.size());
+    }
+
+    boolean isPartOfName(TableName other) {
+      return other.table().toLowerCase(Locale.ROOT).contains(name.table().toLowerCase(Locale.ROOT));
     }
 
     Table asGone() {

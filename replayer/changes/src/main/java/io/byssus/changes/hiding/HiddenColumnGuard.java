@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -33,6 +34,7 @@ public final class HiddenColumnGuard {
   private final TableSelection selection;
   private final List<String> entries;
   private final Map<String, String> origins = new TreeMap<>();
+  private final Set<String> exposed = new TreeSet<>();
   private final Map<TableName, Table> tables = new LinkedHashMap<>();
   private boolean started;
   private boolean unsaved;
@@ -48,6 +50,7 @@ public final class HiddenColumnGuard {
     if (stored != null) {
       ColumnHistory history = ColumnHistory.of(stored);
       origins.putAll(history.origins());
+      exposed.addAll(history.exposed());
       history.tables().forEach(table -> tables.put(table.name(), table));
       started = true;
     }
@@ -68,11 +71,18 @@ public final class HiddenColumnGuard {
       unsaved = true;
       startWithoutHistory(current, captured);
     } else if (!resumes) {
-      List.copyOf(tables.keySet()).stream()
-          .filter(t -> !current.containsKey(t))
-          .forEach(this::gone);
-      current.forEach(this::define);
+      compareWith(current);
     }
+  }
+
+  /** Without the log, any new table may be a vanished one under another name. */
+  private void compareWith(Map<TableName, Columns> current) {
+    List<Table> vanished =
+        tables.values().stream().filter(t -> !t.gone() && !current.containsKey(t.name())).toList();
+    List<TableName> added = current.keySet().stream().filter(t -> !tables.containsKey(t)).toList();
+    vanished.forEach(table -> gone(table.name()));
+    current.forEach(this::define);
+    added.forEach(name -> vanished.forEach(old -> doubtRenamedInCopy(tables.get(name), old)));
   }
 
   /** Existing tables often share a column name by chance, so a name alone raises no doubt here. */
@@ -138,19 +148,25 @@ public final class HiddenColumnGuard {
     if (before != null) {
       added.removeAll(before.columns().names());
     }
-    Optional<Table> same = withId(columns.id(), before);
-    same.ifPresent(earlier -> doubt(now, now.visible(), byIndex(earlier, now)));
-    if (before != null && same.filter(before::equals).isEmpty()) {
-      lostOrigin(before, now).ifPresent(origin -> doubtAll(now, added, origin));
+    String id = columns.id();
+    List<Table> same =
+        tables.values().stream().filter(t -> !id.isEmpty() && t.columns().id().equals(id)).toList();
+    same.forEach(earlier -> doubt(now, now.visible(), earlier.originsByIndex(now)));
+    if (before != null && !same.contains(before)) {
+      before.lostOrigin(now).ifPresent(origin -> doubtAll(now, added, origin));
     }
     if (isNew(before, now) && !selection.names(name)) {
       doubt(now, added, origins);
+    } else if (before == null || before.gone()) {
+      doubt(now, added.stream().filter(this::isDisplaced).toList(), origins);
     }
     if (resemblesHidingTable(now) && (before == null || !resemblesHidingTable(before))) {
       doubt(now, now.visible(), origins);
     }
     if (before == null) {
-      doubtRenamedInCopy(now);
+      tables.values().stream()
+          .filter(original -> original.isPartOfName(name))
+          .forEach(original -> doubtRenamedInCopy(now, original));
     }
     put(now);
   }
@@ -164,32 +180,10 @@ public final class HiddenColumnGuard {
             && !now.columns().names().containsAll(before.visible()));
   }
 
-  /** The latest state of the table with an id, under any name. */
-  private Optional<Table> withId(String id, Table sameName) {
-    return Stream.concat(Stream.ofNullable(sameName), tables.values().stream())
-        .filter(table -> !id.isEmpty() && table.columns().id().equals(id))
-        .findFirst();
-  }
-
-  /** The origins of the columns of a table, by their current names. */
-  private static Map<String, String> byIndex(Table earlier, Table now) {
-    Map<String, String> found = new HashMap<>();
-    List<String> old = earlier.columns().names();
-    List<String> names = now.columns().names();
-    for (int i = 0; i < Math.min(old.size(), names.size()); i++) {
-      found.put(names.get(i), earlier.origin(old.get(i)));
-    }
-    return found;
-  }
-
-  /** The origin of hidden values whose column has vanished, unless a hidden column replaces it. */
-  private static Optional<String> lostOrigin(Table before, Table now) {
-    List<String> lost =
-        before.columns().names().stream()
-            .filter(c -> before.origin(c) != null && !now.columns().names().contains(c))
-            .toList();
-    long replacements = now.hidden().stream().filter(c -> !before.hidden().contains(c)).count();
-    return lost.size() > replacements ? Optional.of(before.origin(lost.get(0))) : Optional.empty();
+  /** Whether hidden values have left a table or a column, and were last seen under this name. */
+  private boolean isDisplaced(String column) {
+    return exposed.contains(column)
+        || tables.values().stream().anyMatch(t -> t.gone() && t.origin(column) != null);
   }
 
   /** Whether a table has a column with a hidden name, and is probably a copy of its owner. */
@@ -198,27 +192,21 @@ public final class HiddenColumnGuard {
     return visible.stream().anyMatch(origins::containsKey)
         && tables.values().stream()
             .filter(other -> !other.name().equals(table.name()))
-            .filter(other -> other.hidden().stream().anyMatch(visible::contains))
-            .anyMatch(other -> resembles(table, other));
+            .filter(other -> visible.stream().anyMatch(c -> holdsHiddenValues(other, c)))
+            .anyMatch(other -> other.isOriginalOf(table));
   }
 
-  private static boolean resembles(Table copy, Table original) {
-    List<String> names = present(copy);
-    List<String> originals = present(original);
-    return names.containsAll(originals)
-        || (isNamedAfter(copy.name(), original.name())
-            && 2 * names.stream().filter(originals::contains).count() > names.size());
+  private boolean holdsHiddenValues(Table table, String column) {
+    return table.hidden().contains(column)
+        || (exposed.contains(column) && table.doubts().containsKey(column));
   }
 
   /** Finds a copy in which a hidden column was renamed before the stream first reported it. */
-  private void doubtRenamedInCopy(Table copy) {
-    for (Table original : tables.values()) {
-      if (isNamedAfter(copy.name(), original.name())
-          && copy.columns().names().containsAll(original.visible())) {
-        List<String> unknown = new ArrayList<>(copy.visible());
-        unknown.removeAll(original.columns().names());
-        lostOrigin(original, copy).ifPresent(origin -> doubtAll(copy, unknown, origin));
-      }
+  private void doubtRenamedInCopy(Table copy, Table original) {
+    if (copy.present().containsAll(original.visible())) {
+      List<String> unknown = new ArrayList<>(copy.visible());
+      unknown.removeAll(original.present());
+      original.lostOrigin(copy).ifPresent(origin -> doubtAll(copy, unknown, origin));
     }
   }
 
@@ -232,13 +220,18 @@ public final class HiddenColumnGuard {
           String origin =
               selection.hides(name, old)
                   ? name + "." + old
-                  : known.map(Table::doubts).orElse(origins).get(old);
+                  : known
+                      .filter(t -> t.present().contains(old))
+                      .map(Table::doubts)
+                      .orElse(origins)
+                      .get(old);
           if (origin != null && !now.isEmpty()) {
             moved.put(now, origin);
           }
         });
     unsaved |= !moved.isEmpty();
     moved.forEach(origins::putIfAbsent);
+    moved.keySet().stream().filter(c -> !selection.hides(name, c)).forEach(exposed::add);
     if (known.isPresent()) {
       Table before = known.get();
       List<String> names =
@@ -252,7 +245,7 @@ public final class HiddenColumnGuard {
     } else {
       // A shadow table takes the place of its original later.
       tables.values().stream()
-          .filter(table -> !table.hidden().isEmpty() && isNamedAfter(name, table.name()))
+          .filter(table -> !table.hidden().isEmpty() && table.isPartOfName(name))
           .forEach(
               table ->
                   moved.forEach(
@@ -354,15 +347,8 @@ public final class HiddenColumnGuard {
       return Optional.empty();
     }
     unsaved = false;
-    return Optional.of(new ColumnHistory(origins, List.copyOf(tables.values())).toOffset());
-  }
-
-  private static boolean isNamedAfter(TableName copy, TableName original) {
-    return lower(copy.table()).contains(lower(original.table()));
-  }
-
-  private static List<String> present(Table table) {
-    return table.columns().names().stream().filter(c -> !c.isEmpty()).toList();
+    return Optional.of(
+        new ColumnHistory(origins, exposed, List.copyOf(tables.values())).toOffset());
   }
 
   private static Columns lower(Columns columns) {

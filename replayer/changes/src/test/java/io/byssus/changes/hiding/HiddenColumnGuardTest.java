@@ -88,6 +88,14 @@ class HiddenColumnGuardTest {
           users#1:id,name,email users#1:id,name,e,email               | users
           users#1:id,name,email users#2:id,name,e                     | users
           users#1:id,name,email -users people#1:id,a,b                | people
+          users#1:id,name,email -users named#1:id,name,e              | named
+          users:email>e -users named:id,name,e                        | named
+          -users named:email>e named:id,name,e                        | named
+          users:email>mail -users named:id,mail                       | named
+          -users named:email>mail named:id,name,mail                  | named
+          named:id users:email>e named:id,name,e -users               | named
+          named:id -users named:email>e named:id,name,e               | named
+          users:email>mail named:id,mail                              |
           """)
   void hiddenValuesAreFollowedAcrossRestarts(String steps, String withheld) {
     var guard = new HiddenColumnGuard(SELECTION, null);
@@ -115,6 +123,14 @@ class HiddenColumnGuardTest {
                 + " d.users to 'exclude'; if the values are not confidential, add d.users to"
                 + " 'tables' without a wildcard"),
         guard.withheld());
+  }
+
+  @Test
+  void aRenameOfATableAndItsColumnIsFoundIfTheLogIsLost() {
+    var guard = new HiddenColumnGuard(SELECTION, null);
+    guard.start(tables("users:id,name,email"), false, Set.of());
+    guard.start(tables("named:id,name,e orders:id,total"), false, Set.of());
+    assertWithheld("named", guard);
   }
 
   private static void apply(String step, HiddenColumnGuard guard) {

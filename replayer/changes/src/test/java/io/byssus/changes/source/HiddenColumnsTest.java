@@ -104,6 +104,20 @@ class HiddenColumnsTest {
     assertEquals(List.of("people"), withheld());
   }
 
+  @ParameterizedTest
+  @EnumSource
+  void aListedTableIsWithheldIfItAndItsHiddenColumnWereRenamed(Engine engine) throws Exception {
+    start(engine, "listed");
+    capture.stopTask();
+    execute(
+        "RENAME TABLE users TO accounts",
+        "ALTER TABLE accounts DROP passport, RENAME COLUMN hash TO digest",
+        "CREATE TABLE last (id INT PRIMARY KEY)",
+        "INSERT INTO last VALUES (1)");
+    await(1, () -> mirror("last").size());
+    assertEquals(List.of("accounts"), withheld());
+  }
+
   @Test
   void aSourceWhoseTablesWereDroppedSaysSo() throws Exception {
     start(Engine.MARIADB, "emptied");
@@ -124,7 +138,7 @@ class HiddenColumnsTest {
     var spec =
         new ChangeSourceSpec(
             Capture.spec(server).origin(),
-            List.of(name + ".*"),
+            List.of(name + ".*", name + ".accounts"),
             List.of(name + ".TMP_*"),
             List.of(name + ".users.passport"),
             List.of(name + ".users.hash"),
