@@ -7,7 +7,9 @@ import io.byssus.tables.TableName;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -74,6 +76,35 @@ record ColumnHistory(Map<String, String> origins, Set<String> exposed, List<Tabl
           present().stream().filter(c -> origin(c) != null && !now.present().contains(c)).toList();
       long replacements = now.hidden.stream().filter(c -> !hidden.contains(c)).count();
       return lost.size() > replacements ? Optional.of(origin(lost.get(0))) : Optional.empty();
+    }
+
+    /**
+     * The columns of a replacement that may be a vanished hidden column under the name of a dropped
+     * one. It has kept its position, or has moved up by one.
+     */
+    List<String> inPlaceOfHidden(Table now) {
+      List<String> names = now.present();
+      List<String> found = new ArrayList<>();
+      for (String column : hidden) {
+        int index = Math.min(present().indexOf(column), names.size());
+        if (index >= 0 && !names.contains(column)) {
+          List<String> near =
+              names.subList(Math.max(0, index - 1), Math.min(index + 1, names.size()));
+          if (near.stream().noneMatch(now.hidden::contains)) {
+            found.addAll(near);
+          }
+        }
+      }
+      return found;
+    }
+
+    /** This table after the hidden ones among some columns were dropped. */
+    Table withoutHidden(Collection<String> dropped) {
+      List<String> names =
+          columns.names().stream()
+              .map(c -> hidden.contains(c) && dropped.contains(c) ? "" : c)
+              .toList();
+      return new Table(name, new Columns(columns.id(), names), hidden, doubts, gone);
     }
 
     /** Whether another table is probably a copy of this one. */

@@ -13,10 +13,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -105,15 +107,23 @@ public final class HiddenColumnGuard {
         doubt(table, table.visible(), resemblesHidingTable(table) ? origins : ofMissingTables);
       }
     }
+    // The stream of an earlier release may be behind the statement that added a hidden column.
+    tables.replaceAll(
+        (name, t) ->
+            captured.contains(name) && t.columns().id().isEmpty()
+                ? t.withoutHidden(t.hidden())
+                : t);
   }
 
-  /** Takes a notice of the stream, and returns the table if its {@link #obstacle} has changed. */
-  public Optional<TableName> apply(TableName table, ColumnNotice.Event event) {
+  /** Takes a notice of the stream, and returns the tables whose {@link #obstacle} has changed. */
+  public List<TableName> apply(TableName table, ColumnNotice.Event event) {
     if (entries.isEmpty()) {
-      return Optional.empty();
+      return List.of();
     }
-    TableName name = event instanceof Columns ? table : find(table).map(Table::name).orElse(table);
-    Optional<String> before = obstacle(name);
+    // A statement may affect the original of a shadow table, or spell a name in another case.
+    Supplier<Map<TableName, String>> obstacles =
+        () -> event instanceof Columns ? withheld(Set.of(table)) : withheld();
+    Map<TableName, String> before = obstacles.get();
     if (event instanceof Columns columns) {
       define(table, columns);
     } else if (event instanceof ColumnNotice.Renamed renamed) {
@@ -121,7 +131,11 @@ public final class HiddenColumnGuard {
     } else if (event instanceof ColumnNotice.CreatedFromQuery created) {
       createFromQuery(table, created.names());
     }
-    return obstacle(name).equals(before) ? Optional.empty() : Optional.of(name);
+    Map<TableName, String> after = obstacles.get();
+    return Stream.concat(before.keySet().stream(), after.keySet().stream())
+        .distinct()
+        .filter(name -> !Objects.equals(before.get(name), after.get(name)))
+        .toList();
   }
 
   /** Takes note that a table was dropped or renamed. */
@@ -153,7 +167,8 @@ public final class HiddenColumnGuard {
         tables.values().stream().filter(t -> !id.isEmpty() && t.columns().id().equals(id)).toList();
     same.forEach(earlier -> doubt(now, now.visible(), earlier.originsByIndex(now)));
     if (before != null && !same.contains(before)) {
-      before.lostOrigin(now).ifPresent(origin -> doubtAll(now, added, origin));
+      List<String> successors = added.isEmpty() ? before.inPlaceOfHidden(now) : added;
+      before.lostOrigin(now).ifPresent(origin -> doubtAll(now, successors, origin));
     }
     if (isNew(before, now) && !selection.names(name)) {
       doubt(now, added, origins);
@@ -225,7 +240,7 @@ public final class HiddenColumnGuard {
                       .map(Table::doubts)
                       .orElse(origins)
                       .get(old);
-          if (origin != null && !now.isEmpty()) {
+          if (origin != null && !now.isEmpty() && !now.equals(old)) {
             moved.put(now, origin);
           }
         });
@@ -243,17 +258,14 @@ public final class HiddenColumnGuard {
       now.doubts().putAll(moved);
       put(now);
     } else {
-      // A shadow table takes the place of its original later.
-      tables.values().stream()
-          .filter(table -> !table.hidden().isEmpty() && table.isPartOfName(name))
-          .forEach(
-              table ->
-                  moved.forEach(
-                      (column, origin) -> {
-                        if (!table.columns().names().contains(column)) {
-                          table.doubts().put(column, origin);
-                        }
-                      }));
+      // A shadow table takes the place of its original later, and no notice marks that moment.
+      for (Table original : List.copyOf(tables.values())) {
+        if (!original.hidden().isEmpty() && original.isPartOfName(name)) {
+          original.doubts().putAll(moved);
+          tables.put(original.name(), original.withoutHidden(newNames.keySet()));
+          unsaved = true;
+        }
+      }
     }
   }
 
@@ -336,8 +348,12 @@ public final class HiddenColumnGuard {
 
   /** The withheld tables, with the reasons. */
   public Map<TableName, String> withheld() {
+    return withheld(tables.keySet());
+  }
+
+  private Map<TableName, String> withheld(Set<TableName> names) {
     Map<TableName, String> withheld = new LinkedHashMap<>();
-    tables.keySet().forEach(name -> obstacle(name).ifPresent(why -> withheld.put(name, why)));
+    names.forEach(name -> obstacle(name).ifPresent(why -> withheld.put(name, why)));
     return withheld;
   }
 

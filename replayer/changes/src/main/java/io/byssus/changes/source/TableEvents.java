@@ -154,7 +154,7 @@ final class TableEvents {
     withheld
         .guard()
         .apply(notice.table(), notice.event())
-        .ifPresent(table -> redefined(table, "its columns have changed", position, records));
+        .forEach(table -> redefined(table, "its columns have changed", position, records));
   }
 
   private void redefined(

@@ -48,6 +48,15 @@ class HiddenColumnGuardTest {
     assertWithheld("b", guard);
   }
 
+  @Test
+  void anUpgradedSourceMayLagBehindTheAdditionOfAHiddenColumn() {
+    var guard = new HiddenColumnGuard(SELECTION, null);
+    guard.start(tables("users:id,name,email"), true, Set.of(name("users")));
+    apply("users:id,name", guard);
+    apply("users:id,name,email", guard);
+    assertWithheld(null, guard);
+  }
+
   /**
    * The steps are a table, {@code -GONE}, {@code TABLE:OLD>NEW,…} or {@code +TABLE} for a query.
    */
@@ -95,6 +104,15 @@ class HiddenColumnGuardTest {
           -users named:email>mail named:id,name,mail                  | named
           named:id users:email>e named:id,name,e -users               | named
           named:id -users named:email>e named:id,name,e               | named
+          _users_gho:name>,email>name users:id,name                   | users
+          _users_gho:name>email,email>name users:id,name,email        | users
+          users:id,name,email,url tmp:email>url _users_gho:url>url |
+          _users_gho:email> users:id,name                             |
+          users:id,name                                               | users
+          users#1:id,name,email users#2:id,name                       | users
+          users:id,mail,email _users_gho:email>,mail>email users:id,email |
+          users:id,email,mail _users_gho:mail>,email>mail users:id,mail |
+          users#1:id,name,email,mail users#2:id,name,email            |
           users:email>mail named:id,mail                              |
           """)
   void hiddenValuesAreFollowedAcrossRestarts(String steps, String withheld) {

@@ -118,6 +118,27 @@ class HiddenColumnsTest {
     assertEquals(List.of("accounts"), withheld());
   }
 
+  @ParameterizedTest
+  @EnumSource
+  void aShadowTableCannotMoveHiddenValuesToAVisibleColumn(Engine engine) throws Exception {
+    start(engine, "swapped");
+    migrateInShadow("DROP passport", "id, name, hash");
+    execute("UPDATE users SET name = 'Bea'");
+    await(Map.of("1", ADA.replace("Ada", "Bea") + "}"), () -> mirror("users"));
+    migrateInShadow("DROP name, CHANGE hash name TEXT", "id, hash");
+    await(List.of("users"), this::withheld);
+    await(Map.of(), () -> mirror("users"));
+  }
+
+  private void migrateInShadow(String clauses, String columns) {
+    execute(
+        "CREATE TABLE _users_gho LIKE users",
+        "ALTER TABLE _users_gho " + clauses,
+        "INSERT INTO _users_gho SELECT " + columns + " FROM users",
+        "RENAME TABLE users TO _users_del, _users_gho TO users",
+        "DROP TABLE _users_del");
+  }
+
   @Test
   void aSourceWhoseTablesWereDroppedSaysSo() throws Exception {
     start(Engine.MARIADB, "emptied");
