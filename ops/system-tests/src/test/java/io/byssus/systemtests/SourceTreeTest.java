@@ -139,10 +139,9 @@ class SourceTreeTest {
   }
 
   @Test
-  void
-      rocksDbIsUsedOnlyInTheStorageModuleAndWhatItIsMeasuredAgainstAndJRaftOnlyInTheControlPlane() {
-    // The stores of Kafka Streams are RocksDB's, too, and share one cache.
-    List<String> users = List.of("server/storage", "replayer/node", CEILINGS);
+  void rocksDbIsUsedOnlyByModulesWithLocalStoresAndJRaftOnlyInTheControlPlane() {
+    // The stores of Kafka Streams are RocksDB's, too, and share one cache. Capture indexes keys.
+    List<String> users = List.of("server/storage", "replayer/node", "replayer/changes", CEILINGS);
     none(SourceRules.usedOutside(users, "org.rocksdb", others()));
     none(SourceRules.usedOutside(List.of("control-plane/node"), "com.alipay.sofa.jraft", others()));
   }

@@ -6,12 +6,13 @@ import io.debezium.relational.TableId;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
@@ -19,6 +20,20 @@ import java.util.function.Predicate;
  * these actions itself, so the binlog has no events for the rows that they change.
  */
 final class Cascades {
+  /**
+   * A chain of foreign keys from a changed table.
+   *
+   * @param key the last foreign key
+   * @param deletes whether that key deletes rows, rather than updating them
+   * @param origins see {@link #origin}; the keys are in lower case
+   */
+  record Path(ForeignKey key, boolean deletes, Map<String, String> origins) {
+    /** The column of the changed table whose value a column of the affected rows has. */
+    Optional<String> origin(String column) {
+      return Optional.ofNullable(origins.get(column.toLowerCase(Locale.ROOT)));
+    }
+  }
+
   private final Map<TableId, List<ForeignKey>> byParent = new HashMap<>();
 
   /** Replaces the foreign keys of a child table. */
@@ -39,44 +54,49 @@ final class Cascades {
   }
 
   /**
-   * Returns the tables that a change may reach, each with the foreign key that changes it.
+   * Returns the paths along which a change may cascade.
    *
    * @param deleted whether rows of the table were deleted
    * @param updated accepts the columns whose values changed
    */
-  Map<TableId, ForeignKey> reached(TableId table, boolean deleted, Predicate<String> updated) {
-    Map<TableId, ForeignKey> reached = new LinkedHashMap<>();
-    follow(table, deleted, updated, reached, new HashSet<>());
+  Set<Path> reached(TableId table, boolean deleted, Predicate<String> updated) {
+    Set<Path> reached = new LinkedHashSet<>();
+    follow(table, deleted, updated, Optional::of, reached);
     return reached;
   }
 
   /** The tables that any change of these tables may reach. */
   Set<TableId> descendants(Collection<TableId> parents) {
     Set<TableId> all = new LinkedHashSet<>();
-    parents.forEach(parent -> all.addAll(reached(parent, true, column -> true).keySet()));
+    for (TableId parent : parents) {
+      reached(parent, true, column -> true).forEach(path -> all.add(path.key.child()));
+    }
     return all;
   }
-
-  private record Step(ForeignKey key, boolean deletes) {}
 
   private void follow(
       TableId table,
       boolean deleted,
       Predicate<String> updated,
-      Map<TableId, ForeignKey> reached,
-      Set<Step> taken) {
+      Function<String, Optional<String>> origin,
+      Set<Path> reached) {
     for (ForeignKey key : referringTo(table)) {
-      if (deleted && key.onDelete() == Action.CASCADE && taken.add(new Step(key, true))) {
-        reached.putIfAbsent(key.child(), key);
-        follow(key.child(), true, column -> false, reached, taken);
+      Map<String, String> origins = new HashMap<>();
+      for (int i = 0; i < key.columns().size(); i++) {
+        String column = key.columns().get(i).toLowerCase(Locale.ROOT);
+        origin.apply(key.parentColumns().get(i)).ifPresent(first -> origins.put(column, first));
       }
+      var delete = new Path(key, true, origins);
+      if (deleted && key.onDelete() == Action.CASCADE && reached.add(delete)) {
+        follow(key.child(), true, column -> false, delete::origin, reached);
+      }
+      var update = new Path(key, false, origins);
       boolean updates =
           (deleted && key.onDelete() == Action.SET_NULL)
               || (key.onUpdate() != Action.NONE && key.parentColumns().stream().anyMatch(updated));
-      if (updates && taken.add(new Step(key, false))) {
-        reached.putIfAbsent(key.child(), key);
+      if (updates && reached.add(update)) {
         Predicate<String> own = column -> key.columns().stream().anyMatch(column::equalsIgnoreCase);
-        follow(key.child(), false, own, reached, taken);
+        follow(key.child(), false, own, update::origin, reached);
       }
     }
   }

@@ -1,7 +1,9 @@
 package io.byssus.changes.binlog;
 
+import com.google.common.collect.Lists;
 import io.byssus.changes.database.ColumnNotice;
 import io.byssus.changes.database.TableNotice;
+import io.byssus.tables.SnapshotRequest;
 import io.byssus.tables.TableName;
 import io.debezium.connector.binlog.BinlogChangeRecordEmitter;
 import io.debezium.connector.binlog.BinlogOffsetContext;
@@ -9,14 +11,17 @@ import io.debezium.connector.mariadb.MariaDbOffsetContext;
 import io.debezium.connector.mariadb.MariaDbPartition;
 import io.debezium.data.Envelope.Operation;
 import io.debezium.pipeline.DataChangeEvent;
+import io.debezium.relational.Column;
 import io.debezium.relational.Table;
 import io.debezium.relational.TableId;
 import java.io.Serializable;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.source.SourceRecord;
 
@@ -97,6 +102,11 @@ final class ChangeOutput {
   }
 
   void notice(TableNotice.Kind kind, TableId table, String reason) throws InterruptedException {
+    notice(kind, table, List.of(), reason);
+  }
+
+  private void notice(TableNotice.Kind kind, TableId table, List<String> keys, String reason)
+      throws InterruptedException {
     noticed = true;
     enqueue(
         new TableNotice(
@@ -104,6 +114,7 @@ final class ChangeOutput {
             offset.getOffset(),
             kind,
             new TableName(table.catalog(), table.table()),
+            keys,
             reason,
             eventFile == null ? position(0) : new BinlogPosition(eventFile, eventStart)));
   }
@@ -122,6 +133,18 @@ final class ChangeOutput {
     if (suspects.add(table)) {
       notice(TableNotice.Kind.SUSPECT, table, reason);
     }
+  }
+
+  /** As {@link #suspect}, for the rows with these partition keys. */
+  void suspectRows(TableId table, List<String> keys, String reason) throws InterruptedException {
+    for (List<String> some : Lists.partition(keys, SnapshotRequest.MAX_KEYS)) {
+      notice(TableNotice.Kind.SUSPECT, table, some, reason);
+    }
+  }
+
+  /** Converts the binlog's values of a key column to their text in keys. */
+  Function<Object, String> keyText(Column column) {
+    return parts.schema().keyText(column);
   }
 
   /** Moves the offset past the transaction that ends with this event. */

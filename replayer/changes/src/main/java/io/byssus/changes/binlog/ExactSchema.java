@@ -1,6 +1,7 @@
 package io.byssus.changes.binlog;
 
 import io.byssus.changes.columns.ExactValues;
+import io.byssus.changes.database.RowFormat;
 import io.debezium.config.CommonConnectorConfig;
 import io.debezium.connector.binlog.BinlogConnectorConfig;
 import io.debezium.connector.common.CdcSourceTaskContext;
@@ -23,7 +24,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.function.Predicate;
+import org.apache.kafka.connect.data.Field;
 
 /**
  * The definitions of the captured tables at the reader's position, kept in Debezium's schema
@@ -31,6 +34,7 @@ import java.util.function.Predicate;
  */
 final class ExactSchema extends MariaDbDatabaseSchema {
   private final MariaDbConnectorConfig config;
+  private final ExactValues values;
   private final boolean ignoresCase;
   private final Map<TableId, Long> revisions = new ConcurrentHashMap<>();
   private final Map<TableId, RuntimeException> failures = new ConcurrentHashMap<>();
@@ -44,6 +48,7 @@ final class ExactSchema extends MariaDbDatabaseSchema {
       CdcSourceTaskContext<? extends CommonConnectorConfig> context) {
     super(config, values, topics, config.schemaNameAdjuster(), anyLetterCase, converters, context);
     this.config = config;
+    this.values = values;
     ignoresCase = anyLetterCase;
   }
 
@@ -63,6 +68,12 @@ final class ExactSchema extends MariaDbDatabaseSchema {
   private static Predicate<String> columnFilter(MariaDbConnectorConfig config, TableId id) {
     return column ->
         config.getColumnFilter().matches(id.catalog(), id.schema(), id.table(), column);
+  }
+
+  /** Converts the binlog's values of a key column to their text in keys. */
+  Function<Object, String> keyText(Column column) {
+    var field = new Field(column.name(), 0, values.schemaBuilder(column).build());
+    return RowFormat.keyText(field.schema()).compose(values.converter(column, field)::convert);
   }
 
   /** Whether the server compares the names of tables without regard to case. */

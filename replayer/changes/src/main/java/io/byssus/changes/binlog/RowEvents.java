@@ -7,6 +7,7 @@ import com.github.shyiko.mysql.binlog.event.WriteRowsEventData;
 import com.github.shyiko.mysql.binlog.event.deserialization.EventDeserializer;
 import com.github.shyiko.mysql.binlog.io.ByteArrayInputStream;
 import com.google.common.base.Throwables;
+import io.byssus.changes.binlog.CascadedRows.Parents;
 import io.byssus.changes.binlog.TableDefinition.Action;
 import io.byssus.changes.binlog.TableDefinition.ForeignKey;
 import io.byssus.changes.columns.BinlogRows;
@@ -30,7 +31,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Decodes committed row events and emits their rows. An event that cannot be decoded makes its
- * table suspect, and so does a foreign key's action for the table that it changes.
+ * table suspect, and so does a foreign key's action for the rows that it may change.
  */
 final class RowEvents {
   /** A value of {@code skipRows}: the rows are emitted with an offset that does not count them. */
@@ -76,12 +77,14 @@ final class RowEvents {
 
   private final TableTracker tracker;
   private final ChangeOutput out;
+  private final CascadedRows cascaded;
   private final Map<Long, Mapped> maps = new HashMap<>();
   private EventDeserializer decoders = BinlogRows.readBy(new EventDeserializer());
 
   RowEvents(TableTracker tracker, ChangeOutput out) {
     this.tracker = tracker;
     this.out = out;
+    cascaded = new CascadedRows(tracker, out);
   }
 
   /** Bounds the cache of table maps; called between transactions. */
@@ -131,15 +134,16 @@ final class RowEvents {
     boolean deletes = EventType.isDelete(event.type());
     boolean emits = mapped.captured && mapped.key.length > 0;
     boolean versioned = mapped.rowEnd >= 0;
-    boolean compares =
+    boolean needsValues =
         cascades
-            && !deletes
-            && (versioned || mapped.children.stream().anyMatch(k -> k.onUpdate() != Action.NONE));
+            && (deletes
+                || versioned
+                || mapped.children.stream().anyMatch(k -> k.onUpdate() != Action.NONE));
     if (mapped.captured && mapped.table == null) {
       tracker.skip(id);
     }
     Optional<List<Change>> changes =
-        mapped.table != null && (emits || compares) ? decode(event, mapped) : Optional.empty();
+        mapped.table != null && (emits || needsValues) ? decode(event, mapped) : Optional.empty();
     // A task that has emitted rows of the event has also emitted these notices.
     if (cascades && skipRows <= 0) {
       Predicate<String> updated =
@@ -150,7 +154,10 @@ final class RowEvents {
               && changes
                   .map(all -> all.stream().anyMatch(c -> visible(mapped, c.after) == null))
                   .orElse(true);
-      cascade(id, deletes || ends, updated);
+      Optional<Parents> parents = changes.map(all -> parents(mapped, all));
+      for (Cascades.Path path : tracker.cascades().reached(id, deletes || ends, updated)) {
+        cascaded.report(path, parents, (deletes || ends ? "a DELETE of " : "an UPDATE of ") + id);
+      }
     }
     if (emits && changes.isPresent()) {
       try {
@@ -161,16 +168,20 @@ final class RowEvents {
     }
   }
 
-  private void cascade(TableId parent, boolean deletes, Predicate<String> updated)
-      throws InterruptedException {
-    for (ForeignKey key : tracker.cascades().reached(parent, deletes, updated).values()) {
-      if (tracker.isCaptured(key.child())) {
-        out.suspect(
-            key.child(),
-            "%s of %s at %s may have cascaded to this table by foreign key %s, and the binlog does not record cascaded changes"
-                .formatted(deletes ? "a DELETE" : "an UPDATE", parent, out.where(), key.name()));
+  /** The old and new states of the rows whose change may cascade. */
+  private static Parents parents(Mapped mapped, List<Change> changes) {
+    List<Serializable[]> rows = new ArrayList<>();
+    for (Change change : changes) {
+      if (visible(mapped, change.after) == null) {
+        rows.add(change.before);
+      } else if (mapped.children.stream()
+          .flatMap(key -> key.parentColumns().stream())
+          .anyMatch(column -> differs(mapped, column, List.of(change)))) {
+        rows.add(change.before);
+        rows.add(change.after);
       }
     }
+    return new Parents(mapped.table, rows);
   }
 
   private static boolean differs(Mapped mapped, String name, List<Change> changes) {

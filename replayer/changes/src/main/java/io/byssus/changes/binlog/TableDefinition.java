@@ -9,8 +9,10 @@ import io.debezium.relational.TableId;
 import java.sql.Types;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -43,10 +45,12 @@ final class TableDefinition {
   private final List<List<String>> hashedKeys = new ArrayList<>();
   private final List<ForeignKey> foreignKeys = new ArrayList<>();
   private final List<String> generated = new ArrayList<>();
+  private final Map<String, String> collations = new HashMap<>();
   private final Table table;
   private List<String> primaryKey = List.of();
   private String engine = "";
   private String charset;
+  private String collation = "";
   private String rowEnd;
   private boolean sequence;
 
@@ -69,6 +73,8 @@ final class TableDefinition {
     while (!sql.atEnd()) {
       if (sql.accept("CHARSET", "=")) {
         charset = sql.name();
+      } else if (sql.accept("COLLATE", "=")) {
+        collation = sql.name();
       } else if (sql.accept("ENGINE", "=")) {
         engine = sql.keyword();
       } else if (sql.accept("SEQUENCE", "=", "1")) {
@@ -101,6 +107,13 @@ final class TableDefinition {
   /** The names of the generated columns. */
   List<String> generated() {
     return generated;
+  }
+
+  /**
+   * The collation of a text column; empty if the server omits it as its character set's default.
+   */
+  String collation(String column) {
+    return collations.getOrDefault(column, collation);
   }
 
   /** Whether the key is a primary key, rather than a unique key that serves as one. */
@@ -249,6 +262,9 @@ final class TableDefinition {
     while (!sql.atElementEnd()) {
       if (sql.accept("CHARACTER", "SET")) {
         column.charsetName(sql.name());
+        collations.put(column.name(), "");
+      } else if (sql.accept("COLLATE")) {
+        collations.put(column.name(), sql.name());
       } else if (sql.accept("NOT", "NULL")) {
         column.optional(false);
       } else if (sql.accept("AS", "ROW", "END")) {

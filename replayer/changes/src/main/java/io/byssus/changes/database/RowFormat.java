@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.io.SerializedString;
 import io.byssus.tables.RowKey;
 import java.io.IOException;
 import java.util.List;
+import java.util.function.Function;
 import org.apache.kafka.connect.data.Field;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.Struct;
@@ -36,6 +37,11 @@ public final class RowFormat {
         envelope.field("after").schema().fields().stream()
             .map(f -> Column.of(f, ColumnFormat.of(f.schema())))
             .toList();
+  }
+
+  /** Converts the values of a key column to their text in a {@link RowKey}. */
+  public static Function<Object, String> keyText(Schema column) {
+    return ColumnFormat.ofKey(column).text();
   }
 
   /** Whether the table's columns are still those that this format writes. */

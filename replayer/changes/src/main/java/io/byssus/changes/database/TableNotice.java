@@ -1,6 +1,7 @@
 package io.byssus.changes.database;
 
 import io.byssus.tables.TableName;
+import java.util.List;
 import java.util.Map;
 import org.apache.kafka.connect.source.SourceRecord;
 
@@ -25,6 +26,7 @@ public final class TableNotice extends SourceRecord {
 
   private final Kind kind;
   private final TableName table;
+  private final List<String> partitionKeys;
   private final String reason;
   private final LogPosition position;
 
@@ -41,9 +43,22 @@ public final class TableNotice extends SourceRecord {
       TableName table,
       String reason,
       LogPosition position) {
+    this(partition, offset, kind, table, List.of(), reason, position);
+  }
+
+  /** Creates a notice that has {@link #partitionKeys}. */
+  public TableNotice(
+      Map<String, ?> partition,
+      Map<String, ?> offset,
+      Kind kind,
+      TableName table,
+      List<String> partitionKeys,
+      String reason,
+      LogPosition position) {
     super(partition, offset, "notices", null, null);
     this.kind = kind;
     this.table = table;
+    this.partitionKeys = List.copyOf(partitionKeys);
     this.reason = reason;
     this.position = position;
   }
@@ -56,6 +71,11 @@ public final class TableNotice extends SourceRecord {
   /** The affected table. */
   public TableName table() {
     return table;
+  }
+
+  /** The partition keys of the suspect rows; empty if the notice concerns all rows. */
+  public List<String> partitionKeys() {
+    return partitionKeys;
   }
 
   /** The cause, for users. */

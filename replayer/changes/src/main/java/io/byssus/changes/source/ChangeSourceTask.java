@@ -57,6 +57,7 @@ public final class ChangeSourceTask extends SourceTask {
   private Map<String, String> config;
   private CaptureStatus status;
   private TableTopics topics;
+  private TopicKeyIndex published;
   private TopicRecords out;
   private Database server;
   private DatabaseCheck database;
@@ -101,6 +102,14 @@ public final class ChangeSourceTask extends SourceTask {
     if (!config.containsKey(ChangeStream.ORIGIN)) {
       topics.createSchemaHistory();
     }
+    published =
+        new TopicKeyIndex(
+            topics,
+            settings -> {
+              Map<String, Object> all = new HashMap<>(kafka);
+              all.putAll(settings);
+              return clients.consumer(prefix + "keys", all);
+            });
     out = new TopicRecords(topics, status);
     stream = ChangeStream.partition(config);
     String requestsTopic = topics.requests();
@@ -160,6 +169,7 @@ public final class ChangeSourceTask extends SourceTask {
         new TableCopies(
             changes,
             topics,
+            published,
             out,
             status,
             new DueCopies(System::nanoTime, progress),
@@ -252,7 +262,10 @@ public final class ChangeSourceTask extends SourceTask {
     asked
         .request()
         .table()
-        .ifPresent(table -> copies.add(new DueCopies.Due(table, asked.request(), asked.next())));
+        .ifPresent(
+            table ->
+                copies.add(
+                    new DueCopies.Due(table, asked.request(), asked.next(), asked.cascade())));
   }
 
   private Position mark(long nextRequest) {
@@ -282,6 +295,9 @@ public final class ChangeSourceTask extends SourceTask {
     } finally {
       if (requests != null) {
         requests.close();
+      }
+      if (published != null) {
+        published.close();
       }
       if (topics != null) {
         topics.close();

@@ -1,5 +1,7 @@
 package io.byssus.changes.source;
 
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
 import io.byssus.clustermap.Backoff;
 import io.byssus.tables.SnapshotRequest;
 import io.byssus.tables.TableName;
@@ -16,15 +18,22 @@ import java.util.function.LongSupplier;
 
 /**
  * The requests for snapshots of single tables that are not carried out yet. They are served in
- * order, except that a table which has to wait does not hold up the others. Not thread-safe.
+ * order, except that a table which has to wait does not hold up the others, and that cascades take
+ * turns with copies of whole tables. Not thread-safe.
  */
 final class DueCopies {
   /**
    * A request that is due.
    *
    * @param next the offset after it in the topic of requests
+   * @param cascade whether the source has written it because of a cascade
    */
-  record Due(TableName table, SnapshotRequest request, long next) {
+  record Due(TableName table, SnapshotRequest request, long next, boolean cascade) {
+    /** Whether rows that the copy does not find get a delete record. */
+    boolean deletesRows() {
+      return cascade && !request.partitionKeys().isEmpty();
+    }
+
     boolean isWatermark() {
       return !request.watermark().isEmpty();
     }
@@ -39,6 +48,12 @@ final class DueCopies {
 
   /** How many rows of a table may be read again before that limit applies. */
   private static final long BURST_ROWS = 1_000_000;
+
+  /** If more partition keys of a table are waiting, the whole table is read instead. */
+  static final int MAX_WAITING_KEYS = 100_000;
+
+  /** How long a copy of a whole table runs before it yields to cascades. */
+  static final Duration TURN = Duration.ofSeconds(2);
 
   private static final Duration MIN_RETRY = Duration.ofMillis(100);
   private static final Duration MAX_RETRY = Duration.ofSeconds(10);
@@ -57,7 +72,18 @@ final class DueCopies {
   private final Set<TableName> recurring = new HashSet<>();
   private final Set<TableName> waiting = new HashSet<>();
   private final CopyProgress progress;
+
+  /** The partition keys of unfinished cascades, including those of {@link #unread}. */
+  private final Multiset<TableName> waitingKeys = HashMultiset.create();
+
+  /** The requests of {@link #needRows} that have not been read back from their topic. */
+  private final Multiset<SnapshotRequest> unread = HashMultiset.create();
+
   private long highest;
+  private long startedNanos;
+
+  /** Cascades up to this request precede all other requests. */
+  private long urgent;
 
   DueCopies(LongSupplier nanos, CopyProgress progress) {
     this.nanos = nanos;
@@ -85,6 +111,33 @@ final class DueCopies {
     return first;
   }
 
+  /**
+   * Records that a cascade may have changed the rows with some partition keys.
+   *
+   * @return true if the request must be written; false if the whole table must be read instead
+   */
+  boolean needRows(TableName table, SnapshotRequest request) {
+    int keys = request.partitionKeys().size();
+    if (isNeeded(table) || waitingKeys.count(table) + keys > MAX_WAITING_KEYS) {
+      return false;
+    }
+    waitingKeys.add(table, keys);
+    unread.add(request);
+    return true;
+  }
+
+  /** Whether the rows of a cascade to this table have not been read yet. */
+  boolean hasCascades(TableName table) {
+    return waitingKeys.contains(table);
+  }
+
+  /** Whether a copy of the whole table or of a cascade's rows is needed or unfinished. */
+  boolean isSuspect(TableName table) {
+    return isNeeded(table)
+        || hasCascades(table)
+        || due.stream().anyMatch(d -> d.isWholeTable() && d.table.equals(table));
+  }
+
   /** Whether a copy of the whole table is needed that has not started yet. */
   boolean isNeeded(TableName table) {
     return requested.contains(table);
@@ -96,7 +149,10 @@ final class DueCopies {
       return;
     }
     due.add(more);
-    if (progress.covers(more)) {
+    if (more.cascade && !unread.remove(more.request)) {
+      waitingKeys.add(more.table, more.request.partitionKeys().size());
+    }
+    if (more.cascade || progress.covers(more)) {
       return;
     }
     if (!more.isWatermark() && (!waiting.add(more.table) || !more.isWholeTable())) {
@@ -108,27 +164,46 @@ final class DueCopies {
     }
   }
 
-  /** Returns the first request that need not wait. */
+  /** Returns the next request that need not wait. */
   Optional<Due> next() {
+    return nextUrgent().or(() -> due.stream().filter(this::isReady).findFirst());
+  }
+
+  private Optional<Due> nextUrgent() {
+    return due.stream()
+        .takeWhile(d -> d.next <= urgent)
+        .filter(d -> d.deletesRows() && isReady(d))
+        .findFirst();
+  }
+
+  private boolean isReady(Due next) {
     long now = nanos.getAsLong();
-    for (Due next : due) {
-      Retry retry = retries.get(next.table);
-      boolean paused =
-          next.isWholeTable()
-              && recurring.contains(next.table)
-              && !progress.covers(next)
-              && now - pausedUntil.getOrDefault(next.table, now) < 0;
-      if (!paused && (retry == null || now - retry.at >= 0)) {
-        return Optional.of(next);
-      }
+    Retry retry = retries.get(next.table);
+    boolean paused =
+        next.isWholeTable()
+            && recurring.contains(next.table)
+            && !progress.covers(next)
+            && now - pausedUntil.getOrDefault(next.table, now) < 0;
+    return !paused && (retry == null || now - retry.at >= 0);
+  }
+
+  /**
+   * Returns whether the running copy of a whole table must yield to the cascades that are waiting
+   * now. Later cascades wait for its next turn, so neither can starve the other.
+   */
+  boolean endTurn() {
+    if (nanos.getAsLong() - startedNanos < TURN.toNanos()) {
+      return false;
     }
-    return Optional.empty();
+    urgent = highest;
+    return nextUrgent().isPresent();
   }
 
   /** Starts a request, and returns all requests that its copy satisfies. */
   List<Due> start(Due first) {
+    startedNanos = nanos.getAsLong();
     if (!first.isWholeTable()) {
-      return List.of(first);
+      return first.deletesRows() ? withLaterCascades(first) : List.of(first);
     }
     if (progress.covers(first)) {
       // A later request needs the rows that the interrupted copy has read already.
@@ -138,6 +213,21 @@ final class DueCopies {
     recurring.remove(first.table);
     waiting.remove(first.table);
     return due.stream().filter(d -> d.isWholeTable() && d.table.equals(first.table)).toList();
+  }
+
+  private List<Due> withLaterCascades(Due first) {
+    List<Due> merged = new ArrayList<>();
+    int keys = 0;
+    for (Due next : due) {
+      if (next.deletesRows() && next.table.equals(first.table)) {
+        keys += next.request.partitionKeys().size();
+        if (keys > SnapshotRequest.MAX_KEYS) {
+          break;
+        }
+        merged.add(next);
+      }
+    }
+    return merged;
   }
 
   /**
@@ -168,24 +258,30 @@ final class DueCopies {
     }
   }
 
+  /** Counts rows that a copy of a whole table has read again towards the table's pause. */
+  void charge(TableName table, long rows) {
+    long rested = nanos.getAsLong() - BURST_ROWS * PAUSE_PER_ROW_NANOS;
+    long earlier = pausedUntil.getOrDefault(table, rested);
+    pausedUntil.put(table, (earlier - rested > 0 ? earlier : rested) + rows * PAUSE_PER_ROW_NANOS);
+  }
+
   /**
    * Removes requests that are carried out.
    *
-   * @param rows how many rows their copy has written
    * @return the offset of the first request that a later task must carry out
    */
-  long done(List<Due> satisfied, long rows) {
+  long done(List<Due> satisfied) {
     Due first = satisfied.get(0);
     due.removeAll(new HashSet<>(satisfied));
     retries.remove(first.table);
     progress.finished(satisfied.get(satisfied.size() - 1).next, due.stream().map(Due::next));
     if (first.isWholeTable()) {
       progress.discard(first.table);
-      long rested = nanos.getAsLong() - BURST_ROWS * PAUSE_PER_ROW_NANOS;
-      long earlier = pausedUntil.getOrDefault(first.table, rested);
-      pausedUntil.put(
-          first.table, (earlier - rested > 0 ? earlier : rested) + rows * PAUSE_PER_ROW_NANOS);
-    } else if (due.stream().noneMatch(d -> !d.isWatermark() && d.table.equals(first.table))) {
+      urgent = highest;
+    } else if (first.cascade) {
+      satisfied.forEach(d -> waitingKeys.remove(d.table, d.request.partitionKeys().size()));
+    } else if (due.stream()
+        .noneMatch(d -> !d.isWatermark() && !d.cascade && d.table.equals(first.table))) {
       waiting.remove(first.table);
     }
     return due.isEmpty() ? highest : due.get(0).next - 1;

@@ -1,8 +1,10 @@
 package io.byssus.changes.source;
 
 import io.byssus.tables.SnapshotRequest;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -15,8 +17,11 @@ import org.slf4j.LoggerFactory;
  * Reads the requests for snapshots, from the first one on that was not carried out. For one thread.
  */
 final class RequestReader implements AutoCloseable {
-  /** A request, and the offset behind it. */
-  record Read(SnapshotRequest request, long next) {}
+  /** A request, the offset after it, and whether its record has the key {@link #CASCADE}. */
+  record Read(SnapshotRequest request, long next, boolean cascade) {}
+
+  /** Marks a request in the record's key, because earlier releases reject unknown fields. */
+  static final String CASCADE = "cascade";
 
   private static final Logger log = LoggerFactory.getLogger(RequestReader.class);
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -57,7 +62,9 @@ final class RequestReader implements AutoCloseable {
   private void read(Duration limit, List<Read> requests) {
     for (ConsumerRecord<byte[], byte[]> record : consumer.poll(limit)) {
       try {
-        requests.add(new Read(SnapshotRequest.fromJson(record.value()), record.offset() + 1));
+        boolean cascade = Arrays.equals(record.key(), CASCADE.getBytes(StandardCharsets.UTF_8));
+        requests.add(
+            new Read(SnapshotRequest.fromJson(record.value()), record.offset() + 1, cascade));
       } catch (IllegalArgumentException e) {
         log.warn(
             "Skipping an invalid snapshot request in {} at offset {}: {}",

@@ -4,9 +4,9 @@ import io.byssus.changes.database.ChangeStream;
 import io.byssus.changes.database.CopyRequest;
 import io.byssus.changes.database.DatabaseException;
 import io.byssus.changes.database.LogPosition;
-import io.byssus.changes.database.Row;
 import io.byssus.changes.database.SnapshotRate;
 import io.byssus.changes.database.TableCopy;
+import io.byssus.changes.database.TableNotice;
 import io.byssus.changes.source.DueCopies.Due;
 import io.byssus.changes.source.TopicRecords.Position;
 import io.byssus.tables.RowKey;
@@ -14,10 +14,8 @@ import io.byssus.tables.SnapshotRequest;
 import io.byssus.tables.TableName;
 import java.io.IOException;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongFunction;
@@ -38,15 +36,13 @@ import org.slf4j.LoggerFactory;
  */
 final class TableCopies implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(TableCopies.class);
-  private static final int MAX_BYTES = 8 << 20;
-
-  /** After this many failures or restarts in a row the table reports an error. */
-  private static final int QUIET_FAILURES = 4;
 
   private final ChangeStream database;
   private final TableTopics topics;
+  private final TopicKeys published;
   private final TopicRecords out;
   private final CaptureStatus status;
+  private final CopyErrors errors;
   private final LongSupplier clock;
   private final LongFunction<Position> mark;
   private final CopyProgress progress;
@@ -56,14 +52,12 @@ final class TableCopies implements AutoCloseable {
   /** The tables whose first snapshot has neither ended nor failed. */
   private final Set<TableName> loading = new HashSet<>();
 
-  private final Map<TableName, Integer> restarts = new HashMap<>();
   private Due current;
   private List<Due> satisfied;
   private TableCopy copy;
-  private ChangedKeys changed;
+  private CopyWriter writer;
   private List<Long> begin;
   private LogPosition newest;
-  private long rows;
   private boolean following;
 
   /**
@@ -75,6 +69,7 @@ final class TableCopies implements AutoCloseable {
   TableCopies(
       ChangeStream database,
       TableTopics topics,
+      TopicKeys published,
       TopicRecords out,
       CaptureStatus status,
       DueCopies due,
@@ -83,8 +78,10 @@ final class TableCopies implements AutoCloseable {
       LongFunction<Position> mark) {
     this.database = database;
     this.topics = topics;
+    this.published = published;
     this.out = out;
     this.status = status;
+    errors = new CopyErrors(status);
     this.due = due;
     progress = due.progress();
     this.rate = rate;
@@ -93,10 +90,11 @@ final class TableCopies implements AutoCloseable {
   }
 
   void add(Due more) {
-    boolean whole = more.isWholeTable() && !progress.isFinished(more.next());
-    if (whole && progress.isLoading() && !following) {
+    boolean reads =
+        (more.isWholeTable() || more.deletesRows()) && !progress.isFinished(more.next());
+    if (reads && more.isWholeTable() && progress.isLoading() && !following) {
       loading.add(more.table());
-    } else if (whole && !due.isNeeded(more.table())) {
+    } else if (reads && !due.isSuspect(more.table())) {
       status.suspect(more.table(), "a snapshot of it was requested");
     }
     due.add(more);
@@ -136,6 +134,18 @@ final class TableCopies implements AutoCloseable {
     }
   }
 
+  /** Requests the rows of a {@code SUSPECT} notice. */
+  void suspect(TableNotice notice, Position position, List<SourceRecord> records) {
+    TableName table = notice.table();
+    var request = new SnapshotRequest(Optional.of(table), notice.partitionKeys());
+    if (!request.partitionKeys().isEmpty() && due.needRows(table, request)) {
+      status.suspect(table, notice.reason());
+      out.cascade(request, position, records);
+    } else {
+      suspect(table, notice.reason(), true, position, records);
+    }
+  }
+
   /** Takes note of the position of the latest record from the stream. */
   void passed(LogPosition position) {
     newest = position;
@@ -143,9 +153,9 @@ final class TableCopies implements AutoCloseable {
 
   /** Takes note of a change from the stream. */
   void changed(TableName table, RowKey key) {
-    if (isCopying(table) && !copy.isStreamed()) {
+    if (isCopying(table)) {
       try {
-        changed.add(key);
+        writer.changed(key);
       } catch (IOException e) {
         failed(e);
       }
@@ -183,8 +193,6 @@ final class TableCopies implements AutoCloseable {
     }
     current = next.get();
     satisfied = due.start(current);
-    rows = 0;
-    changed = new ChangedKeys();
     TableName table = current.table();
     if (status.isLeftOut(table)) {
       if (current.isWatermark() && topics.exists(table)) {
@@ -194,13 +202,13 @@ final class TableCopies implements AutoCloseable {
       return;
     }
     Optional<CopyProgress.Copy> resumed = progress.of(current);
+    List<String> keys =
+        satisfied.stream().flatMap(d -> d.request().partitionKeys().stream()).distinct().toList();
     try {
-      List<String> keys =
-          current.isWholeTable()
-              ? null
-              : current.request().partitionKeys().stream().map(RowKey::firstColumn).toList();
+      List<String> firstKeys =
+          current.isWholeTable() ? null : keys.stream().map(RowKey::firstColumn).toList();
       String cursor = resumed.map(CopyProgress.Copy::cursor).orElse("");
-      copy = database.copy(new CopyRequest(table, keys, cursor, rate)).orElse(null);
+      copy = database.copy(new CopyRequest(table, firstKeys, cursor, rate)).orElse(null);
     } catch (DatabaseException e) {
       failed(e);
       return;
@@ -218,6 +226,8 @@ final class TableCopies implements AutoCloseable {
       again("capture has already read changes that are newer than the snapshot", 0);
     } else {
       begin = resumed.map(CopyProgress.Copy::begin).orElseGet(() -> topics.ends(table));
+      var cascade = current.deletesRows() ? new CopyWriter.Cascade(published, keys, begin) : null;
+      writer = new CopyWriter(table, copy, out, cascade);
       status.progress("snapshot of " + table);
     }
   }
@@ -238,10 +248,15 @@ final class TableCopies implements AutoCloseable {
           restart("the table was redefined");
           return;
         }
-        rows(position, records);
+        if (writer.write(clock.getAsLong(), position, records)) {
+          end(position, records);
+          return;
+        }
       }
-      if (copy != null) {
-        saveProgress(position, records);
+      if (saveProgress(position, records) && due.endTurn()) {
+        charge();
+        close();
+      } else {
         // The stream can reach this chunk while Kafka commits the previous one.
         copy.read();
       }
@@ -254,42 +269,41 @@ final class TableCopies implements AutoCloseable {
     }
   }
 
-  private void rows(Position position, List<SourceRecord> records)
-      throws DatabaseException, IOException {
-    long millis = clock.getAsLong();
-    TableName table = current.table();
-    var source = new Change.Source(table, copy.position(), millis, true);
-    int bytes = 0;
-    while (bytes < MAX_BYTES && copy.isNextReady()) {
-      Row row = copy.next();
-      if (row == null) {
-        end(position, records);
-        TopicRecords.commit(done(), records);
-        return;
-      }
-      if (!changed.contains(row.key())) {
-        bytes += out.row(new Change("r", null, row, source, millis), position, records);
-        rows++;
-      }
+  /** Returns whether the copy of a whole table has a new cursor. */
+  private boolean saveProgress(Position position, List<SourceRecord> records) {
+    long lastRequest = satisfied.get(satisfied.size() - 1).next();
+    if (!current.isWholeTable()
+        || !progress.advance(current.table(), lastRequest, begin, copy.cursor())) {
+      return false;
     }
+    out.position(position, records);
+    due.advanced(current.table());
+    status.advanced(current.table());
+    return true;
   }
 
-  private void saveProgress(Position position, List<SourceRecord> records) {
-    long lastRequest = satisfied.get(satisfied.size() - 1).next();
-    if (current.isWholeTable()
-        && progress.advance(current.table(), lastRequest, begin, copy.cursor())) {
-      out.position(position, records);
-      due.advanced(current.table());
-      status.advanced(current.table());
+  private void charge() {
+    if (current.isWholeTable() && !loading.contains(current.table())) {
+      due.charge(current.table(), writer.rows());
     }
   }
 
   private void end(Position position, List<SourceRecord> records) {
     SnapshotRequest request = current.request();
-    if (current.isWatermark()) {
-      out.watermark(current.table(), request.watermark(), position, records);
+    charge();
+    if (current.deletesRows()) {
+      skip(position, records);
+    } else if (current.isWatermark() && !current.cascade() && due.hasCascades(current.table())) {
+      // The watermark must follow the cascades of earlier commits, and need not follow later ones.
+      out.cascade(request, position, records);
+      skip(position, records);
     } else {
-      out.endOfSnapshot(current.table(), begin, request.partitionKeys(), position, records);
+      if (current.isWatermark()) {
+        out.watermark(current.table(), request.watermark(), position, records);
+      } else {
+        out.endOfSnapshot(current.table(), begin, request.partitionKeys(), position, records);
+      }
+      TopicRecords.commit(done(), records);
     }
   }
 
@@ -301,20 +315,19 @@ final class TableCopies implements AutoCloseable {
   /** Ends the current request, and returns the position that records this. */
   private Position done() {
     close();
-    restarts.remove(current.table());
-    status.succeeded(current.table());
+    errors.succeeded(current.table());
     if (current.isWholeTable()) {
       loading.remove(current.table());
-      if (!due.isNeeded(current.table())) {
-        status.trusted(current.table());
-      }
     }
-    return mark.apply(due.done(satisfied, rows));
+    long nextRequest = due.done(satisfied);
+    if ((current.isWholeTable() || current.deletesRows()) && !due.isSuspect(current.table())) {
+      status.trusted(current.table());
+    }
+    return mark.apply(nextRequest);
   }
 
   private void failed(IOException e) {
-    String problem =
-        "failed to store the keys of changed rows in " + System.getProperty("java.io.tmpdir");
+    String problem = "failed to store the keys of rows in " + System.getProperty("java.io.tmpdir");
     failed(new DatabaseException(DatabaseException.Kind.OTHER, new IOException(problem, e)));
   }
 
@@ -324,24 +337,11 @@ final class TableCopies implements AutoCloseable {
       throw new ConnectException(
           "the database rejected the login of the capture user: " + e.getMessage(), e);
     }
-    int failures = again(CaptureFault.text(e), progress.covers(current) ? 0 : rows);
-    if (e.kind() == DatabaseException.Kind.NOT_ALLOWED || failures > QUIET_FAILURES) {
-      // One table must not keep the source from becoming ready. Its sinks still wait for it.
-      if (e.kind() != DatabaseException.Kind.NOT_READY && loading.remove(current.table())) {
-        status.suspect(current.table(), "its first snapshot failed: " + CaptureFault.text(e));
-      }
-    }
-    if (e.kind() == DatabaseException.Kind.NOT_ALLOWED) {
-      status.failing(
-          current.table(),
-          ("the database user may not read this table; execute GRANT SELECT ON %s for that user,"
-                  + " and the table's snapshot then starts automatically")
-              .formatted(current.table()));
-    } else if (e.kind() == DatabaseException.Kind.OTHER && failures > QUIET_FAILURES) {
-      status.failing(
-          current.table(),
-          "its snapshot failed and will be retried: %s; fix the cause, or remove %s from 'tables'"
-              .formatted(CaptureFault.text(e), current.table()));
+    long lostRows = writer == null || progress.covers(current) ? 0 : writer.rows();
+    int failures = again(CaptureFault.text(e), lostRows);
+    // One table must not keep the source from becoming ready. Its sinks still wait for it.
+    if (errors.failed(current.table(), e, failures) && loading.remove(current.table())) {
+      status.suspect(current.table(), "its first snapshot failed: " + CaptureFault.text(e));
     }
   }
 
@@ -349,14 +349,7 @@ final class TableCopies implements AutoCloseable {
   private void restart(String why) {
     due.discard(current.table());
     again(why, 0);
-    int count = restarts.merge(current.table(), 1, Integer::sum);
-    if (count > QUIET_FAILURES) {
-      status.restarting(
-          current.table(),
-          ("its snapshot was restarted %d times in a row, most recently because %s; avoid DDL and"
-                  + " truncations on the table until the snapshot completes")
-              .formatted(count, why));
-    }
+    errors.restarted(current.table(), why);
   }
 
   private int again(String why, long lostRows) {
@@ -369,12 +362,13 @@ final class TableCopies implements AutoCloseable {
   @Override
   public void close() {
     if (copy != null) {
-      try (ChangedKeys unused = changed) {
+      try (CopyWriter unused = writer) {
         copy.close();
       } catch (DatabaseException | IOException e) {
         log.info("Failed to close a snapshot: {}", e.getMessage());
       }
       copy = null;
+      writer = null;
       status.progress(CaptureStatus.FOLLOWING);
     }
   }

@@ -143,7 +143,7 @@ final class TableEvents {
       }
       case SUSPECT -> {
         if (!status.isLeftOut(table)) {
-          copies.suspect(table, notice.reason(), true, position, records);
+          copies.suspect(notice, position, records);
         }
       }
     }

@@ -5,6 +5,7 @@ import io.byssus.tables.ControlRecords;
 import io.byssus.tables.RowKey;
 import io.byssus.tables.SnapshotRequest;
 import io.byssus.tables.TableName;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -139,6 +140,12 @@ final class TopicRecords {
   void request(TableName table, Position position, List<SourceRecord> records) {
     byte[] request = new SnapshotRequest(Optional.of(table), List.of()).toJson();
     records.add(record(topics.requests(), 0, null, request, position));
+  }
+
+  /** Adds a request that follows from a cascade, for this source itself. */
+  void cascade(SnapshotRequest request, Position position, List<SourceRecord> records) {
+    byte[] key = RequestReader.CASCADE.getBytes(StandardCharsets.UTF_8);
+    records.add(record(topics.requests(), 0, key, request.toJson(), position));
   }
 
   private List<SourceRecord> everywhere(

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.changes.database.ChangeStream;
 import io.byssus.changes.database.CopyRequest;
+import io.byssus.changes.database.Row;
 import io.byssus.changes.database.SnapshotRate;
 import io.byssus.changes.database.TableCopy;
 import io.byssus.changes.database.TableNotice;
@@ -17,6 +18,7 @@ import io.byssus.tables.TableRecordReader;
 import io.byssus.testkit.Seed;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -30,7 +32,8 @@ import org.apache.kafka.connect.source.SourceTaskContext;
 /**
  * Runs {@link TableCopies} and its collaborators against a {@link ModelDatabase}, with tasks that
  * die before or after a commit. No row may return to an older state, the end of a snapshot may
- * remove no row that the table has had all along, and at rest the mirror must equal the table.
+ * remove no row that the table has had all along, and neither may a delete. A watermark must follow
+ * the deletes of earlier cascades, and at rest the mirror must equal the table.
  */
 final class CopyModel {
   private static final TableName TABLE = new TableName("d", "t");
@@ -42,10 +45,23 @@ final class CopyModel {
   private final RandomGenerator random;
   private final Set<CopyRule> omitted;
   private final ModelDatabase database;
-  private final List<SnapshotRequest> requests = new ArrayList<>();
+  private final List<DueCopies.Due> requests = new ArrayList<>();
   private final Map<Map<String, ?>, Map<String, ?>> offsets = new HashMap<>();
   private final Map<String, Mirrored> mirror = new TreeMap<>();
   private final Map<String, Integer> newest = new HashMap<>();
+
+  /** The keys of the mirror after each record of the topic. */
+  private final List<Set<String>> history = new ArrayList<>(List.of(Set.of()));
+
+  /** The table's rows when each outstanding watermark was requested, by the log's end then. */
+  private final Map<String, Set<String>> watermarks = new HashMap<>();
+
+  /** The tasks' view of the topic, which lags. */
+  private int indexed;
+
+  /** Whether the table was suspect as a whole when the records of a commit were made. */
+  private boolean wholeSuspect;
+
   private long topicEnd;
   private long nanos;
 
@@ -64,6 +80,12 @@ final class CopyModel {
     var task = new Task();
     for (int step = random.nextInt(60); step > 0; step--) {
       database.maybeWrite(2);
+      if (random.nextInt(10) == 0) {
+        String text = String.valueOf(database.log.size());
+        watermarks.put(text, Set.copyOf(database.rows.keySet()));
+        request(
+            SnapshotRequest.ofWatermark(TABLE, text), omitted.contains(CopyRule.WATERMARK_WAITS));
+      }
       List<SourceRecord> records = task.poll();
       int fate = random.nextInt(12);
       if (fate > 0 || omitted.contains(CopyRule.ONE_TRANSACTION)) {
@@ -79,17 +101,23 @@ final class CopyModel {
     Map<String, Integer> mirrored = new TreeMap<>();
     mirror.forEach((key, row) -> mirrored.put(key, row.value));
     assertEquals(database.rows, mirrored);
+    assertEquals(Map.of(), watermarks);
+  }
+
+  private void request(SnapshotRequest request, boolean cascade) {
+    requests.add(new DueCopies.Due(TABLE, request, requests.size() + 1L, cascade));
   }
 
   private void commit(List<SourceRecord> records, boolean withRows) {
     for (SourceRecord record : records) {
       offsets.put(record.sourcePartition(), record.sourceOffset());
       if (record.topic().equals("requests")) {
-        requests.add(SnapshotRequest.fromJson((byte[]) record.value()));
+        request(SnapshotRequest.fromJson((byte[]) record.value()), record.key() != null);
       } else if (record.topic().equals("rows")) {
         TableRecord read = TableRecordReader.read((byte[]) record.key(), (byte[]) record.value());
         if (withRows || !isFromSnapshot(record)) {
           apply(read, topicEnd++);
+          history.add(Set.copyOf(mirror.keySet()));
         }
       }
     }
@@ -111,6 +139,17 @@ final class CopyModel {
       String key = row.key().partitionKey() + row.key().sortKey();
       // The deleted state must not return.
       Optional.ofNullable(mirror.remove(key)).ifPresent(old -> newest.put(key, old.value + 1));
+    } else if (record instanceof TableRecord.Watermark watermark) {
+      Set<String> existing = watermarks.remove(watermark.text());
+      int position = Integer.parseInt(watermark.text());
+      mirror.forEach(
+          (key, row) ->
+              assertTrue(
+                  wholeSuspect
+                      || existing == null
+                      || existing.contains(key)
+                      || row.value > position,
+                  "the watermark precedes the delete of row " + key));
     } else if (record instanceof TableRecord.Truncated) {
       mirror.clear();
     } else if (record instanceof TableRecord.EndOfSnapshot end) {
@@ -121,6 +160,20 @@ final class CopyModel {
                   "the snapshot skipped row " + key));
       mirror.values().removeIf(row -> row.offset < end.begin());
     }
+  }
+
+  private Optional<Iterator<Row>> published(
+      TableName table, List<String> partitionKeys, List<Long> ends) {
+    indexed += random.nextInt(history.size() - indexed);
+    if (indexed < ends.get(0) && !omitted.contains(CopyRule.CURRENT_INDEX)) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        history.get(indexed).stream()
+            .filter(key -> partitionKeys.contains(key.substring(0, 1)))
+            .sorted()
+            .map(key -> ModelDatabase.row(key, null))
+            .iterator());
   }
 
   private final class Topics extends TableTopics {
@@ -173,6 +226,7 @@ final class CopyModel {
           new TableCopies(
               this,
               new Topics(),
+              CopyModel.this::published,
               out,
               status,
               due,
@@ -184,7 +238,7 @@ final class CopyModel {
 
     private void readRequests() {
       while (nextRequest < requests.size()) {
-        copies.add(new DueCopies.Due(TABLE, requests.get(nextRequest), ++nextRequest));
+        copies.add(requests.get(nextRequest++));
       }
     }
 
@@ -210,6 +264,7 @@ final class CopyModel {
         translate(database.log.get(streamed++), records);
       }
       copies.poll(taken, position(), records);
+      wholeSuspect = due.isNeeded(TABLE) || isUnfinished();
       TopicRecords.extend(STREAM, progress.fields(), records);
       return records;
     }
@@ -234,7 +289,10 @@ final class CopyModel {
         }
         copies.suspect(TABLE, "redefined", false, position(), records);
       } else if (!omitted.contains(CopyRule.LATER_REQUEST) || !isUnfinished()) {
-        copies.suspect(TABLE, "cascade", true, position(), records);
+        var at = new ModelDatabase.Position(streamed);
+        var notice =
+            new TableNotice(STREAM, Map.of(), event.notice(), TABLE, event.partitionKeys(), "", at);
+        copies.suspect(notice, position(), records);
       }
     }
 
@@ -246,7 +304,8 @@ final class CopyModel {
       return !starting
           && streamed == database.log.size()
           && nextRequest == requests.size()
-          && !due.isNeeded(TABLE)
+          && !due.isSuspect(TABLE)
+          && watermarks.isEmpty()
           && progress.fields().isEmpty()
           && due.next().isEmpty();
     }

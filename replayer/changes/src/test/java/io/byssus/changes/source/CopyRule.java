@@ -13,5 +13,9 @@ enum CopyRule {
   /** A redefinition discards the cursor. */
   REDEFINITION_RESTARTS,
   /** A table that becomes suspect after its copy has started is copied again. */
-  LATER_REQUEST
+  LATER_REQUEST,
+  /** The rows to delete after a cascade come from an index that has reached the topic's end. */
+  CURRENT_INDEX,
+  /** A watermark follows the deletes of the cascades that were committed before its request. */
+  WATERMARK_WAITS
 }

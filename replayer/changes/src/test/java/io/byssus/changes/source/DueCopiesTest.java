@@ -39,19 +39,21 @@ class DueCopiesTest {
     due.start(failing);
     due.retry(failing, 0);
     assertEquals(Optional.of(other), due.next());
-    assertEquals(0, due.done(due.start(other), 0));
+    assertEquals(0, due.done(due.start(other)));
     nanos += TimeUnit.SECONDS.toNanos(1);
     assertEquals(Optional.of(failing), due.next());
-    assertEquals(2, due.done(due.start(failing), 0));
+    assertEquals(2, due.done(due.start(failing)));
   }
 
   @Test
   void afterABurstARecurringCauseWaitsAMillisecondPerRowButAUserDoesNot() {
-    due.done(due.start(request(A)), 1_000_000);
+    due.done(due.start(request(A)));
+    due.charge(A, 1_000_000);
     due.need(A, true);
     Due burst = request(A);
     assertEquals(Optional.of(burst), due.next());
-    due.done(due.start(burst), 5_000);
+    due.done(due.start(burst));
+    due.charge(A, 5_000);
     due.need(A, true);
     Due recurring = request(A);
     nanos += TimeUnit.MILLISECONDS.toNanos(4_999);
@@ -59,7 +61,8 @@ class DueCopiesTest {
     nanos += TimeUnit.MILLISECONDS.toNanos(1);
     assertEquals(Optional.of(recurring), due.next());
 
-    due.done(due.start(recurring), 5_000);
+    due.done(due.start(recurring));
+    due.charge(A, 5_000);
     due.need(A, true);
     Due again = request(A);
     request(A);
@@ -76,7 +79,7 @@ class DueCopiesTest {
     assertTrue(due.need(A, true));
     Due second = request(A);
     assertEquals(List.of(first), due.start(first));
-    due.done(List.of(first), 0);
+    due.done(List.of(first));
     assertEquals(Optional.of(second), due.next());
     assertEquals(Optional.empty(), progress.of(second));
   }
@@ -85,11 +88,11 @@ class DueCopiesTest {
   void aNewTaskDoesNotRepeatTheRequestsThatOvertookAFailingTable() {
     Due failing = request(A);
     Due other = request(B);
-    due.done(due.start(other), 0);
+    due.done(due.start(other));
     restart(failing, other);
 
     assertEquals(Optional.of(failing), due.next());
-    assertEquals(2, due.done(due.start(failing), 0));
+    assertEquals(2, due.done(due.start(failing)));
     assertEquals(Optional.empty(), due.next());
     assertEquals(Map.of(), progress.fields());
   }
@@ -101,6 +104,49 @@ class DueCopiesTest {
     assertTrue(due.need(A, false));
   }
 
+  @Test
+  void cascadesShareACopyAndTooManyGiveWayToTheWholeTable() {
+    for (int i = 0; i < DueCopies.MAX_WAITING_KEYS; i++) {
+      cascade(A, "" + i);
+    }
+    assertFalse(due.needRows(A, new SnapshotRequest(Optional.of(A), List.of("more"))));
+    for (int done = 0; done < DueCopies.MAX_WAITING_KEYS; done += SnapshotRequest.MAX_KEYS) {
+      assertTrue(due.isSuspect(A));
+      assertEquals(done + SnapshotRequest.MAX_KEYS, due.done(due.start(due.next().orElseThrow())));
+    }
+    assertFalse(due.isSuspect(A));
+  }
+
+  @Test
+  void cascadesAndACopyOfAWholeTableTakeTurns() {
+    Due whole = request(A);
+    due.start(whole);
+    progress.advance(A, whole.next(), List.of(0L), "7");
+    Due early = cascade(B, "1");
+    assertFalse(due.endTurn());
+    nanos += DueCopies.TURN.toNanos();
+    assertTrue(due.endTurn());
+    assertEquals(Optional.of(early), due.next());
+
+    List<Due> running = due.start(early);
+    Due late = cascade(B, "2");
+    due.done(running);
+    assertEquals(Optional.of(whole), due.next());
+    request(new TableName("d", "c"));
+    Due last = cascade(A, "3");
+    due.done(due.start(whole));
+    due.done(due.start(late));
+    assertEquals(Optional.of(last), due.next());
+  }
+
+  private Due cascade(TableName table, String key) {
+    var request = new SnapshotRequest(Optional.of(table), List.of(key));
+    assertTrue(due.needRows(table, request));
+    var cascade = new Due(table, request, ++offset, true);
+    due.add(cascade);
+    return cascade;
+  }
+
   private void restart(Due... stored) {
     progress = new CopyProgress(progress.fields());
     due = new DueCopies(() -> nanos, progress);
@@ -108,7 +154,8 @@ class DueCopiesTest {
   }
 
   private Due request(TableName table) {
-    var request = new Due(table, new SnapshotRequest(Optional.of(table), List.of()), ++offset);
+    var request =
+        new Due(table, new SnapshotRequest(Optional.of(table), List.of()), ++offset, false);
     due.add(request);
     return request;
   }

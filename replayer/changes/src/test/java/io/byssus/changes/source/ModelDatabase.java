@@ -40,7 +40,11 @@ final class ModelDatabase {
   }
 
   /** A changed row, or a notice if {@code row} is null. */
-  record Event(Row row, TableNotice.Kind notice) {}
+  record Event(Row row, TableNotice.Kind notice, List<String> partitionKeys) {
+    Event(Row row, TableNotice.Kind notice) {
+      this(row, notice, List.of());
+    }
+  }
 
   final List<Event> log = new ArrayList<>();
   final Map<String, Integer> rows = new TreeMap<>();
@@ -94,10 +98,22 @@ final class ModelDatabase {
     } else if (kind < 14) {
       rows.remove(key);
       log.add(new Event(row(key, null), null));
+    } else if (kind < 20) {
+      cascade(key, position);
     } else {
       rows.put(key, position);
       log.add(new Event(row(key, position), null));
     }
+  }
+
+  /** Deletes some rows with the key's first column, and may move one row there. */
+  private void cascade(String key, int position) {
+    String first = key.substring(0, 1);
+    rows.keySet().removeIf(other -> other.startsWith(first) && random.nextInt(3) > 0);
+    if (random.nextInt(4) == 0) {
+      rows.put(key, position);
+    }
+    log.add(new Event(null, TableNotice.Kind.SUSPECT, List.of(first)));
   }
 
   /** Opens a copy whose queries race with writes, and can fail. */
@@ -107,10 +123,12 @@ final class ModelDatabase {
 
   private final class Copy extends ChunkedCopy {
     private final IntSupplier streamed;
+    private final List<String> firstKeys;
 
     Copy(CopyRequest request, IntSupplier streamed) {
       super(request);
       this.streamed = streamed;
+      firstKeys = request.firstKeys();
       try {
         start(mark());
       } catch (SQLException e) {
@@ -138,6 +156,7 @@ final class ModelDatabase {
       String prefix = String.join("", after);
       Iterator<Row> found =
           rows.keySet().stream()
+              .filter(key -> firstKeys == null || firstKeys.contains(key.substring(0, 1)))
               .filter(
                   key ->
                       prefix.isEmpty()

@@ -143,7 +143,7 @@ class SnapshotScopeTest {
 
   @ParameterizedTest
   @EnumSource(Engine.class)
-  void cascadesAlongCompositeAndTextKeysReachTheMirrors(Engine engine) throws Exception {
+  void aCascadeThatLeadsTheKeyReadsOnlyItsRows(Engine engine) throws Exception {
     String tables =
         """
         CREATE TABLE OTHER.shop(id INT UNSIGNED PRIMARY KEY);
@@ -187,6 +187,16 @@ class SnapshotScopeTest {
       db.capture().stopTask();
       db.settle();
       db.assertMirrored();
+      assertEquals(
+          List.of(5002L, 5003L, 2L, 3L),
+          List.of(
+              db.rowsRead("orders"),
+              db.rowsRead("items"),
+              db.rowsRead("coded"),
+              db.rowsRead("exact")));
+      // Each of the 5,000 orders and items is gone, except for 19, and two have moved.
+      assertEquals(5002 - 19, db.changes("orders").size());
+      assertEquals(5002 - 19, db.changes("items").size());
 
       // The next task finds no foreign key in the catalog.
       db.capture().stopTask();
