@@ -1,6 +1,7 @@
 package io.byssus.tables;
 
 import io.byssus.runtime.kafka.KafkaClients;
+import io.byssus.runtime.kafka.RecordsAhead;
 import io.byssus.runtime.kafka.Topics;
 import java.time.Clock;
 import java.util.ArrayList;

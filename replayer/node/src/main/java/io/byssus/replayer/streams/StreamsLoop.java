@@ -4,6 +4,7 @@ import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.runtime.ServiceLoop;
 import io.byssus.runtime.kafka.Topics;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.LongAdder;
@@ -18,16 +19,18 @@ import org.apache.kafka.streams.processor.StateRestoreListener;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs the Kafka Streams application of a generation, and starts it again if it fails. */
+/** Runs the Kafka Streams application of a generation, and restarts it if it fails or stalls. */
 public final class StreamsLoop implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(StreamsLoop.class);
   private static final Duration INTERVAL = Duration.ofMillis(500);
   private static final Duration MAX_BACKOFF = Duration.ofSeconds(5);
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration STALL_TIMEOUT = Duration.ofMinutes(2);
 
   private final String name;
   private final Application application;
   private final ReplayerContext context;
+  private final Duration stallTimeout;
   private final ServiceLoop loop;
   private final LongAdder restored = new LongAdder();
   private volatile String problem = "it has not started yet";
@@ -44,6 +47,11 @@ public final class StreamsLoop implements AutoCloseable {
 
     /** Called twice a second while the application runs. */
     void look(KafkaStreams streams) throws ExecutionException, InterruptedException;
+
+    /** Whether the application holds its input back on purpose, which is not a stall. */
+    default boolean isPaused() {
+      return false;
+    }
   }
 
   /**
@@ -52,9 +60,15 @@ public final class StreamsLoop implements AutoCloseable {
    * @param name the application id, which is also its group and the prefix of its topics
    */
   public StreamsLoop(String name, Application application, ReplayerContext context) {
+    this(name, application, context, STALL_TIMEOUT);
+  }
+
+  StreamsLoop(
+      String name, Application application, ReplayerContext context, Duration stallTimeout) {
     this.name = name;
     this.application = application;
     this.context = context;
+    this.stallTimeout = stallTimeout;
     this.loop =
         ServiceLoop.named(name)
             .interval(INTERVAL)
@@ -86,11 +100,14 @@ public final class StreamsLoop implements AutoCloseable {
 
   private void run() throws ExecutionException, InterruptedException {
     try (Topics topics = context.kafka().topics(context.clusterName())) {
-      run(application.prepare(topics, StreamsSettings.of(context, name, topics.replication())));
+      run(
+          application.prepare(topics, StreamsSettings.of(context, name, topics.replication())),
+          new StallDetector(name, topics, context.kafka(), stallTimeout));
     }
   }
 
-  private void run(KafkaStreams streams) throws ExecutionException, InterruptedException {
+  private void run(KafkaStreams streams, StallDetector stalls)
+      throws ExecutionException, InterruptedException {
     try {
       streams.setUncaughtExceptionHandler(this::failed);
       streams.setGlobalStateRestoreListener(new Restores());
@@ -101,6 +118,17 @@ public final class StreamsLoop implements AutoCloseable {
           loop.succeeded();
         }
         application.look(streams);
+        Optional<String> stall = stalls.check(streams, application.isPaused());
+        if (stall.isPresent()) {
+          log.warn(
+              "Kafka Streams application {} has stalled and will be restarted; {}",
+              name,
+              stall.get());
+          throw new IllegalStateException(
+              "a Kafka Streams task had input but committed nothing for "
+                  + stallTimeout.toSeconds()
+                  + " s");
+        }
       } while (loop.pause(INTERVAL) && !streams.state().hasCompletedShutdown());
       if (loop.isOpen()) {
         // A failure, so that the next start backs off.

@@ -228,6 +228,11 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
     }
   }
 
+  @Override
+  public boolean isPaused() {
+    return !schemas.problem().isEmpty();
+  }
+
   /** Returns whether all events that existed at the start are processed. */
   private boolean step(TopicClock time) throws ExecutionException, InterruptedException {
     time.step();

@@ -1,0 +1,176 @@
+package io.byssus.replayer.streams;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import io.byssus.definitions.family.ReplayerContext;
+import io.byssus.kafka.EmbeddedKafka;
+import io.byssus.replayer.OffsetBackup;
+import io.byssus.runtime.kafka.KafkaClients;
+import io.byssus.runtime.kafka.Topics;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.Serdes;
+import org.apache.kafka.streams.KafkaStreams;
+import org.apache.kafka.streams.StreamsBuilder;
+import org.apache.kafka.streams.kstream.Consumed;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
+
+@Tag("slow")
+final class StreamsLoopTest {
+  private static final String NAME = "test.application";
+  private static final TopicPartition INPUT = new TopicPartition("input", 0);
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+  /** The loop checks twice a second, so it detects a stall after about 6 s. */
+  private static final Duration STALL_TIMEOUT = Duration.ofSeconds(4);
+
+  private static final Duration LONGER_THAN_A_STALL = Duration.ofSeconds(10);
+
+  private final Logger logger = (Logger) LoggerFactory.getLogger(StreamsLoop.class);
+  private final ListAppender<ILoggingEvent> warnings = new ListAppender<>();
+  private final Stalling application = new Stalling();
+  private EmbeddedKafka broker;
+  private KafkaClients kafka;
+  private Topics topics;
+  private StreamsLoop loop;
+
+  /** Receives no records until it is restarted. */
+  private final class Stalling implements StreamsLoop.Application {
+    private final AtomicInteger starts = new AtomicInteger();
+    private volatile KafkaStreams streams;
+    private volatile boolean paused;
+
+    @Override
+    public KafkaStreams prepare(Topics opened, Properties settings) {
+      boolean restarted = starts.incrementAndGet() > 1;
+      var backup = new OffsetBackup(kafka, "test", NAME);
+      var gate = new RecordGate(Map.of(INPUT.topic(), record -> restarted));
+      var builder = new StreamsBuilder();
+      builder.stream(INPUT.topic(), Consumed.with(Serdes.ByteArray(), Serdes.ByteArray()))
+          .foreach((key, value) -> {});
+      streams = new KafkaStreams(builder.build(), settings, new BackupClients(kafka, backup, gate));
+      return streams;
+    }
+
+    @Override
+    public void look(KafkaStreams running) {}
+
+    @Override
+    public boolean isPaused() {
+      return paused;
+    }
+  }
+
+  @BeforeEach
+  void start(@TempDir Path folder) throws IOException {
+    warnings.start();
+    logger.addAppender(warnings);
+    broker = EmbeddedKafka.start(folder.resolve("kafka"));
+    kafka = new KafkaClients(broker.bootstrapServers());
+    topics = kafka.topics("test");
+    topics.create(INPUT.topic(), 1, Map.of());
+    var context =
+        new ReplayerContext(
+            "test", kafka, null, null, null, null, folder, Optional.empty(), Optional.empty());
+    loop = new StreamsLoop(NAME, application, context, STALL_TIMEOUT);
+  }
+
+  @AfterEach
+  void stop() {
+    loop.close();
+    topics.close();
+    broker.close();
+    logger.detachAppender(warnings);
+  }
+
+  @Test
+  void aTaskThatCommitsNothingIsRestartedUnlessItIsPaused() throws Exception {
+    send();
+    application.paused = true;
+    startLoop();
+    assertNoRestart();
+
+    application.paused = false;
+    await().atMost(TIMEOUT).until(() -> topics.committed(NAME).getOrDefault(INPUT, 0L) > 0);
+    assertEquals(2, application.starts.get());
+    String warning = warnings.list.get(0).getFormattedMessage();
+    for (String part :
+        new String[] {"has stalled", "[0_0]", "RUNNING", "{input-0=1}", "StreamThread.runLoop"}) {
+      assertTrue(warning.contains(part), warning);
+    }
+  }
+
+  @Test
+  void markersAndAbortedOrUncommittedRecordsAreNotInput() throws Exception {
+    try (var producer = kafka.producer("test", Map.of("transactional.id", "test"))) {
+      producer.initTransactions();
+      producer.beginTransaction();
+      send(producer);
+      producer.commitTransaction();
+      var processed = Map.of(INPUT, new OffsetAndMetadata(1));
+      topics.admin().alterConsumerGroupOffsets(NAME, processed).all().get();
+      producer.beginTransaction();
+      send(producer);
+      producer.abortTransaction();
+      producer.beginTransaction();
+      send(producer);
+      startLoop();
+      assertNoRestart();
+    }
+  }
+
+  @Test
+  void aKafkaOutageIsNotAStall() throws Exception {
+    send();
+    application.paused = true;
+    startLoop();
+    try (Topics impatient = kafka.topics("test", Duration.ofSeconds(2))) {
+      // Without a timeout, every call is a check.
+      var stalls = new StallDetector(NAME, impatient, kafka, Duration.ZERO);
+      await().atMost(TIMEOUT).until(() -> stalls.check(application.streams, false).isPresent());
+      broker.close();
+      assertEquals(KafkaStreams.State.RUNNING, application.streams.state());
+      assertEquals(Optional.empty(), stalls.check(application.streams, false));
+    }
+  }
+
+  private void startLoop() {
+    loop.start();
+    await().atMost(TIMEOUT).until(() -> loop.problem().isEmpty());
+  }
+
+  private void assertNoRestart() {
+    await().during(LONGER_THAN_A_STALL).atMost(TIMEOUT).until(() -> application.starts.get() == 1);
+  }
+
+  private void send() throws ExecutionException, InterruptedException {
+    try (var producer = kafka.producer("test", Map.of())) {
+      send(producer);
+    }
+  }
+
+  private static void send(KafkaProducer<byte[], byte[]> producer)
+      throws ExecutionException, InterruptedException {
+    producer.send(new ProducerRecord<>(INPUT.topic(), new byte[1])).get();
+  }
+}
