@@ -64,6 +64,16 @@ public record ChangeTopics(String prefix) {
     return prefix.split("[.]", -1)[2];
   }
 
+  /** The number of the generation. */
+  public int generation() {
+    return Integer.parseInt(prefix.split("[.]", -1)[3]);
+  }
+
+  /** The topic from which the next generation reads the history of hidden columns. */
+  public String columns() {
+    return prefix + "columns";
+  }
+
   /** The topic of {@link SnapshotRequest}s: one partition, in which each is handled in its turn. */
   public String requests() {
     return prefix + "requests";

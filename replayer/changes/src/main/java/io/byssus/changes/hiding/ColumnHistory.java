@@ -16,6 +16,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 import org.apache.kafka.connect.errors.ConnectException;
@@ -23,10 +24,12 @@ import org.apache.kafka.connect.errors.ConnectException;
 /**
  * The stored state of a {@link HiddenColumnGuard}. Column names are in lower case.
  *
+ * @param selected the entries of 'tables'
  * @param origins for each column name that hidden values have had, where the values came from
  * @param exposed the names that a rename has given to hidden values, and that did not hide them
  */
-record ColumnHistory(Map<String, String> origins, Set<String> exposed, List<Table> tables) {
+record ColumnHistory(
+    List<String> selected, Map<String, String> origins, Set<String> exposed, List<Table> tables) {
   private static final String FIELD = "history";
   private static final ObjectMapper JSON =
       new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
@@ -119,9 +122,39 @@ record ColumnHistory(Map<String, String> origins, Set<String> exposed, List<Tabl
       return other.table().toLowerCase(Locale.ROOT).contains(name.table().toLowerCase(Locale.ROOT));
     }
 
+    /**
+     * Returns why the table is withheld, with the next step.
+     *
+     * @param named whether 'tables' has the table without a wildcard
+     */
+    Optional<String> obstacle(boolean named) {
+      List<String> doubtful = visible().stream().filter(doubts::containsKey).toList();
+      if (doubtful.isEmpty()) {
+        return Optional.empty();
+      }
+      return Optional.of(
+          ("it is withheld to keep hidden columns hidden: %s; add %s to 'maskColumns' or"
+               + " 'leaveOutColumns', or add %s to 'exclude'; if the values are not confidential,"
+               + " %s")
+              .formatted(
+                  doubtful.stream()
+                      .map(c -> c + " may contain the values of " + origin(c))
+                      .collect(Collectors.joining(", and ")),
+                  doubtful.stream().map(c -> name + "." + c).collect(Collectors.joining(", ")),
+                  name,
+                  named
+                      ? "remove the addition again when its generation serves"
+                      : "add " + name + " to 'tables' without a wildcard"));
+    }
+
     Table asGone() {
       return new Table(name, columns, hidden, doubts, true);
     }
+  }
+
+  /** Whether 'tables' had the table without a wildcard. */
+  boolean names(TableName table) {
+    return selected.stream().anyMatch(table.toString()::equalsIgnoreCase);
   }
 
   static ColumnHistory of(Map<String, ?> offset) {

@@ -58,6 +58,31 @@ public final class HiddenColumnGuard {
     }
   }
 
+  /** Whether the generation hides columns, and has not {@link #start}ed before. */
+  public boolean needsHistory() {
+    return !started && !entries.isEmpty();
+  }
+
+  /** Takes the state of an earlier generation, without the doubts that this definition resolves. */
+  public void inherit(Map<String, ?> stored, Map<TableName, Columns> current) {
+    ColumnHistory earlier = ColumnHistory.of(stored);
+    for (Table old : earlier.tables()) {
+      boolean named = selection.names(old.name());
+      if (current.containsKey(old.name()) && (!named || earlier.names(old.name()))) {
+        Table table = table(old.name(), old.columns(), old.doubts());
+        table.doubts().keySet().removeAll(old.hidden());
+        table.doubts().values().removeIf(origin -> named && !isHidden(origin));
+        table.doubts().forEach(origins::putIfAbsent);
+        put(table);
+      }
+    }
+    List.copyOf(tables.keySet()).forEach(name -> define(name, current.get(name)));
+  }
+
+  private boolean isHidden(String origin) {
+    return origin.equals(QUERY) || new TablePatterns(entries).matchIgnoringCase(origin);
+  }
+
   /**
    * Takes the tables that exist when the task starts.
    *
@@ -89,7 +114,7 @@ public final class HiddenColumnGuard {
 
   /** Existing tables often share a column name by chance, so a name alone raises no doubt here. */
   private void startWithoutHistory(Map<TableName, Columns> current, Set<TableName> captured) {
-    current.forEach((name, columns) -> put(table(name, columns, Map.of())));
+    current.forEach((name, columns) -> put(table(name, columns, doubts(name))));
     Map<String, String> ofMissingTables = new HashMap<>();
     for (String entry : entries) {
       int dot = entry.lastIndexOf('.');
@@ -157,7 +182,7 @@ public final class HiddenColumnGuard {
     if (before != null && !before.gone() && before.columns().equals(lower(columns))) {
       return;
     }
-    Table now = table(name, columns, before == null ? Map.of() : before.doubts());
+    Table now = table(name, columns, doubts(name));
     List<String> added = new ArrayList<>(now.visible());
     if (before != null) {
       added.removeAll(before.columns().names());
@@ -314,6 +339,10 @@ public final class HiddenColumnGuard {
     return new Table(name, lower, hidden, new TreeMap<>(doubts), false);
   }
 
+  private Map<String, String> doubts(TableName name) {
+    return tables.containsKey(name) ? tables.get(name).doubts() : Map.of();
+  }
+
   private void put(Table table) {
     table.hidden().forEach(column -> origins.putIfAbsent(column, table.origin(column)));
     tables.put(table.name(), table);
@@ -324,26 +353,7 @@ public final class HiddenColumnGuard {
   public Optional<String> obstacle(TableName name) {
     return Optional.ofNullable(tables.get(name))
         .filter(table -> !table.gone())
-        .flatMap(HiddenColumnGuard::obstacle);
-  }
-
-  private static Optional<String> obstacle(Table table) {
-    List<String> doubtful = table.visible().stream().filter(table.doubts()::containsKey).toList();
-    if (doubtful.isEmpty()) {
-      return Optional.empty();
-    }
-    return Optional.of(
-        ("it is withheld to keep hidden columns hidden: %s; add %s to 'maskColumns' or"
-                + " 'leaveOutColumns', or add %s to 'exclude'; if the values are not confidential,"
-                + " add %3$s to 'tables' without a wildcard")
-            .formatted(
-                doubtful.stream()
-                    .map(c -> c + " may contain the values of " + table.origin(c))
-                    .collect(Collectors.joining(", and ")),
-                doubtful.stream()
-                    .map(c -> table.name() + "." + c)
-                    .collect(Collectors.joining(", ")),
-                table.name()));
+        .flatMap(table -> table.obstacle(selection.names(name)));
   }
 
   /** The withheld tables, with the reasons. */
@@ -364,7 +374,8 @@ public final class HiddenColumnGuard {
     }
     unsaved = false;
     return Optional.of(
-        new ColumnHistory(origins, exposed, List.copyOf(tables.values())).toOffset());
+        new ColumnHistory(selection.tables(), origins, exposed, List.copyOf(tables.values()))
+            .toOffset());
   }
 
   private static Columns lower(Columns columns) {

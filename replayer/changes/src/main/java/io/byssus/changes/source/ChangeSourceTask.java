@@ -115,7 +115,8 @@ public final class ChangeSourceTask extends SourceTask {
     String requestsTopic = topics.requests();
     requests =
         new RequestReader(clients.consumer(requestsTopic, kafka), requestsTopic, nextRequest());
-    withheld = new WithheldTables(server, stream, context.offsetStorageReader(), topics);
+    var history = new ColumnHistoryTopic(clients, kafka, names);
+    withheld = new WithheldTables(server, stream, context.offsetStorageReader(), topics, history);
     capture(requests.all());
   }
 
@@ -215,7 +216,7 @@ public final class ChangeSourceTask extends SourceTask {
     if (isFollowing()) {
       copies.poll(taken, at(position), records);
     }
-    withheld.save(out, records);
+    withheld.save(records);
     TopicRecords.extend(stream, progress.fields(), records);
     ended = isFollowing() && !progress.isLoading();
     status.stalled(

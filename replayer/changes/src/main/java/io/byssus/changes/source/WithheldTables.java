@@ -4,7 +4,6 @@ import io.byssus.changes.database.ChangeStream;
 import io.byssus.changes.database.Database;
 import io.byssus.changes.database.DatabaseCheck;
 import io.byssus.changes.hiding.HiddenColumnGuard;
-import io.byssus.changes.source.TopicRecords.Position;
 import io.byssus.tables.TableName;
 import io.byssus.tables.TableSelection;
 import java.util.List;
@@ -17,12 +16,18 @@ import org.apache.kafka.connect.storage.OffsetStorageReader;
 final class WithheldTables {
   private final Map<String, ?> key;
   private final HiddenColumnGuard guard;
+  private final ColumnHistoryTopic history;
   private final Set<TableName> captured;
   private List<TableName> skipped;
 
   /** Reads the stored state, which a new snapshot of all tables does not discard. */
   WithheldTables(
-      Database server, Map<String, ?> stream, OffsetStorageReader offsets, TableTopics topics) {
+      Database server,
+      Map<String, ?> stream,
+      OffsetStorageReader offsets,
+      TableTopics topics,
+      ColumnHistoryTopic history) {
+    this.history = history;
     key = ChangeStream.partition(stream, "columns", "hidden");
     TableSelection selection =
         server.selection().orElse(new TableSelection(List.of(), List.of(), List.of(), List.of()));
@@ -41,6 +46,9 @@ final class WithheldTables {
    * @param resumes whether the stream continues from a stored offset
    */
   void start(DatabaseCheck database, boolean resumes) {
+    if (guard.needsHistory()) {
+      history.readEarlier().ifPresent(earlier -> guard.inherit(earlier, database.columns()));
+    }
     guard.start(database.columns(), resumes, captured);
     guard
         .withheld()
@@ -59,7 +67,7 @@ final class WithheldTables {
   }
 
   /** Adds the guard's state, so that it is committed with the notices that have changed it. */
-  void save(TopicRecords out, List<SourceRecord> records) {
-    guard.save().ifPresent(state -> out.position(new Position(key, state), records));
+  void save(List<SourceRecord> records) {
+    guard.save().ifPresent(state -> records.add(history.record(key, state)));
   }
 }

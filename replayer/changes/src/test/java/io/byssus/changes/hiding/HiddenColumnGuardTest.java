@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -149,6 +150,49 @@ class HiddenColumnGuardTest {
     guard.start(tables("users:id,name,email"), false, Set.of());
     guard.start(tables("named:id,name,e orders:id,total"), false, Set.of());
     assertWithheld("named", guard);
+  }
+
+  /** The definitions are {@code TABLES/MASKS}; the first one masks {@code users.email}. */
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          *     | users:email>e      | users:id,e     | */email                     | users
+          *     | users:email>e      | users:id,e     | */other */other             | users
+          *     | users:email>e      | users:id,e     | */email,e                   |
+          *     | users:email>e      | users:id,e     | users/email                 |
+          users | users:email>e      | users:id,e     | users,orders/email          | users
+          users | users:email>e      | users:id,e     | users/other                 |
+          users | users:email>e      | users:id,e     | users/email,e users/email   |
+          users | users:id,email     | users:id,e     | users/email                 | users
+          users | users:id,email     | users:id,e     | users/email,e               |
+          users | users:id,email     | users:id,email | users/email,later           |
+          users | _users_gho:email>e | users:id,e     | users/email                 | users
+          *     | report:a,email     | report:a,email users:id,email | */email      | report
+          users | users:id,email     | shops:a,email users:id,email  | */email      |
+          """)
+  void aNewGenerationInheritsWhatItsDefinitionDoesNotResolve(
+      String selected, String step, String current, String definitions, String withheld) {
+    var guard = new HiddenColumnGuard(selection(selected + "/email"), null);
+    guard.start(tables("users:id,email"), false, Set.of());
+    apply(step, guard);
+    for (String definition : definitions.split(" ", -1)) {
+      Map<String, ?> stored = guard.save().orElseThrow();
+      guard = new HiddenColumnGuard(selection(definition), null);
+      guard.inherit(stored, tables(current));
+      guard.start(tables(current), false, Set.of());
+    }
+    assertWithheld(withheld, guard);
+  }
+
+  private static TableSelection selection(String definition) {
+    String[] parts = definition.split("/", -1);
+    return new TableSelection(
+        Stream.of(parts[0].split(",", -1)).map(table -> "d." + table).toList(),
+        List.of(),
+        List.of(),
+        Stream.of(parts[1].split(",", -1)).map(column -> "d.users." + column).toList());
   }
 
   private static void apply(String step, HiddenColumnGuard guard) {

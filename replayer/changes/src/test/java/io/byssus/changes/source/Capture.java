@@ -63,7 +63,12 @@ public final class Capture implements AutoCloseable {
 
   /** A capture of these tables from the shared server into topics of its own. */
   public static Capture of(String name, ChangeSourceSpec spec) {
-    return new Capture(name, spec);
+    return of(name, 1, spec);
+  }
+
+  /** A capture by a given generation of a source. */
+  public static Capture of(String name, int generation, ChangeSourceSpec spec) {
+    return new Capture(name, generation, spec);
   }
 
   /** A capture's spec, from the MariaDB at a port. */
@@ -102,13 +107,15 @@ public final class Capture implements AutoCloseable {
     return TableRows.of("test", "rows", spec, file -> EmbeddedMariaDb.CAPTURE_PASSWORD, kafka);
   }
 
-  private Capture(String name, ChangeSourceSpec spec) {
+  private Capture(String name, int generation, ChangeSourceSpec spec) {
     String kafka = Servers.kafka().bootstrapServers();
-    config = new HashMap<>(ChangeSourceConfig.of("test", name, 1, spec, new KafkaClients(kafka)));
+    config =
+        new HashMap<>(
+            ChangeSourceConfig.of("test", name, generation, spec, new KafkaClients(kafka)));
     // Replayers put these in.
     config.put("database.password", EmbeddedMariaDb.CAPTURE_PASSWORD);
     config.replaceAll((setting, value) -> value.replace("${kafka:bootstrap.servers}", kafka));
-    topics = ChangeTopics.of("test", name, 1);
+    topics = ChangeTopics.of("test", name, generation);
     producer =
         new KafkaProducer<>(
             Map.of("bootstrap.servers", kafka, "max.request.size", TableTopics.MOST_RECORD_BYTES),

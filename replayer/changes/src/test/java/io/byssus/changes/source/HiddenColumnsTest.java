@@ -32,6 +32,7 @@ class HiddenColumnsTest {
   private final List<Capture.Written> records = new ArrayList<>();
   private DatabaseServer server;
   private String database;
+  private ChangeSourceSpec spec;
   private Capture capture;
 
   @AfterEach
@@ -130,6 +131,20 @@ class HiddenColumnsTest {
     await(Map.of(), () -> mirror("users"));
   }
 
+  @Test
+  void laterGenerationsKeepATableWithheld() throws Exception {
+    start(Engine.MARIADB, "edited");
+    execute("ALTER TABLE users RENAME COLUMN hash TO digest");
+    await(List.of("users"), this::withheld);
+    execute("CREATE TABLE last (id INT PRIMARY KEY)");
+    for (int generation : List.of(9, 10)) {
+      capture.close();
+      capture = Capture.of("edited-" + Engine.MARIADB, generation, spec);
+      await(true, capture::isReady);
+      assertEquals(List.of("users"), withheld());
+    }
+  }
+
   private void migrateInShadow(String clauses, String columns) {
     execute(
         "CREATE TABLE _users_gho LIKE users",
@@ -156,7 +171,7 @@ class HiddenColumnsTest {
         "CREATE TABLE users (id INT PRIMARY KEY, name TEXT, hash TEXT, passport TEXT)",
         "INSERT INTO users VALUES (1, 'Ada', 'SECRET-0', 'SECRET-1')",
         "CREATE TABLE tmp_first (PRIMARY KEY (id)) SELECT * FROM users");
-    var spec =
+    spec =
         new ChangeSourceSpec(
             Capture.spec(server).origin(),
             List.of(name + ".*", name + ".accounts"),
