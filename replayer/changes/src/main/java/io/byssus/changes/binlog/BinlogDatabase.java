@@ -149,7 +149,8 @@ public final class BinlogDatabase implements Database {
   /** Tests a qualified column name against a setting with regular expressions between commas. */
   private Predicate<String> columns(String setting) {
     return Pattern.compile(
-            config.getOrDefault(setting, "").replace(',', '|'), Pattern.CASE_INSENSITIVE)
+            BinlogSettings.hidingInAnyCase(config).getOrDefault(setting, "").replace(',', '|'),
+            Pattern.CASE_INSENSITIVE)
         .asMatchPredicate();
   }
 

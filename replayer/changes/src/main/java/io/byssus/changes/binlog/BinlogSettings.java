@@ -34,6 +34,7 @@ public final class BinlogSettings {
   private static final int MAX_QUEUED_BYTES = 4 * 1024 * 1024;
 
   private static final String EXCLUDED = "byssus.exclude";
+  private static final String UNICODE_CASE = "(?u)";
   private static final Pattern ESCAPE = Pattern.compile("\\\\x\\{(\\p{XDigit}+)}");
 
   private BinlogSettings() {}
@@ -102,6 +103,19 @@ public final class BinlogSettings {
         entries(config, BinlogDatabase.MASKED));
   }
 
+  /**
+   * Returns the settings that hide columns, in a form that ignores the case of all letters.
+   * Debezium ignores only that of ASCII letters.
+   */
+  static Map<String, String> hidingInAnyCase(Map<String, String> config) {
+    return Stream.of("column.exclude.list", BinlogDatabase.MASKED)
+        .filter(config::containsKey)
+        .collect(
+            Collectors.toMap(
+                key -> key,
+                key -> UNICODE_CASE + config.get(key).replace(",", "," + UNICODE_CASE)));
+  }
+
   private static List<String> entries(Map<String, String> config, String setting) {
     return Stream.of(config.getOrDefault(setting, "").split(",", -1))
         .filter(pattern -> !pattern.isEmpty())
@@ -112,7 +126,7 @@ public final class BinlogSettings {
   /** The inverse of {@link #pattern}. */
   static String asWritten(String pattern) {
     return ESCAPE
-        .matcher(pattern.replace(".*", "*"))
+        .matcher(pattern.replace(UNICODE_CASE, "").replace(".*", "*"))
         .replaceAll(
             escape ->
                 Matcher.quoteReplacement(

@@ -92,6 +92,8 @@ final class BinlogTask extends BinlogSourceTask<MariaDbPartition, MariaDbOffsetC
         settings
             .edit()
             .with(MariaDbConnectorConfig.SCHEMA_HISTORY, SchemaHistoryTopic.class)
+            .apply(
+                builder -> BinlogSettings.hidingInAnyCase(settings.asMap()).forEach(builder::with))
             .build();
     config =
         new MariaDbConnectorConfig(withHistory) {

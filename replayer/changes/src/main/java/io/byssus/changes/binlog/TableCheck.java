@@ -57,8 +57,9 @@ final class TableCheck {
   private TableCheck(Statement statement, Map<String, String> config, BinlogFilter filter)
       throws SQLException {
     this.statement = statement;
-    excluded = patterns(config, "column.exclude.list");
-    masked = patterns(config, BinlogDatabase.MASKED);
+    Map<String, String> hiding = BinlogSettings.hidingInAnyCase(config);
+    excluded = patterns(hiding, "column.exclude.list");
+    masked = patterns(hiding, BinlogDatabase.MASKED);
     this.filter = filter;
     topics = ChangeStream.topics(config);
     Catalog.prepare(statement);

@@ -145,6 +145,22 @@ class HiddenColumnsTest {
     }
   }
 
+  @ParameterizedTest
+  @EnumSource
+  void theLetterCaseOfAnyAlphabetIsIgnored(Engine engine) throws Exception {
+    start(engine, "cased");
+    execute(
+        "ALTER TABLE users ADD `größe` TEXT, ADD `ИМЯ` TEXT",
+        "UPDATE users SET `größe` = 'SECRET-2', `ИМЯ` = 'SECRET-3'");
+    await(true, () -> mirror("users").toString().contains("größe"));
+    execute("UPDATE users SET name = 'Bea'");
+    await(true, () -> mirror("users").toString().contains("Bea"));
+    assertEquals(Map.of("1", ADA.replace("Ada", "Bea") + ",\"größe\":\"***\"}"), mirror("users"));
+    capture.stopTask();
+    records.addAll(capture.poll());
+    assertFalse(warnings().contains("matched no column"), warnings());
+  }
+
   private void migrateInShadow(String clauses, String columns) {
     execute(
         "CREATE TABLE _users_gho LIKE users",
@@ -176,8 +192,8 @@ class HiddenColumnsTest {
             Capture.spec(server).origin(),
             List.of(name + ".*", name + ".accounts"),
             List.of(name + ".TMP_*"),
-            List.of(name + ".users.passport"),
-            List.of(name + ".users.hash"),
+            List.of(name + ".users.passport", name + ".users.имя"),
+            List.of(name + ".users.hash", name + ".users.GRÖßE"),
             3,
             0);
     capture = Capture.of(name + "-" + engine, spec);
