@@ -2,6 +2,7 @@ package io.byssus.changes.postgres;
 
 import io.byssus.tables.TableName;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -11,6 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import org.apache.kafka.connect.errors.ConnectException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,6 +48,17 @@ final class Publication {
         AND mode NOT IN ('AccessShareLock', 'RowShareLock', 'RowExclusiveLock', 'SIReadLock')
       """;
 
+  /** A table without a replica identity, under a lock that can last long and admits writers. */
+  private static final String REJECTING_UPDATES =
+      """
+      SELECT 1 FROM pg_class c WHERE c.oid = ?::oid AND relkind = 'r' AND relreplident <> 'f'
+        AND NOT EXISTS (SELECT FROM pg_index WHERE indrelid = c.oid AND indisvalid AND indimmediate
+          AND CASE relreplident WHEN 'd' THEN indisprimary WHEN 'i' THEN indisreplident END)
+        AND EXISTS (SELECT FROM pg_locks JOIN pg_database d ON d.oid = database
+          WHERE relation = c.oid AND datname = current_database() AND granted
+            AND mode = 'ShareUpdateExclusiveLock')
+      """;
+
   private static final String MEMBERS =
       """
       SELECT prrelid, prrelid::regclass, prqual IS NOT NULL FROM pg_publication_rel
@@ -63,6 +76,9 @@ final class Publication {
 
   /** The last failure to add or remove a table, by the table's OID. */
   private final Map<Long, Failure> failures = new HashMap<>();
+
+  /** The tables that matched {@link #REJECTING_UPDATES} in the last poll. */
+  private Set<Long> rejecting = Set.of();
 
   private long nextPoll = System.nanoTime();
 
@@ -138,20 +154,48 @@ final class Publication {
     List<Member> members =
         session.query(
             MEMBERS, r -> new Member(r.getLong(1), r.getString(2), r.getBoolean(3)), name);
+    List<Member> remaining = new ArrayList<>();
     for (Member member : members) {
       if (!wanted.contains(member.table)) {
         String drop = "DROP TABLE ONLY " + member.sql;
-        changed |= alter(session, member.table, member.sql, () -> true, drop);
+        if (alter(session, member.table, member.sql, () -> true, drop)) {
+          changed = true;
+        } else {
+          remaining.add(member);
+        }
       } else if (member.provisional) {
         provisional.add(member.table);
       }
     }
+    dropIfUpdatesFail(session, remaining);
     for (TableDefinition table : tables) {
       if (table.obstacle() == null && !table.published()) {
         changed |= publish(session, table, provisional.contains(table.oid()));
       }
     }
     return changed;
+  }
+
+  /**
+   * Removing a table needs the lock that {@code CREATE INDEX CONCURRENTLY} holds until it ends.
+   * Dropping the publication needs none, but the next task must then read all tables again.
+   */
+  private void dropIfUpdatesFail(Session session, List<Member> unwanted) throws SQLException {
+    Set<Long> before = rejecting;
+    rejecting = new HashSet<>();
+    for (Member member : unwanted) {
+      if (session.text(REJECTING_UPDATES, member.table) == null) {
+        continue;
+      }
+      if (before.contains(member.table)) {
+        session.execute("DROP PUBLICATION " + name);
+        throw new ConnectException(
+            ("capture dropped publication %s, because %s has no replica identity and was locked, so"
+                    + " its updates failed; a new snapshot of all tables follows")
+                .formatted(name, member.sql));
+      }
+      rejecting.add(member.table);
+    }
   }
 
   private boolean publish(Session session, TableDefinition table, boolean isProvisional)

@@ -240,6 +240,37 @@ class PostgresPublicationTest {
   }
 
   @Test
+  void updatesSucceedWhileAnIndexIsBuiltToReplaceADroppedKey() throws Exception {
+    server.execute(
+        """
+        CREATE SCHEMA rekeyed; SET search_path = rekeyed;
+        CREATE TABLE a (id int PRIMARY KEY, n int); CREATE TABLE b (LIKE a INCLUDING ALL);
+        INSERT INTO a VALUES (1, 0); INSERT INTO b VALUES (1, 0)
+        """);
+    String published =
+        "SELECT count(*) FROM pg_publication_rel WHERE prrelid = 'rekeyed.a'::regclass";
+    try (var mirrors = new Mirrors(server, "rekeyed.*").awaitReady();
+        Connection reader = server.connect();
+        Statement statement = reader.createStatement()) {
+      // The index waits for this snapshot. Capture reads the catalog only while it is polled.
+      statement.execute("BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1");
+      server.execute("ALTER TABLE rekeyed.a DROP CONSTRAINT a_pkey");
+      var index =
+          inBackground(
+              () -> server.execute("CREATE UNIQUE INDEX CONCURRENTLY k ON rekeyed.a (id)"));
+      server.execute(until("SELECT FROM pg_locks WHERE locktype = 'virtualxid' AND NOT granted"));
+      mirrors.untilEquals("0", () -> Mirrors.value(server, published));
+      server.execute("UPDATE rekeyed.a SET n = 1", "UPDATE rekeyed.b SET n = 1");
+      mirrors.awaitEqual(server, "rekeyed.b");
+
+      statement.execute("COMMIT");
+      index.get();
+      server.execute("ALTER TABLE rekeyed.a ADD PRIMARY KEY USING INDEX k");
+      mirrors.awaitEqual(server, "rekeyed.a");
+    }
+  }
+
+  @Test
   void publishingATableNeverWaitsForAMigration() throws Exception {
     server.execute("CREATE SCHEMA moving", "CREATE TABLE moving.first (id int PRIMARY KEY)");
     try (var mirrors = new Mirrors(server, "moving.*").awaitReady();
