@@ -139,7 +139,7 @@ final class BinlogTask extends BinlogSourceTask<MariaDbPartition, MariaDbOffsetC
     TopicNamingStrategy<TableId> topics =
         config.getTopicNamingStrategy(BinlogConnectorConfig.TOPIC_NAMING_STRATEGY);
     topicNames = topics;
-    commits = new VisibleCommits();
+    commits = new VisibleCommits(System::nanoTime);
     var values =
         new ExactValues(config, new CharacterSets(new BinlogDatabase(settings.asMap())::connect));
     schema =

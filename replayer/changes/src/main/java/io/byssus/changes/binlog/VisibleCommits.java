@@ -1,13 +1,17 @@
 package io.byssus.changes.binlog;
 
+import io.byssus.changes.database.DatabaseException;
 import io.byssus.runtime.Await;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Set;
+import java.util.function.LongSupplier;
 
 /**
  * Ensures that a {@link BinlogTableCopy} sees every change that the stream has returned. Both
@@ -18,6 +22,9 @@ import java.util.Set;
 final class VisibleCommits {
   private static final Duration COMMIT_TIMEOUT = Duration.ofSeconds(2);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(2);
+
+  /** Applies to each table, because a common limit would delay the first snapshots of busy ones. */
+  private static final Duration FLUSH_INTERVAL = Duration.ofSeconds(10);
 
   /** A transaction holds this lock from before it is logged until it is visible. */
   private static final String COMMITS_IN_FLIGHT =
@@ -35,6 +42,15 @@ final class VisibleCommits {
   /** The topics that have had records since the last wait; null before the first wait. */
   private Set<String> changed;
 
+  /** When each topic last caused a flush, within the last {@link #FLUSH_INTERVAL}. */
+  private final Map<String, Long> flushed = new HashMap<>();
+
+  private final LongSupplier nanos;
+
+  VisibleCommits(LongSupplier nanos) {
+    this.nanos = nanos;
+  }
+
   /** Records that the stream has returned a change or a notice of a table. */
   void returned(String topic) {
     if (changed != null) {
@@ -42,8 +58,13 @@ final class VisibleCommits {
     }
   }
 
-  /** Returns a position up to which queries see the changes of a table that the stream returned. */
-  BinlogPosition position(Connection connection, String topic) throws SQLException {
+  /**
+   * Returns a position up to which queries see the changes of a table that the stream returned.
+   *
+   * @throws DatabaseException if the table would cause a second flush within the interval
+   */
+  BinlogPosition position(Connection connection, String topic)
+      throws SQLException, DatabaseException {
     var server = new ServerState(connection);
     if (!server.isMySql()) {
       if (changed == null) {
@@ -55,14 +76,29 @@ final class VisibleCommits {
       return server.visibleEnd();
     }
     if (changed == null || changed.contains(topic)) {
-      await(connection);
+      long now = nanos.getAsLong();
+      flushed.values().removeIf(at -> now - at >= FLUSH_INTERVAL.toNanos());
+      if (flushed.containsKey(topic)) {
+        throw new DatabaseException(
+            DatabaseException.Kind.NOT_READY,
+            new IllegalStateException(
+                "capture runs FLUSH BINARY LOGS at most every %d s for a table; enable performance_schema and grant SELECT on it to avoid this delay"
+                    .formatted(FLUSH_INTERVAL.toSeconds())));
+      }
+      if (await(connection)) {
+        flushed.put(topic, now);
+      }
       changed = new HashSet<>();
     }
     return server.binlogEnd();
   }
 
-  /** Waits until queries on MySQL see every transaction that is in the binlog now. */
-  static void await(Connection connection) throws SQLException {
+  /**
+   * Waits until queries on MySQL see every transaction that is in the binlog now.
+   *
+   * @return whether that needed a flush, which starts a new binlog file
+   */
+  static boolean await(Connection connection) throws SQLException {
     try (Statement statement = connection.createStatement()) {
       if (canSeeCommits(statement)) {
         Set<String> waiting = values(statement, COMMITS_IN_FLIGHT);
@@ -71,10 +107,11 @@ final class VisibleCommits {
               waiting.retainAll(values(statement, COMMITS_IN_FLIGHT));
               return waiting.isEmpty();
             });
-      } else {
-        // The server closes a binlog file only after all its transactions have committed.
-        statement.execute("FLUSH BINARY LOGS");
+        return false;
       }
+      // The server closes a binlog file only after all its transactions have committed.
+      statement.execute("FLUSH BINARY LOGS");
+      return true;
     }
   }
 

@@ -2,8 +2,10 @@ package io.byssus.changes.binlog;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.byssus.changes.database.DatabaseException;
 import io.byssus.changes.source.Servers;
 import io.byssus.mariadb.DatabaseServer;
 import io.byssus.tables.mysql.DatabaseConnection;
@@ -14,7 +16,9 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -54,12 +58,36 @@ class VisibleCommitsTest {
       } while (visible == rows && rows < MAX_ATTEMPTS);
       assertEquals(rows - 1, visible);
 
-      assertTrue(new VisibleCommits().position(copy, "t").compareTo(before) > 0);
+      assertTrue(new VisibleCommits(System::nanoTime).position(copy, "t").compareTo(before) > 0);
       assertEquals(rows, number(copy, count));
       assertEquals(flushes, number(copy, "SHOW SESSION STATUS LIKE 'Com_flush'"));
       insert.get();
     } finally {
       mysql.execute("SET GLOBAL sync_binlog = DEFAULT, GLOBAL binlog_group_commit_sync_delay = 0");
+    }
+  }
+
+  @Test
+  void aTableCausesOneFlushInTenSecondsAndDoesNotDelayOthers() throws Exception {
+    mysql.execute("CREATE USER flushing", "GRANT RELOAD, REPLICATION CLIENT ON *.* TO flushing");
+    var nanos = new AtomicLong();
+    var commits = new VisibleCommits(nanos::get);
+    try (Connection copy =
+        DatabaseConnection.connect("127.0.0.1", mysql.port(), Map.of("user", "flushing"))) {
+      commits.position(copy, "a");
+      commits.position(copy, "a");
+      commits.returned("a");
+      assertEquals(
+          DatabaseException.Kind.NOT_READY,
+          assertThrows(DatabaseException.class, () -> commits.position(copy, "a")).kind());
+      commits.returned("b");
+      commits.position(copy, "b");
+      commits.position(copy, "a");
+
+      commits.returned("a");
+      nanos.addAndGet(Duration.ofSeconds(10).toNanos());
+      commits.position(copy, "a");
+      assertEquals(3, number(copy, "SHOW SESSION STATUS LIKE 'Com_flush'"));
     }
   }
 
