@@ -197,8 +197,9 @@ final class TableCheck {
           .warnings()
           .add(
               name
-                  + " is read again whenever a foreign key cascade may have changed its rows,"
-                  + " because the binlog does not record cascades. Its cascading foreign keys are: "
+                  + " is read again whenever a foreign key cascade may have changed its rows"
+                  + " (completely, unless the foreign key leads its primary key), because the"
+                  + " binlog does not record cascades. Its cascading foreign keys are: "
                   + keys.stream().map(ForeignKey::name).collect(Collectors.joining(", ")));
     }
     return columns;

@@ -188,7 +188,11 @@ class CaptureDifferentialTest {
   private void compare(ComparedCapture capture) throws Exception {
     capture.catchUp();
     for (Map.Entry<String, Workload> workload : workloads.entrySet()) {
-      capture.compare(workload.getKey());
+      try {
+        capture.compare(workload.getKey());
+      } catch (SQLException e) {
+        throw new SQLException(e.getMessage() + "; " + workload.getValue().describe(), e);
+      }
       workload.getValue().endRound(findings);
     }
   }

@@ -28,6 +28,13 @@ final class RandomMigrations {
           default ->
               choose.of("MODIFY ", "CHANGE " + name + " ") + name + " " + declaration(column);
         };
+    if (choose.mysql()
+        && column.key()
+        && table.engine().equals("MyISAM")
+        && !clause.contains("ALGORITHM")) {
+      // MySQL 8.4 can make the table unreadable if it modifies a key column in place.
+      clause += ", ALGORITHM=COPY";
+    }
     boolean ignores = !choose.mysql() && clause.startsWith("ADD") && choose.oneIn(2);
     return "ALTER " + (ignores ? "IGNORE " : "") + "TABLE " + table.quoted() + " " + clause;
   }

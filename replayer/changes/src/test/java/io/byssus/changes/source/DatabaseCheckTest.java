@@ -40,7 +40,8 @@ class DatabaseCheckTest {
         check.leftOut().keySet());
     assertEquals(
         List.of(
-            "checked.child is read again whenever a foreign key cascade may have changed its rows,"
+            "checked.child is read again whenever a foreign key cascade may have changed its rows"
+                + " (completely, unless the foreign key leads its primary key),"
                 + " because the binlog does not record cascades. Its cascading foreign keys are:"
                 + " child_ibfk_1"),
         check.warnings());

@@ -48,10 +48,14 @@ final class MirroredTable {
     Map<String, Map<String, String>> expected = rows(server);
     long deadline = System.nanoTime() + TIMEOUT.toNanos();
     Optional<ConnectException> failure = Optional.empty();
-    while (!expected.equals(mirror()) && System.nanoTime() < deadline) {
+    int before;
+    do {
+      before = records.size();
       Optional<ConnectException> earlier = failure;
       failure = poll().or(() -> earlier);
-    }
+      // Building the mirror reads all records, which is too slow to repeat after every poll.
+    } while ((records.size() > before || !expected.equals(mirror()))
+        && System.nanoTime() < deadline);
     Map<String, Map<String, String>> mirror = mirror();
     for (String id : expected.keySet()) {
       assertEquals(expected.get(id), mirror.get(id), "last failure: " + failure);
