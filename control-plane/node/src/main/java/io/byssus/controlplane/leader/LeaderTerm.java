@@ -8,6 +8,7 @@ import io.byssus.controlplane.state.ControlPlaneStateMachine;
 import io.byssus.controlplane.state.Decision;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
+import io.byssus.model.Formats;
 import io.byssus.proto.internal.v1.ControlCommand;
 import io.byssus.proto.internal.v1.EndOperationCommand;
 import io.byssus.proto.internal.v1.HeartbeatRequest;
@@ -175,9 +176,20 @@ public final class LeaderTerm {
     return decision.changes();
   }
 
-  /** A command as it is proposed, with the current time and its format version. */
+  /**
+   * A command as it is proposed, with the current time and its format version.
+   *
+   * @throws ByssusException INVALID_REQUEST if members would refuse a field that a caller has set
+   */
   public ControlCommand sealed(ControlCommand.Builder command) {
-    return ControlPlaneStateMachine.sealed(command.setNowMs(clock.millis()).build());
+    ControlCommand sealed =
+        ControlPlaneStateMachine.sealed(command.setNowMs(clock.millis()).build());
+    Optional<String> unknown = Formats.unknownField(sealed);
+    if (unknown.isPresent() && sealed.getFormatVersion() > Formats.FIRST) {
+      throw ByssusException.invalid(
+          unknown.get(), "is not supported by this control plane, which runs an older release");
+    }
+    return sealed;
   }
 
   /** This term's task of a type. */

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.UnknownFieldSet;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.model.Formats;
@@ -253,6 +254,24 @@ final class DefinitionLifeTest {
         .setAuthor("token:a");
     AppliedDefinition applied = ask(s -> s.storeDefinitions(request.build())).getApplied(0);
     assertEquals("", applied.getDefinition().getGenerations(0).getAuthor());
+  }
+
+  @Test
+  void anUnknownFieldIsAnInvalidRequest() throws Exception {
+    initialise();
+    StoreDefinitionsRequest.Builder request = StoreDefinitionsRequest.newBuilder();
+    var field = UnknownFieldSet.Field.newBuilder().addVarint(1).build();
+    request
+        .addDefinitionsBuilder()
+        .setKind("Source")
+        .setName("db")
+        .setYaml("y")
+        .setUnknownFields(UnknownFieldSet.newBuilder().addField(99, field).build());
+    for (boolean validateOnly : List.of(true, false)) {
+      StoreDefinitionsRequest sent = request.setValidateOnly(validateOnly).build();
+      var refused = assertThrows(ByssusException.class, () -> ask(s -> s.storeDefinitions(sent)));
+      assertEquals(ErrorCode.INVALID_REQUEST, refused.code());
+    }
   }
 
   @Test
