@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.base.Suppliers;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -18,6 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.zip.Deflater;
 import org.HdrHistogram.Histogram;
 import org.junit.jupiter.api.AfterEach;
@@ -34,12 +36,13 @@ class LoadsTest {
   @Test
   void whatWasDueWhileTheSystemStalledCountsFromWhenItWasDue() throws Exception {
     Duration stall = Duration.ofMillis(500);
-    long begin = System.nanoTime();
+    // Counts from the first operation, because the load can take long to start.
+    Supplier<Long> end = Suppliers.memoize(() -> System.nanoTime() + stall.toNanos());
     // Blocks whoever begins one: the load cannot even begin what is due in the meantime.
     Operation stalledAtFirst =
         done -> {
-          while (System.nanoTime() - begin < stall.toNanos()) {
-            LockSupport.parkNanos(stall.toNanos() - (System.nanoTime() - begin));
+          while (end.get() - System.nanoTime() > 0) {
+            LockSupport.parkNanos(end.get() - System.nanoTime());
           }
           done.accept(null);
         };
@@ -101,7 +104,18 @@ class LoadsTest {
 
   @Test
   void anOperationThatEndsWhileItIsBegunNeedsNoStack() throws Exception {
-    assertTrue(new ClosedLoop(done -> done.accept(null), 1).run(Duration.ofMillis(200)) > 20_000);
+    var operations = new AtomicInteger();
+    // A slow machine needs a longer run to exceed the depth of the stack.
+    for (long millis = 200; operations.get() < 20_000; millis *= 2) {
+      assertTrue(millis < 60_000, operations + " operations");
+      operations.set(0);
+      Operation immediate =
+          done -> {
+            operations.incrementAndGet();
+            done.accept(null);
+          };
+      new ClosedLoop(immediate, 1).run(Duration.ofMillis(millis));
+    }
   }
 
   @Test

@@ -48,14 +48,10 @@ final class MirroredTable {
     Map<String, Map<String, String>> expected = rows(server);
     long deadline = System.nanoTime() + TIMEOUT.toNanos();
     Optional<ConnectException> failure = Optional.empty();
-    int before;
-    do {
-      before = records.size();
+    while (!expected.equals(mirror()) && System.nanoTime() < deadline) {
       Optional<ConnectException> earlier = failure;
       failure = poll().or(() -> earlier);
-      // Building the mirror reads all records, which is too slow to repeat after every poll.
-    } while ((records.size() > before || !expected.equals(mirror()))
-        && System.nanoTime() < deadline);
+    }
     Map<String, Map<String, String>> mirror = mirror();
     for (String id : expected.keySet()) {
       assertEquals(expected.get(id), mirror.get(id), "last failure: " + failure);
@@ -74,6 +70,12 @@ final class MirroredTable {
               Optional<ConnectException> failure = poll();
               assertEquals(count, snapshots(), "failure: " + failure);
             });
+  }
+
+  /** Discards the rows that have arrived, so that a long test does not keep and compare them. */
+  void forgetRows() {
+    records.removeIf(record -> !record.isEnd());
+    capture.forgetRecords();
   }
 
   /** The number of completed snapshots of the table. */

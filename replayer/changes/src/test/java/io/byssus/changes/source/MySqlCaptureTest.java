@@ -91,6 +91,8 @@ class MySqlCaptureTest {
               seed -> {
                 mysql.execute(new RandomJson(seed.random()).statements("docs.t"));
                 table.awaitEqual(mysql);
+                // The next seed replaces all rows.
+                table.forgetRows();
               });
       assertEquals(1, table.snapshots(), "the table was read again");
     }
