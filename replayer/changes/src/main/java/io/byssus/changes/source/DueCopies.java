@@ -26,7 +26,7 @@ final class DueCopies {
    * A request that is due.
    *
    * @param next the offset after it in the topic of requests
-   * @param cascade whether the source has written it because of a cascade
+   * @param cascade whether the source has written it for a cascade, or to postpone a watermark
    */
   record Due(TableName table, SnapshotRequest request, long next, boolean cascade) {
     /** Whether rows that the copy does not find get a delete record. */
@@ -126,15 +126,10 @@ final class DueCopies {
     return true;
   }
 
-  /** Whether the rows of a cascade to this table have not been read yet. */
-  boolean hasCascades(TableName table) {
-    return waitingKeys.contains(table);
-  }
-
   /** Whether a copy of the whole table or of a cascade's rows is needed or unfinished. */
   boolean isSuspect(TableName table) {
     return isNeeded(table)
-        || hasCascades(table)
+        || waitingKeys.contains(table)
         || due.stream().anyMatch(d -> d.isWholeTable() && d.table.equals(table));
   }
 

@@ -293,8 +293,8 @@ final class TableCopies implements AutoCloseable {
     charge();
     if (current.deletesRows()) {
       skip(position, records);
-    } else if (current.isWatermark() && !current.cascade() && due.hasCascades(current.table())) {
-      // The watermark must follow the cascades of earlier commits, and need not follow later ones.
+    } else if (current.isWatermark() && !current.cascade() && due.isSuspect(current.table())) {
+      // The watermark must follow the copies that earlier commits need, but not later ones.
       out.cascade(request, position, records);
       skip(position, records);
     } else {

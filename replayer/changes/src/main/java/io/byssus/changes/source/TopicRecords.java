@@ -142,7 +142,7 @@ final class TopicRecords {
     records.add(record(topics.requests(), 0, null, request, position));
   }
 
-  /** Adds a request that follows from a cascade, for this source itself. */
+  /** Adds a request for the rows of a cascade or for a postponed watermark. */
   void cascade(SnapshotRequest request, Position position, List<SourceRecord> records) {
     byte[] key = RequestReader.CASCADE.getBytes(StandardCharsets.UTF_8);
     records.add(record(topics.requests(), 0, key, request.toJson(), position));

@@ -59,9 +59,7 @@ final class CopyModel {
   /** The tasks' view of the topic, which lags. */
   private int indexed;
 
-  /** Whether the table was suspect as a whole when the records of a commit were made. */
-  private boolean wholeSuspect;
-
+  private boolean loaded;
   private long topicEnd;
   private long nanos;
 
@@ -142,13 +140,11 @@ final class CopyModel {
     } else if (record instanceof TableRecord.Watermark watermark) {
       Set<String> existing = watermarks.remove(watermark.text());
       int position = Integer.parseInt(watermark.text());
+      assertTrue(loaded, "the watermark precedes the end of the first snapshot");
       mirror.forEach(
           (key, row) ->
               assertTrue(
-                  wholeSuspect
-                      || existing == null
-                      || existing.contains(key)
-                      || row.value > position,
+                  existing == null || existing.contains(key) || row.value > position,
                   "the watermark precedes the delete of row " + key));
     } else if (record instanceof TableRecord.Truncated) {
       mirror.clear();
@@ -159,6 +155,7 @@ final class CopyModel {
                   row.offset >= end.begin() || database.rows.getOrDefault(key, -1) != row.value,
                   "the snapshot skipped row " + key));
       mirror.values().removeIf(row -> row.offset < end.begin());
+      loaded = true;
     }
   }
 
@@ -264,7 +261,6 @@ final class CopyModel {
         translate(database.log.get(streamed++), records);
       }
       copies.poll(taken, position(), records);
-      wholeSuspect = due.isNeeded(TABLE) || isUnfinished();
       TopicRecords.extend(STREAM, progress.fields(), records);
       return records;
     }

@@ -16,6 +16,6 @@ enum CopyRule {
   LATER_REQUEST,
   /** The rows to delete after a cascade come from an index that has reached the topic's end. */
   CURRENT_INDEX,
-  /** A watermark follows the deletes of the cascades that were committed before its request. */
+  /** A watermark follows the copies that the commits before its request need. */
   WATERMARK_WAITS
 }
