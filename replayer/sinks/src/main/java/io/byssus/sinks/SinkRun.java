@@ -207,7 +207,9 @@ public final class SinkRun implements GenerationRun {
     PartStatus.Builder part = PartStatus.newBuilder().setPart(entry).setRunning(true);
     String text = spec.from() + " has captured no table that matches " + entry;
     return ready
-        ? part.addWarnings(text + "; check 'tables', which is case-sensitive").build()
+        ? part.addWarnings(
+                text + "; check 'tables', which is case-sensitive, and the source's errors")
+            .build()
         : part.setProgress(text + " yet").build();
   }
 

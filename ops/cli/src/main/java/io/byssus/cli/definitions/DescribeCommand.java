@@ -11,6 +11,7 @@ import io.byssus.client.definitions.DefinitionDescription;
 import io.byssus.client.definitions.GenerationDescription;
 import io.byssus.client.definitions.GenerationState;
 import io.byssus.client.definitions.PartDescription;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -147,11 +148,18 @@ public final class DescribeCommand extends ClientCommand {
   }
 
   private static List<String> errors(DefinitionDescription found) {
-    return found.generations().stream()
-        .flatMap(generation -> generation.parts().stream())
-        .filter(part -> !part.error().isEmpty())
-        .map(part -> "  " + place(part) + ": " + part.error())
-        .toList();
+    List<String> errors = new ArrayList<>();
+    for (GenerationDescription generation : found.generations()) {
+      // A kept generation still reports the error that its successor has resolved.
+      String origin =
+          generation.state() == GenerationState.KEPT
+              ? "kept generation " + generation.number() + ", which does not serve: "
+              : "";
+      generation.parts().stream()
+          .filter(part -> !part.error().isEmpty())
+          .forEach(part -> errors.add("  " + origin + place(part) + ": " + part.error()));
+    }
+    return errors;
   }
 
   /** The control plane's own parts have no node. */

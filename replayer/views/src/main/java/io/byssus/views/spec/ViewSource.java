@@ -57,7 +57,14 @@ public record ViewSource(String name, int generation, ChangeTopics topics, Set<T
       List<TopicPartition> partitions = find.apply(topics.topic(table));
       if (partitions.isEmpty()) {
         throw new IllegalStateException(
-            "ChangeSource " + name + " does not capture " + table + "; add it to its tables");
+            "ChangeSource "
+                + name
+                + " does not capture "
+                + table
+                + "; 'byssus describe ChangeSource "
+                + name
+                + "' shows if the table is withheld or cannot be captured; otherwise add it to the"
+                + " source's tables");
       }
       changes.addAll(partitions);
     }
