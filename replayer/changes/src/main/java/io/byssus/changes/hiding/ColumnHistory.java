@@ -73,6 +73,21 @@ record ColumnHistory(
       return found;
     }
 
+    /**
+     * For each column of a replacement, a hidden column of this table that follows it. New columns
+     * are usually appended, so the hidden name may have been given to a new column after a rename.
+     */
+    Map<String, String> originsByOrder(Table now) {
+      Map<String, String> found = new HashMap<>();
+      List<String> names = now.present();
+      for (String column : hidden) {
+        names
+            .subList(0, Math.max(0, names.indexOf(column)))
+            .forEach(earlier -> found.putIfAbsent(earlier, origin(column)));
+      }
+      return found;
+    }
+
     /** The origin of hidden values whose column has vanished, unless a hidden one replaces it. */
     Optional<String> lostOrigin(Table now) {
       List<String> lost =

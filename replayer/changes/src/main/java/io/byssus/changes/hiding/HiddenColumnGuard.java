@@ -68,15 +68,24 @@ public final class HiddenColumnGuard {
     ColumnHistory earlier = ColumnHistory.of(stored);
     for (Table old : earlier.tables()) {
       boolean named = selection.names(old.name());
-      if (current.containsKey(old.name()) && (!named || earlier.names(old.name()))) {
+      if (selection.selects(old.name()) && (!named || earlier.names(old.name()))) {
         Table table = table(old.name(), old.columns(), old.doubts());
         table.doubts().keySet().removeAll(old.hidden());
         table.doubts().values().removeIf(origin -> named && !isHidden(origin));
-        table.doubts().forEach(origins::putIfAbsent);
+        table.doubts().keySet().stream()
+            .filter(earlier.origins()::containsKey)
+            .forEach(column -> origins.putIfAbsent(column, table.doubts().get(column)));
         put(table);
       }
     }
-    List.copyOf(tables.keySet()).forEach(name -> define(name, current.get(name)));
+    for (TableName name : List.copyOf(tables.keySet())) {
+      if (current.containsKey(name)) {
+        define(name, current.get(name), false);
+      } else {
+        // The table may only be locked. Its doubts then apply when the stream reports it.
+        gone(name);
+      }
+    }
   }
 
   private boolean isHidden(String origin) {
@@ -108,7 +117,7 @@ public final class HiddenColumnGuard {
         tables.values().stream().filter(t -> !t.gone() && !current.containsKey(t.name())).toList();
     List<TableName> added = current.keySet().stream().filter(t -> !tables.containsKey(t)).toList();
     vanished.forEach(table -> gone(table.name()));
-    current.forEach(this::define);
+    current.forEach((name, columns) -> define(name, columns, false));
     added.forEach(name -> vanished.forEach(old -> doubtRenamedInCopy(tables.get(name), old)));
   }
 
@@ -150,7 +159,7 @@ public final class HiddenColumnGuard {
         () -> event instanceof Columns ? withheld(Set.of(table)) : withheld();
     Map<TableName, String> before = obstacles.get();
     if (event instanceof Columns columns) {
-      define(table, columns);
+      define(table, columns, columns.id().isEmpty());
     } else if (event instanceof ColumnNotice.Renamed renamed) {
       rename(table, renamed.newNames());
     } else if (event instanceof ColumnNotice.CreatedFromQuery created) {
@@ -169,7 +178,8 @@ public final class HiddenColumnGuard {
     if (table != null && !table.gone()) {
       unsaved = true;
       // A migration may rename another table to this name next.
-      if (table.columns().names().stream().anyMatch(origins::containsKey)) {
+      if (!table.doubts().isEmpty()
+          || table.columns().names().stream().anyMatch(origins::containsKey)) {
         tables.put(name, table.asGone());
       } else {
         tables.remove(name);
@@ -177,7 +187,12 @@ public final class HiddenColumnGuard {
     }
   }
 
-  private void define(TableName name, Columns columns) {
+  /**
+   * Records the columns of a table.
+   *
+   * @param logged whether the stream has reported every statement that renamed a column
+   */
+  private void define(TableName name, Columns columns, boolean logged) {
     Table before = tables.get(name);
     if (before != null && !before.gone() && before.columns().equals(lower(columns))) {
       return;
@@ -192,10 +207,13 @@ public final class HiddenColumnGuard {
         tables.values().stream().filter(t -> !id.isEmpty() && t.columns().id().equals(id)).toList();
     same.forEach(earlier -> doubt(now, now.visible(), earlier.originsByIndex(now)));
     if (before != null && !same.contains(before)) {
-      List<String> successors = added.isEmpty() ? before.inPlaceOfHidden(now) : added;
-      before.lostOrigin(now).ifPresent(origin -> doubtAll(now, successors, origin));
+      doubtSuccessors(before, now, added, logged);
     }
-    if (isNew(before, now) && !selection.names(name)) {
+    boolean isNew = before == null || before.gone() || !before.columns().id().equals(id);
+    if (!added.isEmpty()) {
+      copyDoubts(now, added, isNew);
+    }
+    if (isNew && !selection.names(name)) {
       doubt(now, added, origins);
     } else if (before == null || before.gone()) {
       doubt(now, added.stream().filter(this::isDisplaced).toList(), origins);
@@ -211,13 +229,29 @@ public final class HiddenColumnGuard {
     put(now);
   }
 
-  /**
-   * Whether a table is neither the earlier one of its name nor a copy of that with more columns.
-   */
-  private static boolean isNew(Table before, Table now) {
-    return before == null
-        || ((before.gone() || !before.columns().id().equals(now.columns().id()))
-            && !now.columns().names().containsAll(before.visible()));
+  /** Doubts the columns that may be hidden ones under another name. */
+  private void doubtSuccessors(Table before, Table now, List<String> added, boolean logged) {
+    Optional<String> lost = before.lostOrigin(now);
+    if (lost.isPresent() && added.isEmpty()) {
+      // These names, such as id, are common, so they must raise no doubt in unrelated tables.
+      before.inPlaceOfHidden(now).forEach(c -> now.doubts().putIfAbsent(c, lost.get()));
+    } else if (lost.isPresent()) {
+      doubtAll(now, added, lost.get());
+    } else if (!logged) {
+      doubt(now, added, before.originsByOrder(now));
+    }
+  }
+
+  /** Passes on the doubts of a table that has replaced this one, or of which this is a new copy. */
+  private void copyDoubts(Table now, List<String> added, boolean isNew) {
+    for (Table other : tables.values()) {
+      List<String> doubtful = added.stream().filter(other.doubts()::containsKey).toList();
+      if (!doubtful.isEmpty()
+          && (other.present().equals(now.present())
+              || (isNew && !selection.names(now.name()) && other.isOriginalOf(now)))) {
+        doubtful.forEach(c -> now.doubts().putIfAbsent(c, other.doubts().get(c)));
+      }
+    }
   }
 
   /** Whether hidden values have left a table or a column, and were last seen under this name. */
@@ -327,8 +361,9 @@ public final class HiddenColumnGuard {
 
   private void doubtAll(Table table, List<String> columns, String origin) {
     for (String column : columns) {
-      table.doubts().putIfAbsent(column, origin);
-      origins.putIfAbsent(column, origin);
+      if (table.doubts().putIfAbsent(column, origin) == null) {
+        origins.putIfAbsent(column, origin);
+      }
     }
   }
 

@@ -115,6 +115,18 @@ class HiddenColumnGuardTest {
           users:id,email,mail _users_gho:mail>,email>mail users:id,mail |
           users#1:id,name,email,mail users#2:id,name,email            |
           users:email>mail named:id,mail                              |
+          x:id,total,email orders:id,total,email -x                   | orders
+          x:id,total,email -x orders:id,total,email                   | orders
+          named:id x:id,email named:id,email -x                       | named
+          x:id,email -x orders:id,total,email                         |
+          -orders orders:id,total,email                               | orders
+          orders#1:id,total orders#2:id,total,email                   | orders
+          users#1:id,name,email users#2:id,name,e,email               | users
+          users#1:id,name,email users#2:id,name,email,city            |
+          users:id,name,city,email                                    |
+          users:id,name report:name,total                             | users
+          users#1:id,name users#1:id,name,a report#2:name,total       | users
+          users:id,name -users people:id,name                         | people
           """)
   void hiddenValuesAreFollowedAcrossRestarts(String steps, String withheld) {
     var guard = new HiddenColumnGuard(SELECTION, null);
@@ -142,6 +154,27 @@ class HiddenColumnGuardTest {
                 + " d.users to 'exclude'; if the values are not confidential, add d.users to"
                 + " 'tables' without a wildcard"),
         guard.withheld());
+  }
+
+  @Test
+  void aRenameIsFoundIfTheLogIsLostAndTheNameWasReused() {
+    var guard = new HiddenColumnGuard(SELECTION, null);
+    guard.start(tables("users:id,email"), false, Set.of());
+    guard.start(tables("users:id,e,email"), false, Set.of());
+    assertWithheld("users", guard);
+  }
+
+  @Test
+  void aNewGenerationInheritsTheDoubtsOfALockedTable() {
+    var first = new HiddenColumnGuard(SELECTION, null);
+    first.start(tables("users:id,email"), false, Set.of());
+    apply("users:email>e", first);
+    var next = new HiddenColumnGuard(SELECTION, null);
+    next.inherit(first.save().orElseThrow(), Map.of());
+    next.start(Map.of(), false, Set.of());
+    assertWithheld(null, next);
+    apply("users:id,e", next);
+    assertWithheld("users", next);
   }
 
   @Test
