@@ -46,9 +46,14 @@ final class ReplicationSlot {
     return name;
   }
 
-  /** The replication command that creates the slot. {@link #enableFailover} follows later. */
-  String creation() {
-    return "CREATE_REPLICATION_SLOT " + name + " LOGICAL pgoutput NOEXPORT_SNAPSHOT";
+  /**
+   * Creates the slot once the open transactions have ended, and returns the LSN at which it starts.
+   * The server would not detect a lost client during the equivalent replication command.
+   */
+  long create(Session session) throws SQLException {
+    return Long.parseLong(
+        session.text(
+            "SELECT lsn - '0/0' FROM pg_create_logical_replication_slot(?, 'pgoutput')", name));
   }
 
   /**

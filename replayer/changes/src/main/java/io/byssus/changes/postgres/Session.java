@@ -20,6 +20,7 @@ final class Session implements AutoCloseable {
   static final String BEGIN_SNAPSHOT = "BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY";
 
   private static final Logger log = LoggerFactory.getLogger(Session.class);
+  private static final String INVALID_PARAMETER_VALUE = "22023";
 
   /**
    * A session must not wait long for a lock: the task polls no changes meanwhile. The timeout
@@ -55,6 +56,20 @@ final class Session implements AutoCloseable {
       throw e;
     }
     return session;
+  }
+
+  /** Lets statements wait without a limit, but only for as long as this client is connected. */
+  void allowLongWaits() throws SQLException {
+    execute("SET lock_timeout = 0");
+    try {
+      execute("SET client_connection_check_interval = '1s'");
+    } catch (SQLException e) {
+      if (!state(e).equals(INVALID_PARAMETER_VALUE)) {
+        throw e;
+      }
+      log.info("The server's operating system cannot detect a lost client: {}", e.getMessage());
+    }
+    connection.setNetworkTimeout(Runnable::run, 0);
   }
 
   void execute(String sql) throws SQLException {

@@ -3,21 +3,18 @@ package io.byssus.changes.postgres;
 import io.byssus.changes.database.ChangeStream;
 import io.byssus.clustermap.Threads;
 import io.byssus.tables.TableName;
-import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
 import org.apache.kafka.connect.errors.ConnectException;
-import org.postgresql.PGConnection;
-import org.postgresql.replication.LogSequenceNumber;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,7 +40,7 @@ final class SlotCreation implements AutoCloseable {
   private final Set<TableName> expected;
   private final Map<String, String> versions = new HashMap<>();
   private Session control;
-  private Connection replication;
+  private Session creating;
   private FutureTask<Long> creation;
   private int creator;
   private long creatingSince;
@@ -110,21 +107,13 @@ final class SlotCreation implements AutoCloseable {
     catalog.tables(control).values().stream()
         .filter(table -> table.isCaptured() && expected.contains(table.name()))
         .forEach(table -> versions.put(TableTracker.key(table.name()), table.version()));
-    replication = settings.connectForReplication();
-    replication.setNetworkTimeout(Runnable::run, 0);
+    creating = settings.connect();
+    creating.allowLongWaits();
     log.info("Creating replication slot {}, which waits for open transactions to end", slot.name());
-    creator = replication.unwrap(PGConnection.class).getBackendPID();
+    creator = Integer.parseInt(creating.text("SELECT pg_backend_pid()"));
     creatingSince = System.nanoTime();
-    creation = new FutureTask<>(this::create);
+    creation = new FutureTask<>(() -> slot.create(creating));
     Threads.start("create-" + slot.name(), creation);
-  }
-
-  private long create() throws SQLException {
-    try (Statement statement = replication.createStatement();
-        ResultSet created = statement.executeQuery(slot.creation())) {
-      created.next();
-      return LogSequenceNumber.valueOf(created.getString("consistent_point")).asLong();
-    }
   }
 
   private boolean isCreated() throws SQLException, InterruptedException {
@@ -139,7 +128,7 @@ final class SlotCreation implements AutoCloseable {
       }
       throw new ConnectException(e.getCause());
     }
-    Session.disconnect(replication);
+    creating.close();
     start = new WalOffset(slot.history(control), lsn, 0, 0, 0, "");
     firstLater = control.text("SELECT pg_current_xact_id()");
     return true;
@@ -147,9 +136,6 @@ final class SlotCreation implements AutoCloseable {
 
   @Override
   public void close() {
-    Session.disconnect(replication);
-    if (control != null) {
-      control.close();
-    }
+    Stream.of(creating, control).filter(Objects::nonNull).forEach(Session::close);
   }
 }

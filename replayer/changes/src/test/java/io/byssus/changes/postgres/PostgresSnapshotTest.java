@@ -155,7 +155,7 @@ class PostgresSnapshotTest {
   }
 
   @Test
-  void theTransactionThatDelaysTheSlotIsReported() throws Exception {
+  void theTransactionThatDelaysTheSlotIsReportedAndTheWaitEndsWithTheTask() throws Exception {
     createTables("delayed");
     try (Connection writer = server.connect();
         Statement statement = writer.createStatement();
@@ -165,6 +165,18 @@ class PostgresSnapshotTest {
       String error = mirrors.capture.parts().get(0).getError();
       int process = writer.unwrap(PGConnection.class).getBackendPID();
       assertTrue(error.contains("(process " + process + ", database shop)"), error);
+
+      // A slot that is being created holds back vacuum, so it must not outlast its task.
+      mirrors.capture.stopTask();
+      statement.setQueryTimeout(60);
+      statement.execute(
+          """
+          DO $$ BEGIN
+            WHILE EXISTS (SELECT FROM pg_replication_slots WHERE confirmed_flush_lsn IS NULL) LOOP
+              PERFORM pg_sleep(0.1);
+            END LOOP;
+          END $$
+          """);
       statement.execute("COMMIT");
       assertEquals(2, mirrors.awaitEqual(server, "delayed.a"));
       assertEquals(List.of(), mirrors.failing());
