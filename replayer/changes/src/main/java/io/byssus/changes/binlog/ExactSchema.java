@@ -36,6 +36,7 @@ final class ExactSchema extends MariaDbDatabaseSchema {
   private final MariaDbConnectorConfig config;
   private final ExactValues values;
   private final boolean ignoresCase;
+  private final Function<Table, List<String>> hidingProblems;
   private final Map<TableId, Long> revisions = new ConcurrentHashMap<>();
   private final Map<TableId, RuntimeException> failures = new ConcurrentHashMap<>();
 
@@ -50,6 +51,7 @@ final class ExactSchema extends MariaDbDatabaseSchema {
     this.config = config;
     this.values = values;
     ignoresCase = anyLetterCase;
+    hidingProblems = TableCheck.hidingProblems(context.getRawConfig().asMap());
   }
 
   /** The names of a table's columns without those that are left out. */
@@ -144,6 +146,13 @@ final class ExactSchema extends MariaDbDatabaseSchema {
 
   @Override
   protected void buildAndRegisterSchema(Table table) {
+    // Debezium masks only text, and never a key. The catalog may no longer show such a definition.
+    List<String> problems = hidingProblems.apply(table);
+    if (!problems.isEmpty()) {
+      removeSchema(table.id());
+      failures.put(table.id(), new IllegalStateException(String.join("; ", problems)));
+      return;
+    }
     try {
       super.buildAndRegisterSchema(table);
       failures.remove(table.id());

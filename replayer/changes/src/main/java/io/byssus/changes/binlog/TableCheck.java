@@ -1,6 +1,7 @@
 package io.byssus.changes.binlog;
 
 import io.byssus.changes.binlog.TableDefinition.ForeignKey;
+import io.byssus.changes.columns.Addresses;
 import io.byssus.changes.columns.Options;
 import io.byssus.changes.database.ChangeStream;
 import io.byssus.changes.database.ColumnNotice;
@@ -25,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -169,7 +171,7 @@ final class TableCheck {
     List<String> columns = table.map(Table::retrieveColumnNames).orElse(List.of());
     table.ifPresent(t -> result.columns().put(name, new ColumnNotice.Columns("", columns)));
     Optional<String> obstacle = table.flatMap(this::obstacle);
-    table.ifPresent(t -> result.problems().addAll(hidingProblems(t)));
+    table.ifPresent(t -> result.problems().addAll(hidingProblems(t, excluded, masked)));
     if (obstacle.isPresent()) {
       result.leftOut().put(name, obstacle.get());
       return columns;
@@ -213,7 +215,7 @@ final class TableCheck {
               + ", so the binlog lacks this table's changes; restart the server without that"
               + " option");
     }
-    List<String> hiding = hidingProblems(table);
+    List<String> hiding = hidingProblems(table, excluded, masked);
     if (!hiding.isEmpty()) {
       return Optional.of(String.join("; ", hiding));
     }
@@ -269,7 +271,15 @@ final class TableCheck {
   }
 
   /** The ways in which the columns to leave out or to mask contradict a table. */
-  private List<String> hidingProblems(Table table) {
+  static Function<Table, List<String>> hidingProblems(Map<String, String> config) {
+    Map<String, String> hiding = BinlogSettings.hidingInAnyCase(config);
+    List<Pattern> excluded = patterns(hiding, "column.exclude.list");
+    List<Pattern> masked = patterns(hiding, BinlogDatabase.MASKED);
+    return table -> hidingProblems(table, excluded, masked);
+  }
+
+  private static List<String> hidingProblems(
+      Table table, List<Pattern> excluded, List<Pattern> masked) {
     List<String> problems = new ArrayList<>();
     for (Column column : table.columns()) {
       String name = table.id() + "." + column.name();
@@ -284,8 +294,9 @@ final class TableCheck {
     return problems;
   }
 
-  private boolean isText(Column column) {
-    return bytesPerCharacter.containsKey(column.charsetName())
+  private static boolean isText(Column column) {
+    return column.charsetName() != null
+        && !Set.of(Addresses.INET4, Addresses.INET6).contains(column.charsetName())
         && (column.jdbcType() == Types.VARCHAR || column.typeName().equals("CHAR"));
   }
 

@@ -161,6 +161,33 @@ class HiddenColumnsTest {
     assertFalse(warnings().contains("matched no column"), warnings());
   }
 
+  @ParameterizedTest
+  @EnumSource
+  void theBacklogOfATableWhoseColumnsCouldNotBeHiddenIsNotPublished(Engine engine)
+      throws Exception {
+    start(engine, "backlog");
+    execute("CREATE TABLE marks (id SERIAL)");
+    int marks = 0;
+    for (String clauses :
+        List.of(
+            "MODIFY hash VARBINARY(60)",
+            "MODIFY passport VARCHAR(60), DROP PRIMARY KEY, ADD PRIMARY KEY (passport)")) {
+      execute("ALTER TABLE users " + clauses, "INSERT INTO marks VALUES ()");
+      await(Map.of(), () -> mirror("users"));
+      await(++marks, () -> mirror("marks").size());
+      capture.stopTask();
+      execute(
+          "UPDATE users SET name = 'Bea'",
+          "ALTER TABLE users MODIFY hash TEXT, DROP PRIMARY KEY, ADD PRIMARY KEY (id)",
+          "UPDATE users SET name = 'Ada'");
+      await(Map.of("1", ADA + "}"), () -> mirror("users"));
+      // The mask is absent from a binary value in Base64, too.
+      assertEquals(
+          List.of(),
+          records.stream().filter(r -> r.toString().matches(".*\"hash\":\"[^*].*")).toList());
+    }
+  }
+
   private void migrateInShadow(String clauses, String columns) {
     execute(
         "CREATE TABLE _users_gho LIKE users",
