@@ -1,5 +1,8 @@
 package io.byssus.systemtests.views;
 
+import io.byssus.client.definitions.PartDescription;
+import java.util.NoSuchElementException;
+import java.util.function.Predicate;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -54,6 +57,11 @@ final class JoinKeysTest {
           percent: row.coupon.percent
           items: size(row.item)
           total: sum(row.item.map(i, i.n))
+      ---
+      apiVersion: byssus/v1
+      kind: View
+      metadata: {name: filtered}
+      spec: {from: shop, table: shop.label, partitions: 1, where: int(row.code) > 0}
       """;
 
   private static final String SQL =
@@ -87,6 +95,7 @@ final class JoinKeysTest {
           "CREATE TABLE invoice (id BINARY(16) PRIMARY KEY, customer_no INT, code VARCHAR(20),"
               + " FOREIGN KEY (customer_no) REFERENCES customer (number))",
           "CREATE TABLE item (invoice_id BINARY(16), n INT, PRIMARY KEY (invoice_id, n))",
+          "CREATE TABLE label (id INT PRIMARY KEY, code TEXT) SELECT 1 AS id, 'x' AS code",
           "INSERT INTO customer VALUES (1, 2, 'Ada'), (2, 1, 'Bob')",
           "INSERT INTO coupon VALUES ('Été', 10)",
           "INSERT INTO invoice VALUES (X'01', 1, 'ETE '), (UNHEX(MD5('a')), 2, 'winter')",
@@ -96,6 +105,8 @@ final class JoinKeysTest {
           .definitions()
           .apply(DEFINITIONS.formatted(database.port(), EmbeddedMariaDb.CAPTURE_USER));
       awaitEqual(client, database);
+
+      awaitPart(client, "filtered", part -> part.error().contains("documents are omitted"));
 
       String replayer = cluster.processes().nodes(NodeRole.REPLAYER).get(0);
       cluster.processes().stop(replayer, Duration.ofMinutes(1));
@@ -109,6 +120,7 @@ final class JoinKeysTest {
           "INSERT INTO item VALUES (X'ff00', 5), (X'01', 4)");
       cluster.processes().start(replayer);
       awaitEqual(client, database);
+      awaitPart(client, "filtered", part -> (part.error() + part.warnings()).contains("documents are omitted"));
 
       database.execute("SET sql_log_bin = 0", "DELETE FROM shop.item WHERE n IN (2, 5)");
       long repair =
@@ -127,13 +139,15 @@ final class JoinKeysTest {
               .toList());
 
       database.execute("ALTER TABLE shop.coupon DROP percent");
-      Awaitility.await()
-          .atMost(Duration.ofMinutes(3))
-          .until(
-              () ->
-                  ViewsRun.serving(client, "invoices").parts().stream()
-                      .anyMatch(part -> part.error().contains("has no column percent")));
+      awaitPart(client, "invoices", part -> part.error().contains("has no column percent"));
     }
+  }
+
+  private static void awaitPart(ByssusClient client, String view, Predicate<PartDescription> test) {
+    Awaitility.await()
+        .atMost(Duration.ofMinutes(3))
+        .ignoreExceptionsInstanceOf(NoSuchElementException.class)
+        .until(() -> ViewsRun.serving(client, view).parts().stream().anyMatch(test));
   }
 
   private static void awaitEqual(ByssusClient client, EmbeddedMariaDb database) throws Exception {

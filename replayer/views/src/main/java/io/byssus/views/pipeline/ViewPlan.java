@@ -205,6 +205,11 @@ public final class ViewPlan {
     return filterProblem;
   }
 
+  /** Sets the failure that an earlier process has stored, without counting it. */
+  public void restoreFilterProblem(String stored) {
+    filterProblem = stored;
+  }
+
   /** How often a filter has failed on a row. */
   public long filterFailures() {
     return filterFailures.sum();

@@ -51,6 +51,7 @@ final class DocumentLoop implements AutoCloseable {
   private final ViewNames names;
   private final OffsetBackup backup;
   private final DocumentBuilder builder;
+  private final FilterFailureStore filterFailure;
   private final Map<TopicPartition, EmittedDocuments> emitted = new HashMap<>();
 
   /** What is worked off. */
@@ -67,11 +68,13 @@ final class DocumentLoop implements AutoCloseable {
       ViewNames names,
       OffsetBackup backup,
       DocumentBuilder builder,
+      FilterFailureStore filterFailure,
       int number) {
     this.kafka = kafka;
     this.names = names;
     this.backup = backup;
     this.builder = builder;
+    this.filterFailure = filterFailure;
     String name = names.workers() + "-" + number;
     // Rebalances eagerly, so that a worker has nothing to compute while it joins its group. A
     // consumer sends no heartbeats during a join: one that computed meanwhile could be evicted, and
@@ -197,6 +200,7 @@ final class DocumentLoop implements AutoCloseable {
       Consumer<byte[], byte[]> from,
       Producer<byte[], byte[]> to,
       Map<RowKey, Optional<byte[]>> built) {
+    filterFailure.save();
     Map<TopicPartition, Map<RowKey, Optional<byte[]>>> changed = notified.byPartition(built);
     changed.replaceAll((partition, some) -> emitted.get(partition).changed(some));
     String topic = names.topics().topic(names.documents());

@@ -67,16 +67,12 @@ final class ViewProblems {
 
     boolean newFailures = failures != failuresAtCheck;
     Duration interval = newFailures && !failing ? CHECK_INTERVAL_AFTER_FAILURE : CHECK_INTERVAL;
-    if (dependsOnSchema() && !now.isBefore(checkedAt.plus(interval))) {
+    if (!now.isBefore(checkedAt.plus(interval))) {
       checkedAt = now;
       failuresAtCheck = failures;
       failing = newFailures;
       checkSchema(plan);
     }
-  }
-
-  private boolean dependsOnSchema() {
-    return !spec.joins().isEmpty() || !spec.document().isEmpty() || !spec.where().equals("true");
   }
 
   private void checkSchema(ViewPlan plan) {
@@ -93,11 +89,24 @@ final class ViewProblems {
                           + " table: "
                           + error)
               .toList();
-      schema = new Findings(errors, warnings);
+      schema =
+          new Findings(Stream.concat(missingTables(catalog), errors.stream()).toList(), warnings);
     } catch (IOException | RuntimeException e) {
       // The change source reports an unreachable database; the last findings stay.
       log.info("Failed to check the tables of a view of {}: {}", spec.root().table(), e.toString());
     }
+  }
+
+  private Stream<String> missingTables(ViewCatalog catalog) {
+    return spec.tables()
+        .distinct()
+        .filter(table -> catalog.tables().get(table).columns().isEmpty())
+        .map(
+            table ->
+                "table "
+                    + table.table()
+                    + " was dropped or renamed, or can no longer be read; correct the view or the"
+                    + " table");
   }
 
   /** Adds the findings. They do not stop the part. */

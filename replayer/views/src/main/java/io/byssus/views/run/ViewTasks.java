@@ -76,6 +76,7 @@ final class ViewTasks implements AutoCloseable {
       templates.add(inputs.template(context));
     }
     rows = context.client().namespace(names.rowNamespace());
+    var filterFailure = new FilterFailureStore(rows, inputs.plan());
     ExecutorService threads = Threads.perTask("view-" + names.view());
     parts.push(threads::shutdownNow);
     StoredRows store = closing(new StoredRows(rows, building));
@@ -86,7 +87,9 @@ final class ViewTasks implements AutoCloseable {
     for (int number = 0; number < templates.size(); number++) {
 
       DocumentBuilder builder = new DocumentBuilder(inputs.plan(), store, templates.get(number));
-      workers.add(closing(new DocumentLoop(context.kafka(), names, backup, builder, number)));
+      workers.add(
+          closing(
+              new DocumentLoop(context.kafka(), names, backup, builder, filterFailure, number)));
     }
     PageFollower follower = new PageFollower(inputs.plan(), store, sender, PAGE_SIZE);
     pages =

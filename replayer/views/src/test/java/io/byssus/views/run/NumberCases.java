@@ -176,6 +176,19 @@ abstract class NumberCases {
   }
 
   @Test
+  void aRenamedTableIsAnErrorUntilItReturns() throws Exception {
+    String yaml = yaml("orders", "partitions: 1");
+    ViewProblems problems = problems(yaml);
+    try (var view = new LocalView(server().databases(), yaml)) {
+      server().execute("RENAME TABLE orders TO purchases");
+      String error = status(problems, view, 0).getError();
+      assertTrue(error.contains("table shop.orders was dropped or renamed"), error);
+      server().execute("RENAME TABLE purchases TO orders");
+      assertEquals("", status(problems, view, 60).getError());
+    }
+  }
+
+  @Test
   void aFilterOnADroppedColumnIsAnErrorAndIsCounted() throws Exception {
     String yaml = yaml("orders", "where: row.note == null && row.shop == 7");
     ViewProblems problems = problems(yaml);
