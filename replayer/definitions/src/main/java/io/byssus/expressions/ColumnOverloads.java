@@ -2,6 +2,7 @@ package io.byssus.expressions;
 
 import dev.cel.bundle.CelBuilder;
 import dev.cel.common.CelAbstractSyntaxTree;
+import dev.cel.common.ast.CelConstant;
 import dev.cel.common.ast.CelExpr;
 import dev.cel.common.ast.CelExpr.CelCall;
 import dev.cel.common.ast.CelExpr.ExprKind.Kind;
@@ -32,9 +33,9 @@ import java.util.stream.Stream;
 final class ColumnOverloads {
   private static final Map<String, Operator> ARITHMETIC =
       Map.of(
-          "_+_", new Operator(JsonNumbers::add, BigDecimal::add),
+          "_+_", ColumnValues.ADD,
           "_-_", new Operator(JsonNumbers::subtract, BigDecimal::subtract),
-          "_*_", new Operator(JsonNumbers::multiply, BigDecimal::multiply),
+          "_*_", ColumnValues.MULTIPLY,
           "_/_", new Operator(JsonNumbers::divideByType, ColumnValues::divide),
           "_%_", new Operator(JsonNumbers::remainder, ColumnValues::remainder));
 
@@ -55,7 +56,8 @@ final class ColumnOverloads {
   private static final Set<String> TAKE_INTEGERS = Set.of("charAt", "substring", "timestamp");
 
   private static final String COLUMN = "column_";
-  private static final String LITERAL = "literal_";
+  private static final String LITERAL = "as_literal";
+  private static final String UNWRAPPED = "as_unwrapped";
   private static final String CONDITION = "as_condition";
   private static final String TEXT = "as_text";
   private static final String TEXTS = "as_texts";
@@ -83,10 +85,8 @@ final class ColumnOverloads {
   @SuppressWarnings("Immutable") // The operators and the tests are stateless functions.
   static CelBuilder addTo(CelBuilder cel) {
     ARITHMETIC.forEach(
-        (function, operator) -> {
-          bind(cel, COLUMN + function, (a, b) -> apply(function, operator, a, b, false));
-          bind(cel, LITERAL + function, (a, b) -> apply(function, operator, a, b, true));
-        });
+        (function, operator) ->
+            bind(cel, COLUMN + function, (a, b) -> apply(function, operator, a, b)));
     ORDERINGS.forEach(
         (function, test) ->
             bind(cel, COLUMN + function, (a, b) -> test.test(ColumnValues.compare(a, b))));
@@ -103,6 +103,9 @@ final class ColumnOverloads {
         CelFunctionBinding.from(COLUMN + "string", quoted, QuotedNumber::toString),
         CelFunctionBinding.from(COLUMN + "-_n", Number.class, ColumnValues::negate),
         CelFunctionBinding.from(COLUMN + "-_s", String.class, ColumnValues::negate),
+        CelFunctionBinding.from(COLUMN + "int_bool", Boolean.class, flag -> flag ? 1L : 0L),
+        CelFunctionBinding.from(LITERAL, Double.class, FloatOperand::ofLiteral),
+        CelFunctionBinding.from(UNWRAPPED, any, FloatOperand::unwrap),
         CelFunctionBinding.from(CONDITION, any, ColumnValues::asCondition),
         CelFunctionBinding.from(TEXT, any, QuotedNumber::asStored),
         CelFunctionBinding.from(TEXTS, any, ColumnOverloads::asTexts),
@@ -118,11 +121,10 @@ final class ColumnOverloads {
         CelFunctionBinding.from(id + "ss", String.class, String.class, function::apply));
   }
 
-  private static Object apply(
-      String function, Operator operator, Object a, Object b, boolean literal) {
+  private static Object apply(String function, Operator operator, Object a, Object b) {
     return function.equals("_+_") && (concatenates(a, b) || concatenates(b, a))
         ? a.toString() + b
-        : operator.apply(a, b, literal);
+        : operator.apply(a, b);
   }
 
   private static boolean concatenates(Object a, Object b) {
@@ -157,6 +159,9 @@ final class ColumnOverloads {
   }
 
   private CelExpr visit(CelExpr node) {
+    if (node.constantOrDefault().getKind() == CelConstant.Kind.DOUBLE_VALUE) {
+      return wrap(node, LITERAL);
+    }
     CelExpr.Builder copy = node.toBuilder();
     switch (node.getKind()) {
       case CALL -> copy.setCall(call(node));
@@ -220,10 +225,7 @@ final class ColumnOverloads {
     List<String> result = new ArrayList<>();
     boolean numeric = overloads.stream().anyMatch(id -> id.startsWith("any_"));
     if (ORDERINGS.containsKey(function) || (numeric && ARITHMETIC.containsKey(function))) {
-      boolean literal =
-          ARITHMETIC.containsKey(function)
-              && call.args().stream().anyMatch(ColumnOverloads::isLiteral);
-      String prefix = (literal ? LITERAL : COLUMN) + function;
+      String prefix = COLUMN + function;
       overloads.stream()
           .filter(id -> !id.startsWith("any_") && !id.endsWith("_uint64"))
           .forEach(result::add);
@@ -237,19 +239,10 @@ final class ColumnOverloads {
     if (UNARY.contains(function)) {
       result.add(COLUMN + function);
     }
-    return result;
-  }
-
-  /** Whether every possible value comes from literals, as in {@code row.vip ? 0.8 : 1}. */
-  private static boolean isLiteral(CelExpr node) {
-    if (node.getKind() != Kind.CALL) {
-      return node.getKind() == Kind.CONSTANT;
+    if (function.equals("int")) {
+      result.add(COLUMN + "int_bool");
     }
-    String function = node.call().function();
-    return (ARITHMETIC.containsKey(function) || function.equals("-_") || function.equals("_?_:_"))
-        && node.call().args().stream()
-            .skip(function.equals("_?_:_") ? 1 : 0)
-            .allMatch(ColumnOverloads::isLiteral);
+    return result;
   }
 
   /** The conversion that an argument needs. The target of a call has the index -1. */
@@ -268,10 +261,12 @@ final class ColumnOverloads {
         if (TAKE_INTEGERS.contains(function) && index >= 0) {
           yield Optional.of(NUMBER);
         }
+        if (UNARY.contains(function)) {
+          yield Optional.of(UNWRAPPED);
+        }
         boolean takesNumbers =
             ARITHMETIC.containsKey(function)
                 || ORDERINGS.containsKey(function)
-                || UNARY.contains(function)
                 || TRANSPARENT.contains(function);
         yield takesNumbers ? Optional.empty() : Optional.of(TEXT);
       }
@@ -290,6 +285,10 @@ final class ColumnOverloads {
     if (operand.getKind() == Kind.CONSTANT || SimpleType.BOOL.equals(type)) {
       return operand;
     }
+    return wrap(operand, conversion);
+  }
+
+  private CelExpr wrap(CelExpr operand, String conversion) {
     long id = ++lastId;
     references.put(id, reference(List.of(conversion)));
     types.put(id, SimpleType.DYN);

@@ -3,6 +3,7 @@ package io.byssus.expressions;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BinaryOperator;
 
 /**
@@ -14,26 +15,44 @@ final class ColumnValues {
   /** The significant digits of a decimal quotient, in addition to those of its integer part. */
   private static final int QUOTIENT_DIGITS = 34;
 
+  static final Operator ADD = new Operator(JsonNumbers::add, BigDecimal::add);
+  static final Operator MULTIPLY = new Operator(JsonNumbers::multiply, BigDecimal::multiply);
+
   private ColumnValues() {}
 
   /**
    * An arithmetic operator. The result is a double if an operand is, else a decimal if an operand
-   * is, else an integer.
+   * is, else an integer. Beside a decimal, a double that derives only from literals and integers
+   * counts as a decimal.
    */
   record Operator(BinaryOperator<Number> plain, BinaryOperator<BigDecimal> decimal) {
-    /**
-     * Applies the operator.
-     *
-     * @param literal whether a double operand is a literal, which is exact beside a decimal
-     */
-    Number apply(Object left, Object right, boolean literal) {
+    Number apply(Object left, Object right) {
       Number a = number(left);
       Number b = number(right);
-      boolean exact = literal ? isFinite(a) && isFinite(b) : !isDouble(a) && !isDouble(b);
-      return exact && (a instanceof BigDecimal || b instanceof BigDecimal)
-          ? QuotedNumber.computed(decimal.apply(JsonNumbers.exact(a), JsonNumbers.exact(b)))
-          : plain.apply(a, b);
+      if (QuotedNumber.isSpecial(left) || QuotedNumber.isSpecial(right)) {
+        return QuotedNumber.computed(plain.apply(a, b).doubleValue());
+      }
+      Optional<BigDecimal> x = exact(left, a);
+      Optional<BigDecimal> y = exact(right, b);
+      if (x.isEmpty() || y.isEmpty()) {
+        return plain.apply(a, b);
+      }
+      if (a instanceof BigDecimal || b instanceof BigDecimal) {
+        return QuotedNumber.computed(decimal.apply(x.get(), y.get()));
+      }
+      Number result = plain.apply(a, b);
+      return isDouble(result) && isFinite(result)
+          ? FloatOperand.computed(result, decimal.apply(x.get(), y.get()))
+          : result;
     }
+  }
+
+  /** Returns an operand as a decimal; empty if it is only approximate. */
+  private static Optional<BigDecimal> exact(Object operand, Number value) {
+    if (operand instanceof FloatOperand floating) {
+      return floating.exact();
+    }
+    return isDouble(value) ? Optional.empty() : Optional.of(JsonNumbers.exact(value));
   }
 
   private static boolean isDouble(Number number) {
@@ -49,15 +68,20 @@ final class ColumnValues {
   }
 
   private static Number number(Object operand) {
+    if (operand instanceof FloatOperand floating) {
+      return floating.doubleValue();
+    }
     if (unquote(parse(operand)) instanceof Number number) {
       return number;
     }
     throw new IllegalArgumentException("an operand is a string that is not a number");
   }
 
-  /** Returns the value of a quoted number, and any other value unchanged. */
+  /**
+   * Returns the value of a quoted number or a {@link FloatOperand}, and any other value unchanged.
+   */
   static Object unquote(Object value) {
-    return value instanceof QuotedNumber quoted ? quoted.value() : value;
+    return value instanceof QuotedNumber quoted ? quoted.value() : FloatOperand.unwrap(value);
   }
 
   /** Whether {@code +} concatenates a string and a number instead of adding them. */
@@ -79,10 +103,7 @@ final class ColumnValues {
   }
 
   static Number negate(Object operand) {
-    Number number = number(operand);
-    return number instanceof BigDecimal decimal
-        ? QuotedNumber.computed(decimal.negate())
-        : JsonNumbers.multiply(number, -1L);
+    return MULTIPLY.apply(operand, -1L);
   }
 
   /** Returns the integer part. */
@@ -94,12 +115,21 @@ final class ColumnValues {
     return JsonNumbers.narrow(JsonNumbers.exact(number).toBigInteger());
   }
 
-  /** Returns a negative number, zero or a positive number; NaN if an operand is NaN. */
+  /**
+   * Returns a negative number, zero or a positive number; NaN if an operand is an unquoted NaN. As
+   * in PostgreSQL, a column's NaN equals itself and is greater than all numbers.
+   */
   static double compare(Object left, Object right) {
     Number a = number(left);
     Number b = number(right);
+    if (QuotedNumber.isSpecial(left) || QuotedNumber.isSpecial(right)) {
+      // A finite decimal can exceed the range of a double.
+      return Double.compare(isFinite(a) ? 0 : a.doubleValue(), isFinite(b) ? 0 : b.doubleValue());
+    }
     return (a instanceof BigDecimal || b instanceof BigDecimal) && isFinite(a) && isFinite(b)
-        ? JsonNumbers.exact(a).compareTo(JsonNumbers.exact(b))
+        ? exact(left, a)
+            .orElseGet(() -> JsonNumbers.exact(a))
+            .compareTo(exact(right, b).orElseGet(() -> JsonNumbers.exact(b)))
         : JsonNumbers.compare(a, b);
   }
 
@@ -115,12 +145,8 @@ final class ColumnValues {
     if (other instanceof Boolean flag) {
       return compare(number, flag ? 1L : 0L) == 0;
     }
-    if (number instanceof QuotedNumber quoted && !quoted.isComputed()) {
-      // NaN equals itself in PostgreSQL.
-      boolean sameText = quoted.toString().equals(QuotedNumber.asStored(other));
-      if (sameText || other instanceof String) {
-        return sameText;
-      }
+    if (number instanceof QuotedNumber quoted && !quoted.isComputed() && other instanceof String) {
+      return quoted.toString().equals(other);
     }
     return parse(other) instanceof Number value && compare(number, value) == 0;
   }
@@ -130,12 +156,28 @@ final class ColumnValues {
     return value instanceof Number ? (Object) (compare(value, 0L) != 0) : value;
   }
 
-  /** As {@link ExactSum}, but quoted integers count as integers. */
+  /** As {@link ExactSum}, but the result has the type that {@link #ADD} would give it. */
   static Object sum(List<?> items) {
-    List<?> terms =
+    if (items.stream().anyMatch(QuotedNumber::isSpecial)) {
+      return items.stream()
+          .filter(QuotedNumber::isSpecial)
+          .map(Number.class::cast)
+          .reduce(0L, ADD::apply);
+    }
+    boolean decimal =
         items.stream()
-            .map(item -> unquote(item) instanceof BigDecimal ? item.toString() : unquote(item))
-            .toList();
+            .anyMatch(item -> item instanceof String || unquote(item) instanceof BigDecimal);
+    List<?> terms = items.stream().map(item -> term(item, decimal)).toList();
     return parse(ExactSum.of(terms));
+  }
+
+  /** Converts an item for {@link ExactSum}, whose decimals are strings. */
+  private static Object term(Object item, boolean decimal) {
+    if (item instanceof FloatOperand floating) {
+      return decimal && floating.exact().isPresent()
+          ? floating.exact().get().toPlainString()
+          : number(item);
+    }
+    return unquote(item) instanceof BigDecimal ? item.toString() : unquote(item);
   }
 }

@@ -179,6 +179,8 @@ public final class JsonValues {
       json.writeEndArray();
     } else if (value instanceof String || value instanceof QuotedNumber) {
       json.writeString(value.toString());
+    } else if (value instanceof FloatOperand) {
+      write(json, FloatOperand.unwrap(value));
     } else if (value instanceof Long number) {
       json.writeNumber(number);
     } else if (value instanceof BigInteger || value instanceof UnsignedLong) {

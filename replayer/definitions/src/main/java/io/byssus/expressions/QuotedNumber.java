@@ -11,10 +11,10 @@ import java.util.regex.Pattern;
  */
 public final class QuotedNumber extends Number {
   private static final long serialVersionUID = 1;
-  private static final int MAX_DIGITS = 1_000;
+  static final int MAX_DIGITS = 1_000;
   private static final Pattern DECIMAL = Pattern.compile("-?(0|[1-9]\\d*+)([.]\\d++)?");
 
-  /** The special values of PostgreSQL's {@code numeric}. */
+  /** The special values of PostgreSQL's {@code numeric} and floating-point types. */
   private static final Set<String> NOT_FINITE = Set.of("NaN", "Infinity", "-Infinity");
 
   private final String text;
@@ -38,13 +38,28 @@ public final class QuotedNumber extends Number {
         : text;
   }
 
-  /** Returns the text of a quoted number, and any other value unchanged. */
+  /**
+   * Returns the JSON form of a quoted number or a {@link FloatOperand}, and any other value
+   * unchanged.
+   */
   public static Object asStored(Object value) {
-    return value instanceof QuotedNumber number ? number.text : value;
+    return value instanceof QuotedNumber number ? number.text : FloatOperand.unwrap(value);
   }
 
   static QuotedNumber computed(BigDecimal value) {
     return new QuotedNumber(value.toPlainString(), false, true);
+  }
+
+  /** Quotes NaN and the infinities, which JSON numbers cannot represent. */
+  static Number computed(double value) {
+    return Double.isFinite(value)
+        ? (Number) value
+        : new QuotedNumber(Double.toString(value), false, true);
+  }
+
+  /** Whether a value is a quoted NaN or infinity. */
+  static boolean isSpecial(Object value) {
+    return value instanceof QuotedNumber number && NOT_FINITE.contains(number.text);
   }
 
   /** Whether it is the result of an operator. */

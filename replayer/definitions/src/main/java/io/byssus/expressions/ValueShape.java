@@ -43,6 +43,8 @@ public sealed interface ValueShape {
     TINYINT,
     /** An integer that is a {@link QuotedNumber}. */
     BIGINT,
+    /** A floating-point number whose JSON can be an integer, or a string if it is not finite. */
+    FLOAT,
     /** A decimal, which is always a {@link QuotedNumber}. */
     DECIMAL;
 
@@ -52,7 +54,7 @@ public sealed interface ValueShape {
     }
 
     boolean isQuoted() {
-      return this == BIGINT || this == DECIMAL;
+      return this == BIGINT || this == FLOAT || this == DECIMAL;
     }
 
     @Override

@@ -52,6 +52,13 @@ class ColumnValuesTest {
           row.price + row.tiny; "10.500000000000000000000000000001"
           row.price * 1.1; "11.550"
           row.price * (row.flag ? 0.8 : 1); "8.400"
+          row.price * (1 - 0.9); "1.050"
+          row.price * 0.0001; "0.001050"
+          row.id * 1.1 * row.price; "80.850"
+          row.price - row.?later.orValue(0.1); "10.40"
+          sum([row.price, row.none].map(p, p == null ? 0.1 : p)); "10.60"
+          double(row.id) * 0.5 * row.price; 36.75
+          row.nan + row.price; "NaN"
           row.price * row.real; 5.25
           row.price / 4; "2.625"
           row.price / 0.5; "21.00"
@@ -102,6 +109,9 @@ class ColumnValuesTest {
         "[[row.id, row.price].join(','), {'7': 1}[row.id], row.id in {'7': 1}, {row.id: 1}]",
         "[sum([row.price, row.whole]), sum([row.whole]) + ' EUR', double(sum([row.price])) / 2.0]",
         "[row.qty + row.cost, row.zip < row.qty, row.n / 4, row.n * 1.5, 3u + 4u, 3u < 4u]",
+        "[0.1 + 0.2, -(0.5), row.n * 1.1, 1.0 / 0.0 > 1, 0.0 / 0.0 > 1, sum([0.1, 0.2, row.n])]",
+        "[int(2.5), uint(2.5), string(1e10), double(0.5), type(0.5) == double, {'a': [1.5]}]",
+        "[row.real in [0.5], row.real < 0.6, 1.5 < 2u, 5.5 % 2, optional.of(0.5).value()]",
         "[row.list + ['c'], row.list.exists_one(l, l == 'a'), row.list.map(l, l + row.id)]",
         "[row.flag == 1 ? row.id : 0, has(row.later), row.?later.orValue(row.id)]",
         "timestamp('2026-01-01T00:00:00Z') + duration('1h') > timestamp('2026-01-01T00:30:00Z')"
@@ -119,7 +129,7 @@ class ColumnValuesTest {
           row.price % 0.0; division by zero
           row.name * row.id; a string that is not a number
           row.none + row.id; does not accept operands
-          row.nan + row.price; JSON cannot represent
+          1.0 / 0.0; JSON cannot represent
           [row.price].map(p, p * 1e300 * 1e300 * 1e300 * 1e300 * p); more than 1000 digits
           """)
   void failuresNameTheirCause(String expression, String cause) {

@@ -1,5 +1,6 @@
 package io.byssus.tables.postgres;
 
+import io.byssus.expressions.ValueShape.Scalar;
 import io.byssus.tables.origin.Collation;
 import io.byssus.tables.origin.Column;
 import io.byssus.tables.origin.ColumnType;
@@ -88,9 +89,10 @@ final class PostgresCatalog extends SqlCatalog {
       kind = Kind.NUMBER;
     }
     int scale = (modifier - MODIFIER_OFFSET) & SCALE_MASK;
+    ColumnType captured =
+        ColumnType.of(declared, kind, scale > MAX_SCALE ? 0 : scale, type.shape());
+    boolean floating = type == PostgresType.FLOAT4 || type == PostgresType.FLOAT8;
     return new Column(
-        row.get(0),
-        ColumnType.of(declared, kind, scale > MAX_SCALE ? 0 : scale, type.shape()),
-        Collation.EXACT);
+        row.get(0), floating ? captured.withOperand(Scalar.FLOAT) : captured, Collation.EXACT);
   }
 }

@@ -1,5 +1,6 @@
 package io.byssus.views.pipeline;
 
+import io.byssus.expressions.FloatOperand;
 import io.byssus.expressions.QuotedNumber;
 import java.util.Map;
 import java.util.Set;
@@ -9,19 +10,27 @@ import java.util.Set;
  * string is a number. Columns that are JSON numbers are included, so that their values remain
  * numbers if the column is widened.
  */
-public record NumberColumns(Set<String> integers, Set<String> decimals) {
+public record NumberColumns(Set<String> integers, Set<String> decimals, Set<String> floats) {
   /** A table without known numeric columns. */
-  public static final NumberColumns NONE = new NumberColumns(Set.of(), Set.of());
+  public static final NumberColumns NONE = new NumberColumns(Set.of(), Set.of(), Set.of());
 
   public NumberColumns {
     integers = Set.copyOf(integers);
     decimals = Set.copyOf(decimals);
+    floats = Set.copyOf(floats);
   }
 
-  /** Replaces the strings in a row's numeric columns by {@link QuotedNumber}s. */
+  /** Gives the values of a row's numeric columns the types that their JSON does not show. */
   void parse(Map<String, Object> row) {
     integers.forEach(column -> parse(row, column, true));
     decimals.forEach(column -> parse(row, column, false));
+    for (String column : floats) {
+      if (row.get(column) instanceof Number number) {
+        row.put(column, FloatOperand.ofColumn(number));
+      } else {
+        parse(row, column, false);
+      }
+    }
   }
 
   private static void parse(Map<String, Object> row, String column, boolean integer) {

@@ -73,7 +73,9 @@ public record ViewLayout(
         "integers",
         columns.integers(),
         "decimals",
-        columns.decimals());
+        columns.decimals(),
+        "floats",
+        columns.floats());
   }
 
   private static Map<String, Object> fields(JoinKey key) {
@@ -95,7 +97,9 @@ public record ViewLayout(
       numbers.put(
           new ViewTable((String) table.get("source"), (String) table.get("table")),
           new NumberColumns(
-              Set.copyOf(texts(table.get("integers"))), Set.copyOf(texts(table.get("decimals")))));
+              Set.copyOf(texts(table.get("integers"))),
+              Set.copyOf(texts(table.get("decimals"))),
+              Set.copyOf(texts(table.get("floats")))));
     }
     return new ViewLayout(
         ((List<?>) fields.get("joins")).stream().map(key -> joinKey((Map<?, ?>) key)).toList(),

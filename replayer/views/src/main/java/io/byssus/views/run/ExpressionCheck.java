@@ -53,12 +53,17 @@ final class ExpressionCheck {
   static NumberColumns numbers(Table table) {
     Set<String> integers = new HashSet<>();
     Set<String> decimals = new HashSet<>();
+    Set<String> floats = new HashSet<>();
     for (Column column : table.columns().values()) {
       if (column.type().operand() instanceof Scalar type && type.isNumber()) {
-        (type == Scalar.DECIMAL || type == Scalar.DOUBLE ? decimals : integers).add(column.name());
+        switch (type) {
+          case FLOAT -> floats.add(column.name());
+          case DECIMAL, DOUBLE -> decimals.add(column.name());
+          default -> integers.add(column.name());
+        }
       }
     }
-    return new NumberColumns(integers, decimals);
+    return new NumberColumns(integers, decimals, floats);
   }
 
   private void checkDocument(Object part, ViewSpec spec) {
@@ -80,7 +85,7 @@ final class ExpressionCheck {
       problems = check(expression, shape(false, table, joins), condition).problems();
       if (typed.computesWithQuotedNumbers()) {
         warnings.add(
-            "%s: this generation treats BIGINT and DECIMAL values as strings. A rebuild under cluster format %d is recommended, and treats them as numbers. %s"
+            "%s: this generation treats BIGINT and DECIMAL values as strings, and PostgreSQL's whole floating-point values as integers. A rebuild under cluster format %d is recommended, and uses the columns' types. %s"
                 .formatted(text, ViewCatalog.FORMAT_OF_NUMBERS, REBUILD));
       }
     }
@@ -96,17 +101,19 @@ final class ExpressionCheck {
     return new CatalogCheck(tables, numbers).shape(table, joins);
   }
 
-  /** Warns of the columns in use whose strings the generation reads as another type. */
+  /** Warns of the columns in use whose values the generation reads as another type. */
   private void checkTypes(ViewTable table, Set<String> used) {
     NumberColumns built = layout.numbers(table);
     NumberColumns current = numbers(tables.get(table));
     for (Column column : tables.get(table).columns().values()) {
       String name = column.name();
       String qualified = table.table() + "." + name;
-      if (used.contains(qualified)
-          && column.type().shape().equals(Scalar.STRING)
-          && (built.integers().contains(name) != current.integers().contains(name)
-              || built.decimals().contains(name) != current.decimals().contains(name))) {
+      boolean stringsDiffer =
+          column.type().shape().equals(Scalar.STRING)
+              && (built.integers().contains(name) != current.integers().contains(name)
+                  || built.decimals().contains(name) != current.decimals().contains(name));
+      boolean floatsDiffer = built.floats().contains(name) != current.floats().contains(name);
+      if (used.contains(qualified) && (stringsDiffer || floatsDiffer)) {
         warnings.add(
             "%s is now %s, which it was not known to be when the view was built, so a rebuild is recommended. %s"
                 .formatted(qualified, column.type(), REBUILD));

@@ -1,5 +1,6 @@
 package io.byssus.views.run;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -7,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import io.byssus.databases.PostgresProcess;
 import io.byssus.definitions.yaml.Definitions;
+import io.byssus.expressions.JsonValues;
 import io.byssus.ports.FreePorts;
 import io.byssus.runtime.config.ConfigException;
 import io.byssus.sinks.RowChange;
@@ -210,6 +212,74 @@ final class SourceJoinsTest {
       }
       assertEquals(expected, view.documents());
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          row.ratio                             | ratio
+          row.ratio / 8                         | ratio / 8
+          (row.ratio + row.ratio) / 8           | (ratio + ratio) / 8
+          sum([row.ratio, 2]) / 8               | (ratio + 2) / 8
+          row.ratio * row.price                 | ratio * price
+          row.ratio > 1                         | ratio > 1
+          row.ratio == 'NaN'                    | ratio = 'NaN'
+          string(row.ratio)                     | ratio::text
+          row.amount > row.price                | amount > price
+          row.amount * 0 >= row.amount          | amount * 0 >= amount
+          row.amount == 0.1 + 0.2               | amount = 0.1 + 0.2
+          -row.amount * (1 + 0.14)              | (-amount * (1 + 0.14))::text
+          sum([row.amount, row.price, 0.1])     | (amount + price + 0.1)::text
+          row.price - (row.flag ? 0.0 : row.id) | (price - CASE WHEN flag THEN 0.0 ELSE id END)::text
+          int(row.flag) + 1                     | flag::int + 1
+          """)
+  void expressionsEqualThoseOfPostgres(String expression, String sql) throws Exception {
+    String query =
+        """
+        SELECT id, json_build_object('id', id, 'ratio', ratio, 'amount', amount::text,
+          'price', price::text, 'flag', flag), json_build_object('v', %s)
+        FROM (SELECT *, amount::float8 AS ratio, 10.5::price AS price, id > 2 AS flag
+          FROM unnest('{3, -7, 0.3, NaN, Infinity, -Infinity}'::numeric[])
+          WITH ORDINALITY AS u (amount, id)) t\
+        """;
+    try (var view = new LocalView(databases, view("one: public.b, by: n", expression));
+        Connection connection = postgres.connect();
+        Statement statement = connection.createStatement();
+        ResultSet rows = statement.executeQuery(query.formatted(sql))) {
+      while (rows.next()) {
+        view.write("public.a", List.of(row(rows.getString(2), rows.getString(1))));
+        String document = view.documents().get(new RowKey(rows.getString(1), ""));
+        assertEquals(
+            JsonValues.read(rows.getBytes(3)),
+            JsonValues.read(document.getBytes(UTF_8)),
+            rows.getString(2));
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "4, int, float8, true",
+    "4, float8, int, true",
+    "4, float8, text, true",
+    "4, real, float8, false",
+    "3, float8, float8, true"
+  })
+  void aRebuildIsRecommendedIfFloatsAreReadAsAnotherType(
+      int format, String before, String after, boolean recommended) throws Exception {
+    postgres.execute(
+        "DROP TABLE IF EXISTS d", "CREATE TABLE d (id int PRIMARY KEY, x " + before + ")");
+    String yaml = definition("View", "from: pg, table: public.d, document: {v: row.x / 2}");
+    ViewSpec spec = Definitions.readStored(yaml, ViewSpec.KIND);
+    ViewLayout layout = ViewCatalog.read(spec, databases).layout(yaml, format);
+    postgres.execute("ALTER TABLE d ALTER x TYPE " + after);
+
+    String warnings =
+        new ExpressionCheck(ViewCatalog.read(spec, databases), layout).warnings().toString();
+    assertEquals(recommended, warnings.contains("rebuild"), warnings);
   }
 
   @Test
