@@ -75,7 +75,7 @@ final class Catalog {
       LATERAL (
         SELECT string_agg(attnum || ':' || a.xmin, ',' ORDER BY attnum) AS column_versions,
           array_agg(ARRAY[attname::text, base::text, attgenerated::text, format_type(base, -1),
-            position::text] || CASE WHEN position IS NULL THEN array_fill(''::text, '{6}')
+            position::text] || CASE WHEN position IS NULL THEN array_fill(''::text, '{5}')
               ELSE %s END ORDER BY attnum)
             FILTER (WHERE NOT attisdropped) AS columns
         FROM pg_attribute a, LATERAL (

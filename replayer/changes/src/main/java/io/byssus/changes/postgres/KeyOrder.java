@@ -10,11 +10,9 @@ package io.byssus.changes.postgres;
  * @param collation the {@code COLLATE} clause, or empty if the index uses the column's collation
  * @param nulls the {@code NULLS} clause that lets the index return the rows in this order
  * @param before true if the left value precedes the right one in the index
- * @param notBefore the negation of {@code before}
  * @param after true if the left value follows the right one in the index
  */
-record KeyOrder(
-    String collation, String nulls, String before, String equal, String notBefore, String after) {
+record KeyOrder(String collation, String nulls, String before, String equal, String after) {
   /**
    * An array of the components, for the attribute {@code a} at {@code position} in the index {@code
    * key}. The B-tree strategies 1 to 5 are {@code <, <=, =, >=, >}. The bits 1 and 2 of {@code
@@ -28,7 +26,7 @@ record KeyOrder(
           CASE key.indoption[position] & 2 WHEN 0 THEN ' NULLS LAST' ELSE ' NULLS FIRST' END]
         || array_agg(coalesce(oprnamespace::regnamespace::text || '.' || oprname, 'pg_catalog.' || usual)
           ORDER BY strategy)
-      FROM (VALUES (1, '<'), (3, '='), (4, '>='), (5, '>')) AS wanted (strategy, usual)
+      FROM (VALUES (1, '<'), (3, '='), (5, '>')) AS wanted (strategy, usual)
       LEFT JOIN (
         SELECT btree.opcfamily, btree.opcintype FROM pg_opclass own, pg_opclass btree
         WHERE own.oid = key.indclass[position]
@@ -44,11 +42,6 @@ record KeyOrder(
   /** Reads the elements of {@link #SQL}, which start at an index of a larger array. */
   static KeyOrder of(String[] fields, int start) {
     return new KeyOrder(
-        fields[start],
-        fields[start + 1],
-        fields[start + 2],
-        fields[start + 3],
-        fields[start + 4],
-        fields[start + 5]);
+        fields[start], fields[start + 1], fields[start + 2], fields[start + 3], fields[start + 4]);
   }
 }

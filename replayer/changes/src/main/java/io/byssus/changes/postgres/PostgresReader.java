@@ -91,11 +91,14 @@ final class PostgresReader implements TableReader {
   @Override
   public void after(List<String> last, int limit, BiConsumer<List<String>, byte[]> rows)
       throws DatabaseException {
-    String order = query.keyOrder() + " LIMIT " + limit;
-    read(
-        allExpressions,
-        () -> (last.isEmpty() ? TableQuery.ALL : query.follows(last)) + order,
-        values -> rows.accept(key(values), json(values)));
+    // As in a snapshot, each query reads one range of the key's index.
+    int missing = limit;
+    int length = last.size();
+    do {
+      String page = query.after(last.subList(0, length)) + query.keyOrder() + " LIMIT " + missing;
+      missing -= read(allExpressions, () -> page, values -> rows.accept(key(values), json(values)));
+      length--;
+    } while (missing > 0 && length > 0);
   }
 
   @Override
@@ -116,16 +119,20 @@ final class PostgresReader implements TableReader {
         query.valid(session, keys.stream().filter(key -> key.size() == keyColumns()).toList()));
   }
 
-  private void read(List<String> expressions, Condition condition, Consumer<String[]> rows)
+  /** Returns the number of rows. */
+  private int read(List<String> expressions, Condition condition, Consumer<String[]> rows)
       throws DatabaseException {
     boolean complete = false;
     try {
       RowCursor cursor =
           session.cursor(query.select(String.join(", ", expressions), condition.sql()));
+      int count = 0;
       for (String[] values = cursor.next(); values != null; values = cursor.next()) {
         rows.accept(values);
+        count++;
       }
       complete = true;
+      return count;
     } catch (SQLException e) {
       throw Session.failure(e);
     } finally {

@@ -74,22 +74,6 @@ final class TableQuery {
         : ALL;
   }
 
-  /** The condition that a row follows a key. */
-  String follows(List<String> key) {
-    int last = key.size() - 1;
-    String condition = compare(last, KeyOrder::after, literal(last, key));
-    for (int i = last - 1; i >= 0; i--) {
-      String value = literal(i, key);
-      condition =
-          "%s AND (%s OR %s)"
-              .formatted(
-                  compare(i, KeyOrder::notBefore, value),
-                  compare(i, KeyOrder::after, value),
-                  condition);
-    }
-    return condition;
-  }
-
   /** The condition that a row equals all but the last of a key's first columns, and follows it. */
   String after(List<String> key) {
     int last = key.size() - 1;
@@ -101,7 +85,7 @@ final class TableQuery {
             i -> compare(i, i < last ? KeyOrder::equal : KeyOrder::after, literal(i, key)));
   }
 
-  /** The {@code ORDER BY} clause that agrees with {@link #follows}. */
+  /** The {@code ORDER BY} clause that agrees with {@link #after}. */
   String keyOrder() {
     return table.key().stream()
         .map(
