@@ -121,6 +121,7 @@ final class BinlogTableCopy extends ChunkedCopy {
       try (Statement session = jdbc.createStatement()) {
         Catalog.prepare(session);
         session.execute(SESSION);
+        session.execute(ServerConnections.READ_COMMITTED);
         ServerConnections.replaceSession(session, lock);
       }
     }

@@ -13,7 +13,10 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import java.util.StringJoiner;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * Finds rows by the texts that their primary keys have in the topics.
@@ -27,13 +30,14 @@ record KeyCondition(String sql, List<Object> arguments) {
    *
    * @param type begins with the name of its type
    * @param options those of an ENUM or SET
+   * @param descending the direction of the index, which only {@link KeyCondition#after} needs
    */
-  record Part(String name, String type, List<String> options) {
+  record Part(String name, String type, List<String> options, boolean descending) {
     private static Part of(Column column) {
       MySqlType type = ColumnTypes.of(column);
       boolean hasOptions = type == MySqlType.ENUM || type == MySqlType.SET;
       return new Part(
-          column.name(), type.name(), hasOptions ? Options.of(column).labels() : List.of());
+          column.name(), type.name(), hasOptions ? Options.of(column).labels() : List.of(), false);
     }
   }
 
@@ -86,14 +90,40 @@ record KeyCondition(String sql, List<Object> arguments) {
     for (int greater = 0; greater < last.size(); greater++) {
       StringJoiner all = new StringJoiner(" AND ", "(", ")");
       for (int i = 0; i <= greater; i++) {
-        all.add(quoted(parts.get(i)) + (i < greater ? " = ?" : " > ?"));
-        arguments.add(argument(parts.get(i), last.get(i)));
+        Part part = parts.get(i);
+        String operator = i < greater ? "=" : part.descending() ? "<" : ">";
+        if (MySqlType.named(part.type()).equals(Optional.of(MySqlType.ENUM))) {
+          all.add(
+              compareEnum(
+                  quoted(part), part.options().size(), operator, option(part, last.get(i))));
+        } else {
+          all.add(quoted(part) + " " + operator + " ?");
+          arguments.add(argument(part, last.get(i)));
+        }
       }
       any.add(all.toString());
     }
     StringJoiner order = new StringJoiner(", ", " ORDER BY ", " LIMIT " + most);
-    parts.forEach(column -> order.add(quoted(column)));
+    parts.forEach(column -> order.add(quoted(column) + (column.descending() ? " DESC" : "")));
     return new KeyCondition((last.isEmpty() ? "" : any.toString()) + order, arguments);
+  }
+
+  /**
+   * Compares an ENUM column with the number of a member. The condition lists the matching members,
+   * because the server scans the whole index for an inequality.
+   *
+   * @param operator {@code <}, {@code =} or {@code >}
+   */
+  static String compareEnum(String column, int members, String operator, int number) {
+    int first = operator.equals("<") ? 0 : operator.equals(">") ? number + 1 : number;
+    int last = operator.equals(">") ? members : operator.equals("<") ? number - 1 : number;
+    if (first > last) {
+      return "FALSE";
+    }
+    // The last number is repeated, because MySQL sorts the rows if the list has only one entry.
+    return IntStream.rangeClosed(first, last)
+        .mapToObj(String::valueOf)
+        .collect(Collectors.joining(", ", column + " IN (", ", " + last + ")"));
   }
 
   /** Fills in the question marks. */

@@ -1,6 +1,7 @@
 package io.byssus.changes.binlog;
 
 import io.byssus.changes.columns.ColumnTypes;
+import io.byssus.changes.columns.Options;
 import io.byssus.tables.mysql.MySqlType;
 import io.debezium.relational.Table;
 import java.math.BigDecimal;
@@ -60,6 +61,10 @@ record KeyOrder(List<Part> parts) {
     }
 
     private String compare(String operator, String text) {
+      if (type == MySqlType.ENUM && !operator.equals("=")) {
+        return KeyCondition.compareEnum(
+            quoted(), Options.labels(declared).size(), operator, Integer.parseInt(text));
+      }
       // The server compares a SET with a number as a double.
       String column = type == MySqlType.SET ? "CAST(" + quoted() + " AS UNSIGNED)" : quoted();
       return column + " " + operator + " " + literal(text);

@@ -20,6 +20,9 @@ import org.slf4j.LoggerFactory;
  * one. {@link #open} is thread-safe.
  */
 final class ServerConnections {
+  /** For each session that reads rows, because the server's default may allow dirty reads. */
+  static final String READ_COMMITTED = "SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED";
+
   private static final Duration RECONNECT_INTERVAL = Duration.ofSeconds(1);
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(30);
 

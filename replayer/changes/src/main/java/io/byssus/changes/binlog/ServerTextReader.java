@@ -42,6 +42,7 @@ final class ServerTextReader implements TableReader {
   private final Predicate<String> excluded;
   private final Predicate<String> masked;
   private final List<ServerTextColumn> key = new ArrayList<>();
+  private final List<KeyCondition.Part> keyParts = new ArrayList<>();
   private final List<ServerTextColumn> columns = new ArrayList<>();
   private Connection connection;
   private boolean mysql;
@@ -58,6 +59,7 @@ final class ServerTextReader implements TableReader {
   public boolean open(TableName name) throws DatabaseException {
     table = quoted(name.database()) + "." + quoted(name.table());
     key.clear();
+    keyParts.clear();
     columns.clear();
     try (Statement statement = connection().createStatement()) {
       // In a table without a primary key, PRI marks the unique key that the server uses instead.
@@ -80,10 +82,18 @@ final class ServerTextReader implements TableReader {
           ServerTextColumn column = primary.remove(rows.getString("Column_name"));
           if (column != null) {
             key.add(column);
+            keyParts.add(
+                new KeyCondition.Part(
+                    column.name(),
+                    column.declared(),
+                    Options.labels(column.declared()),
+                    "D".equals(rows.getString("Collation"))));
           }
         }
       }
-      return !key.isEmpty();
+      // A table with a hidden key is not captured, and a report would list the hidden values.
+      return !key.isEmpty()
+          && key.stream().map(c -> name + "." + c.name()).noneMatch(excluded.or(masked));
     } catch (SQLException e) {
       if (NOT_FOUND.contains(e.getErrorCode())) {
         return false;
@@ -104,6 +114,7 @@ final class ServerTextReader implements TableReader {
       mysql = !connection.getMetaData().getDatabaseProductVersion().contains("MariaDB");
       try (Statement statement = connection.createStatement()) {
         statement.execute("SET time_zone = '+00:00', sql_mode = 'ALLOW_INVALID_DATES'");
+        statement.execute(ServerConnections.READ_COMMITTED);
       }
     }
     return connection;
@@ -117,25 +128,19 @@ final class ServerTextReader implements TableReader {
   @Override
   public void after(List<String> last, int limit, BiConsumer<List<String>, byte[]> rows)
       throws DatabaseException {
-    read(KeyCondition.after(keyParts(), last, limit), columns, rows);
+    read(KeyCondition.after(keyParts, last, limit), columns, rows);
   }
 
   @Override
   public void withKeys(Collection<List<String>> keys, BiConsumer<List<String>, byte[]> rows)
       throws DatabaseException {
-    read(KeyCondition.of(keyParts(), keys), columns, rows);
+    read(KeyCondition.of(keyParts, keys), columns, rows);
   }
 
   @Override
   public void keys(Collection<List<String>> keys, Consumer<List<String>> present)
       throws DatabaseException {
-    read(KeyCondition.of(keyParts(), keys), List.of(), (found, row) -> present.accept(found));
-  }
-
-  private List<KeyCondition.Part> keyParts() {
-    return key.stream()
-        .map(c -> new KeyCondition.Part(c.name(), c.declared(), Options.labels(c.declared())))
-        .toList();
+    read(KeyCondition.of(keyParts, keys), List.of(), (found, row) -> present.accept(found));
   }
 
   private void read(

@@ -2,15 +2,22 @@ package io.byssus.changes.source;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.mariadb.DatabaseServer;
+import io.byssus.tables.ChangeSourceSpec;
+import io.byssus.tables.RowKey;
 import io.byssus.tables.TableName;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
@@ -38,6 +45,8 @@ class ChunkedSnapshotTest {
           List.of("a TIME(6) PRIMARY KEY", "'-838:59:59'", "'-0:00:00.5'", "'0:00:00'", "'25:00'"),
           List.of("a TIMESTAMP(6) PRIMARY KEY", "0", "'2026-03-29 02:30:00.1'", "'2026-04-01'"),
           List.of("a ENUM('z','m','1'), b INT, PRIMARY KEY (a, b)", "0,1", "0,2", "1,1", "3,1"),
+          List.of("a ENUM('z','m','1'), b INT, PRIMARY KEY (a DESC, b)", "0,1", "1,1", "3,1"),
+          List.of("a INT, b ENUM('2','a''),(','?'), PRIMARY KEY (a, b)", "1,1", "1,3", "2,2"),
           List.of("a SET('z','m','a') PRIMARY KEY", "''", "'z'", "'a'", "'z,m'"),
           List.of("a VARBINARY(4) PRIMARY KEY", "x''", "x'00'", "x'0000'", "x'20'", "x'ff'"),
           List.of("a CHAR(4) PRIMARY KEY", "''", "'a'", "'B'", "'ß'", "'😀'", "'a\\'b'"),
@@ -91,6 +100,53 @@ class ChunkedSnapshotTest {
                       Collectors.mapping(ChunkedSnapshotTest::number, Collectors.toList())));
       assertEquals(expected, read);
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"mariadb", "mysql"})
+  void snapshotsAndVerificationsExamineOnlyTheRowsOfOnePage(String engine) throws Exception {
+    DatabaseServer server = server(engine);
+    List<String> keys = List.of("a, b", "a DESC, b", "c, b DESC", "c, a, b");
+    int rows = 1_500;
+    int page = 70;
+    String values =
+        IntStream.range(0, rows)
+            .mapToObj(i -> "(%d, %d, %d, 0)".formatted(1 + i % 3, i, i % 2))
+            .collect(Collectors.joining(","));
+    server.execute("CREATE DATABASE ranged");
+    for (int t = 0; t < keys.size(); t++) {
+      server.execute(
+          "CREATE TABLE ranged.t%d (a ENUM('z','m','b'), b INT, c INT, v INT, PRIMARY KEY (%s))"
+              .formatted(t, keys.get(t)),
+          "INSERT INTO ranged.t" + t + " VALUES " + values,
+          "ANALYZE TABLE ranged.t" + t);
+    }
+    ChangeSourceSpec spec = Capture.spec(server, "ranged.*");
+    server.execute("SET GLOBAL log_output = 'TABLE', long_query_time = 0, slow_query_log = ON");
+    try (var capture = Capture.of("ranged-" + engine, spec);
+        TableRows reader = Capture.rows(spec)) {
+      capture.chunkRows(page);
+      List<Capture.Written> records = capture.untilReady();
+      for (int t = 0; t < keys.size(); t++) {
+        var table = new TableName("ranged", "t" + t);
+        assertEquals(rows, Mirror.byKey(table, records).size());
+        assertTrue(reader.open(table));
+        Deque<RowKey> read = new ArrayDeque<>();
+        for (int i = 0; i <= rows / page; i++) {
+          reader.after(Optional.ofNullable(read.peekLast()), page, row -> read.add(row.key()));
+        }
+        assertEquals(rows, Set.copyOf(read).size());
+      }
+    } finally {
+      server.execute("SET GLOBAL slow_query_log = OFF, long_query_time = 10, log_output = 'FILE'");
+    }
+    String worst =
+        " FROM mysql.slow_log WHERE sql_text LIKE 'SELECT%`ranged`.%LIMIT%' ORDER BY rows_examined"
+            + " DESC LIMIT 1";
+    int examined = Integer.parseInt(text(server, "SELECT rows_examined" + worst));
+    assertTrue(
+        examined <= 2 * page,
+        examined + " rows: " + text(server, "SELECT CONVERT(sql_text USING utf8mb4)" + worst));
   }
 
   private static String number(Capture.Written record) {

@@ -163,29 +163,34 @@ class HiddenColumnsTest {
 
   @ParameterizedTest
   @EnumSource
-  void theBacklogOfATableWhoseColumnsCouldNotBeHiddenIsNotPublished(Engine engine)
+  void rowsWhoseColumnCouldNotBeHiddenStayUnpublishedAfterTheCorrection(Engine engine)
       throws Exception {
-    start(engine, "backlog");
-    execute("CREATE TABLE marks (id SERIAL)");
-    int marks = 0;
-    for (String clauses :
-        List.of(
-            "MODIFY hash VARBINARY(60)",
-            "MODIFY passport VARCHAR(60), DROP PRIMARY KEY, ADD PRIMARY KEY (passport)")) {
-      execute("ALTER TABLE users " + clauses, "INSERT INTO marks VALUES ()");
-      await(Map.of(), () -> mirror("users"));
-      await(++marks, () -> mirror("marks").size());
-      capture.stopTask();
-      execute(
-          "UPDATE users SET name = 'Bea'",
-          "ALTER TABLE users MODIFY hash TEXT, DROP PRIMARY KEY, ADD PRIMARY KEY (id)",
-          "UPDATE users SET name = 'Ada'");
-      await(Map.of("1", ADA + "}"), () -> mirror("users"));
-      // The mask is absent from a binary value in Base64, too.
-      assertEquals(
-          List.of(),
-          records.stream().filter(r -> r.toString().matches(".*\"hash\":\"[^*].*")).toList());
+    start(engine, "corrected");
+    execute("ALTER TABLE users DROP PRIMARY KEY, ADD PRIMARY KEY (passport(9))");
+    await(Map.of(), () -> mirror("users"));
+    try (TableRows verification = Capture.rows(spec)) {
+      assertFalse(verification.open(new TableName(database, "users")));
     }
+    stopAfterTheLastStatement("first");
+    execute(
+        "UPDATE users SET name = 'Bea'",
+        "ALTER TABLE users DROP PRIMARY KEY, ADD PRIMARY KEY (id)");
+    await(Map.of("1", ADA.replace("Ada", "Bea") + "}"), () -> mirror("users"));
+
+    execute("UPDATE users SET hash = '4111111111111111'", "ALTER TABLE users MODIFY hash BIGINT");
+    await(Map.of(), () -> mirror("users"));
+    stopAfterTheLastStatement("second");
+    execute("UPDATE users SET name = 'Ada'", "ALTER TABLE users MODIFY hash TEXT");
+    await(Map.of("1", ADA + "}"), () -> mirror("users"));
+    assertFalse(records.toString().contains("4111111111111111"), records::toString);
+  }
+
+  private void stopAfterTheLastStatement(String marker) throws Exception {
+    execute(
+        "CREATE TABLE " + marker + " (id INT PRIMARY KEY)",
+        "INSERT INTO " + marker + " VALUES (1)");
+    await(1, () -> mirror(marker).size());
+    capture.stopTask();
   }
 
   private void migrateInShadow(String clauses, String columns) {

@@ -5,14 +5,18 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.mariadb.DatabaseServer;
+import io.byssus.tables.ChangeSourceSpec;
+import io.byssus.tables.TableName;
 import io.byssus.tables.mysql.DatabaseConnection;
 import io.byssus.tables.mysql.DatabaseConnection.Engine;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.Statement;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -98,6 +102,35 @@ class ServerSettingsTest {
           "SET GLOBAL sql_select_limit = DEFAULT, GLOBAL max_join_size = DEFAULT, GLOBAL "
               + timeout
               + " = DEFAULT");
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void uncommittedRowsAreNotReadWhateverTheDefaultIsolation(Engine engine) throws Exception {
+    DatabaseServer server = Servers.of(engine);
+    server.execute(
+        "CREATE DATABASE dirty",
+        "CREATE TABLE dirty.t(id INT PRIMARY KEY)",
+        "INSERT INTO dirty.t VALUES (1)",
+        "SET GLOBAL TRANSACTION ISOLATION LEVEL READ UNCOMMITTED");
+    var table = new TableName("dirty", "t");
+    ChangeSourceSpec spec = Capture.spec(server, "dirty.t");
+    try (Connection writer = server.connect();
+        Statement statement = writer.createStatement()) {
+      statement.execute("BEGIN");
+      statement.execute("UPDATE dirty.t SET id = 2");
+      try (var capture = Capture.of("dirty-" + engine, spec);
+          TableRows reader = Capture.rows(spec)) {
+        assertEquals(Set.of("1"), Mirror.of(table, capture.untilReady()).keySet());
+        assertTrue(reader.open(table));
+        List<String> verified = new ArrayList<>();
+        reader.after(Optional.empty(), 10, row -> verified.add(row.key().partitionKey()));
+        assertEquals(List.of("1"), verified);
+      }
+      statement.execute("ROLLBACK");
+    } finally {
+      server.execute("SET GLOBAL TRANSACTION ISOLATION LEVEL REPEATABLE READ");
     }
   }
 
