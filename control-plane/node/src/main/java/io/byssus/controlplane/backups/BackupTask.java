@@ -4,6 +4,7 @@ import com.google.common.collect.Lists;
 import io.byssus.controlplane.leader.LeaderTask;
 import io.byssus.controlplane.leader.LeaderTerm;
 import io.byssus.controlplane.log.LogProvisioner;
+import io.byssus.controlplane.shards.ShardPlacement;
 import io.byssus.controlplane.state.ControlPlaneState;
 import io.byssus.controlplane.state.LogSwitch;
 import io.byssus.controlplane.state.OperationKind;
@@ -111,7 +112,7 @@ public final class BackupTask implements LeaderTask {
     trimmer.trimAndMeasure(state, trims);
     if (trims) {
       requireCurrentCatalog(state);
-      trimmer.raiseFloors(state, work().audit());
+      trimmer.raiseFloors(state, work().audit(), term.task(ShardPlacement.class));
     }
   }
 

@@ -12,16 +12,21 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Future;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.ListOffsetsResult;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.RecordTooLargeException;
+import org.apache.kafka.common.errors.RetriableException;
 
 /**
  * Inspects, trims and seals a cluster's log. All methods block, and fail with a {@link
@@ -73,6 +78,36 @@ final class ClusterLog implements AutoCloseable {
     return partitions.stream().map(each -> new Range(starts.get(each), ends.get(each))).toList();
   }
 
+  /** Like {@link #ranges}, but omits the shards whose partitions are offline or time out. */
+  Map<Integer, Range> availableRanges() {
+    // A request for a partition without a leader would wait for its whole timeout.
+    Set<Integer> online =
+        topics.describe(topic).stream()
+            .flatMap(found -> found.partitions().stream())
+            .filter(Topics::isOnline)
+            .map(TopicPartitionInfo::partition)
+            .filter(shard -> shard < cluster.getShardCount())
+            .collect(Collectors.toSet());
+    Map<Integer, Long> starts = availableOffsets(online, OffsetSpec.earliest());
+    Map<Integer, Range> ranges = new HashMap<>();
+    availableOffsets(starts.keySet(), OffsetSpec.latest())
+        .forEach((shard, end) -> ranges.put(shard, new Range(starts.get(shard), end)));
+    return ranges;
+  }
+
+  private Map<Integer, Long> availableOffsets(Set<Integer> shards, OffsetSpec spec) {
+    Map<TopicPartition, OffsetSpec> request = new HashMap<>();
+    shards.forEach(shard -> request.put(new TopicPartition(topic, shard), spec));
+    ListOffsetsResult result = topics.admin().listOffsets(request);
+    Map<Integer, Long> offsets = new HashMap<>();
+    for (TopicPartition each : request.keySet()) {
+      Topics.getUnless(
+              RetriableException.class, result.partitionResult(each), "read the offsets of " + each)
+          .ifPresent(found -> offsets.put(each.partition(), found.offset()));
+    }
+    return offsets;
+  }
+
   private List<TopicPartition> partitions() {
     return Topics.partitions(topic, cluster.getShardCount());
   }
@@ -105,7 +140,10 @@ final class ClusterLog implements AutoCloseable {
     return largest.values().stream().mapToLong(Long::longValue).sum();
   }
 
-  /** Deletes the records before an offset of each given shard. */
+  /**
+   * Deletes the records before an offset of each given shard. If one fails, Kafka still trims the
+   * others.
+   */
   void trim(Map<Integer, Long> before) {
     Map<TopicPartition, RecordsToDelete> request = new HashMap<>();
     before.forEach(

@@ -13,6 +13,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.IntFunction;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
@@ -60,11 +61,11 @@ final class LogReader implements AutoCloseable {
   }
 
   /** Compares the last record of each head with the log. */
-  Map<Head, Place> places(Collection<Head> heads, List<ClusterLog.Range> ranges) {
+  Map<Head, Place> places(Collection<Head> heads, IntFunction<ClusterLog.Range> ranges) {
     Map<Head, Place> places = new HashMap<>();
     Set<Head> unread = new HashSet<>();
     for (Head head : heads) {
-      ClusterLog.Range range = ranges.get(head.shard);
+      ClusterLog.Range range = ranges.apply(head.shard);
       if (head.nextOffset > range.end()) {
         places.put(head, Place.DIVERGED);
       } else if (head.nextOffset <= range.start()) {

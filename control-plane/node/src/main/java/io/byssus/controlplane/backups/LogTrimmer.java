@@ -23,6 +23,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.slf4j.Logger;
@@ -37,6 +38,7 @@ final class LogTrimmer {
   private static final Logger log = LoggerFactory.getLogger(LogTrimmer.class);
   private static final Duration PERIOD = Duration.ofMinutes(1);
   private static final Duration FIRST_MEASUREMENT = Duration.ofSeconds(5);
+  private static final String UNAVAILABLE = "the Kafka partition is unavailable; check its brokers";
 
   private final LeaderTerm term;
   private final BackupConfig config;
@@ -63,10 +65,10 @@ final class LogTrimmer {
   }
 
   /** Audits the shards that are due, and raises the floors that can rise. */
-  void raiseFloors(ControlPlaneState state, StoreAudit audit) throws IOException {
+  void raiseFloors(ControlPlaneState state, StoreAudit audit, ShardPlacement placement)
+      throws IOException {
     audit.auditFiles(state);
     long oldestKeptMs = term.millis() - config.logHistory().toMillis();
-    ShardPlacement placement = term.task(ShardPlacement.class);
     FloorPlanner planner =
         new FloorPlanner(
             state,
@@ -105,14 +107,16 @@ final class LogTrimmer {
       long oldestKeptMs,
       ClusterLog open) {
     int incarnation = LogSwitch.incarnation(state.image().cluster().orElseThrow());
+    Map<Integer, ClusterLog.Range> ranges = open.availableRanges();
     Map<Head, LogReader.Place> places;
     try (LogReader reader = open.reader()) {
       List<Head> heads =
           candidates.values().stream()
               .flatMap(List::stream)
+              .filter(snapshot -> ranges.containsKey(snapshot.getShard()))
               .map(snapshot -> Head.of(snapshot, incarnation))
               .toList();
-      places = reader.places(heads, open.ranges());
+      places = reader.places(heads, ranges::get);
     }
     RaiseFloorsCommand.Builder floors = RaiseFloorsCommand.newBuilder().setIncarnation(incarnation);
     candidates.forEach(
@@ -128,12 +132,7 @@ final class LogTrimmer {
             retryNanos.remove(shard);
           } else {
             ShardSnapshot oldest = snapshots.get(snapshots.size() - 1);
-            String reason =
-                health.isDamaged(snapshots.get(0))
-                    ? "the snapshots that are old enough are damaged; trimming resumes when a new"
-                        + " one is older than log-history"
-                    : "the log lacks the last record of the snapshot; if replicas have halted, run"
-                        + " 'byssus admin recover-log'";
+            String reason = ranges.containsKey(shard) ? whyNoFloor(snapshots.get(0)) : UNAVAILABLE;
             holds.put(shard, new Hold(reason, oldestKeptMs - oldest.getRecordedMs()));
           }
         });
@@ -142,6 +141,14 @@ final class LogTrimmer {
       term.submit(ControlCommand.newBuilder().setRaiseFloors(floors));
       nextNanos = term.nanos();
     }
+  }
+
+  private String whyNoFloor(ShardSnapshot newest) {
+    return health.isDamaged(newest)
+        ? "the snapshots that are old enough are damaged; trimming resumes when a new one is older"
+              + " than log-history"
+        : "the log lacks the last record of the snapshot; if replicas have halted, run"
+            + " 'byssus admin recover-log'";
   }
 
   /** Measures the log if that is due, after trimming it if {@code trims} is set. */
@@ -157,23 +164,34 @@ final class LogTrimmer {
           if (trims) {
             trim(state.catalog(), open);
           }
-          List<ClusterLog.Range> ranges = open.ranges();
-          long trimmed = ranges.stream().mapToLong(ClusterLog.Range::start).sum();
-          long all = ranges.stream().mapToLong(ClusterLog.Range::end).sum();
-          size = Optional.of(new Size(all - trimmed, trimmed, open.bytes()));
+          measure(state.image().cluster().orElseThrow().getShardCount(), open);
         });
+  }
+
+  /** Keeps the previous size if a partition is unavailable, because a partial sum would mislead. */
+  private void measure(int shards, ClusterLog open) {
+    Map<Integer, ClusterLog.Range> ranges = open.availableRanges();
+    List<Integer> missing =
+        IntStream.range(0, shards).filter(shard -> !ranges.containsKey(shard)).boxed().toList();
+    if (!missing.isEmpty()) {
+      throw new KafkaException(ShardProblems.names(missing) + ": " + UNAVAILABLE);
+    }
+    long trimmed = ranges.values().stream().mapToLong(ClusterLog.Range::start).sum();
+    long all = ranges.values().stream().mapToLong(ClusterLog.Range::end).sum();
+    size = Optional.of(new Size(all - trimmed, trimmed, open.bytes()));
   }
 
   /** The floor's last record stays, because a replica compares its leader epoch. */
   private void trim(Catalog catalog, ClusterLog open) {
-    List<ClusterLog.Range> ranges = open.ranges();
+    Map<Integer, ClusterLog.Range> ranges = open.availableRanges();
     Map<Integer, Long> before = new TreeMap<>();
-    for (int shard = 0; shard < ranges.size(); shard++) {
-      long last = catalog.shard(shard).getFloor() - 1;
-      if (last > ranges.get(shard).start() && last < ranges.get(shard).end()) {
-        before.put(shard, last);
-      }
-    }
+    ranges.forEach(
+        (shard, range) -> {
+          long last = catalog.shard(shard).getFloor() - 1;
+          if (last > range.start() && last < range.end()) {
+            before.put(shard, last);
+          }
+        });
     if (!before.isEmpty()) {
       open.trim(before);
       log.info("Trimmed the log: shards={}", before.size());

@@ -135,7 +135,8 @@ final class OriginSurvey {
     try (LogReader reader = log.reader()) {
       Map<Head, Place> places =
           reader.places(
-              sources.values().stream().flatMap(List::stream).map(Source::head).toList(), ranges);
+              sources.values().stream().flatMap(List::stream).map(Source::head).toList(),
+              ranges::get);
       // Such a replica's last record can no longer be compared if it was trimmed meanwhile.
       haltedAsDiverged.forEach(head -> places.replace(head, Place.TRIMMED, Place.DIVERGED));
       sources.forEach(
@@ -180,7 +181,7 @@ final class OriginSurvey {
   private void findDivergedSnapshots(LogReader reader, int shard) {
     List<ShardSnapshot> all = state.catalog().shard(shard).getSnapshotsList();
     Map<Head, Place> places =
-        reader.places(all.stream().map(each -> Head.of(each, incarnation)).toList(), ranges);
+        reader.places(all.stream().map(each -> Head.of(each, incarnation)).toList(), ranges::get);
     all.stream()
         .filter(each -> places.get(Head.of(each, incarnation)) == Place.DIVERGED)
         .forEach(divergedSnapshots::add);

@@ -70,6 +70,7 @@ final class TestLeader implements LeaderTerm.Group {
   BackupScheduler scheduler;
   StoreAudit audit;
   int failures;
+  long appliedPosition;
   private final Path directory;
   private long nowMs = 1_800_000_000_000L;
 
@@ -282,6 +283,7 @@ final class TestLeader implements LeaderTerm.Group {
     return ReplicaReport.newBuilder()
         .setShard(shard)
         .setEpoch(1)
+        .setAppliedPosition(appliedPosition)
         .setState(
             halted.contains(server + "/" + shard) ? ReplicaState.HALTED : ReplicaState.CAUGHT_UP)
         .build();

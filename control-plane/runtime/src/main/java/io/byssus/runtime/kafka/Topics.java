@@ -213,12 +213,17 @@ public final class Topics implements AutoCloseable {
   private boolean isHosted(TopicDescription topic) {
     List<TopicPartition> online =
         topic.partitions().stream()
-            .filter(partition -> partition.leader() != null && !partition.leader().isEmpty())
+            .filter(Topics::isOnline)
             .map(partition -> new TopicPartition(topic.name(), partition.partition()))
             .toList();
     var ends = admin.listOffsets(specs(online, OffsetSpec.latest())).all();
     return getUnless(UnknownTopicOrPartitionException.class, ends, "reach topic " + topic.name())
         .isPresent();
+  }
+
+  /** Whether a partition has a leader. */
+  public static boolean isOnline(TopicPartitionInfo partition) {
+    return partition.leader() != null && !partition.leader().isEmpty();
   }
 
   /** The names of all topics in Kafka, except Kafka's internal ones. */
