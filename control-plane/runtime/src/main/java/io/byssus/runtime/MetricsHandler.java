@@ -88,7 +88,7 @@ final class MetricsHandler extends SimpleChannelInboundHandler<FullHttpRequest> 
       case "/metrics" -> response(HttpResponseStatus.OK, PROMETHEUS, metrics.get());
       case "/healthz" -> health(readiness.state());
       case "/readyz" -> health(readiness.caughtUpState());
-      case "/livez" -> response(HttpResponseStatus.OK, PLAIN, "running\n");
+      case "/livez" -> health(readiness.liveness());
       default ->
           response(
               HttpResponseStatus.NOT_FOUND, PLAIN, "try /metrics, /healthz, /readyz or /livez\n");

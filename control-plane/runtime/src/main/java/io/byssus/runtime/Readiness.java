@@ -20,6 +20,7 @@ public final class Readiness {
 
   private final List<Consumer<State>> listeners = new CopyOnWriteArrayList<>();
   private volatile State state = new State(false, false, "starting");
+  private volatile State liveness = new State(true, false, "running");
 
   private volatile Optional<String> catchingUp = Optional.empty();
 
@@ -45,6 +46,16 @@ public final class Readiness {
   /** Not serving until something is there, such as "a leader of the control plane". */
   public void waitingFor(String what) {
     become(new State(false, false, "waiting for " + what));
+  }
+
+  /** Not serving, and {@code /livez} fails from now on so that the process is restarted. */
+  public void needsRestart(String reason) {
+    liveness = new State(false, false, "waiting for a restart; " + reason);
+    become(liveness);
+  }
+
+  State liveness() {
+    return liveness;
   }
 
   /** Serving. */

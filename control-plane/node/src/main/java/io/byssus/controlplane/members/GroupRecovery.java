@@ -193,6 +193,11 @@ public final class GroupRecovery {
               .build();
       raft.propose(ControlPlaneStateMachine.sealed(command)).get();
     }
+    // The command can exceed the size of a Raft message, whereas a snapshot is sent in chunks.
+    state.recovering("it writes a Raft snapshot; if this persists, check its log and its disk");
+    if (!raft.compactLog()) {
+      return;
+    }
     view.recovered();
     synchronized (this) {
       collected = Optional.empty();

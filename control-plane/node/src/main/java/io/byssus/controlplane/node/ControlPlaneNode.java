@@ -243,7 +243,12 @@ public final class ControlPlaneNode implements AutoCloseable {
   private void followGroup(MemberHost members) {
     Readiness readiness = node.readiness();
     if (halt.state().isPresent()) {
-      readiness.waitingFor("an operator; this member has halted: " + halt.state().get());
+      HaltSwitch.Halted halted = halt.state().get();
+      if (halted.reason().isCurableByRestart()) {
+        readiness.needsRestart("this member has halted: " + halted);
+      } else {
+        readiness.waitingFor("an operator; this member has halted: " + halted);
+      }
     } else {
       members.waitingFor().ifPresentOrElse(readiness::waitingFor, readiness::ready);
     }

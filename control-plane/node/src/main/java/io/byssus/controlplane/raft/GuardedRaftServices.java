@@ -21,6 +21,7 @@ public final class GuardedRaftServices extends DefaultJRaftServiceFactory {
   private final HaltSwitch halt;
   private final Runnable haltProcess;
   private final UnaryOperator<RaftMetaStorage> disk;
+  private final FollowerResponses responses = new FollowerResponses();
   private volatile LogStorage log;
 
   /**
@@ -50,6 +51,14 @@ public final class GuardedRaftServices extends DefaultJRaftServiceFactory {
     return credentials;
   }
 
+  FollowerResponses responses() {
+    return responses;
+  }
+
+  long firstLogIndex() {
+    return log.getFirstLogIndex();
+  }
+
   /** The id of the last entry in the log; empty if it has none. */
   Optional<LogId> lastLogId() {
     return Optional.ofNullable(log.getEntry(log.getLastLogIndex())).map(LogEntry::getId);
@@ -57,7 +66,7 @@ public final class GuardedRaftServices extends DefaultJRaftServiceFactory {
 
   @Override
   public LogStorage createLogStorage(String uri, RaftOptions options) {
-    log = super.createLogStorage(uri, options);
+    log = new GuardedLogStorage(uri, options);
     return log;
   }
 

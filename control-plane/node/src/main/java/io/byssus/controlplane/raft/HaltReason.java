@@ -15,5 +15,13 @@ public enum HaltReason {
   /** Raft itself reported a fault, such as a log that cannot be written. */
   RAFT_FAILED,
   /** The leader's own work failed beyond what the next turn could mend. */
-  LEADER_LOOP_FAILED
+  LEADER_LOOP_FAILED;
+
+  /** Whether a restart is safe and may end the halt. The other reasons need an operator. */
+  public boolean isCurableByRestart() {
+    return switch (this) {
+      case VOTE_NOT_STORED, RAFT_FAILED, LEADER_LOOP_FAILED -> true;
+      case APPLY_FAILED, SNAPSHOT_UNREADABLE, CHANGES_LOST, NOT_A_MEMBER -> false;
+    };
+  }
 }

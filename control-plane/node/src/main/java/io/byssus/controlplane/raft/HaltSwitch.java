@@ -9,7 +9,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Whether this member has halted, and why. A halted member takes part in nothing any more, says so
- * in its health and refuses every call; only an operator ends that. The first reason stands.
+ * in its health and refuses every call; only a restart ends that. The first reason stands.
  */
 public final class HaltSwitch {
   private static final Logger log = LoggerFactory.getLogger(HaltSwitch.class);

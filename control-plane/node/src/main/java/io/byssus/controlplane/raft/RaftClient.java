@@ -41,15 +41,19 @@ final class RaftClient implements RpcClient {
   private final Map<Endpoint, PeerChannel> channels = new ConcurrentHashMap<>();
   private final PeerCredentials credentials;
   private final Function<Message, MethodDescriptor<Message, Message>> methods;
+  private final FollowerResponses responses;
   private volatile ReplicatorGroup replicators;
 
   /**
    * @param methods returns the method that serves a request
    */
   RaftClient(
-      PeerCredentials credentials, Function<Message, MethodDescriptor<Message, Message>> methods) {
+      PeerCredentials credentials,
+      Function<Message, MethodDescriptor<Message, Message>> methods,
+      FollowerResponses responses) {
     this.credentials = credentials;
     this.methods = methods;
+    this.responses = responses;
   }
 
   @Override
@@ -61,6 +65,7 @@ final class RaftClient implements RpcClient {
           @Override
           public void onSuccess(Message response) {
             reconnectIfMisdirected(to, response);
+            responses.record((Message) request, response);
             callback.complete(response, null);
           }
 

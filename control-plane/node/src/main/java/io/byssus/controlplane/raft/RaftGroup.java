@@ -22,6 +22,7 @@ import io.byssus.model.ErrorCode;
 import io.byssus.proto.internal.v1.ControlCommand;
 import io.byssus.proto.internal.v1.DescribeMemberResponse;
 import io.byssus.proto.internal.v1.GroupMember;
+import io.byssus.runtime.Await;
 import io.byssus.runtime.access.NodeSecurity;
 import io.byssus.runtime.config.HostPort;
 import java.io.IOException;
@@ -33,6 +34,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -49,6 +51,8 @@ public final class RaftGroup implements AutoCloseable {
   private static final int RPC_QUEUE = 10_000;
   private static final int CLIENT_THREADS = 6;
   private static final int DISRUPTOR_EVENTS = 4_096;
+  private static final Duration COMPACTION_TIMEOUT = Duration.ofSeconds(1);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
 
   private final GroupMember self;
   private final Supplier<List<GroupMember>> members;
@@ -172,7 +176,7 @@ public final class RaftGroup implements AutoCloseable {
   /** The ids of the members that are up, as far as this one knows; of use on the leader only. */
   public Set<String> alive() {
     try {
-      List<PeerId> alive = node.listAlivePeers();
+      List<PeerId> alive = alivePeers();
       return members.get().stream()
           .filter(member -> alive.contains(peer(member)))
           .map(GroupMember::getId)
@@ -191,12 +195,20 @@ public final class RaftGroup implements AutoCloseable {
   public MemberPlanner planner(List<GroupMember> members) {
     try {
       List<PeerId> voters = node.listPeers();
-      List<PeerId> alive = node.listAlivePeers();
+      List<PeerId> alive = alivePeers();
       return new MemberPlanner(
           members, each -> voters.contains(peer(each)), each -> alive.contains(peer(each)));
     } catch (IllegalStateException e) {
       throw new ByssusException(ErrorCode.NOT_LEADER, "this member is no longer the leader", e);
     }
+  }
+
+  /** JRaft lists a follower as alive when replication to it starts, before any response. */
+  private List<PeerId> alivePeers() {
+    long term = state.raftLeaderTerm();
+    return node.listAlivePeers().stream()
+        .filter(each -> each.equals(peer(self)) || services.responses().hasResponded(each, term))
+        .toList();
   }
 
   /**
@@ -227,8 +239,7 @@ public final class RaftGroup implements AutoCloseable {
 
   /** Begins a description with the last entry of the log, which a snapshot may have replaced. */
   public DescribeMemberResponse.Builder describeLog() {
-    LogId last =
-        Comparators.max(services.lastLogId().orElseGet(LogId::new), state.loadedSnapshot());
+    LogId last = Comparators.max(services.lastLogId().orElseGet(LogId::new), state.lastSnapshot());
     return DescribeMemberResponse.newBuilder()
         .setLastLogTerm(last.getTerm())
         .setLastLogIndex(last.getIndex());
@@ -237,6 +248,19 @@ public final class RaftGroup implements AutoCloseable {
   /** Takes a snapshot in the background and cuts the log behind it. */
   public CompletableFuture<Void> snapshot() {
     return run("take a snapshot", node::snapshot);
+  }
+
+  /**
+   * Replaces the applied commands in the log by a snapshot.
+   *
+   * @return false if the log still holds one of them; the caller may try again
+   */
+  public boolean compactLog() throws InterruptedException, ExecutionException {
+    long applied = state.appliedIndex();
+    snapshot().get();
+    // JRaft removes the entries of a snapshot only at the next request, and in the background.
+    snapshot().get();
+    return Await.until(COMPACTION_TIMEOUT, POLL_INTERVAL, () -> services.firstLogIndex() > applied);
   }
 
   private static CompletableFuture<Void> run(String what, Consumer<Closure> call) {

@@ -5,6 +5,7 @@ import com.alipay.sofa.jraft.Iterator;
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.core.StateMachineAdapter;
 import com.alipay.sofa.jraft.entity.LogId;
+import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.error.RaftException;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
@@ -49,7 +50,7 @@ public final class ReplicatedState extends StateMachineAdapter implements Watche
   private volatile long leaderTerm;
   private volatile long raftLeaderTerm;
   private volatile Optional<String> recovery = Optional.empty();
-  private volatile LogId loadedSnapshot = new LogId();
+  private volatile LogId lastSnapshot = new LogId();
 
   /**
    * An empty state.
@@ -81,6 +82,11 @@ public final class ReplicatedState extends StateMachineAdapter implements Watche
     return leaderTerm;
   }
 
+  /** Like {@link #leaderTerm}, but set as soon as Raft reports the election. */
+  long raftLeaderTerm() {
+    return raftLeaderTerm;
+  }
+
   /** Withholds leadership from all other parts until {@link #recovered}. */
   public void recovering(String progress) {
     recovery = Optional.of("the control plane is recovering from a lost majority: " + progress);
@@ -105,16 +111,16 @@ public final class ReplicatedState extends StateMachineAdapter implements Watche
     return history;
   }
 
-  /** The last log entry that the loaded snapshot includes. */
-  LogId loadedSnapshot() {
-    return loadedSnapshot;
+  /** The last log entry of the snapshot that was loaded or written last. */
+  LogId lastSnapshot() {
+    return lastSnapshot;
   }
 
   public long appliedIndex() {
     return appliedIndex.get();
   }
 
-  /** How many commands a restart would have to apply again. */
+  /** The commands applied since a snapshot was last loaded or attempted. */
   public long appliedSinceSnapshot() {
     return appliedSinceSnapshot.get();
   }
@@ -187,19 +193,19 @@ public final class ReplicatedState extends StateMachineAdapter implements Watche
   @Override
   public void onSnapshotSave(SnapshotWriter writer, Closure done) {
     Status status = Status.OK();
+    // Also after a failure, which JRaft's timer retries.
+    appliedSinceSnapshot.set(0);
     try {
       StateFile.write(Path.of(writer.getPath(), SNAPSHOT_FILE), state.toSnapshot());
-      if (writer.addFile(SNAPSHOT_FILE)) {
-        appliedSinceSnapshot.set(0);
-      } else {
-        status =
-            new Status(
-                RaftError.EIO, "the Raft library refused to add the state file to the snapshot");
+      if (!writer.addFile(SNAPSHOT_FILE)) {
+        throw new IOException("the Raft library refused to add the state file to the snapshot");
       }
+      lastSnapshot = lastIncluded(writer.getCurrentMeta());
     } catch (IOException | RuntimeException e) {
-      // The log stays longer, and the next snapshot may succeed.
-      log.error("Failed to write a Raft snapshot", e);
-      status = new Status(RaftError.EIO, "a snapshot could not be written: %s", e);
+      log.error(
+          "Failed to write a Raft snapshot; will retry. Check the disk of the data directory", e);
+      // JRaft stops the node on EIO. With any other code, it keeps its log and continues.
+      status = new Status(RaftError.EAGAIN, "a snapshot could not be written: %s", e);
     }
     done.run(status);
   }
@@ -210,9 +216,8 @@ public final class ReplicatedState extends StateMachineAdapter implements Watche
       ControlPlaneState loaded =
           ControlPlaneState.of(StateFile.read(Path.of(reader.getPath(), SNAPSHOT_FILE)));
       publish(loaded, () -> history.restart(loaded.image().revision()));
-      loadedSnapshot =
-          new LogId(reader.load().getLastIncludedIndex(), reader.load().getLastIncludedTerm());
-      appliedIndex.set(loadedSnapshot.getIndex());
+      lastSnapshot = lastIncluded(reader.load());
+      appliedIndex.set(lastSnapshot.getIndex());
       appliedSinceSnapshot.set(0);
       log.info("Loaded a Raft snapshot: revision={}", loaded.image().revision());
       return true;
@@ -220,6 +225,10 @@ public final class ReplicatedState extends StateMachineAdapter implements Watche
       halt.halt(HaltReason.SNAPSHOT_UNREADABLE, "a snapshot cannot be read: " + e, e);
       return false;
     }
+  }
+
+  private static LogId lastIncluded(SnapshotMeta snapshot) {
+    return new LogId(snapshot.getLastIncludedIndex(), snapshot.getLastIncludedTerm());
   }
 
   @Override

@@ -50,12 +50,11 @@ public final class VoteGatedRpcFactory extends GrpcRaftRpcFactory {
   public ConfigHelper<RpcClient> defaultJRaftClientConfigHelper(RpcOptions options) {
     return options instanceof NodeOptions node
             && node.getServiceFactory() instanceof GuardedRaftServices services
-        ? new GateOf(services.gate(), services.credentials())
+        ? new GateOf(services)
         : null;
   }
 
-  private record GateOf(VoteGate gate, PeerCredentials credentials)
-      implements ConfigHelper<RpcClient> {
+  private record GateOf(GuardedRaftServices services) implements ConfigHelper<RpcClient> {
     @Override
     public void config(RpcClient client) {}
   }
@@ -63,7 +62,10 @@ public final class VoteGatedRpcFactory extends GrpcRaftRpcFactory {
   @Override
   public RpcClient createRpcClient(ConfigHelper<RpcClient> helper) {
     if (helper instanceof GateOf gateOf) {
-      return new VoteGatedRpcClient(client(gateOf.credentials()), gateOf.gate());
+      GuardedRaftServices services = gateOf.services();
+      return new VoteGatedRpcClient(
+          new RaftClient(services.credentials(), this::method, services.responses()),
+          services.gate());
     }
     return super.createRpcClient(helper);
   }
@@ -74,7 +76,7 @@ public final class VoteGatedRpcFactory extends GrpcRaftRpcFactory {
   }
 
   public RpcClient client(PeerCredentials credentials) {
-    return new RaftClient(credentials, this::method);
+    return new RaftClient(credentials, this::method, new FollowerResponses());
   }
 
   /** JRaft serves each request class as a service with one method. */

@@ -17,6 +17,7 @@ import io.byssus.controlplane.raft.HaltSwitch;
 import io.byssus.controlplane.state.ControlPlaneStateMachine;
 import io.byssus.model.ByssusException;
 import io.byssus.model.Formats;
+import io.byssus.ports.FreePorts;
 import io.byssus.proto.admin.v1.AddMemberRequest;
 import io.byssus.proto.admin.v1.ListMembersRequest;
 import io.byssus.proto.admin.v1.MemberDescription;
@@ -24,19 +25,26 @@ import io.byssus.proto.admin.v1.MemberServiceGrpc;
 import io.byssus.proto.admin.v1.MemberServiceGrpc.MemberServiceBlockingStub;
 import io.byssus.proto.admin.v1.MemberState;
 import io.byssus.proto.admin.v1.RemoveMemberRequest;
+import io.byssus.proto.internal.v1.BackupFile;
 import io.byssus.proto.internal.v1.ControlCommand;
+import io.byssus.proto.internal.v1.ControlSnapshot;
 import io.byssus.proto.internal.v1.DescribeMemberRequest;
 import io.byssus.proto.internal.v1.DescribeMemberResponse;
 import io.byssus.proto.internal.v1.GroupServiceGrpc;
 import io.byssus.proto.internal.v1.InitClusterCommand;
+import io.byssus.proto.internal.v1.OfferStateRequest;
 import io.byssus.proto.internal.v1.RaiseFormatCommand;
 import io.byssus.runtime.certs.CertificateTree;
+import io.byssus.snapshots.BackupStore;
+import io.byssus.snapshots.ObjectStore;
+import io.byssus.snapshots.StoreConfig;
 import io.grpc.Server;
 import io.grpc.TlsServerCredentials;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -136,6 +144,54 @@ final class MemberChangesTest {
 
     assertTrue(failedStart(behind).contains("Set 'force-new-group: cp-" + leader));
     assertTrue(failedStart(empty).contains("has no Raft log"));
+  }
+
+  @Test
+  void aMemberJoinsAfterARecoveryWhoseStateExceedsOneRaftMessage() throws Exception {
+    start(new TestGroup(directory, 1, "127.0.0.1:" + FreePorts.nextUntilExit()), 1);
+    ControlSnapshot before = group.node(0).replicated().state().toSnapshot();
+    group.stop(0);
+    group.useStore(storeWithLargeBackups(before));
+    group.force(0);
+    ControlPlaneNode survivor = group.start(0);
+    OfferStateRequest offer =
+        OfferStateRequest.newBuilder().setNodeId("s1").setMap(before.getMap()).build();
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .until(
+            () -> {
+              group
+                  .client()
+                  .call(
+                      TestGroup.LIMIT,
+                      to -> GroupServiceGrpc.newBlockingStub(to).offerState(offer));
+              return survivor.leads();
+            });
+
+    int joiner = joiner();
+    add(joiner);
+
+    awaitMembers(2);
+    assertTrue(group.node(joiner).replicated().state().toSnapshot().getSerializedSize() > 16 << 20);
+  }
+
+  /** A long server name makes each backup as large as one of many shards. */
+  private StoreConfig storeWithLargeBackups(ControlSnapshot state) throws IOException {
+    StoreConfig store =
+        StoreConfig.of(Files.createDirectory(directory.resolve("store")).toUri().toString());
+    try (ObjectStore objects = store.open()) {
+      for (int number = 1; number <= 17; number++) {
+        BackupFile.Builder file = BackupFile.newBuilder().setState(state);
+        file.getBackupBuilder()
+            .setNumber(number)
+            .setStored(true)
+            .addSnapshotsBuilder()
+            .setSequence(number)
+            .setServer("s".repeat(1 << 20));
+        new BackupStore(objects, "id").write(file.build());
+      }
+    }
+    return store;
   }
 
   @Test

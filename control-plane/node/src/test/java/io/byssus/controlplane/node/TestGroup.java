@@ -14,6 +14,7 @@ import io.byssus.runtime.SecurityConfig;
 import io.byssus.runtime.SecurityMode;
 import io.byssus.runtime.certs.CertificateTree;
 import io.byssus.runtime.config.HostPort;
+import io.byssus.snapshots.StoreConfig;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -40,6 +41,7 @@ public final class TestGroup implements AutoCloseable {
   private Duration namespaceGrace = Duration.ofHours(1);
   private Duration finishUpgradeAfter = Duration.ofHours(24);
   private Optional<CertificateTree> certificates = Optional.empty();
+  private BackupConfig backups = BackupConfig.DEFAULT;
   private final List<Member> members;
   private final List<Member> joiners = new ArrayList<>();
   private final Set<Integer> forced = new HashSet<>();
@@ -89,6 +91,17 @@ public final class TestGroup implements AutoCloseable {
     return this;
   }
 
+  /** Members that start from now on use an object store. */
+  void useStore(StoreConfig store) {
+    backups =
+        new BackupConfig(
+            Optional.of(store),
+            backups.every(),
+            backups.keep(),
+            backups.logHistory(),
+            backups.deadLettersKeep());
+  }
+
   /** Adds a process that starts with {@code join}, and returns its number. */
   int joiner() {
     int i = nodes.length;
@@ -132,7 +145,7 @@ public final class TestGroup implements AutoCloseable {
         Duration.ofHours(1),
         finishUpgradeAfter,
         Duration.ZERO,
-        BackupConfig.DEFAULT);
+        backups);
   }
 
   ControlPlaneNode start(int i) throws IOException {
