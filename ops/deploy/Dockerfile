@@ -1,11 +1,13 @@
 # Build this image in an unpacked distribution:
 #
 #   docker build -f deploy/Dockerfile -t byssus:VERSION .
-#
+
+# A JDK, because the JRE lacks jcmd. The digest is that of the index for all platforms.
+ARG TEMURIN=eclipse-temurin:17.0.20_8-jdk-noble@sha256:1acf864adb20be14ffa9039e44ba4c8e120e78a14492e67d67eafc6d5b52219a
 # BASE needs Java 17 or newer, glibc, libstdc++, sh, sed and grep.
-ARG BASE=eclipse-temurin:17-jre
+ARG BASE=${TEMURIN}
 # JDK only prepares the files: its jar tool removes RocksDB's libraries for other systems.
-ARG JDK=eclipse-temurin:17-jdk
+ARG JDK=${TEMURIN}
 
 FROM ${JDK} AS files
 COPY . /distribution

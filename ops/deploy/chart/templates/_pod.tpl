@@ -112,6 +112,10 @@ spec:
         httpGet: {path: /readyz, port: metrics}
         periodSeconds: 5
         timeoutSeconds: 3
+        {{- if ne .role "dispatcher" }}
+        # Pauses a rolling update between pods. A Parallel StatefulSet can ignore minReadySeconds.
+        successThreshold: 3
+        {{- end }}
       {{- if eq .role "dispatcher" }}
       # Keeps serving until the Service has stopped sending new connections.
       lifecycle: {preStop: {sleep: {seconds: 5}}}

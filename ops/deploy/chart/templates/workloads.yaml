@@ -17,8 +17,8 @@ metadata:
 spec:
   replicas: {{ int .values.replicas }}
   selector: {{ $selector }}
-  minReadySeconds: 10
   {{- if eq .role "dispatcher" }}
+  minReadySeconds: 10
   strategy:
     type: RollingUpdate
     rollingUpdate: {maxUnavailable: 0, maxSurge: 1}

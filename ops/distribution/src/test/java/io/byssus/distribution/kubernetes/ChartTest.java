@@ -3,6 +3,7 @@ package io.byssus.distribution.kubernetes;
 import static io.byssus.distribution.kubernetes.Workspace.find;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -13,6 +14,7 @@ import io.byssus.replayer.ReplayerConfig;
 import io.byssus.runtime.config.ConfigReader;
 import io.byssus.runtime.config.Section;
 import io.byssus.server.ServerConfig;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -152,6 +154,30 @@ final class ChartTest {
     assertEquals(pod(before, "shop-server"), pod(after, "shop-server"));
     assertNotEquals(pod(before, "shop-replayer"), pod(after, "shop-replayer"));
     assertEquals(0, find(after, "StatefulSet", "shop-server-green").at("/spec/replicas").asInt());
+  }
+
+  @Test
+  void aStatefulPodIsReadyOnlyAfterItsProbesHaveSucceededForTenSeconds() throws Exception {
+    List<JsonNode> objects = workspace.render("{}");
+    for (String name : List.of("shop-control-plane", "shop-server", "shop-replayer")) {
+      JsonNode probe = pod(objects, name).at("/spec/containers/0/readinessProbe");
+      int periods = probe.path("successThreshold").asInt(1) - 1;
+      assertEquals(10, periods * probe.path("periodSeconds").asInt(), name);
+    }
+  }
+
+  @Test
+  void theBaseImageIsAJdkThatIsPinnedByItsDigest() throws Exception {
+    assertLinesMatch(
+        List.of(
+            "ARG TEMURIN=\\S+-jdk-\\w+@sha256:[0-9a-f]{64}",
+            "ARG BASE=${TEMURIN}",
+            "ARG JDK=${TEMURIN}",
+            "FROM ${JDK} AS files",
+            "FROM ${BASE}"),
+        Files.readAllLines(Workspace.distribution().resolve("deploy/Dockerfile")).stream()
+            .filter(line -> line.matches("(ARG|FROM) .*"))
+            .toList());
   }
 
   private static JsonNode pod(List<JsonNode> objects, String name) {
