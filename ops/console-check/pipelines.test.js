@@ -20,6 +20,7 @@ const generation = (number, status, fields) => ({
   state: 'SERVING',
   appliedMs: '1',
   inputs: [],
+  problems: [],
   status,
   ...fields,
 });
@@ -72,22 +73,12 @@ test('a failing table makes only its direct and indirect readers stale', () => {
   assert.deepEqual(all[5].causes, all[0].problems);
 });
 
-test('a backlog is a problem only if it is large and lasts', () => {
-  const behind = (number, lagRecords, recordsPerSecond) =>
-    reader('View', number, 'shop.a', replayers([part('documents', { lagRecords, recordsPerSecond })]));
-  assert.deepEqual(states(behind(2, '100', 0), behind(3, '101', 0), behind(4, '5000', 500), behind(5, '5001', 500)), [
-    'Serving',
-    'Lagging',
-    'Serving',
-    'Lagging',
-  ]);
-});
-
-test('a change source that is more than 10 seconds behind makes its readers stale', () => {
-  const behind = (lagMs) =>
-    definition('ChangeSource', 'shop', [generation(1, replayers([part('capture', { lagMs })]))]);
-  assert.deepEqual(states(behind('10000'), reader('View', 2, 'shop.a')), ['Serving', 'Serving']);
-  assert.deepEqual(states(behind('10001'), reader('View', 2, 'shop.a')), ['Lagging', 'Stale']);
+test('a change source that the control plane finds lagging makes its readers stale', () => {
+  const behind = (lagMs, problems = []) =>
+    definition('ChangeSource', 'shop', [generation(1, replayers([part('capture', { lagMs })]), { problems })]);
+  const lagging = [{ kind: 'LAGGING', detail: 'the latest change was captured 61 s after it was made' }];
+  assert.deepEqual(states(behind('61000'), reader('View', 2, 'shop.a')), ['Serving', 'Serving']);
+  assert.deepEqual(states(behind('61000', lagging), reader('View', 2, 'shop.a')), ['Lagging', 'Stale']);
   assert.deepEqual(assess([behind('0'), behind('61000'), source()]).map(lagText), ['0 ms', '1 min 1 s', undefined]);
 });
 

@@ -1,5 +1,6 @@
 package io.byssus.dispatcher;
 
+import io.byssus.clustermap.ClusterImage;
 import io.byssus.clustermap.ClusterMapWatcher;
 import io.byssus.clustermap.ControlPlaneClient;
 import io.byssus.clustermap.Threads;
@@ -12,6 +13,7 @@ import io.byssus.clustermap.replicas.ShardRouter;
 import io.byssus.definitions.family.DispatcherContext;
 import io.byssus.definitions.family.Families;
 import io.byssus.definitions.family.Family;
+import io.byssus.definitions.family.StreamHost;
 import io.byssus.dispatcher.calls.DispatcherMetrics;
 import io.byssus.dispatcher.calls.LeaderCalls;
 import io.byssus.dispatcher.calls.NamespaceResolver;
@@ -32,8 +34,10 @@ import io.byssus.proto.admin.v1.MemberServiceGrpc;
 import io.byssus.proto.admin.v1.NodeRole;
 import io.byssus.proto.admin.v1.PoolServiceGrpc;
 import io.byssus.proto.admin.v1.ReplaceServiceGrpc;
+import io.byssus.proto.admin.v1.ShardProblem;
 import io.byssus.proto.internal.v1.Cluster;
 import io.byssus.proto.internal.v1.ControlPlaneServiceGrpc;
+import io.byssus.proto.internal.v1.ShardAssignment;
 import io.byssus.proto.kv.v1.KvServiceGrpc;
 import io.byssus.runtime.ClockWatch;
 import io.byssus.runtime.DirectMemory;
@@ -46,6 +50,7 @@ import io.byssus.runtime.Rpcs;
 import io.byssus.runtime.ServiceLoop;
 import io.byssus.runtime.TrafficMeters;
 import io.byssus.runtime.access.NamespaceIds;
+import io.byssus.runtime.membership.NodeLease;
 import io.byssus.runtime.membership.WatchHub;
 import io.byssus.runtime.node.NodeRuntime;
 import io.byssus.runtime.quotas.QuotaGate;
@@ -208,6 +213,7 @@ final class DispatcherAssembly implements NodeRuntime.Assembly {
             counts,
             heap / 4);
     CompletableFuture<Void> logReady = writes.requestLogTime();
+    IsolationGuard isolation = new IsolationGuard(board, System::nanoTime);
     MapFollower follower =
         new MapFollower(
             map::current,
@@ -216,6 +222,7 @@ final class DispatcherAssembly implements NodeRuntime.Assembly {
             channels,
             watchers,
             node.readiness(),
+            isolation,
             config.controlPlane());
     ServiceLoop mapLoop =
         node.closeAtStop(
@@ -268,19 +275,29 @@ final class DispatcherAssembly implements NodeRuntime.Assembly {
             new AccessService(leader),
             definitions,
             operations));
-    GrpcListener listener = listen(node, kv, new MapService(watches), blocking, loops);
+    blocking.replaceAll(isolation::guard);
+    isolation.add(streams);
+    context.streamHosts().values().forEach(host -> isolation.add((StreamHost) host));
+    GrpcListener listener =
+        listen(node, isolation.guard(kv), new MapService(watches), blocking, loops);
     try {
       if (config.http().isPresent()) {
         HttpConfig http = config.http().get();
         node.warnIfUnprotected(http.listen());
         node.closeAtStop("HTTP port", HttpEndpoint.start(http, listener, node.security()));
       }
-      node.startLease(
-          config,
-          NodeRole.DISPATCHER,
-          UUID.randomUUID().toString(),
-          heartbeat -> quotas.report(heartbeat.setWrites(TrafficMeters.writes(metrics))),
-          quotas::answered);
+      NodeLease lease =
+          node.startLease(
+              config,
+              NodeRole.DISPATCHER,
+              UUID.randomUUID().toString(),
+              heartbeat ->
+                  quotas.report(
+                      heartbeat
+                          .setWrites(TrafficMeters.writes(metrics))
+                          .addAllShardProblems(shardProblems(logHost, router, map.current()))),
+              quotas::answered);
+      follower.watch(lease);
       node.closeAtStop("log", logHost);
     } finally {
       // Closed next: calls in hand end while everything is still there.
@@ -297,6 +314,27 @@ final class DispatcherAssembly implements NodeRuntime.Assembly {
     logReady.thenRun(mapLoop::wakeUp);
   }
 
+  private List<ShardProblem> shardProblems(
+      LogHost logHost, ShardRouter router, ClusterImage image) {
+    List<ShardProblem> problems =
+        new ArrayList<>(logHost.open() ? logHost.wal().problems() : List.of());
+    List<Integer> lagging =
+        image.shards().stream()
+            .map(ShardAssignment::getShard)
+            .filter(shard -> router.lagging(shard, config.lagLimit()))
+            .toList();
+    if (!lagging.isEmpty()) {
+      problems.add(
+          ShardProblem.newBuilder()
+              .setWritesFail(true)
+              .setCause("every replica is further behind the log than 'lag-limit' allows")
+              .setRemedy("check the servers' load and disks; 'byssus admin shards' shows the lag")
+              .addAllShards(lagging)
+              .build());
+    }
+    return problems;
+  }
+
   private static ClockWatch.Differences clocks(LogHost logHost) {
     if (!logHost.open()) {
       return new ClockWatch.Differences(0, 0);
@@ -309,7 +347,7 @@ final class DispatcherAssembly implements NodeRuntime.Assembly {
 
   private GrpcListener listen(
       NodeRuntime node,
-      KvService kv,
+      BindableService kv,
       MapService maps,
       List<BindableService> blocking,
       EventLoops loops)

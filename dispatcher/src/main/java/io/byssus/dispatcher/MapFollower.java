@@ -8,10 +8,12 @@ import io.byssus.proto.admin.v1.NodeRole;
 import io.byssus.proto.internal.v1.Cluster;
 import io.byssus.runtime.Readiness;
 import io.byssus.runtime.config.HostPort;
+import io.byssus.runtime.membership.NodeLease;
 import io.byssus.wal.LogHost;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,7 +28,9 @@ final class MapFollower {
   private final ServerChannels channels;
   private final ReplicaWatcherHost watchers;
   private final Readiness readiness;
+  private final IsolationGuard isolation;
   private final List<HostPort> controlPlane;
+  private volatile BooleanSupplier reachesControlPlane = () -> true;
   private String lastFailure = "";
 
   /**
@@ -41,6 +45,7 @@ final class MapFollower {
       ServerChannels channels,
       ReplicaWatcherHost watchers,
       Readiness readiness,
+      IsolationGuard isolation,
       List<HostPort> controlPlane) {
     this.map = map;
     this.logHost = logHost;
@@ -48,7 +53,13 @@ final class MapFollower {
     this.channels = channels;
     this.watchers = watchers;
     this.readiness = readiness;
+    this.isolation = isolation;
     this.controlPlane = controlPlane;
+  }
+
+  /** Sets the lease that shows whether the control plane responds. A refusal is a response. */
+  void watch(NodeLease lease) {
+    reachesControlPlane = () -> lease.held() || lease.refusal().isPresent();
   }
 
   /** Follows the newest map. Must not run twice at a time; repeating it does no harm. */
@@ -57,7 +68,11 @@ final class MapFollower {
     watchers.follow(image);
     channels.follow(image);
     openLog(image);
-    Optional<String> missing = missing(image);
+    Optional<String> missing =
+        isolation
+            .check(image, reachesControlPlane.getAsBoolean())
+            .map(why -> "the rest of the cluster, because " + why)
+            .or(() -> missing(image));
     if (missing.isPresent()) {
       readiness.waitingFor(missing.get());
     } else {

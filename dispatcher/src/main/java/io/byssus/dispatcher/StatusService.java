@@ -12,6 +12,7 @@ import io.byssus.proto.admin.v1.StatusServiceGrpc;
 import io.byssus.runtime.Rpcs;
 import io.byssus.runtime.access.Caller;
 import io.grpc.BindableService;
+import io.grpc.MethodDescriptor;
 import io.grpc.ServerServiceDefinition;
 import java.time.Duration;
 import java.util.Collections;
@@ -41,19 +42,23 @@ final class StatusService implements BindableService {
 
   private CheckHealthResponse checkHealth() {
     return ClusterHealth.check(
-        leader,
+        this::call,
         () -> admin.allTopics(CheckTopicsRequest.getDefaultInstance(), timeout()),
         topic -> Caller.current().may(AdminService.toDescribeTopic(topic)),
         this::backups,
         definitions::allWithHiddenNames);
   }
 
-  private GetBackupStatusResponse backups() {
-    var request = GetBackupStatusRequest.getDefaultInstance();
-    return leader.call(BackupServiceGrpc.getGetBackupStatusMethod(), request, timeout());
+  private <Q, R> R call(MethodDescriptor<Q, R> method, Q request) {
+    return leader.call(method, request, timeout());
   }
 
-  /** Leaves time to return the other findings if a check times out. */
+  private GetBackupStatusResponse backups() {
+    var request = GetBackupStatusRequest.getDefaultInstance();
+    return call(BackupServiceGrpc.getGetBackupStatusMethod(), request);
+  }
+
+  /** Leaves time to return the other findings, or for the caller to try another dispatcher. */
   private Duration timeout() {
     return Collections.min(List.of(CHECK_TIMEOUT, leader.limit(LeaderCalls.LIMIT).dividedBy(2)));
   }

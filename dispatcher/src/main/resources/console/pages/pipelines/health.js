@@ -1,5 +1,5 @@
 // Derives rate, lag and problems from the reports of replayers, and traces stale data to its cause.
-import { count, duration, plural } from '../../lib/format.js';
+import { count, duration } from '../../lib/format.js';
 
 /**
  * @typedef {byssus.definitions.v1.Definition} Definition
@@ -20,9 +20,6 @@ import { count, duration, plural } from '../../lib/format.js';
  *     problems: Problem[], causes: Problem[], warnings: string[], tone: Tone, state: string}} Health
  */
 
-/** A generation lags if its backlog exceeds both limits. */
-const MAX_LAG_RECORDS = 100;
-const MAX_LAG_SECONDS = 10;
 /** How long replayers may take to report a new generation. */
 const START_TIMEOUT_MS = 30_000;
 
@@ -170,15 +167,9 @@ function problemsOf(definition, generation) {
     const key = found ? `${table} ${found.text}` : '';
     if (found && !problems.has(key)) problems.set(key, { ...found, part: part.part, table });
   }
-  // Without a rate, a backlog does not show that the generation is behind.
-  const { rate = Number.POSITIVE_INFINITY, lag = 0, lagMs = 0 } = figures(definition.kind, generation);
-  if (problems.size === 0 && !building && lagMs > MAX_LAG_SECONDS * 1000) {
-    return [problem('warn', 'Lagging', `The latest change was captured ${duration(lagMs)} after it was made.`)];
-  }
-  if (problems.size === 0 && !building && lag > Math.max(MAX_LAG_RECORDS, rate * MAX_LAG_SECONDS)) {
-    const text = `${plural(lag, 'record')} are waiting, which takes more than ${MAX_LAG_SECONDS} seconds at the current rate.`;
-    return [problem('warn', 'Lagging', text)];
-  }
+  // The control plane decides what lags, also for the health check. See ProblemDetector.
+  const lag = generation.problems.find(({ kind }) => kind === 'LAGGING');
+  if (lag) problems.set('lag', problem('warn', 'Lagging', lag.detail));
   return [...problems.values()];
 }
 

@@ -16,6 +16,10 @@ public final class CallHeaders {
   public static final Metadata.Key<String> PAID =
       Metadata.Key.of("x-byssus-paid", Metadata.ASCII_STRING_MARSHALLER);
 
+  /** Asks an isolated dispatcher to attempt the call, because the client has no other one. */
+  public static final Metadata.Key<String> LAST_RESORT =
+      Metadata.Key.of("x-byssus-last-resort", Metadata.ASCII_STRING_MARSHALLER);
+
   /** Holds {@code Bearer TOKEN}. */
   public static final Metadata.Key<String> AUTHORIZATION =
       Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);

@@ -68,6 +68,9 @@ final class FakeDispatcher extends KvServiceGrpc.KvServiceImplBase implements Au
   /** What goes wrong with one key of a multi-get; null: nothing. */
   volatile Function<Key, ErrorCode> keyFaults = key -> null;
 
+  /** Whether it refuses all calls but those of last resort. */
+  volatile boolean isolated;
+
   /** Whether it is of a release that has neither MultiScan nor MultiWrite. */
   volatile boolean older;
 
@@ -136,6 +139,11 @@ final class FakeDispatcher extends KvServiceGrpc.KvServiceImplBase implements Au
         ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
       String id = String.valueOf(headers.get(CallHeaders.REQUEST_ID));
       requestIds.add(id);
+      if (isolated && !headers.containsKey(CallHeaders.LAST_RESORT)) {
+        var refusal = GrpcErrors.toGrpc(new ByssusException(ErrorCode.SHUTTING_DOWN, "isolated"));
+        call.close(refusal.getStatus(), refusal.getTrailers());
+        return new ServerCall.Listener<>() {};
+      }
       return Contexts.interceptCall(
           Context.current().withValue(REQUEST_ID, id), call, headers, next);
     }

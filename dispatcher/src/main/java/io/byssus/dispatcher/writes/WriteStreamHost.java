@@ -1,5 +1,6 @@
 package io.byssus.dispatcher.writes;
 
+import io.byssus.definitions.family.StreamHost;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.proto.kv.v1.MultiWriteRequest;
@@ -17,7 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Accepts write streams up to a limit, and ends them when the dispatcher stops. */
-public final class WriteStreamHost implements AutoCloseable {
+public final class WriteStreamHost implements StreamHost, AutoCloseable {
   /** Every SDK client that has written within a minute has one. The budget bounds their memory. */
   public static final int MAX_STREAMS = 16_384;
 
@@ -88,13 +89,18 @@ public final class WriteStreamHost implements AutoCloseable {
     return new ByssusException(ErrorCode.SHUTTING_DOWN, "the dispatcher is stopping");
   }
 
+  @Override
+  public void endStreams(ByssusException reason) {
+    all().forEach(stream -> stream.end(Optional.of(reason)));
+  }
+
   /** Takes no more writes, and ends the streams when those under way have their results. */
   @Override
   public void close() throws InterruptedException {
     synchronized (streams) {
       stopping = true;
     }
-    all().forEach(stream -> stream.end(Optional.of(stopping())));
+    endStreams(stopping());
     if (!Await.until(END_LIMIT, END_POLL, () -> open() == 0)) {
       log.warn("Write streams aborted by shutdown: open={}", open());
     }

@@ -3,10 +3,12 @@ package io.byssus.wal;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.model.Limits;
+import io.byssus.proto.admin.v1.ShardProblem;
 import io.byssus.proto.internal.v1.LogIdentity;
 import io.byssus.proto.log.v1.LogRecord;
 import io.byssus.runtime.kafka.KafkaClients;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.clients.producer.Callback;
@@ -172,6 +174,11 @@ public final class KafkaWal implements Wal {
   @Override
   public CompletableFuture<Void> firstLook() {
     return probe.firstLook();
+  }
+
+  @Override
+  public List<ShardProblem> problems() {
+    return probe.problems();
   }
 
   @Override

@@ -23,6 +23,7 @@ import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.SupportedVersionRange;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
@@ -51,6 +52,7 @@ final class LogIdentityCheck<C> implements AutoCloseable {
   private final LeaderEpochs epochs;
   private final ClientRenewal renewal = new ClientRenewal(System.nanoTime());
   private boolean heardDeposed;
+  private List<TopicPartitionInfo> partitions = List.of();
   private volatile Admin admin;
 
   /**
@@ -76,6 +78,11 @@ final class LogIdentityCheck<C> implements AutoCloseable {
     this.right = right;
     this.epochs = new LeaderEpochs(shardCount);
     this.admin = newAdmin.get();
+  }
+
+  /** The log's partitions in order, as Kafka last described them; empty before that. */
+  List<TopicPartitionInfo> partitions() {
+    return partitions;
   }
 
   /** What the last look saw is doubtful: the next one asks through a new client, if it can. */
@@ -142,6 +149,7 @@ final class LogIdentityCheck<C> implements AutoCloseable {
                 + expected.getTopic()
                 + ": grant this permission in the topic's ACLs");
       }
+      partitions = topic.partitions();
       renewClient(topic);
       return Verdict.ours(ends(asked));
     } catch (ExecutionException e) {

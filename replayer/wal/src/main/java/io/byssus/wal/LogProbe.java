@@ -1,9 +1,11 @@
 package io.byssus.wal;
 
+import io.byssus.proto.admin.v1.ShardProblem;
 import io.byssus.runtime.ServiceLoop;
 import io.byssus.wal.LogIdentityCheck.Verdict;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,6 +21,7 @@ final class LogProbe implements AutoCloseable {
   private final LogIdentityCheck<long[]> check;
   private final ShardGate[] gates;
   private final Runnable beforeOurs;
+  private final LogProblems problems;
   private final ServiceLoop loop;
   private final CompletableFuture<Void> firstLook = new CompletableFuture<>();
   private Verdict.Kind lastKind;
@@ -34,6 +37,7 @@ final class LogProbe implements AutoCloseable {
     this.check = check;
     this.gates = gates;
     this.beforeOurs = beforeOurs;
+    this.problems = new LogProblems(gates);
     this.loop =
         ServiceLoop.named("wal-probe")
             .interval(Duration.ofSeconds(1))
@@ -45,6 +49,10 @@ final class LogProbe implements AutoCloseable {
   /** Completes when the gates have been told what the first look saw, or that it failed. */
   CompletableFuture<Void> firstLook() {
     return firstLook;
+  }
+
+  List<ShardProblem> problems() {
+    return problems.lasting();
   }
 
   private void tick() throws InterruptedException {
@@ -66,6 +74,7 @@ final class LogProbe implements AutoCloseable {
       knownBefore[shard] = gates[shard].known();
     }
     Verdict<long[]> verdict = check.look(knownBefore);
+    problems.update(verdict, check.partitions(), System.nanoTime());
     tell(verdict);
     if (verdict.kind() == Verdict.Kind.OURS && !versionChecked) {
       versionChecked = true;

@@ -3,6 +3,7 @@ package io.byssus.wal;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import java.util.ArrayDeque;
+import java.util.Optional;
 
 /**
  * The door through which one shard's records go into the producer.
@@ -169,8 +170,14 @@ final class ShardGate {
 
   /** Whether records may not go in: a probe has to look at the log before. */
   synchronized boolean shut(long nowNanos) {
+    return shutReason(nowNanos).isPresent();
+  }
+
+  /** Why records are refused; empty if the gate is open. */
+  synchronized Optional<String> shutReason(long nowNanos) {
     shutIfUnanswered(nowNanos);
-    return shutBecause != null || refusedBecause != null || lostBecause != null;
+    String refusal = lostBecause != null ? lostBecause : refusedBecause;
+    return Optional.ofNullable(refusal != null ? refusal : shutBecause);
   }
 
   /** Whether the last look found less than was known before: others are to be asked. */

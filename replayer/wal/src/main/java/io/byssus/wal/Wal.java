@@ -1,6 +1,8 @@
 package io.byssus.wal;
 
+import io.byssus.proto.admin.v1.ShardProblem;
 import io.byssus.proto.log.v1.LogRecord;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** The log, as a writer sees it. */
@@ -30,6 +32,11 @@ public interface Wal extends AutoCloseable {
    * Stays open where the log is closed before.
    */
   CompletableFuture<Void> firstLook();
+
+  /** The lasting problems with writing to the log. Does not block. */
+  default List<ShardProblem> problems() {
+    return List.of();
+  }
 
   /** Where the log is, for messages: as in {@code Kafka at 127.0.0.1:9092}. */
   default String place() {

@@ -65,6 +65,7 @@ public final class ClusterHealth {
             DescribeClusterRequest.getDefaultInstance());
     ClusterHealth health = new ClusterHealth(cluster, admin.nodes(), admin.shards());
     health.checkInitialisation();
+    health.findings.addAll(WriteHealth.check(health.nodes));
     health.checkMembers();
     health.checkNodes();
     health.checkShards();

@@ -5,13 +5,17 @@ import io.byssus.model.ErrorCode;
 import io.byssus.proto.admin.v1.HealthFinding;
 import io.byssus.proto.admin.v1.Severity;
 import io.byssus.proto.definitions.v1.Definition;
+import io.byssus.proto.definitions.v1.Generation;
+import io.byssus.proto.definitions.v1.GenerationProblem;
+import io.byssus.proto.definitions.v1.GenerationProblemKind;
+import io.byssus.proto.definitions.v1.GenerationState;
 import io.byssus.proto.definitions.v1.PartStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Reports the definitions that the control plane's leader has marked as stopped. */
+/** Reports the stops and problems that the control plane's leader has found in definitions. */
 public final class DefinitionHealth {
   /** The name of the part that the leader adds to a serving generation that no replayer runs. */
   public static final String STOPPED_PART = "stopped";
@@ -33,34 +37,70 @@ public final class DefinitionHealth {
 
   /** A definition without a name is hidden from the caller, and is only counted. */
   static List<HealthFinding> check(Supplier<List<Definition>> definitions) {
-    List<Definition> stopped;
+    List<Definition> all;
     try {
-      stopped = definitions.get().stream().filter(each -> stopReason(each).isPresent()).toList();
+      all = definitions.get();
     } catch (ByssusException e) {
       String problem = "definitions were not checked: " + e.getMessage();
       return e.code() == ErrorCode.NOT_SUPPORTED
           ? List.of()
           : List.of(finding(Severity.NOTE, problem, "check again with 'byssus admin status'"));
     }
+    List<Problem> problems = all.stream().flatMap(each -> problems(each).stream()).toList();
     List<HealthFinding> findings = new ArrayList<>();
-    for (Definition definition : stopped) {
-      if (!definition.getName().isEmpty() && findings.size() < MAX_NAMED) {
-        String name = definition.getKind() + " " + definition.getName();
+    for (Severity severity : List.of(Severity.RISK, Severity.NOTE)) {
+      List<Problem> found = problems.stream().filter(each -> each.severity() == severity).toList();
+      List<Problem> named =
+          found.stream().filter(each -> !each.of().getName().isEmpty()).limit(MAX_NAMED).toList();
+      for (Problem problem : named) {
+        String name = problem.of().getKind() + " " + problem.of().getName();
         findings.add(
             finding(
-                Severity.RISK,
-                name + " is stopped; " + stopReason(definition).orElseThrow(),
+                severity,
+                name + " " + problem.text(),
                 "for details, run 'byssus describe " + name + "'"));
       }
-    }
-    if (stopped.size() > findings.size()) {
-      findings.add(
-          finding(
-              Severity.RISK,
-              "stopped definitions that are not named here: " + (stopped.size() - findings.size()),
-              "'byssus get' lists those that you may describe"));
+      if (found.size() > named.size()) {
+        findings.add(
+            finding(
+                severity,
+                "problems of definitions that are not named here: " + (found.size() - named.size()),
+                "'byssus get' lists the definitions that you may describe, and 'byssus describe'"
+                    + " shows their errors"));
+      }
     }
     return findings;
+  }
+
+  private record Problem(Definition of, Severity severity, String text) {}
+
+  private static List<Problem> problems(Definition definition) {
+    List<Problem> problems = new ArrayList<>();
+    stopReason(definition)
+        .ifPresent(
+            why -> problems.add(new Problem(definition, Severity.RISK, "is stopped; " + why)));
+    for (Generation generation : definition.getGenerationsList()) {
+      boolean serving = generation.getState() == GenerationState.SERVING;
+      for (GenerationProblem problem : generation.getProblemsList()) {
+        GenerationProblemKind kind = problem.getKind();
+        boolean urgent =
+            kind == GenerationProblemKind.FAILING || kind == GenerationProblemKind.WITHHOLDING;
+        String state =
+            switch (kind) {
+              case FAILING -> "is failing";
+              case WITHHOLDING -> "withholds a table";
+              case LAGGING -> "is lagging";
+              default -> "has an error";
+            };
+        String where = serving ? "" : " in its new generation " + generation.getNumber();
+        problems.add(
+            new Problem(
+                definition,
+                serving && urgent ? Severity.RISK : Severity.NOTE,
+                state + where + "; " + problem.getDetail()));
+      }
+    }
+    return problems;
   }
 
   private static HealthFinding finding(Severity severity, String problem, String remedy) {

@@ -20,15 +20,20 @@ import io.byssus.proto.admin.v1.ReplicaDescription;
 import io.byssus.proto.admin.v1.ReplicaState;
 import io.byssus.proto.admin.v1.Severity;
 import io.byssus.proto.admin.v1.ShardDescription;
+import io.byssus.proto.admin.v1.ShardProblem;
 import io.byssus.proto.admin.v1.TopicReplication;
 import io.byssus.proto.admin.v1.TopicReport;
 import io.byssus.proto.definitions.v1.Definition;
+import io.byssus.proto.definitions.v1.GenerationProblemKind;
+import io.byssus.proto.definitions.v1.GenerationState;
 import io.grpc.MethodDescriptor;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ClusterHealthTest {
   private DescribeClusterResponse cluster = cluster(true, 2);
@@ -136,7 +141,7 @@ class ClusterHealthTest {
     assertEquals(
         List.of(
             "Sink orders is stopped; it waits for a replayer",
-            "stopped definitions that are not named here: 1"),
+            "problems of definitions that are not named here: 1"),
         findings().stream().map(HealthFinding::getProblem).toList());
   }
 
@@ -237,5 +242,47 @@ class ClusterHealthTest {
   void withoutALogNothingIsWritten() {
     cluster = cluster(false, 2);
     assertFirst(Severity.FAULT, "the log is not ready");
+  }
+
+  @Test
+  void theDispatchersReportsOfABrokerAreMerged() {
+    var down =
+        ShardProblem.newBuilder().setCause("broker 2 is down").setRemedy("start it").addShards(4);
+    nodes.add(node("d0", NodeRole.DISPATCHER, true).toBuilder().addShardProblems(down).build());
+    assertFirst(Severity.RISK, "broker 2 is down; the log lacks a copy of shard 4");
+    for (int i = 1; i <= 2; i++) {
+      var silent = down.clone().setCause("broker 1 is silent").setWritesFail(true).addShards(i);
+      nodes.add(
+          node("d" + i, NodeRole.DISPATCHER, true).toBuilder().addShardProblems(silent).build());
+    }
+    assertFirst(
+        Severity.FAULT, "broker 1 is silent; writes through d1, d2 fail for 3 shards: 1, 2, 4");
+    assertEquals(2, findings().size());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "SERVING, FAILING, RISK, is failing",
+    "SERVING, WITHHOLDING, RISK, withholds a table",
+    "SERVING, DEGRADED, NOTE, has an error",
+    "SERVING, LAGGING, NOTE, is lagging",
+    "BUILDING, FAILING, NOTE, is failing in its new generation 7"
+  })
+  void aProblemOfADefinitionIsNamedUnlessItIsHidden(
+      GenerationState state, GenerationProblemKind kind, Severity severity, String text) {
+    var source = Definition.newBuilder().setKind("ChangeSource").setName("shop");
+    source
+        .addGenerationsBuilder()
+        .setNumber(7)
+        .setState(state)
+        .addProblemsBuilder()
+        .setKind(kind)
+        .setDetail("shop.users");
+    definitions.add(source.build());
+    assertFirst(severity, "ChangeSource shop " + text + "; shop.users");
+
+    definitions.set(0, source.clearName().build());
+    assertFirst(severity, "not named here: 1");
+    assertFalse(check().toString().contains("shop"));
   }
 }

@@ -1,5 +1,6 @@
 package io.byssus.client.calls;
 
+import io.byssus.model.CallHeaders;
 import io.grpc.Attributes;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
@@ -108,7 +109,11 @@ public final class Attempt<Q, R> {
       synchronized (this) {
         call = starting;
       }
-      starting.start(new Receiving(allowedNanos), tag.headers());
+      Metadata headers = tag.headers();
+      if (dispatcher.isLastResort()) {
+        headers.put(CallHeaders.LAST_RESORT, "true");
+      }
+      starting.start(new Receiving(allowedNanos), headers);
       starting.sendMessage(request);
       if (only) {
         starting.halfClose();

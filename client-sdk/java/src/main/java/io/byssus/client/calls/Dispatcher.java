@@ -1,6 +1,8 @@
 package io.byssus.client.calls;
 
+import io.byssus.model.ErrorCode;
 import io.grpc.ManagedChannel;
+import java.util.List;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -12,25 +14,38 @@ public final class Dispatcher {
   /** For how long a dispatcher that failed is only tried where no other is left. */
   private static final long AVOIDED_NANOS = 1_000_000_000L;
 
+  /** How long a refusal permits last-resort calls. After that, a new connection is tried. */
+  private static final long REFUSAL_NANOS = 5_000_000_000L;
+
   private static final long NEVER = Long.MIN_VALUE;
 
   private final String address;
   private final ManagedChannel channel;
   private final ClientSecurity security;
   private final LongSupplier nanoTime;
+  private final List<Dispatcher> all;
+
+  /** When it last began to refuse calls because it is isolated or stopping. */
+  private volatile long refusedAt = NEVER;
 
   /** The moment of the last failure; {@link #NEVER} since a call succeeded. */
   private volatile long failedAt = NEVER;
 
   /**
    * @param nanoTime a monotonic clock
+   * @param all the client's dispatchers; complete before the first call
    */
   Dispatcher(
-      String address, ManagedChannel channel, ClientSecurity security, LongSupplier nanoTime) {
+      String address,
+      ManagedChannel channel,
+      ClientSecurity security,
+      LongSupplier nanoTime,
+      List<Dispatcher> all) {
     this.address = address;
     this.channel = channel;
     this.security = security;
     this.nanoTime = nanoTime;
+    this.all = all;
   }
 
   ManagedChannel channel() {
@@ -48,6 +63,17 @@ public final class Dispatcher {
     return failed != NEVER && nanoTime.getAsLong() - failed < AVOIDED_NANOS;
   }
 
+  /** Whether it has just refused a call, and the last call to every other dispatcher failed. */
+  boolean isLastResort() {
+    return hasJustRefused()
+        && all.stream().allMatch(each -> each == this || each.failedAt != NEVER);
+  }
+
+  private boolean hasJustRefused() {
+    long refused = refusedAt;
+    return refused != NEVER && nanoTime.getAsLong() - refused < REFUSAL_NANOS;
+  }
+
   void succeeded() {
     security.answered();
     if (failedAt != NEVER) {
@@ -61,6 +87,11 @@ public final class Dispatcher {
       LOG.info("dispatcher failed address={} reason={}", address, failure.message());
     }
     failedAt = nanoTime.getAsLong();
+    if (failure.code() == ErrorCode.SHUTTING_DOWN && !hasJustRefused()) {
+      refusedAt = nanoTime.getAsLong();
+      // Behind a load balancer, only a new connection reaches another dispatcher.
+      channel.enterIdle();
+    }
   }
 
   void close() {

@@ -52,7 +52,8 @@ public final class Dispatchers {
               endpoint,
               connect(endpoint, security.credentials(), loops, idleTimeout, keepAlive, userAgent),
               security,
-              nanoTime));
+              nanoTime,
+              dispatchers));
     }
     return new Dispatchers(dispatchers);
   }

@@ -77,7 +77,7 @@ final class AdminService implements BindableService {
         .unary(AdminServiceGrpc.getListNamespacesMethod(), namespaces::list)
         .unary(
             AdminServiceGrpc.getListNodesMethod(),
-            request -> descriptions.nodes(leadership.require().image(), request))
+            request -> descriptions.nodes(leadership.term(), request))
         .unary(
             AdminServiceGrpc.getListShardsMethod(),
             request -> descriptions.shards(leadership.term(), request))

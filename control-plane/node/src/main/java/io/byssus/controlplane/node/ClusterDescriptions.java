@@ -21,6 +21,7 @@ import io.byssus.proto.admin.v1.ReplicaDescription;
 import io.byssus.proto.admin.v1.ShardDescription;
 import io.byssus.proto.internal.v1.Cluster;
 import io.byssus.proto.internal.v1.GroupMember;
+import io.byssus.proto.internal.v1.HeartbeatRequest;
 import io.byssus.proto.internal.v1.Node;
 import io.byssus.proto.internal.v1.ReplicaReport;
 import io.byssus.proto.internal.v1.ShardAssignment;
@@ -68,7 +69,8 @@ final class ClusterDescriptions {
         .build();
   }
 
-  ListNodesResponse nodes(ClusterImage image, ListNodesRequest request) {
+  ListNodesResponse nodes(LeaderTerm term, ListNodesRequest request) {
+    ClusterImage image = term.state().image();
     Map<String, Integer> replicas = new HashMap<>();
     for (ShardAssignment shard : image.shards()) {
       Pools.holders(shard).forEach(id -> replicas.merge(id, 1, Integer::sum));
@@ -86,6 +88,11 @@ final class ClusterDescriptions {
               .setDraining(node.getDraining())
               .setPool(node.getRole() == NodeRole.SERVER ? Pools.of(node) : node.getPool())
               .setUnprotected(survey.isUnprotected(node))
+              .addAllShardProblems(
+                  term.leases()
+                      .heartbeat(node, term.nanos())
+                      .map(HeartbeatRequest::getShardProblemsList)
+                      .orElse(List.of()))
               .build());
     }
     Set<String> alive = membersAlive.get();

@@ -38,7 +38,6 @@ import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /** Keeps definitions for dispatchers and replayers. All of it is the leader's. */
@@ -164,7 +163,7 @@ public final class DefinitionStoreService implements BindableService {
             state.definitions().after(last(request.getPageToken())).stream()
                 .filter(d -> request.getKind().isEmpty() || d.getKind().equals(request.getKind()))
                 .filter(d -> request.getName().isEmpty() || d.getName().equals(request.getName()))
-                .map(d -> withStop(d, work.stopped()))
+                .map(d -> withProblems(d, work))
                 .map(d -> request.getWithStatus() ? withStatus(state, d, reports) : d)
                 .iterator(),
             request.getPageSize() == 0 ? USUAL_PAGE : request.getPageSize(),
@@ -188,18 +187,19 @@ public final class DefinitionStoreService implements BindableService {
         : new DefinitionKey(token.substring(0, slash), token.substring(slash + 1));
   }
 
-  /** A stop is also part of listings without status, which would otherwise show only SERVING. */
-  private static StoredDefinition withStop(
-      StoredDefinition definition, Map<Integer, StopReason> stopped) {
+  /** Stops and problems are also part of listings without status, for the health check. */
+  private static StoredDefinition withProblems(StoredDefinition definition, ReplayerWork work) {
     StoredDefinition.Builder marked = definition.toBuilder();
     for (Generation.Builder generation : marked.getGenerationsBuilderList()) {
-      StopReason reason = stopped.get(generation.getNumber());
+      StopReason reason = work.stopped().get(generation.getNumber());
       if (reason != null && generation.getState() == GenerationState.SERVING) {
         generation
             .addStatusBuilder()
             .addPartsBuilder()
             .setPart(DefinitionHealth.STOPPED_PART)
             .setError("no replayer runs this definition: " + reason.detail());
+      } else {
+        generation.addAllProblems(work.problems(generation.getNumber()));
       }
     }
     return marked.build();

@@ -9,6 +9,7 @@ import io.byssus.controlplane.state.GenerationPlanner;
 import io.byssus.controlplane.state.GenerationReports;
 import io.byssus.controlplane.state.OperationPlanner;
 import io.byssus.proto.admin.v1.NodeRole;
+import io.byssus.proto.definitions.v1.GenerationProblem;
 import io.byssus.proto.internal.v1.ControlCommand;
 import io.byssus.proto.internal.v1.GenerationReport;
 import io.byssus.proto.internal.v1.HeartbeatRequest;
@@ -30,6 +31,7 @@ public final class ReplayerWork implements LeaderTask {
   private final LeaderTerm term;
   private final GenerationPlanner generations;
   private final StopDetector stops = new StopDetector();
+  private final ProblemDetector problems = new ProblemDetector();
 
   /** Creates the task, which keeps a generation that no longer serves for {@code keep}. */
   public ReplayerWork(LeaderTerm term, Duration keep) {
@@ -59,6 +61,11 @@ public final class ReplayerWork implements LeaderTask {
     return stops.stopped();
   }
 
+  /** A generation's lasting problems, as of the last {@link #plan}. */
+  List<GenerationProblem> problems(int generation) {
+    return problems.problems(generation);
+  }
+
   @Override
   public void heartbeat(Heartbeat beat) {
     beat.response().addAllOperations(beat.state().operations().runningOn(beat.node().getNodeId()));
@@ -71,6 +78,7 @@ public final class ReplayerWork implements LeaderTask {
   public List<ControlCommand> plan(ControlPlaneState state, long nowMs) {
     GenerationReports reports = generations(state);
     stops.update(state.definitions().all(), reports, term.nanos());
+    problems.update(state.definitions().all(), reports, term.nanos());
     List<ControlCommand> plan = new ArrayList<>(generations.plan(state, nowMs, reports));
     plan.addAll(OperationPlanner.plan(state, nowMs, operations(state.image())));
     return plan;

@@ -18,8 +18,9 @@ import picocli.CommandLine.Mixin;
     description = {
       "Checks the cluster's health, and lists problems and their remedies, most severe first.",
       "For use in scripts: exits with code 1 if requests are being refused, if one more failure"
-          + " would cause requests to be refused, if a definition is stopped, or if backups or log"
-          + " trimming need an operator. Also shows the last backup and the size of the log."
+          + " would cause requests to be refused, if a definition is stopped, is failing or"
+          + " withholds a table, or if backups or log trimming need an operator. Also shows the"
+          + " last backup and the size of the log."
     },
     footer = {"", "Example:", "  byssus admin status"})
 final class AdminStatusCommand extends ClientCommand {

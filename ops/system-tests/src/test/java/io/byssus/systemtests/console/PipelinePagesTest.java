@@ -35,6 +35,7 @@ final class PipelinePagesTest {
       spec:
         mariadb: {address: "127.0.0.1:%d", user: %s, passwordFile: shop}
         tables: [shop.*]
+        maskColumns: [shop.cards.number]
         partitions: 1
       ---
       apiVersion: byssus/v1
@@ -203,6 +204,17 @@ final class PipelinePagesTest {
     // The view does not read the failing table.
     BROWSER.awaitText(".node", "notes", "Serving");
 
+    String overview = pipelines.replace("pipelines", "cluster");
+    BROWSER.open(overview);
+    BROWSER.awaitText(".health", "The cluster is healthy");
+    database.execute(
+        "CREATE TABLE shop.cards (id INT PRIMARY KEY, number TEXT)",
+        "ALTER TABLE shop.cards RENAME COLUMN number TO pan");
+    BROWSER.awaitText(".health", "at risk", "ChangeSource shop withholds a table; shop.cards");
+    database.execute("DROP TABLE shop.cards");
+    BROWSER.awaitText(".health", "The cluster is healthy");
+
+    BROWSER.open(pipelines);
     database.close();
     BROWSER.awaitText(".node", "notes", "Stale");
     BROWSER.screenshot("pipelines-stale");
@@ -213,6 +225,9 @@ final class PipelinePagesTest {
     BROWSER.screenshot("definition-stale");
     BROWSER.open(pipelines.replace("pipelines", "data/notes"));
     BROWSER.awaitText(".notice", "May be stale because of ChangeSource shop", "database");
+    BROWSER.open(overview);
+    BROWSER.awaitText(".health", "at risk", "ChangeSource shop is failing", "database");
+    client.status().health().findings().forEach(System.out::println);
   }
 
   @Test

@@ -33,7 +33,7 @@ public record DispatcherContext(
    * Returns the dispatcher's only instance of a type that hosts server streams, creating it on
    * first use. It is closed at the start of shutdown, because its streams do not end by themselves.
    */
-  public <T extends AutoCloseable> T streamHost(Class<T> type, Supplier<T> create) {
+  public <T extends AutoCloseable & StreamHost> T streamHost(Class<T> type, Supplier<T> create) {
     return type.cast(streamHosts.computeIfAbsent(type, absent -> create.get()));
   }
 

@@ -3,6 +3,7 @@ package io.byssus.tables.subscriptions;
 import io.byssus.clustermap.Threads;
 import io.byssus.definitions.family.DispatcherContext;
 import io.byssus.definitions.family.ServedGenerations;
+import io.byssus.definitions.family.StreamHost;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.model.GrpcErrors;
@@ -17,6 +18,7 @@ import io.grpc.stub.StreamObserver;
 import io.micrometer.core.instrument.Gauge;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
@@ -27,7 +29,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Runs the subscriptions of one dispatcher, each with its own consumer and thread. */
-public final class SubscriptionHost implements AutoCloseable {
+public final class SubscriptionHost implements StreamHost, AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(SubscriptionHost.class);
 
   /** The most that a subscriber holds: fetched records, and a response made of them. */
@@ -107,6 +109,8 @@ public final class SubscriptionHost implements AutoCloseable {
       subscription.run();
       if (closed) {
         subscriber.fail(stopping());
+      } else {
+        subscriber.endReason.ifPresent(subscriber::fail);
       }
     } catch (ByssusException e) {
       subscriber.fail(e);
@@ -134,6 +138,14 @@ public final class SubscriptionHost implements AutoCloseable {
         kafka.consumer("byssus-subscriber", settings), topics, wanted, place);
   }
 
+  @Override
+  public void endStreams(ByssusException reason) {
+    for (OpenSubscription subscriber : open) {
+      subscriber.endReason = Optional.of(reason);
+      subscriber.wake();
+    }
+  }
+
   /** Ends all subscriptions; their callers go on elsewhere. */
   @Override
   public void close() {
@@ -145,11 +157,16 @@ public final class SubscriptionHost implements AutoCloseable {
   /** A caller, as the subscription's thread sees it. */
   private final class OpenSubscription implements Subscriber {
     private final ServerCallStreamObserver<SubscribeResponse> caller;
+    private volatile Optional<ByssusException> endReason = Optional.empty();
 
     OpenSubscription(ServerCallStreamObserver<SubscribeResponse> caller) {
       this.caller = caller;
       caller.setOnReadyHandler(this::wake);
       caller.setOnCancelHandler(this::wake);
+    }
+
+    private boolean isOpen() {
+      return !caller.isCancelled() && !closed && endReason.isEmpty();
     }
 
     synchronized void wake() {
@@ -158,18 +175,16 @@ public final class SubscriptionHost implements AutoCloseable {
 
     @Override
     public synchronized boolean awaitReady() throws InterruptedException {
-      while (!caller.isReady() && !caller.isCancelled() && !closed) {
+      while (!caller.isReady() && isOpen()) {
         wait();
       }
-      return !caller.isCancelled() && !closed;
+      return isOpen();
     }
 
     @Override
     public synchronized void rest(Duration limit) throws InterruptedException {
       long end = System.nanoTime() + limit.toNanos();
-      for (long left = limit.toNanos();
-          left > 0 && !caller.isCancelled() && !closed;
-          left = end - System.nanoTime()) {
+      for (long left = limit.toNanos(); left > 0 && isOpen(); left = end - System.nanoTime()) {
         TimeUnit.NANOSECONDS.timedWait(this, left);
       }
     }

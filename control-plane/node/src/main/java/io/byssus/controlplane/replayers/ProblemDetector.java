@@ -1,0 +1,148 @@
+package io.byssus.controlplane.replayers;
+
+import io.byssus.controlplane.state.GenerationReports;
+import io.byssus.proto.definitions.v1.Generation;
+import io.byssus.proto.definitions.v1.GenerationProblem;
+import io.byssus.proto.definitions.v1.GenerationProblemKind;
+import io.byssus.proto.definitions.v1.GenerationState;
+import io.byssus.proto.definitions.v1.GenerationStatus;
+import io.byssus.proto.definitions.v1.PartStatus;
+import io.byssus.proto.internal.v1.StoredDefinition;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Finds the errors and the lag that persist in the replayers' reports. One instance lasts for one
+ * leader term. Thread-safe.
+ */
+final class ProblemDetector {
+  /** Longer than a restart of a task, a rebalance or a burst of changes. */
+  private static final long MIN_DURATION_NANOS = Duration.ofSeconds(30).toNanos();
+
+  private static final int MAX_LAG_RECORDS = 100;
+  private static final int MAX_LAG_SECONDS = 10;
+
+  private Map<Key, Sighting> sightings = Map.of();
+  private volatile Map<Integer, List<GenerationProblem>> lasting = Map.of();
+
+  private record Key(int generation, GenerationProblemKind kind) {}
+
+  private record Sighting(long sinceNanos, String detail) {}
+
+  /** Evaluates the latest reports. */
+  synchronized void update(
+      Collection<StoredDefinition> definitions, GenerationReports reports, long nowNanos) {
+    Map<Key, Sighting> next = new HashMap<>();
+    Map<Integer, List<GenerationProblem>> found = new HashMap<>();
+    for (StoredDefinition definition : definitions) {
+      for (Generation generation : definition.getGenerationsList()) {
+        int number = generation.getNumber();
+        for (var problem :
+            current(definition.getKind(), generation, reports.status(number)).entrySet()) {
+          Key key = new Key(number, problem.getKey());
+          long since = sightings.containsKey(key) ? sightings.get(key).sinceNanos() : nowNanos;
+          next.put(key, new Sighting(since, problem.getValue()));
+          // A table stays withheld until an operator acts.
+          if (key.kind() == GenerationProblemKind.WITHHOLDING
+              || nowNanos - since >= MIN_DURATION_NANOS) {
+            var shown =
+                GenerationProblem.newBuilder().setKind(key.kind()).setDetail(problem.getValue());
+            found.computeIfAbsent(number, absent -> new ArrayList<>()).add(shown.build());
+          }
+        }
+      }
+    }
+    sightings = next;
+    lasting = found;
+  }
+
+  /** A generation's lasting problems as of the last update, most severe first. */
+  List<GenerationProblem> problems(int generation) {
+    return lasting.getOrDefault(generation, List.of());
+  }
+
+  private Map<GenerationProblemKind, String> current(
+      String kind, Generation generation, List<GenerationStatus> reports) {
+    boolean serving = generation.getState() == GenerationState.SERVING;
+    if (generation.getFrozen() || !(serving || generation.getState() == GenerationState.BUILDING)) {
+      return Map.of();
+    }
+    List<PartStatus> parts =
+        reports.stream().flatMap(each -> each.getPartsList().stream()).toList();
+    Map<GenerationProblemKind, String> problems = new EnumMap<>(GenerationProblemKind.class);
+    parts.stream()
+        // StopDetector reports a start that takes too long.
+        .filter(part -> !part.getError().isEmpty() && !part.getError().endsWith("not started yet"))
+        .collect(Collectors.groupingBy(part -> classify(kind, part)))
+        .forEach((problem, affected) -> problems.put(problem, describe(affected)));
+    Sighting failure =
+        sightings.get(new Key(generation.getNumber(), GenerationProblemKind.FAILING));
+    if (failure != null && StopReason.of(kind, reports).isPresent()) {
+      // A task that keeps failing reports no error while it restarts.
+      problems.putIfAbsent(GenerationProblemKind.FAILING, failure.detail());
+    }
+    if (serving && !problems.containsKey(GenerationProblemKind.FAILING)) {
+      lag(parts).ifPresent(lag -> problems.put(GenerationProblemKind.LAGGING, lag));
+    }
+    return problems;
+  }
+
+  private static GenerationProblemKind classify(String kind, PartStatus part) {
+    if (kind.equals("ChangeSource") && isTable(part)) {
+      if (part.getError().contains("it is withheld")) {
+        return GenerationProblemKind.WITHHOLDING;
+      }
+      // A warning marks a table whose captured rows are out of date.
+      return part.getWarningsCount() > 0
+          ? GenerationProblemKind.FAILING
+          : GenerationProblemKind.DEGRADED;
+    }
+    return part.getRunning() ? GenerationProblemKind.DEGRADED : GenerationProblemKind.FAILING;
+  }
+
+  private static String describe(List<PartStatus> affected) {
+    PartStatus first = affected.get(0);
+    long others = affected.stream().map(PartStatus::getPart).distinct().count() - 1;
+    return first.getPart()
+        + (others > 0 ? " (and " + others + " more)" : "")
+        + ": "
+        + first.getError();
+  }
+
+  private static Optional<String> lag(List<PartStatus> parts) {
+    long millis = parts.stream().mapToLong(PartStatus::getLagMs).max().orElse(0);
+    if (millis > MAX_LAG_SECONDS * 1_000L) {
+      return Optional.of(
+          "the latest change was captured %d s after it was made".formatted(millis / 1_000));
+    }
+    List<PartStatus> tables = parts.stream().filter(ProblemDetector::isTable).toList();
+    // Every replayer reports the lag of the whole generation in these parts.
+    List<PartStatus> main =
+        parts.stream()
+            .filter(part -> Set.of("documents", "events").contains(part.getPart()))
+            .toList();
+    long ofTables = tables.stream().mapToLong(PartStatus::getLagRecords).sum();
+    long records = main.stream().mapToLong(PartStatus::getLagRecords).reduce(ofTables, Math::max);
+    List<PartStatus> working = main.isEmpty() ? tables : main;
+    double rate = working.stream().mapToDouble(PartStatus::getRecordsPerSecond).sum();
+    // A replayer of an earlier release reports no rate.
+    return working.stream().allMatch(PartStatus::hasRecordsPerSecond)
+            && records > Math.max(MAX_LAG_RECORDS, rate * MAX_LAG_SECONDS)
+        ? Optional.of(
+            "%d records are waiting, and %d are processed per second"
+                .formatted(records, Math.round(rate)))
+        : Optional.empty();
+  }
+
+  private static boolean isTable(PartStatus part) {
+    return part.getPart().contains(".") || part.getPart().endsWith(" more parts");
+  }
+}

@@ -1,0 +1,133 @@
+package io.byssus.controlplane.replayers;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.byssus.controlplane.state.GenerationReports;
+import io.byssus.proto.definitions.v1.Generation;
+import io.byssus.proto.definitions.v1.GenerationState;
+import io.byssus.proto.definitions.v1.PartStatus;
+import io.byssus.proto.internal.v1.GenerationReport;
+import io.byssus.proto.internal.v1.StoredDefinition;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+
+final class ProblemDetectorTest {
+  private final ProblemDetector detector = new ProblemDetector();
+  private final Generation.Builder generation =
+      Generation.newBuilder().setNumber(1).setState(GenerationState.SERVING);
+  private String kind = "ChangeSource";
+
+  private static PartStatus.Builder running(String name) {
+    return PartStatus.newBuilder().setPart(name).setRunning(true);
+  }
+
+  private static PartStatus.Builder failed(String name, String error) {
+    return PartStatus.newBuilder().setPart(name).setError(error);
+  }
+
+  private static PartStatus.Builder behind(String name, int records, int rate) {
+    return running(name).setLagRecords(records).setRecordsPerSecond(rate);
+  }
+
+  /** Returns the problems at a time at which each part is reported by a replayer of its own. */
+  private String at(int seconds, PartStatus.Builder... parts) {
+    Map<String, List<GenerationReport>> byNode = new HashMap<>();
+    for (PartStatus.Builder part : parts) {
+      byNode.put(
+          "r" + byNode.size(),
+          List.of(GenerationReport.newBuilder().setGeneration(1).addParts(part).build()));
+    }
+    detector.update(
+        List.of(StoredDefinition.newBuilder().setKind(kind).addGenerations(generation).build()),
+        new GenerationReports(byNode, true),
+        Duration.ofSeconds(seconds).toNanos());
+    return detector.problems(1).stream()
+        .map(each -> each.getKind() + " " + each.getDetail())
+        .collect(Collectors.joining(" | "));
+  }
+
+  private String lasting(PartStatus.Builder... parts) {
+    at(0, running("capture"));
+    assertEquals("", at(1, parts));
+    assertEquals("", at(30, parts));
+    return at(31, parts);
+  }
+
+  @Test
+  void aFailureOutlastsRestartsOfItsTaskAndEndsWhenTheTaskRuns() {
+    assertEquals("FAILING capture: no database", lasting(failed("capture", "no database")));
+    assertEquals(
+        "FAILING capture: no database", at(32, running("capture").setProgress("starting")));
+    assertEquals("", at(33, running("capture")));
+    assertEquals("", at(34, failed("capture", "no database")));
+  }
+
+  @Test
+  void aSlowStartIsNoProblem() {
+    assertEquals("", lasting());
+    assertEquals("", lasting(running("capture").setProgress("starting")));
+    assertEquals("", lasting(failed("events", "it has not started yet")));
+    assertEquals("", lasting(failed("documents", "the view has not started yet")));
+  }
+
+  @Test
+  void aWithheldTableIsReportedAtOnce() {
+    assertEquals(
+        "WITHHOLDING shop.a: it is withheld",
+        at(0, running("capture"), failed("shop.a", "it is withheld")));
+  }
+
+  @Test
+  void aTableFailsOnlyIfItsResultsAreOutOfDate() {
+    assertEquals(
+        "DEGRADED shop.a (and 1 more): no key",
+        lasting(running("capture"), failed("shop.a", "no key"), failed("shop.b", "no key")));
+    assertEquals(
+        "FAILING shop.a: denied",
+        lasting(running("capture"), failed("shop.a", "denied").addWarnings("suspect")));
+    kind = "Sink";
+    assertEquals(
+        "FAILING shop.a: refused",
+        lasting(
+            running("shop.b"),
+            failed("shop.a", "refused").setLagRecords(500).setRecordsPerSecond(0)));
+  }
+
+  @Test
+  void aSourceLagsByTime() {
+    assertEquals("", lasting(running("capture").setLagMs(10_000)));
+    assertEquals(
+        "LAGGING the latest change was captured 61 s after it was made",
+        lasting(running("capture").setLagMs(61_000)));
+  }
+
+  @Test
+  void aBacklogLagsIfItIsLargeForTheRate() {
+    kind = "View";
+    assertEquals("", lasting(behind("documents", 100, 0), behind("documents", 100, 0)));
+    assertEquals("", lasting(behind("documents", 5_000, 250), behind("documents", 5_000, 250)));
+    assertEquals("", lasting(running("documents").setLagRecords(5_000)), "the rate is unknown");
+    assertEquals(
+        "LAGGING 5001 records are waiting, and 500 are processed per second",
+        lasting(behind("documents", 5_001, 500)));
+    kind = "Sink";
+    assertEquals(
+        "LAGGING 120 records are waiting, and 2 are processed per second",
+        lasting(behind("shop.a", 60, 1), behind("3 more parts", 60, 1)));
+  }
+
+  @Test
+  void aBuildDoesNotLagAndKeptAndFrozenGenerationsAreIgnored() {
+    generation.setState(GenerationState.BUILDING);
+    assertEquals("", lasting(behind("documents", 5_000, 0)));
+    assertEquals("FAILING capture: denied", lasting(failed("capture", "denied")));
+    generation.setState(GenerationState.KEPT);
+    assertEquals("", lasting(failed("capture", "denied")));
+    generation.setState(GenerationState.SERVING).setFrozen(true);
+    assertEquals("", lasting(failed("capture", "denied")));
+  }
+}
