@@ -91,7 +91,7 @@ final class IsolationGuard implements ServerInterceptor {
   public <Q, R> ServerCall.Listener<Q> interceptCall(
       ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
     Optional<String> why = reason;
-    if (why.isPresent() && !headers.containsKey(CallHeaders.LAST_RESORT)) {
+    if (why.isPresent() && headers.containsKey(CallHeaders.FAILOVER)) {
       throw refusal(why.get());
     }
     return next.startCall(call, headers);

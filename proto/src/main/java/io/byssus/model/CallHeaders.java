@@ -16,9 +16,9 @@ public final class CallHeaders {
   public static final Metadata.Key<String> PAID =
       Metadata.Key.of("x-byssus-paid", Metadata.ASCII_STRING_MARSHALLER);
 
-  /** Asks an isolated dispatcher to attempt the call, because the client has no other one. */
-  public static final Metadata.Key<String> LAST_RESORT =
-      Metadata.Key.of("x-byssus-last-resort", Metadata.ASCII_STRING_MARSHALLER);
+  /** Lets an isolated dispatcher refuse the call, because the client will try another one. */
+  public static final Metadata.Key<String> FAILOVER =
+      Metadata.Key.of("x-byssus-failover", Metadata.ASCII_STRING_MARSHALLER);
 
   /** Holds {@code Bearer TOKEN}. */
   public static final Metadata.Key<String> AUTHORIZATION =

@@ -139,7 +139,7 @@ final class FakeDispatcher extends KvServiceGrpc.KvServiceImplBase implements Au
         ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
       String id = String.valueOf(headers.get(CallHeaders.REQUEST_ID));
       requestIds.add(id);
-      if (isolated && !headers.containsKey(CallHeaders.LAST_RESORT)) {
+      if (isolated && headers.containsKey(CallHeaders.FAILOVER)) {
         var refusal = GrpcErrors.toGrpc(new ByssusException(ErrorCode.SHUTTING_DOWN, "isolated"));
         call.close(refusal.getStatus(), refusal.getTrailers());
         return new ServerCall.Listener<>() {};

@@ -14,6 +14,7 @@ import io.byssus.client.status.HealthReport;
 import io.byssus.cluster.ClusterProcesses;
 import io.byssus.cluster.NodeRole;
 import io.byssus.model.ByssusException;
+import io.byssus.model.CallHeaders;
 import io.byssus.model.ErrorCode;
 import io.byssus.proto.admin.v1.CheckHealthRequest;
 import io.byssus.proto.admin.v1.StatusServiceGrpc;
@@ -24,7 +25,9 @@ import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.testkit.proxy.FaultProxy;
 import io.byssus.testkit.proxy.Passage;
 import io.byssus.wal.KafkaWal;
+import io.grpc.Metadata;
 import io.grpc.StatusRuntimeException;
+import io.grpc.stub.MetadataUtils;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -192,7 +195,12 @@ final class BrokerFaultsTest {
       cut.get(2).set(Passage.DROP);
       eventually(() -> assertEquals(503, readiness().statusCode()));
       assertTrue(readiness().body().contains("this dispatcher is isolated"));
-      RawClient.assertFails(ErrorCode.SHUTTING_DOWN, () -> raw.kv().resolve(resolve));
+      var failover = new Metadata();
+      failover.put(CallHeaders.FAILOVER, "true");
+      var withHeader =
+          raw.kv().withInterceptors(MetadataUtils.newAttachHeadersInterceptor(failover));
+      RawClient.assertFails(ErrorCode.SHUTTING_DOWN, () -> withHeader.resolve(resolve));
+      assertEquals(SHARDS, raw.kv().resolve(resolve).getShardCount());
       assertEquals("before", namespace.get(Key.of("k"), EVENTUAL).orElseThrow().valueUtf8());
 
       cut.forEach(FaultProxy::heal);

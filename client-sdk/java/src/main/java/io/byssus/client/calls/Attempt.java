@@ -110,8 +110,8 @@ public final class Attempt<Q, R> {
         call = starting;
       }
       Metadata headers = tag.headers();
-      if (dispatcher.isLastResort()) {
-        headers.put(CallHeaders.LAST_RESORT, "true");
+      if (!dispatcher.isLastResort()) {
+        headers.put(CallHeaders.FAILOVER, "true");
       }
       starting.start(new Receiving(allowedNanos), headers);
       starting.sendMessage(request);

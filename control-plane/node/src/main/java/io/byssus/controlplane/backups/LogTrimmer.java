@@ -146,7 +146,7 @@ final class LogTrimmer {
   private String whyNoFloor(ShardSnapshot newest) {
     return health.isDamaged(newest)
         ? "the snapshots that are old enough are damaged; trimming resumes when a new one is older"
-              + " than log-history"
+            + " than log-history"
         : "the log lacks the last record of the snapshot; if replicas have halted, run"
             + " 'byssus admin recover-log'";
   }

@@ -1,13 +1,11 @@
 package io.byssus.systemtests.views;
 
-import io.byssus.client.definitions.PartDescription;
-import java.util.NoSuchElementException;
-import java.util.function.Predicate;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.byssus.client.ByssusClient;
+import io.byssus.client.definitions.PartDescription;
 import io.byssus.cluster.NodeRole;
 import io.byssus.mariadb.EmbeddedMariaDb;
 import io.byssus.systemtests.TestCluster;
@@ -18,7 +16,9 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.NoSuchElementException;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -120,7 +120,10 @@ final class JoinKeysTest {
           "INSERT INTO item VALUES (X'ff00', 5), (X'01', 4)");
       cluster.processes().start(replayer);
       awaitEqual(client, database);
-      awaitPart(client, "filtered", part -> (part.error() + part.warnings()).contains("documents are omitted"));
+      awaitPart(
+          client,
+          "filtered",
+          part -> (part.error() + part.warnings()).contains("documents are omitted"));
 
       database.execute("SET sql_log_bin = 0", "DELETE FROM shop.item WHERE n IN (2, 5)");
       long repair =
