@@ -55,6 +55,7 @@ public final class BackupsClient {
   private static final Duration MIN_KEEP = Duration.ofSeconds(1);
   private static final Duration MIN_POLL_INTERVAL = Duration.ofMillis(100);
   private static final Duration MAX_POLL_INTERVAL = Duration.ofSeconds(1);
+  private static final Duration RESTORE_OUTAGE_TIMEOUT = Duration.ofMinutes(5);
 
   private final ByssusClient client;
   private final Duration deadline;
@@ -182,9 +183,13 @@ public final class BackupsClient {
    * reads. The deadline applies to each poll, not to the whole restore. Definitions are frozen
    * until {@link #rebuildDefinitions}.
    *
+   * <p>After the first response, the call tolerates an unreachable cluster for 5 minutes. The
+   * restore continues without the caller. A call with equal settings joins it, resumes it after a
+   * failure, or returns at once if it has finished.
+   *
    * @param progress is called on this thread after each poll
    * @return the new cluster's id
-   * @throws AlreadyExistsException if the cluster is already initialised
+   * @throws AlreadyExistsException if the cluster was initialised in another way
    * @throws RefusedException with code {@code STORE_UNAVAILABLE} or {@code BACKUP_DAMAGED} if the
    *     backup cannot be copied; {@code LOG_REFUSED} if Kafka has topics of a cluster with this
    *     name
@@ -192,15 +197,26 @@ public final class BackupsClient {
   public String restoreCluster(RestoreSettings settings, Consumer<OperationProgress> progress) {
     RestoreClusterRequest request = BackupCodec.restoreCluster(settings, UUID.randomUUID());
     Backoff polls = new Backoff(MIN_POLL_INTERVAL, MAX_POLL_INTERVAL);
+    var method = BackupServiceGrpc.getRestoreClusterMethod();
+    RestoreClusterResponse response = client.call(deadline, method, request);
+    long respondedNanos = System.nanoTime();
     while (true) {
-      RestoreClusterResponse response =
-          client.call(deadline, BackupServiceGrpc.getRestoreClusterMethod(), request);
       progress.accept(OperationCodec.progress(response.getProgress()));
       if (response.getDone()) {
         return response.getClusterId();
       }
       try {
         polls.sleep();
+        response = client.call(deadline, method, request);
+        respondedNanos = System.nanoTime();
+      } catch (UnavailableException | DeadlineExceededException e) {
+        if (e.code() == ErrorCode.LOG_UNAVAILABLE
+            || System.nanoTime() - respondedNanos > RESTORE_OUTAGE_TIMEOUT.toNanos()) {
+          throw e;
+        }
+        RestoreClusterResponse.Builder waiting = response.toBuilder();
+        waiting.getProgressBuilder().setStep("waiting for the cluster: " + e.getMessage());
+        response = waiting.build();
       } catch (InterruptedException e) {
         throw Blocking.interrupted(e);
       }

@@ -2,6 +2,7 @@ package io.byssus.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.client.backups.RestoreSettings;
 import io.byssus.model.ByssusException;
@@ -23,6 +24,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -44,6 +46,7 @@ final class BackupsClientTest {
   private final Queue<Object> script = new ConcurrentLinkedQueue<>();
 
   private final List<Object> requests = new CopyOnWriteArrayList<>();
+  private volatile Object whenScriptIsEmpty;
   private Server server;
   private ByssusClient client;
 
@@ -62,7 +65,7 @@ final class BackupsClientTest {
 
     private <R> void respond(Object request, StreamObserver<R> caller, Class<R> type) {
       requests.add(request);
-      Object next = script.remove();
+      Object next = Objects.requireNonNullElse(script.poll(), whenScriptIsEmpty);
       if (next instanceof Throwable failure) {
         caller.onError(failure);
       } else {
@@ -125,6 +128,29 @@ final class BackupsClientTest {
     InvalidRequestException invalid =
         assertThrows(InvalidRequestException.class, () -> client.backups().create(Duration.ZERO));
     assertEquals("keep_ms", invalid.problems().get(0).field());
+  }
+
+  @Test
+  void aRestoreThatHasBegunOutlastsAFailedPoll() {
+    script.add(step(1, false));
+    List<String> steps = new ArrayList<>();
+    whenScriptIsEmpty = error(ErrorCode.CONTROL_PLANE_UNAVAILABLE);
+
+    String id =
+        client
+            .backups()
+            .withDeadline(Duration.ofSeconds(5))
+            .restoreCluster(
+                SETTINGS,
+                progress -> {
+                  steps.add(progress.step());
+                  if (!progress.step().isEmpty()) {
+                    whenScriptIsEmpty = step(2, true);
+                  }
+                });
+
+    assertEquals("new-id", id);
+    assertTrue(steps.get(1).startsWith("waiting for the cluster: "), steps::toString);
   }
 
   private static RestoreClusterResponse step(int done, boolean last) {

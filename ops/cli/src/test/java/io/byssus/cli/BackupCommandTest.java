@@ -161,6 +161,13 @@ class BackupCommandTest {
     assertTrue(command.text().endsWith(" is restored, id new-id\n"), command.text());
     assertTrue(command.errors().contains("50 %, 1.0 MiB of 2.0 MiB, copying"), command.errors());
     assertTrue(command.errors().contains("admin rebuild-definitions"), command.errors());
+    assertFalse(command.errors().contains("changed nothing"), command.errors());
+
+    run(
+        0,
+        "admin init --from-backup s3://bucket/shop",
+        RestoreClusterResponse.newBuilder().setClusterId("new-id").setDone(true).build());
+    assertTrue(command.errors().contains("changed nothing"), command.errors());
   }
 
   @Test

@@ -17,6 +17,7 @@ import io.byssus.runtime.DataDirectory;
 import io.byssus.runtime.ServiceLoop;
 import io.byssus.snapshots.DamagedObjectException;
 import io.byssus.snapshots.ObjectStore;
+import io.byssus.snapshots.RetryingStore;
 import io.byssus.snapshots.SnapshotStore;
 import io.byssus.storage.NodeStorage;
 import io.byssus.storage.Shard;
@@ -48,6 +49,12 @@ import org.slf4j.LoggerFactory;
  */
 final class SnapshotInstaller implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(SnapshotInstaller.class);
+
+  /**
+   * After these attempts of one call, the replica reports the cause, and other shards get a turn.
+   */
+  private static final int MAX_THROTTLED_ATTEMPTS = 10;
+
   private static final Duration CALL_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration FIRST_RETRY = Duration.ofSeconds(1);
   private static final Duration MAX_RETRY = Duration.ofSeconds(30);
@@ -298,8 +305,16 @@ final class SnapshotInstaller implements AutoCloseable {
     ObjectStore configured =
         store.orElseThrow(
             () -> new IOException("this server has no object store; set store.url and restart it"));
+    ObjectStore retrying =
+        RetryingStore.whileThrottled(
+            configured,
+            (cause, attempts) -> {
+              if (attempts == MAX_THROTTLED_ATTEMPTS || job.cancelled || !loop.isOpen()) {
+                throw cause;
+              }
+            });
     SnapshotStore objects =
-        new SnapshotStore(configured, job.identity.clusterId(), job.identity.shard());
+        new SnapshotStore(retrying, job.identity.clusterId(), job.identity.shard());
     List<DamagedObjectException> failures = new ArrayList<>();
     for (ShardSnapshot snapshot : newestFirst) {
       try {

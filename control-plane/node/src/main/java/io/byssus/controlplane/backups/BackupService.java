@@ -59,7 +59,7 @@ public final class BackupService implements BindableService {
         .unary(BackupServiceGrpc.getRecoverLogMethod(), this::recoverLog)
         .unary(
             BackupServiceGrpc.getRestoreClusterMethod(),
-            request -> task().work().restore().poll(request))
+            request -> task().work().restore().poll(known(request)))
         .unary(BackupServiceGrpc.getRebuildDefinitionsMethod(), request -> rebuildDefinitions())
         .unary(
             BackupServiceGrpc.getGetBackupStatusMethod(), request -> task().status(initialised()))

@@ -55,7 +55,7 @@ public final class BackupTask implements LeaderTask {
    * Creates the task.
    *
    * @param store the store of {@code config}, which stays open after the term
-   * @param buffer a local file for one object at a time
+   * @param buffer a local directory for the objects that a restore is copying
    * @param commonFormat the highest cluster format that every process supports
    */
   public BackupTask(

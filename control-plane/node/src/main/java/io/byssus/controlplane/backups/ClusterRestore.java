@@ -16,15 +16,16 @@ import io.byssus.proto.internal.v1.Cluster;
 import io.byssus.proto.internal.v1.ControlCommand;
 import io.byssus.proto.internal.v1.InitClusterCommand;
 import io.byssus.proto.internal.v1.RestoreClusterCommand;
+import io.byssus.proto.internal.v1.RestorePlan;
 import io.byssus.proto.internal.v1.ShardSnapshot;
 import io.byssus.proto.operations.v1.OperationProgress;
 import io.byssus.runtime.kafka.Topics;
+import io.byssus.snapshots.BackupCopy;
 import io.byssus.snapshots.BackupStore;
 import io.byssus.snapshots.BackupUrl;
 import io.byssus.snapshots.DamagedObjectException;
 import io.byssus.snapshots.ObjectStore;
-import io.byssus.snapshots.Progress;
-import io.byssus.snapshots.SnapshotStore;
+import io.byssus.snapshots.RetryingStore;
 import io.byssus.snapshots.StoreConfig;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -41,6 +42,9 @@ import org.apache.kafka.common.KafkaException;
  * Initialises a cluster from a backup. The objects are copied under a new cluster id, so that the
  * new cluster never deletes those of the old one, which may still be running. The cluster is
  * initialised only when every object has arrived with the right hash, so a failure changes nothing.
+ *
+ * <p>A {@link RestorePlan} in the Raft state lets every leader continue the copy, and gives all
+ * attempts the same cluster id. The objects in the store are the only record of progress.
  */
 final class ClusterRestore {
   private final LeaderTerm term;
@@ -49,25 +53,12 @@ final class ClusterRestore {
   private final LogProvisioner kafka;
   private final Path buffer;
   private final IntSupplier commonFormat;
-  private volatile Optional<Job> job = Optional.empty();
-
-  private static final class Job {
-    final RestoreClusterRequest request;
-    final String clusterId;
-    volatile OperationProgress progress =
-        OperationProgress.newBuilder().setStep("reading the backup").build();
-    volatile Optional<ByssusException> failure = Optional.empty();
-
-    Job(RestoreClusterRequest request, String clusterId) {
-      this.request = request;
-      this.clusterId = clusterId;
-    }
-  }
+  private volatile Optional<RestoreJob> job = Optional.empty();
 
   /**
    * Prepares for requests.
    *
-   * @param buffer a local file that holds one object at a time
+   * @param buffer a local directory for the objects that are being copied
    * @param commonFormat the highest cluster format that every process supports
    */
   ClusterRestore(
@@ -91,16 +82,23 @@ final class ClusterRestore {
       throw ByssusException.invalid("request_id", "must be a random UUID");
     }
     RestoreClusterRequest wanted = request.toBuilder().clearRequestId().build();
-    Optional<Job> joined = job.filter(running -> running.request.equals(wanted));
-    // Derived, so that a new leader continues the same copy, and no caller can name a cluster.
-    byte[] name = ("restore " + request.getRequestId()).getBytes(StandardCharsets.UTF_8);
+    // Derived, so that no caller can name a cluster.
+    UUID caller =
+        UUID.nameUUIDFromBytes(
+            ("restore " + request.getRequestId()).getBytes(StandardCharsets.UTF_8));
+    ControlPlaneState state = term.state();
     String clusterId =
-        joined.map(running -> running.clusterId).orElse(UUID.nameUUIDFromBytes(name).toString());
+        state
+            .restore()
+            .map(plan -> plan.getCluster().getClusterId())
+            .or(() -> job.map(running -> running.clusterId))
+            .orElse(caller.toString());
     RestoreClusterResponse.Builder response =
         RestoreClusterResponse.newBuilder().setClusterId(clusterId);
-    ClusterImage image = term.state().image();
+    ClusterImage image = state.image();
     if (image.cluster().isPresent()) {
-      if (!image.clusterId().equals(clusterId)) {
+      if (!image.clusterId().equals(clusterId)
+          || state.restore().filter(plan -> !plan.getRequest().equals(wanted)).isPresent()) {
         throw LogSwitch.alreadyInitialised();
       }
       OperationProgress ready = new ReplicaReports(image, term.reports()).ready();
@@ -110,13 +108,17 @@ final class ClusterRestore {
               image.shards().isEmpty() ? ready.toBuilder().setStep(awaited(image)).build() : ready)
           .build();
     }
-    Job current = joined.orElseGet(() -> new Job(wanted, clusterId));
-    Optional<ByssusException> failure = current.failure;
+    RestoreJob current = job.orElse(null);
+    if (current == null || !current.request.equals(wanted) || !current.join(caller)) {
+      current = new RestoreJob(wanted, clusterId);
+      current.join(caller);
+    }
+    Optional<ByssusException> failure = current.failure();
     job = failure.isPresent() ? Optional.empty() : Optional.of(current);
     if (failure.isPresent()) {
       throw failure.get();
     }
-    return response.setProgress(current.progress).build();
+    return response.setProgress(current.progress()).build();
   }
 
   private static String awaited(ClusterImage image) {
@@ -127,18 +129,23 @@ final class ClusterRestore {
   }
 
   void turn(ControlPlaneState state) throws InterruptedException {
-    Optional<Job> due =
-        job.filter(each -> each.failure.isEmpty() && state.image().cluster().isEmpty());
+    Optional<RestoreJob> due = state.image().cluster().isEmpty() ? due() : Optional.empty();
     if (due.isEmpty()) {
       return;
     }
     try {
       run(due.get());
     } catch (ByssusException e) {
-      due.get().failure = Optional.of(e);
+      if (e.code() == ErrorCode.NOT_LEADER || e.code() == ErrorCode.CONTROL_PLANE_UNAVAILABLE) {
+        throw e;
+      }
+      fail(due.get(), e);
     } catch (DamagedObjectException e) {
       fail(due.get(), ErrorCode.BACKUP_DAMAGED, e, "restore another backup");
     } catch (IOException e) {
+      if (Thread.interrupted()) {
+        throw new InterruptedException("the member is stopping");
+      }
       fail(due.get(), ErrorCode.STORE_UNAVAILABLE, e, "check the URL and the store, and try again");
     } catch (KafkaException e) {
       fail(due.get(), ErrorCode.LOG_UNAVAILABLE, e, "check Kafka, and try again");
@@ -148,40 +155,118 @@ final class ClusterRestore {
     }
   }
 
-  private void fail(Job failed, ErrorCode code, Exception cause, String advice) {
-    String leftOver =
-        failed.progress.getTotal() == 0
-            ? ""
-            : " (the partial copy %s/%s can be deleted)".formatted(store.url(), failed.clusterId);
-    failed.failure =
-        Optional.of(
-            new ByssusException(
-                code,
-                "the cluster is not initialised: %s; %s%s"
-                    .formatted(cause.getMessage(), advice, leftOver),
-                cause));
+  /** The requested restore, or else the one that an earlier leader has left unfinished. */
+  private synchronized Optional<RestoreJob> due() {
+    if (job.isEmpty()) {
+      job =
+          activePlan()
+              .map(plan -> new RestoreJob(plan.getRequest(), plan.getCluster().getClusterId()));
+    }
+    return job.filter(each -> each.failure().isEmpty());
   }
 
-  private void run(Job running) throws IOException, InterruptedException {
-    BackupUrl url = BackupUrl.parse(running.request.getBackupUrl());
+  private Optional<RestorePlan> activePlan() {
+    return term.state().restore().filter(plan -> !plan.getStopped());
+  }
+
+  private void stopPlan() {
+    activePlan()
+        .ifPresent(
+            plan ->
+                term.submit(
+                    ControlCommand.newBuilder().setPlanRestore(plan.toBuilder().setStopped(true))));
+  }
+
+  private void fail(RestoreJob failed, ErrorCode code, Exception cause, String advice) {
+    String leftOver =
+        term.state().restore().isEmpty()
+            ? ""
+            : " (the next attempt reuses the partial copy %s/%s)"
+                .formatted(store.url(), failed.clusterId);
+    fail(
+        failed,
+        new ByssusException(
+            code,
+            "the cluster is not initialised: %s; %s%s"
+                .formatted(cause.getMessage(), advice, leftOver),
+            cause));
+  }
+
+  /** The plan stops first, so that no leader continues a restore whose failure was reported. */
+  private void fail(RestoreJob failed, ByssusException failure) {
+    stopPlan();
+    failed.fail(failure);
+  }
+
+  private void run(RestoreJob running) throws IOException, InterruptedException {
+    RetryingStore.Listener retries =
+        (cause, attempts) -> {
+          requireCurrent(running);
+          running.retrying(cause);
+        };
+    Optional<RestorePlan> resumed =
+        activePlan().filter(plan -> plan.getRequest().equals(running.request));
+    RestorePlan plan = resumed.isPresent() ? resumed.get() : plan(running, retries);
+    BackupUrl url = BackupUrl.parse(plan.getBackupUrl());
     try (ObjectStore opened = storeConfig.withUrl(url.store()).open()) {
-      BackupStore source = url.backupsIn(opened, "backup_url");
-      NavigableSet<Long> numbers = source.numbers();
-      if (!numbers.contains(url.number().orElse(numbers.last()))) {
-        throw ByssusException.invalid(
-            "backup_url", "must name an existing backup; that cluster has the backups " + numbers);
-      }
-      BackupFile file = source.read(url.number().orElse(numbers.last()));
+      ObjectStore from = RetryingStore.whileUnavailable(opened, retries);
+      ObjectStore to = RetryingStore.whileUnavailable(store, retries);
+      BackupStore source = new BackupStore(from, url.clusterId().orElseThrow());
+      BackupFile file = source.read(url.number().orElseThrow());
       RestoreClusterCommand.Builder command =
           RestoreClusterCommand.newBuilder()
-              .setCluster(examine(running, file.getState().getMap().getCluster()))
-              .setIncarnation(lastIncarnation(source, opened, store) + 1)
+              .setCluster(plan.getCluster())
+              .setIncarnation(lastIncarnation(source, from, to) + 1)
               .setBackup(file.getBackup())
               .setState(file.getState());
       ControlCommand.Builder restore = ControlCommand.newBuilder().setRestoreCluster(command);
       term.requireAccepted(restore);
-      copy(running, source, file.getBackup().getSnapshotsList());
+      List<ShardSnapshot> snapshots = file.getBackup().getSnapshotsList();
+      running.startCopy(snapshots.stream().mapToLong(ShardSnapshot::getBytes).sum());
+      BackupStore target = new BackupStore(to, plan.getCluster().getClusterId());
+      BackupCopy.run(
+          source,
+          target,
+          snapshots,
+          buffer,
+          bytes -> {
+            requireCurrent(running);
+            running.copied(bytes);
+          });
+      requireCurrent(running);
       term.submit(restore);
+    }
+  }
+
+  /** Checks a request, and commits its plan. A wrong address of either store fails here. */
+  private RestorePlan plan(RestoreJob running, RetryingStore.Listener retries)
+      throws IOException, InterruptedException {
+    stopPlan();
+    BackupUrl url = BackupUrl.parse(running.request.getBackupUrl());
+    try (ObjectStore opened = storeConfig.withUrl(url.store()).open()) {
+      BackupStore source =
+          url.backupsIn(RetryingStore.whileThrottled(opened, retries), "backup_url");
+      NavigableSet<Long> numbers = source.numbers();
+      long number = url.number().orElse(numbers.last());
+      if (!numbers.contains(number)) {
+        throw ByssusException.invalid(
+            "backup_url", "must name an existing backup; that cluster has the backups " + numbers);
+      }
+      RetryingStore.whileThrottled(store, retries).folders();
+      RestorePlan plan =
+          RestorePlan.newBuilder()
+              .setRequest(running.request)
+              .setBackupUrl(source.url(number))
+              .setCluster(examine(running, source.read(number).getState().getMap().getCluster()))
+              .build();
+      term.submit(ControlCommand.newBuilder().setPlanRestore(plan));
+      return plan;
+    }
+  }
+
+  private void requireCurrent(RestoreJob running) {
+    if (term.state().image().cluster().isPresent() || job.orElse(null) != running) {
+      throw new ByssusException(ErrorCode.NOT_LEADER, "the restore no longer runs here");
     }
   }
 
@@ -216,7 +301,7 @@ final class ClusterRestore {
   }
 
   /** Returns the new cluster's settings, after checking that Kafka can hold its log. */
-  private InitClusterCommand examine(Job running, Cluster old) throws InterruptedException {
+  private InitClusterCommand examine(RestoreJob running, Cluster old) throws InterruptedException {
     int format = commonFormat.getAsInt();
     if (format < Formats.HIGHEST) {
       throw new ByssusException(
@@ -256,27 +341,5 @@ final class ClusterRestore {
     return init.setLogReplicationFactor(
             kafka.examine(wanted, request.getLimitLogReplicasToBrokers()))
         .build();
-  }
-
-  private void copy(Job running, BackupStore source, List<ShardSnapshot> snapshots)
-      throws IOException {
-    running.progress =
-        OperationProgress.newBuilder()
-            .setStep("copying the backup")
-            .setUnit("bytes")
-            .setTotal(snapshots.stream().mapToLong(ShardSnapshot::getBytes).sum())
-            .build();
-    Progress observer =
-        bytes -> {
-          if (!term.isActive() || job.orElse(null) != running) {
-            throw new ByssusException(ErrorCode.NOT_LEADER, "the restore no longer runs here");
-          }
-          running.progress =
-              running.progress.toBuilder().setDone(running.progress.getDone() + bytes).build();
-        };
-    for (ShardSnapshot snapshot : snapshots) {
-      SnapshotStore target = new SnapshotStore(store, running.clusterId, snapshot.getShard());
-      source.shard(snapshot.getShard()).copyTo(target, snapshot, buffer, observer);
-    }
   }
 }

@@ -2,6 +2,7 @@ package io.byssus.controlplane.state;
 
 import io.byssus.proto.internal.v1.MapChange;
 import io.byssus.proto.internal.v1.Policy;
+import io.byssus.proto.internal.v1.RestorePlan;
 import io.byssus.proto.internal.v1.StoredDefinition;
 import io.byssus.proto.operations.v1.Operation;
 import java.util.List;
@@ -17,13 +18,15 @@ import java.util.stream.Stream;
  *     gone
  * @param catalog the new catalog, if it changes
  * @param policy the new access policy, if it changes
+ * @param restore the new plan of the cluster's restore, if it changes
  */
 public record Changes(
     List<MapChange> map,
     List<StoredDefinition> definitions,
     List<Operation> operations,
     Optional<Catalog> catalog,
-    Optional<Policy> policy) {
+    Optional<Policy> policy,
+    Optional<RestorePlan> restore) {
   /** Nothing. */
   public static final Changes NONE = new Changes(List.of(), List.of(), List.of());
 
@@ -37,7 +40,7 @@ public record Changes(
   /** Changes that leave the catalog and the policy as they are. */
   public Changes(
       List<MapChange> map, List<StoredDefinition> definitions, List<Operation> operations) {
-    this(map, definitions, operations, Optional.empty(), Optional.empty());
+    this(map, definitions, operations, Optional.empty(), Optional.empty(), Optional.empty());
   }
 
   /** Changes of the map alone. */
@@ -51,12 +54,17 @@ public record Changes(
 
   /** These changes, and a new catalog. */
   Changes with(Catalog next) {
-    return new Changes(map, definitions, operations, Optional.of(next), policy);
+    return new Changes(map, definitions, operations, Optional.of(next), policy, restore);
   }
 
   /** These changes, and a new access policy. */
   Changes with(Policy next) {
-    return new Changes(map, definitions, operations, catalog, Optional.of(next));
+    return new Changes(map, definitions, operations, catalog, Optional.of(next), restore);
+  }
+
+  /** These changes, and a new plan of the cluster's restore. */
+  Changes with(RestorePlan next) {
+    return new Changes(map, definitions, operations, catalog, policy, Optional.of(next));
   }
 
   /** These changes, followed by others. */
@@ -66,7 +74,8 @@ public record Changes(
         Stream.concat(definitions.stream(), later.definitions.stream()).toList(),
         Stream.concat(operations.stream(), later.operations.stream()).toList(),
         later.catalog.or(() -> catalog),
-        later.policy.or(() -> policy));
+        later.policy.or(() -> policy),
+        later.restore.or(() -> restore));
   }
 
   /** Whether the state stays as it is. */
@@ -75,6 +84,7 @@ public record Changes(
         && definitions.isEmpty()
         && operations.isEmpty()
         && catalog.isEmpty()
-        && policy.isEmpty();
+        && policy.isEmpty()
+        && restore.isEmpty();
   }
 }

@@ -3,6 +3,8 @@ package io.byssus.controlplane.state;
 import io.byssus.clustermap.ClusterImage;
 import io.byssus.proto.internal.v1.ControlSnapshot;
 import io.byssus.proto.internal.v1.Policy;
+import io.byssus.proto.internal.v1.RestorePlan;
+import java.util.Optional;
 
 /**
  * All that the members of the control plane must agree on. Immutable; equal on all members that
@@ -14,6 +16,7 @@ import io.byssus.proto.internal.v1.Policy;
  * @param operations long work that replayers do; watchers of the map do not see it either
  * @param catalog the snapshots and backups in the object store, also outside the map
  * @param policy roles, token hashes and OIDC keys, also outside the map
+ * @param restore the restore that initialises the cluster, or has initialised it
  */
 public record ControlPlaneState(
     ClusterImage image,
@@ -21,9 +24,18 @@ public record ControlPlaneState(
     Definitions definitions,
     Operations operations,
     Catalog catalog,
-    Policy policy) {
+    Policy policy,
+    Optional<RestorePlan> restore) {
   /** The id of the namespace that is created first. */
   static final int FIRST_NAMESPACE_ID = 1;
+
+  /** Drops the plan of a restore if the cluster was initialised without it. */
+  public ControlPlaneState {
+    if (image.cluster().isPresent()) {
+      String clusterId = image.clusterId();
+      restore = restore.filter(plan -> plan.getCluster().getClusterId().equals(clusterId));
+    }
+  }
 
   /** The state before the first command. */
   public static ControlPlaneState initial() {
@@ -33,7 +45,8 @@ public record ControlPlaneState(
         Definitions.NONE,
         Operations.NONE,
         Catalog.NONE,
-        Policy.getDefaultInstance());
+        Policy.getDefaultInstance(),
+        Optional.empty());
   }
 
   /**
@@ -49,7 +62,8 @@ public record ControlPlaneState(
         Definitions.of(known),
         Operations.of(known),
         Catalog.of(known),
-        known.getPolicy());
+        known.getPolicy(),
+        known.hasRestore() ? Optional.of(known.getRestore()) : Optional.empty());
   }
 
   /** The cluster's format: the highest that may be written into the log and this state. */
@@ -70,11 +84,22 @@ public record ControlPlaneState(
     if (policy.getRevision() != 0) {
       snapshot.setPolicy(policy);
     }
+    // The plan precedes the cluster, and so the cluster's format.
+    restore.ifPresent(
+        plan ->
+            snapshot
+                .setRestore(plan)
+                .setFormatVersion(Math.max(format(), plan.getCluster().getLogFormatVersion())));
     return snapshot.build();
   }
 
   /** The part that a backup stores. A restored policy would revive revoked tokens. */
   public ControlSnapshot toBackup() {
-    return toSnapshot().toBuilder().clearCatalog().clearOperations().clearPolicy().build();
+    return toSnapshot().toBuilder()
+        .clearCatalog()
+        .clearOperations()
+        .clearPolicy()
+        .clearRestore()
+        .build();
   }
 }

@@ -58,7 +58,10 @@ public final class ControlPlaneStateMachine {
 
   private static void requireRaised(ControlPlaneState state, ControlCommand command) {
     int needed = command.getFormatVersion();
-    if (needed > state.format() && !command.hasRaiseFormat() && !command.hasRestoreCluster()) {
+    if (needed > state.format()
+        && !command.hasRaiseFormat()
+        && !command.hasRestoreCluster()
+        && !command.hasPlanRestore()) {
       RequestChecks.initialised(state.image());
       throw new ByssusException(
           ErrorCode.FORMAT_NOT_RAISED,
@@ -112,6 +115,7 @@ public final class ControlPlaneStateMachine {
       case RESTORE_NAMESPACE -> RestoreRules.start(state, command.getRestoreNamespace(), now);
       case RECOVER_LOG -> StoreOperations.recover(state, command.getRecoverLog(), now);
       case SWITCH_LOG -> LogSwitch.replace(state, command.getSwitchLog(), now);
+      case PLAN_RESTORE -> LogSwitch.planRestore(state, command.getPlanRestore());
       case RESTORE_CLUSTER -> LogSwitch.restore(state, command.getRestoreCluster(), now);
       case REBUILD_DEFINITIONS ->
           DefinitionRecovery.rebuild(state, command.getRebuildDefinitions(), now);
@@ -144,7 +148,8 @@ public final class ControlPlaneStateMachine {
         state.definitions().with(changes.definitions()),
         state.operations().with(changes.operations()),
         changes.catalog().orElse(state.catalog()),
-        changes.policy().orElse(state.policy()));
+        changes.policy().orElse(state.policy()),
+        changes.restore().or(state::restore));
   }
 
   /** The cluster that a command describes, after checking the command. */

@@ -5,6 +5,7 @@ import io.byssus.model.ErrorCode;
 import io.byssus.proto.internal.v1.Cluster;
 import io.byssus.proto.internal.v1.MapChange;
 import io.byssus.proto.internal.v1.RestoreClusterCommand;
+import io.byssus.proto.internal.v1.RestorePlan;
 import io.byssus.proto.internal.v1.ShardAssignment;
 import io.byssus.proto.internal.v1.ShardSnapshot;
 import io.byssus.proto.internal.v1.SwitchLogCommand;
@@ -97,6 +98,13 @@ public final class LogSwitch {
         ErrorCode.CLUSTER_EXISTS,
         "the cluster is already initialised; restore a backup into a cluster whose processes all"
             + " have empty data directories, or use 'byssus backup restore-namespace'");
+  }
+
+  static Changes planRestore(ControlPlaneState state, RestorePlan plan) {
+    if (state.image().cluster().isPresent()) {
+      throw alreadyInitialised();
+    }
+    return Changes.NONE.with(plan);
   }
 
   static Changes restore(ControlPlaneState state, RestoreClusterCommand command, long nowMs) {

@@ -15,6 +15,7 @@ import io.byssus.client.admin.ClusterSettings;
 import io.byssus.client.backups.RestoreSettings;
 import io.byssus.model.ErrorCode;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -29,6 +30,8 @@ import picocli.CommandLine.Option;
           + " endpoint may be a dispatcher or a control-plane member.",
       "With --from-backup, the new cluster gets the records, namespaces and definitions of a"
           + " backup, and a new id. The backup is copied into this cluster's object store."
+          + " Ctrl-C does not stop the restore; repeat the command to follow it, or to resume it"
+          + " after a failure."
     },
     footer = {
       "",
@@ -175,13 +178,29 @@ final class AdminInitCommand extends Subcommand {
     OperationProgressLine line = new OperationProgressLine(streams);
     try (ByssusClient client = connection.open()) {
       String id;
+      AtomicInteger polls = new AtomicInteger();
       try {
-        id = client.backups().restoreCluster(settings, output.json() ? step -> {} : line::show);
+        id =
+            client
+                .backups()
+                .restoreCluster(
+                    settings,
+                    step -> {
+                      polls.incrementAndGet();
+                      if (!output.json()) {
+                        line.show(step);
+                      }
+                    });
       } finally {
         line.end();
       }
       ClusterDescription cluster = client.admin().describeCluster();
       print(id, "cluster " + cluster.name() + " is restored, id " + id);
+      if (polls.get() == 1) {
+        streams
+            .err()
+            .println("note: an earlier command restored the cluster; this one changed nothing.");
+      }
       streams
           .err()
           .println(

@@ -18,6 +18,7 @@ import io.byssus.runtime.DataDirectory;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.snapshots.DamagedObjectException;
 import io.byssus.snapshots.ObjectStore;
+import io.byssus.snapshots.RetryingStore;
 import io.byssus.snapshots.SnapshotStore;
 import io.byssus.storage.NodeStorage;
 import io.byssus.storage.Shard;
@@ -152,7 +153,13 @@ final class NamespaceRestore {
             .orElseThrow(() -> new IOException("this server's cluster map is out of date"));
     Files.createDirectories(server.directory);
     if (found.getSnapshotsCount() > 0) {
-      download(new SnapshotStore(store(), cluster.getClusterId(), shard), found.getSnapshots(0));
+      ObjectStore retrying =
+          RetryingStore.whileThrottled(
+              store(),
+              (cause, attempts) ->
+                  progress.step(
+                      "downloading shard " + shard + "; retrying: " + cause.getMessage()));
+      download(new SnapshotStore(retrying, cluster.getClusterId(), shard), found.getSnapshots(0));
       ShardCopy.prepare(
           server.directory, identity(cluster, shard), found.getIncarnation(), server.storage);
     } else if (request.at().isEmpty()) {
