@@ -490,7 +490,7 @@
         <version>${caffeine.version}</version>
       </dependency>
 
-      <!-- S3 and DynamoDB. The JDK's HTTP client suffices, so the SDK's other clients are excluded. -->
+      <!-- S3, DynamoDB and STS. The JDK's HTTP client suffices, so the SDK's other clients are excluded. -->
       <dependency>
         <groupId>software.amazon.awssdk</groupId>
         <artifactId>s3</artifactId>
@@ -509,6 +509,21 @@
       <dependency>
         <groupId>software.amazon.awssdk</groupId>
         <artifactId>dynamodb</artifactId>
+        <version>${aws.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>apache5-client</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>netty-nio-client</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>software.amazon.awssdk</groupId>
+        <artifactId>sts</artifactId>
         <version>${aws.version}</version>
         <exclusions>
           <exclusion>

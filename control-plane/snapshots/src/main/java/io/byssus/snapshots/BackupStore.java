@@ -94,6 +94,10 @@ public final class BackupStore {
       bytes = in.readNBytes(MAX_FILE_BYTES);
     } catch (NoSuchFileException e) {
       throw DamagedObjectException.missing(folder, Long.toString(number));
+    } catch (IOException e) {
+      throw StoreFailure.isArchived(e)
+          ? DamagedObjectException.archived(folder, Long.toString(number), true)
+          : e;
     }
     int split = Math.min(Hashes.BYTES, bytes.length);
     byte[] body = Arrays.copyOfRange(bytes, split, bytes.length);

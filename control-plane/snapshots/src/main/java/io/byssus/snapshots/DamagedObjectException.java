@@ -2,7 +2,10 @@ package io.byssus.snapshots;
 
 import java.io.IOException;
 
-/** An object of a snapshot or backup is missing from the store, or has the wrong content. */
+/**
+ * An object of a snapshot or backup is missing from the store, is archived, or has the wrong
+ * content.
+ */
 public final class DamagedObjectException extends IOException {
   private static final long serialVersionUID = 1;
 
@@ -25,12 +28,24 @@ public final class DamagedObjectException extends IOException {
         "object " + folderUrl + object + " is damaged: " + why, object, true);
   }
 
+  static DamagedObjectException archived(String folderUrl, String object, boolean corrupt) {
+    return new DamagedObjectException(
+        "object %s%s is archived; retrieve it with S3's RestoreObject, and remove the bucket's archiving rule"
+            .formatted(folderUrl, object),
+        object,
+        corrupt);
+  }
+
   /** The object's key below the folder of its shard, or below the folder of backups. */
   public String object() {
     return object;
   }
 
-  /** Whether the object exists with the wrong content. Otherwise it is missing. */
+  /**
+   * Whether the object exists with the wrong content. Otherwise it is missing. An archived object
+   * of a snapshot counts as missing, so that it gets no permanent damage mark. An archived backup
+   * file counts as corrupt, so that it is not mistaken for an expired one.
+   */
   public boolean isCorrupt() {
     return corrupt;
   }

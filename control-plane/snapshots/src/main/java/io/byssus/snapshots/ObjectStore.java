@@ -17,6 +17,9 @@ import java.util.SortedSet;
  * call with an {@link java.io.InterruptedIOException}, and the interrupt status stays set.
  */
 public interface ObjectStore extends AutoCloseable {
+  /** The size that {@link #list} reports for an object that is archived and cannot be read. */
+  long ARCHIVED = -1;
+
   /** The store's URL, without a trailing slash. */
   String url();
 
@@ -37,7 +40,7 @@ public interface ObjectStore extends AutoCloseable {
    * Lists all objects below a folder.
    *
    * @param folder a key prefix that ends with a slash
-   * @return the size of each object, by its key without that prefix
+   * @return the size of each object or {@link #ARCHIVED}, by its key without that prefix
    */
   SortedMap<String, Long> list(String folder) throws IOException;
 

@@ -2,6 +2,7 @@ package io.byssus.snapshots;
 
 import com.google.common.net.InetAddresses;
 import io.byssus.clustermap.Threads;
+import io.byssus.runtime.secrets.AwsIdentity;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
@@ -65,6 +66,8 @@ final class S3Connection implements AutoCloseable {
     S3ClientBuilder builder =
         S3Client.builder()
             .httpClient(S3Call.abortable(httpClient(endpoint)))
+            // A backup may be in another region than the store of the cluster that restores it.
+            .crossRegionAccessEnabled(true)
             .defaultsMode(DefaultsMode.STANDARD)
             .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
             .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
@@ -78,6 +81,8 @@ final class S3Connection implements AutoCloseable {
       builder
           .credentialsProvider(new CredentialsFile(config.credentialsFile().get()))
           .overrideConfiguration(c -> c.defaultProfileFile(ProfileFile.aggregator().build()));
+    } else {
+      builder.credentialsProvider(new AwsIdentity());
     }
     return builder.build();
   }

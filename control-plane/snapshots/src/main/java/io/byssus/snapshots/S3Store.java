@@ -25,9 +25,12 @@ import software.amazon.awssdk.core.exception.SdkClientException;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.http.ContentStreamProvider;
 import software.amazon.awssdk.services.s3.model.CommonPrefix;
+import software.amazon.awssdk.services.s3.model.InvalidObjectStateException;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Request;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
+import software.amazon.awssdk.services.s3.model.ObjectStorageClass;
+import software.amazon.awssdk.services.s3.model.OptionalObjectAttributes;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.services.s3.model.S3Object;
 
@@ -91,7 +94,9 @@ final class S3Store implements ObjectStore {
         ListObjectsV2Request.builder().prefix(prefix),
         page -> {
           for (S3Object object : page.contents()) {
-            sizes.put(object.key().substring(prefix.length()), object.size());
+            sizes.put(
+                object.key().substring(prefix.length()),
+                isArchived(object) ? ARCHIVED : object.size());
           }
         });
     // Such as the empty objects that other tools create to represent folders.
@@ -191,11 +196,28 @@ final class S3Store implements ObjectStore {
   /** A partial listing must not pass for a complete one, because objects would seem missing. */
   private ListObjectsV2Response page(ListObjectsV2Request request) throws IOException {
     ListObjectsV2Response page = connection.client().listObjectsV2(request);
+    if (page.contents().stream().anyMatch(S3Store::isArchived)) {
+      // Requested only now, because a server without archives may reject the header.
+      page =
+          connection
+              .client()
+              .listObjectsV2(
+                  request.toBuilder()
+                      .optionalObjectAttributes(OptionalObjectAttributes.RESTORE_STATUS)
+                      .build());
+    }
     if (page.isTruncated() == null
         || (page.isTruncated() && page.nextContinuationToken() == null)) {
       throw new IOException("the response is not a valid S3 listing; check store.endpoint");
     }
     return page;
+  }
+
+  /** A restored object keeps its storage class, and is readable until its copy expires. */
+  private static boolean isArchived(S3Object object) {
+    return (object.storageClass() == ObjectStorageClass.GLACIER
+            || object.storageClass() == ObjectStorageClass.DEEP_ARCHIVE)
+        && (object.restoreStatus() == null || object.restoreStatus().restoreExpiryDate() == null);
   }
 
   private S3Call newCall(String action) {
@@ -210,6 +232,9 @@ final class S3Store implements ObjectStore {
     // A response may lack an error document, so the status decides.
     String code = response.awsErrorDetails().errorCode();
     String status = "HTTP " + response.statusCode() + (code == null ? "" : " " + code);
+    if (response instanceof InvalidObjectStateException) {
+      return "the object is archived (%s)".formatted(status);
+    }
     return switch (response.statusCode()) {
       case 404 ->
           "bucket %s does not exist (%s); create it, or check store.url and store.endpoint"

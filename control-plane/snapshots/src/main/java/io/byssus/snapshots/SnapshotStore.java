@@ -134,6 +134,9 @@ public final class SnapshotStore {
       if (size == null) {
         throw DamagedObjectException.missing(url(""), file.getObject());
       }
+      if (size == ObjectStore.ARCHIVED) {
+        throw DamagedObjectException.archived(url(""), file.getObject(), false);
+      }
       if (size != file.getSize()) {
         throw DamagedObjectException.corrupt(
             url(""), file.getObject(), "it has " + size + " bytes instead of " + file.getSize());
@@ -232,6 +235,10 @@ public final class SnapshotStore {
       return store.get(prefix + object);
     } catch (NoSuchFileException e) {
       throw DamagedObjectException.missing(url(""), object);
+    } catch (IOException e) {
+      throw StoreFailure.isArchived(e)
+          ? DamagedObjectException.archived(url(""), object, false)
+          : e;
     }
   }
 

@@ -2,6 +2,7 @@ package io.byssus.snapshots;
 
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import software.amazon.awssdk.services.s3.model.InvalidObjectStateException;
 
 /** Creates the exceptions of both stores, so that they use the same wording. */
 final class StoreFailure {
@@ -20,5 +21,10 @@ final class StoreFailure {
                 "store %s is unavailable: failed to %s: %s".formatted(url, action, reason));
     failure.initCause(cause);
     return failure;
+  }
+
+  /** Whether a read has failed because the object is archived. */
+  static boolean isArchived(IOException failure) {
+    return failure.getCause() instanceof InvalidObjectStateException;
   }
 }

@@ -156,7 +156,12 @@ class SourceTreeTest {
 
   @Test
   void theAwsSdkIsUsedOnlyForSnapshotsAndChangeSources() {
-    List<String> users = List.of("control-plane/snapshots", "replayer/tables", "replayer/changes");
+    List<String> users =
+        List.of(
+            "control-plane/snapshots",
+            "replayer/tables",
+            "replayer/changes",
+            "control-plane/runtime/src/main/java/io/byssus/runtime/secrets");
     none(SourceRules.usedOutside(users, "software.amazon", others()));
   }
 

@@ -141,7 +141,11 @@ final class ClusterRestore {
       }
       fail(due.get(), e);
     } catch (DamagedObjectException e) {
-      fail(due.get(), ErrorCode.BACKUP_DAMAGED, e, "restore another backup");
+      fail(
+          due.get(),
+          ErrorCode.BACKUP_DAMAGED,
+          e,
+          "try again when the object is readable, or restore another backup");
     } catch (IOException e) {
       if (Thread.interrupted()) {
         throw new InterruptedException("the member is stopping");

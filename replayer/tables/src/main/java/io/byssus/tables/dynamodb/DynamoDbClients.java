@@ -1,5 +1,6 @@
 package io.byssus.tables.dynamodb;
 
+import io.byssus.runtime.secrets.AwsIdentity;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Comparator;
@@ -11,7 +12,6 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
-import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.awscore.client.builder.AwsClientBuilder;
 import software.amazon.awssdk.awscore.client.builder.AwsSyncClientBuilder;
@@ -67,7 +67,7 @@ public final class DynamoDbClients implements AutoCloseable {
         origin
             .keyFiles()
             .map(files -> key(secrets.apply(files.id()), secrets.apply(files.secret())))
-            .orElseGet(() -> DefaultCredentialsProvider.builder().build());
+            .orElseGet(AwsIdentity::new);
     tables = build(DynamoDbClient.builder(), origin.endpoint(), retries);
     streams =
         build(
