@@ -19,6 +19,7 @@ import io.byssus.proto.admin.v1.DeleteBackupResponse;
 import io.byssus.proto.admin.v1.GetBackupStatusRequest;
 import io.byssus.proto.admin.v1.ListBackupsRequest;
 import io.byssus.proto.admin.v1.RebuildDefinitionsRequest;
+import io.byssus.proto.admin.v1.RebuildNamedDefinitionsRequest;
 import io.byssus.proto.admin.v1.RestoreClusterRequest;
 import io.byssus.proto.admin.v1.RestoreClusterResponse;
 import io.byssus.proto.admin.v1.RestoreNamespaceRequest;
@@ -232,6 +233,22 @@ public final class BackupsClient {
   public List<String> rebuildDefinitions() {
     var method = BackupServiceGrpc.getRebuildDefinitionsMethod();
     var request = RebuildDefinitionsRequest.getDefaultInstance();
+    return List.copyOf(client.call(deadline, method, request).getDefinitionsList());
+  }
+
+  /**
+   * As {@link #rebuildDefinitions()}, for the named definitions only. One that is not frozen is
+   * skipped.
+   *
+   * @param definitions at least one, as {@code KIND/NAME}, such as {@code View/orders}
+   * @throws RefusedException with code {@code DEFINITION_NOT_FOUND}; {@code DEFINITION_FROZEN} if
+   *     one reads from a frozen definition that is not named; {@code NOT_SUPPORTED} if the
+   *     cluster's release can only rebuild all. Nothing is rebuilt in these cases.
+   */
+  public List<String> rebuildDefinitions(List<String> definitions) {
+    var method = BackupServiceGrpc.getRebuildNamedDefinitionsMethod();
+    var request =
+        RebuildNamedDefinitionsRequest.newBuilder().addAllDefinitions(definitions).build();
     return List.copyOf(client.call(deadline, method, request).getDefinitionsList());
   }
 

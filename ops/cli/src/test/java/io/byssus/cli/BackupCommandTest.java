@@ -13,6 +13,7 @@ import io.byssus.proto.admin.v1.CreateBackupResponse;
 import io.byssus.proto.admin.v1.DeleteBackupRequest;
 import io.byssus.proto.admin.v1.DeleteBackupResponse;
 import io.byssus.proto.admin.v1.ListBackupsResponse;
+import io.byssus.proto.admin.v1.RebuildNamedDefinitionsRequest;
 import io.byssus.proto.admin.v1.RecoverLogRequest;
 import io.byssus.proto.admin.v1.RecoverLogResponse;
 import io.byssus.proto.admin.v1.RecoveryPreference;
@@ -25,6 +26,7 @@ import io.byssus.proto.admin.v1.VerifyBackupResponse;
 import io.byssus.proto.operations.v1.Operation;
 import io.byssus.proto.operations.v1.OperationProgress;
 import io.byssus.proto.operations.v1.OperationState;
+import io.grpc.Status;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -168,6 +170,23 @@ class BackupCommandTest {
         "admin init --from-backup s3://bucket/shop",
         RestoreClusterResponse.newBuilder().setClusterId("new-id").setDone(true).build());
     assertTrue(command.errors().contains("changed nothing"), command.errors());
+  }
+
+  @Test
+  void namesNeverLeadToARebuildOfAllDefinitions() {
+    run(2, "admin rebuild-definitions orders");
+    run(2, "admin rebuild-definitions view");
+    run(2, "admin rebuild-definitions /");
+
+    run(
+        1,
+        "admin rebuild-definitions cs/shop view orders",
+        Status.UNIMPLEMENTED.asRuntimeException());
+
+    assertEquals(
+        List.of("ChangeSource/shop", "View/orders"),
+        dispatcher.last(RebuildNamedDefinitionsRequest.class).getDefinitionsList());
+    assertTrue(command.errors().contains("release"), command.errors());
   }
 
   @Test

@@ -17,6 +17,7 @@ import io.byssus.proto.admin.v1.DeleteBackupRequest;
 import io.byssus.proto.admin.v1.DeleteBackupResponse;
 import io.byssus.proto.admin.v1.ListBackupsResponse;
 import io.byssus.proto.admin.v1.RebuildDefinitionsResponse;
+import io.byssus.proto.admin.v1.RebuildNamedDefinitionsRequest;
 import io.byssus.proto.admin.v1.RecoverLogRequest;
 import io.byssus.proto.admin.v1.RecoverLogResponse;
 import io.byssus.proto.admin.v1.RestoreNamespaceRequest;
@@ -61,6 +62,7 @@ public final class BackupService implements BindableService {
             BackupServiceGrpc.getRestoreClusterMethod(),
             request -> task().work().restore().poll(known(request)))
         .unary(BackupServiceGrpc.getRebuildDefinitionsMethod(), request -> rebuildDefinitions())
+        .unary(BackupServiceGrpc.getRebuildNamedDefinitionsMethod(), this::rebuildNamed)
         .unary(
             BackupServiceGrpc.getGetBackupStatusMethod(), request -> task().status(initialised()))
         .build();
@@ -124,12 +126,30 @@ public final class BackupService implements BindableService {
   private RebuildDefinitionsResponse rebuildDefinitions() {
     List<String> frozen = DefinitionRecovery.frozen(initialised());
     if (!frozen.isEmpty()) {
-      leadership.submit(
-          ControlCommand.newBuilder()
-              .setRebuildDefinitions(
-                  RebuildDefinitionsCommand.newBuilder().setKeepMs(generationGrace.toMillis())));
+      submitRebuild(List.of());
     }
     return RebuildDefinitionsResponse.newBuilder().addAllDefinitions(frozen).build();
+  }
+
+  private RebuildDefinitionsResponse rebuildNamed(RebuildNamedDefinitionsRequest request) {
+    List<String> names = request.getDefinitionsList();
+    if (names.isEmpty()) {
+      throw ByssusException.invalid("definitions", "must name at least one definition");
+    }
+    List<String> frozen = DefinitionRecovery.frozen(initialised());
+    submitRebuild(names);
+    return RebuildDefinitionsResponse.newBuilder()
+        .addAllDefinitions(frozen.stream().filter(names::contains).toList())
+        .build();
+  }
+
+  private void submitRebuild(List<String> names) {
+    leadership.submit(
+        ControlCommand.newBuilder()
+            .setRebuildDefinitions(
+                RebuildDefinitionsCommand.newBuilder()
+                    .setKeepMs(generationGrace.toMillis())
+                    .addAllDefinitions(names)));
   }
 
   private BackupTask task() {

@@ -1,9 +1,17 @@
 package io.byssus.controlplane.state;
 
+import io.byssus.model.ByssusException;
+import io.byssus.model.ErrorCode;
 import io.byssus.proto.definitions.v1.Generation;
+import io.byssus.proto.definitions.v1.GenerationInput;
+import io.byssus.proto.internal.v1.DefinitionText;
 import io.byssus.proto.internal.v1.RebuildDefinitionsCommand;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
 
 /**
  * Freezes definitions when the log is replaced, and rebuilds them on request. Pure.
@@ -14,6 +22,8 @@ import java.util.Map;
  * its inputs, creates another frozen generation.
  */
 public final class DefinitionRecovery {
+  private static final Pattern PATH = Pattern.compile("[^/]{1,100}/[^/]{1,100}");
+
   private DefinitionRecovery() {}
 
   /** Freezes every generation. */
@@ -25,18 +35,74 @@ public final class DefinitionRecovery {
     return new Changes(List.of(), draft.changes(), List.of());
   }
 
-  /** Starts a new generation of every frozen definition, from the text that was applied last. */
+  /**
+   * Starts a new generation of all frozen definitions or the named ones, from the text that was
+   * applied last.
+   */
   static Changes rebuild(ControlPlaneState state, RebuildDefinitionsCommand command, long nowMs) {
     DefinitionDraft draft = new DefinitionDraft(state.definitions(), nowMs, command.getKeepMs());
-    DefinitionRules.build(state.definitions(), draft, Map.of(), key -> isFrozen(state, key));
+    if (command.getDefinitionsCount() == 0) {
+      DefinitionRules.build(state.definitions(), draft, Map.of(), key -> isFrozen(state, key));
+    } else {
+      rebuildNamed(state, draft, command.getDefinitionsList());
+    }
     return DefinitionRules.changes(state, draft);
+  }
+
+  /** The definitions that read from the named ones keep their frozen generations. */
+  private static void rebuildNamed(
+      ControlPlaneState state, DefinitionDraft draft, List<String> names) {
+    RequestChecks checks = new RequestChecks();
+    checks.range("definitions", names.size(), 1, DefinitionRules.MAX_DEFINITIONS);
+    checks.require(
+        names.stream().allMatch(PATH.asMatchPredicate()),
+        "definitions",
+        "must each have the form KIND/NAME");
+    checks.done();
+    Map<DefinitionKey, DefinitionText> texts = DefinitionRules.texts(draft.entries());
+    Set<String> unknown = new LinkedHashSet<>(names);
+    List<DefinitionKey> named = new ArrayList<>();
+    for (DefinitionKey key : DependencyOrder.of(texts)) {
+      if (unknown.remove(path(key)) && isFrozen(state, key)) {
+        named.add(key);
+      }
+    }
+    if (!unknown.isEmpty()) {
+      throw new ByssusException(
+          ErrorCode.DEFINITION_NOT_FOUND,
+          "there is no " + unknown.iterator().next() + "; 'byssus get' lists the definitions");
+    }
+    for (DefinitionKey key : named) {
+      DefinitionText text = texts.get(key);
+      draft.rebuild(
+          key,
+          text,
+          text.getInputsList().stream().map(input -> running(draft, key, input)).toList());
+    }
+  }
+
+  private static GenerationInput running(
+      DefinitionDraft draft, DefinitionKey reader, GenerationInput input) {
+    DefinitionKey from = DefinitionKey.of(input);
+    Generation wanted = draft.wanted(from).orElseThrow();
+    if (wanted.getFrozen()) {
+      throw new ByssusException(
+          ErrorCode.DEFINITION_FROZEN,
+          "%s reads from %s, which is frozen; add %s to the rebuild"
+              .formatted(reader, from, path(from)));
+    }
+    return input.toBuilder().setGeneration(wanted.getNumber()).build();
+  }
+
+  private static String path(DefinitionKey key) {
+    return key.kind() + "/" + key.name();
   }
 
   /** The definitions that {@link #rebuild} would start, as KIND/NAME, in dependency order. */
   public static List<String> frozen(ControlPlaneState state) {
     return DependencyOrder.of(DefinitionRules.texts(state.definitions().entries())).stream()
         .filter(key -> isFrozen(state, key))
-        .map(key -> key.kind() + "/" + key.name())
+        .map(DefinitionRecovery::path)
         .toList();
   }
 

@@ -157,4 +157,38 @@ class DefinitionRecoveryTest {
     live.granted(DefinitionCommands.serve(2, 1, Map.of("name", "_own")));
     assertEquals(2, Formats.neededBy(live.state().toSnapshot()));
   }
+
+  @Test
+  void aNamedRebuildLeavesTheOtherDefinitionsFrozen() {
+    world.raiseFormat(4);
+    world.freeze();
+
+    world.rebuild("Source/db");
+    world.serve(3);
+    assertEquals("2 SERVING frozen", world.generations(SINK));
+    world.apply(sink("b"));
+    assertEquals("4 BUILDING frozen, 2 SERVING frozen", world.generations(SINK));
+
+    world.rebuild("Sink/copy", "Source/db");
+    assertEquals("3 SERVING, 1 KEPT frozen", world.generations(SOURCE));
+    assertEquals("5 BUILDING, 2 SERVING frozen, 4 REMOVING frozen", world.generations(SINK));
+    assertEquals(3, world.generation(5).getInputs(0).getGeneration());
+  }
+
+  @Test
+  void aNamedRebuildNeedsTheNewFormatAndExistingNamesWithTheirFrozenInputs() {
+    world.freeze();
+    assertRefused(ErrorCode.FORMAT_NOT_RAISED, "Source/db");
+    world.raiseFormat(4);
+    assertRefused(ErrorCode.INVALID_REQUEST, "db");
+    assertRefused(ErrorCode.DEFINITION_NOT_FOUND, "Source/db", "Sink/db");
+    assertRefused(ErrorCode.DEFINITION_FROZEN, "Sink/copy");
+
+    world.rebuild("Sink/copy", "Source/db");
+    assertEquals(3, world.generation(4).getInputs(0).getGeneration());
+  }
+
+  private void assertRefused(ErrorCode code, String... names) {
+    assertEquals(code, world.refuse(world.rebuildCommand(names)).code());
+  }
 }

@@ -25,10 +25,7 @@ final class RecoveredDefinitions {
 
   /** Generation 1 of the source and 2 of the sink serve; the sink has the name "films". */
   RecoveredDefinitions() {
-    grant(
-        sealed(
-            ControlCommand.newBuilder()
-                .setRaiseFormat(RaiseFormatCommand.newBuilder().setFormat(3))));
+    raiseFormat(3);
     apply(source("a"), sink("a"));
     serve(1);
     serve(2, "films");
@@ -83,12 +80,24 @@ final class RecoveredDefinitions {
     replay(DefinitionRecovery.freeze(state));
   }
 
-  void rebuild() {
+  void rebuild(String... names) {
+    grant(rebuildCommand(names));
+  }
+
+  ControlCommand rebuildCommand(String... names) {
+    return sealed(
+        ControlCommand.newBuilder()
+            .setRebuildDefinitions(
+                RebuildDefinitionsCommand.newBuilder()
+                    .setKeepMs(DefinitionCommands.KEEP_MS)
+                    .addAllDefinitions(List.of(names))));
+  }
+
+  void raiseFormat(int format) {
     grant(
         sealed(
             ControlCommand.newBuilder()
-                .setRebuildDefinitions(
-                    RebuildDefinitionsCommand.newBuilder().setKeepMs(DefinitionCommands.KEEP_MS))));
+                .setRaiseFormat(RaiseFormatCommand.newBuilder().setFormat(format))));
   }
 
   /** Continues with a new cluster, from a backup that has the current control state. */

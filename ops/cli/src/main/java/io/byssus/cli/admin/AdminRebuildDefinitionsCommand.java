@@ -10,29 +10,47 @@ import io.byssus.cli.definitions.GenerationWait;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.definitions.DefinitionDescription;
 import io.byssus.client.definitions.GenerationDescription;
+import io.byssus.definitions.yaml.DefinitionKinds;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /** {@code byssus admin rebuild-definitions}: makes frozen definitions run again. */
 @Command(
     name = "rebuild-definitions",
     description = {
-      "Builds a new generation of every frozen definition.",
+      "Builds a new generation of every frozen definition, or of the named ones.",
       "After 'admin recover-log' and 'admin init --from-backup', all definitions are frozen: their"
           + " results can be read, but are not updated. A frozen generation serves reads until the"
           + " new one has caught up. Change sources read their tables again, and merge queues start"
           + " empty.",
-      "Sinks and connectors write to their targets again. In a restore drill, first change or"
-          + " delete those whose targets are in production."
+      "Sinks and connectors write to their targets again. In a restore drill, name only"
+          + " definitions that do not use production systems."
     },
-    footer = {"", "Example:", "  byssus admin rebuild-definitions --wait 10m"})
+    footer = {
+      "",
+      "Example:",
+      "  byssus admin rebuild-definitions --wait 10m",
+      "  byssus admin rebuild-definitions ChangeSource/shop View/orders"
+    })
 final class AdminRebuildDefinitionsCommand extends ClientCommand {
 
   @Mixin private Output output;
+
+  @Parameters(
+      paramLabel = "KIND/NAME",
+      arity = "0..*",
+      description =
+          "The definitions to rebuild. Also name the frozen ones that they read from."
+              + " KIND NAME also works. Default: all")
+  private List<String> arguments = new ArrayList<>();
 
   @Option(
       names = "--wait",
@@ -50,17 +68,24 @@ final class AdminRebuildDefinitionsCommand extends ClientCommand {
 
   @Override
   protected int run(ByssusClient client) throws InterruptedException {
-    List<String> started = client.backups().rebuildDefinitions();
+    List<String> names = names();
+    List<String> started =
+        names.isEmpty()
+            ? client.backups().rebuildDefinitions()
+            : client.backups().rebuildDefinitions(names);
     List<DefinitionDescription> rebuilt =
         client.definitions().list().stream()
             .filter(definition -> definition.current().isPresent())
+            .filter(definition -> names.isEmpty() || names.contains(path(definition)))
             .filter(definition -> isRebuilt(definition, started))
             .sorted(Comparator.comparingInt(AdminRebuildDefinitionsCommand::generation))
             .toList();
     if (output.json()) {
       Output.printAll(streams, rebuilt, AdminRebuildDefinitionsCommand::json);
     } else if (rebuilt.isEmpty()) {
-      streams.out().println("no definition is frozen");
+      streams
+          .out()
+          .println(names.isEmpty() ? "no definition is frozen" : "no named definition is frozen");
     } else {
       rebuilt.forEach(definition -> streams.out().println(sentence(definition)));
     }
@@ -70,9 +95,29 @@ final class AdminRebuildDefinitionsCommand extends ClientCommand {
             .await(rebuilt, timeout);
   }
 
+  private List<String> names() {
+    List<String> words =
+        arguments.stream().flatMap(each -> Stream.of(each.split("/", -1))).toList();
+    List<String> names = new ArrayList<>();
+    for (int i = 0; i < words.size(); i += 2) {
+      Optional<String> kind = DefinitionKinds.meant(words.get(i));
+      if (kind.isEmpty() || i + 1 == words.size() || words.get(i + 1).isEmpty()) {
+        throw usage(
+            "expected KIND/NAME at '%s'; the kinds are %s"
+                .formatted(words.get(i), String.join(", ", DefinitionKinds.byName().keySet())));
+      }
+      names.add(kind.get() + "/" + words.get(i + 1));
+    }
+    return names;
+  }
+
+  private static String path(DefinitionDescription definition) {
+    return definition.kind() + "/" + definition.name();
+  }
+
   /** Includes the builds of an earlier call, so that a repeated command waits for them. */
   private static boolean isRebuilt(DefinitionDescription definition, List<String> started) {
-    return started.contains(definition.kind() + "/" + definition.name())
+    return started.contains(path(definition))
         || definition.serving().filter(GenerationDescription::frozen).isPresent();
   }
 

@@ -3,6 +3,7 @@ package io.byssus.systemtests.restore;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -11,6 +12,7 @@ import io.byssus.cli.ByssusCommand;
 import io.byssus.cli.core.Streams;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.ByssusClientException;
+import io.byssus.client.InvalidRequestException;
 import io.byssus.client.Key;
 import io.byssus.client.ScanAll;
 import io.byssus.client.ScanAllCursor;
@@ -131,6 +133,14 @@ final class FrozenDefinitionsTest {
     assertEquals(1, records("films").size());
     assertEquals(captured, capturedRecords());
     client.definitions().delete("Signal", "fresh");
+
+    assertContains("add ChangeSource/shop", byssus(6, "admin rebuild-definitions view/orders"));
+    assertThrows(
+        InvalidRequestException.class, () -> client.backups().rebuildDefinitions(List.of()));
+    assertContains(
+        "ChangeSource shop serves", byssus(0, "admin rebuild-definitions cs/shop --wait 2m"));
+    assertContains("is frozen", byssus(6, "views freshness orders"));
+    assertEquals(before, records("orders"));
 
     assertContains("View orders serves", byssus(0, "admin rebuild-definitions --wait 2m"));
     database.execute("DELETE FROM shop.orders WHERE id = 4");
