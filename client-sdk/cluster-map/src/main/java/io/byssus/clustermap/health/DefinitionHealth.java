@@ -17,6 +17,9 @@ import java.util.function.Supplier;
 
 /** Reports the stops and problems that the control plane's leader has found in definitions. */
 public final class DefinitionHealth {
+  /** The start of the error of a table that a change source withholds. */
+  public static final String WITHHELD = "it is withheld";
+
   /** The name of the part that the leader adds to a serving generation that no replayer runs. */
   public static final String STOPPED_PART = "stopped";
 

@@ -1,5 +1,6 @@
 package io.byssus.controlplane.replayers;
 
+import io.byssus.clustermap.health.DefinitionHealth;
 import io.byssus.controlplane.state.GenerationReports;
 import io.byssus.proto.definitions.v1.Generation;
 import io.byssus.proto.definitions.v1.GenerationProblem;
@@ -97,7 +98,7 @@ final class ProblemDetector {
 
   private static GenerationProblemKind classify(String kind, PartStatus part) {
     if (kind.equals("ChangeSource") && isTable(part)) {
-      if (part.getError().contains("it is withheld")) {
+      if (part.getError().contains(DefinitionHealth.WITHHELD)) {
         return GenerationProblemKind.WITHHOLDING;
       }
       // A warning marks a table whose captured rows are out of date.

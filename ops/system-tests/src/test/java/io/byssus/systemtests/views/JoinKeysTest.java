@@ -1,6 +1,7 @@
 package io.byssus.systemtests.views;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
@@ -34,12 +35,13 @@ final class JoinKeysTest {
       spec:
         mariadb: {address: "127.0.0.1:%d", user: %s, passwordFile: shop}
         tables: [shop.*]
+        maskColumns: [shop.card.pan]
         partitions: 2
       ---
       apiVersion: byssus/v1
       kind: Sink
       metadata: {name: mirror}
-      spec: {from: shop, tables: [shop.item]}
+      spec: {from: shop, tables: [shop.item, shop.card]}
       ---
       apiVersion: byssus/v1
       kind: View
@@ -96,6 +98,7 @@ final class JoinKeysTest {
               + " FOREIGN KEY (customer_no) REFERENCES customer (number))",
           "CREATE TABLE item (invoice_id BINARY(16), n INT, PRIMARY KEY (invoice_id, n))",
           "CREATE TABLE label (id INT PRIMARY KEY, code TEXT) SELECT 1 AS id, 'x' AS code",
+          "CREATE TABLE card (id INT PRIMARY KEY, pan CHAR(9)) SELECT 1 AS id, 'SECRET' AS pan",
           "INSERT INTO customer VALUES (1, 2, 'Ada'), (2, 1, 'Bob')",
           "INSERT INTO coupon VALUES ('Été', 10)",
           "INSERT INTO invoice VALUES (X'01', 1, 'ETE '), (UNHEX(MD5('a')), 2, 'winter')",
@@ -143,6 +146,17 @@ final class JoinKeysTest {
 
       database.execute("ALTER TABLE shop.coupon DROP percent");
       awaitPart(client, "invoices", part -> part.error().contains("has no column percent"));
+
+      database.execute(
+          "ALTER TABLE shop.card CHANGE pan k CHAR(9), DROP PRIMARY KEY, ADD PRIMARY KEY (k)");
+      Awaitility.await()
+          .atMost(Duration.ofMinutes(3))
+          .pollInterval(Duration.ofMillis(500))
+          .until(() -> client.status().health().toString().contains("withholds a table"));
+      long check =
+          client.operations().start("verify", "Sink", "mirror", Map.of("tables", "shop.card")).id();
+      String report = client.operations().await(check, now -> {}).result();
+      assertTrue(report.contains("it is withheld") && !report.contains("SECRET"), report);
     }
   }
 

@@ -3,6 +3,7 @@ package io.byssus.changes.hiding;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.byssus.changes.database.ColumnNotice.Columns;
+import io.byssus.clustermap.health.DefinitionHealth;
 import io.byssus.tables.TableName;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -148,9 +149,10 @@ record ColumnHistory(
         return Optional.empty();
       }
       return Optional.of(
-          ("it is withheld to keep hidden columns hidden: %s; add %s to 'maskColumns' or"
-               + " 'leaveOutColumns', or add %s to 'exclude'; if the values are not confidential,"
-               + " %s")
+          (DefinitionHealth.WITHHELD
+                  + " to keep hidden columns hidden: %s; add %s to 'maskColumns' or"
+                  + " 'leaveOutColumns', or add %s to 'exclude'; if the values are not"
+                  + " confidential, %s")
               .formatted(
                   doubtful.stream()
                       .map(c -> c + " may contain the values of " + origin(c))

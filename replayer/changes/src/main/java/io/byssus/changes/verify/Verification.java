@@ -2,6 +2,7 @@ package io.byssus.changes.verify;
 
 import io.byssus.changes.database.DatabaseException;
 import io.byssus.changes.source.TableRows;
+import io.byssus.clustermap.health.DefinitionHealth;
 import io.byssus.definitions.family.OperationTask;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.RunnableGeneration;
@@ -167,10 +168,32 @@ public final class Verification {
             compared = before + differences.compared();
             left = differedBefore + differences.left();
             differing += differences.count();
-            lines.addAll(differences.lines());
+            lines.addAll(
+                differences.count() > 0 && isWithheld(table)
+                    ? List.of(
+                        table
+                            + ": it is withheld, so its keys are not listed; 'byssus describe'"
+                            + " shows the change source's error")
+                    : differences.lines());
           },
           () -> lines.add(table + ": skipped, because the table is no longer in the database"));
     }
+  }
+
+  /** The key of a withheld table may be a hidden column under another name. */
+  private boolean isWithheld(TableName table) {
+    return context
+        .client()
+        .definitions()
+        .get(spec().from().kind(), spec().from().name())
+        .generations()
+        .stream()
+        .filter(generation -> generation.number() == source())
+        .flatMap(generation -> generation.parts().stream())
+        .anyMatch(
+            part ->
+                part.part().equals(table.toString())
+                    && part.error().startsWith(DefinitionHealth.WITHHELD));
   }
 
   private Optional<TableComparison.Repair> repair(TableName table) {
