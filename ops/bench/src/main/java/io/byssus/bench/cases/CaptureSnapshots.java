@@ -4,11 +4,16 @@ import io.byssus.bench.engine.BenchCase;
 import io.byssus.bench.engine.BenchCase.Ceiling;
 import io.byssus.bench.engine.Conduct;
 import io.byssus.bench.engine.Contender;
+import io.byssus.bench.engine.NotInstalledException;
+import io.byssus.bench.engine.Running;
 import io.byssus.bench.engine.Target;
 import io.byssus.bench.stage.FirstSnapshotRun;
 import io.byssus.bench.stage.FirstSnapshotRun.Figures;
 import io.byssus.bench.stage.Once;
 import io.byssus.bench.stage.Stage;
+import java.io.File;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -18,6 +23,7 @@ import java.util.function.ToDoubleFunction;
 final class CaptureSnapshots {
   private static final Conduct ONCE = new Conduct(0, Integer.MAX_VALUE, 1, true);
   private static final int BASELINE_TURNS = 10;
+  private static final String OTHER_RELEASE = "BYSSUS_BENCH_OTHER_RELEASE";
   private static final double MIB = 1 << 20;
 
   private final Stage stage;
@@ -50,17 +56,40 @@ final class CaptureSnapshots {
             "ms",
             cases.contender("changes during a snapshot", Figures::maxDelay),
             List.of(new Ceiling(Captures.second(), Target.atMost(5))),
+            ONCE),
+        new BenchCase(
+            "capture-snapshot-rate",
+            "rows per second that become readable in Kafka" + during,
+            "rows/s",
+            cases.contender("a snapshot", Figures::rowsPerSecond),
+            List.of(
+                new Ceiling(
+                    new Contender("another release", cases::otherRelease), Target.atLeast(0.7))),
             ONCE));
   }
 
-  private Contender contender(String name, ToDoubleFunction<Figures> figure) {
-    return new Contender(
-        name, () -> length -> figure.applyAsDouble(figures.get(() -> measure(length))));
+  private Running otherRelease() throws NotInstalledException {
+    String release = System.getenv(OTHER_RELEASE);
+    if (release == null || !Files.isDirectory(Path.of(release, "lib"))) {
+      throw new NotInstalledException(
+          "set "
+              + OTHER_RELEASE
+              + " to the directory of an unpacked distribution to measure this baseline");
+    }
+    String classPath = Path.of(release, "lib").toAbsolutePath() + File.separator + "*";
+    return length -> measure(length, classPath).rowsPerSecond();
   }
 
-  private Figures measure(Duration length) throws Exception {
+  private Contender contender(String name, ToDoubleFunction<Figures> figure) {
+    String classPath = System.getProperty("java.class.path");
+    return new Contender(
+        name, () -> length -> figure.applyAsDouble(figures.get(() -> measure(length, classPath))));
+  }
+
+  private Figures measure(Duration length, String classPath) throws Exception {
     Figures measured =
-        FirstSnapshotRun.measure(stage, stage.extent().held(), length.multipliedBy(BASELINE_TURNS));
+        FirstSnapshotRun.measure(
+            stage, stage.extent().held(), length.multipliedBy(BASELINE_TURNS), classPath);
     stage.report(
         String.format(
             Locale.ROOT,

@@ -3,6 +3,8 @@ package io.byssus.bench.stage;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.byssus.cluster.JvmShape;
+import io.byssus.cluster.NodeRole;
+import io.byssus.cluster.ProcessesConfig;
 import io.byssus.clustermap.Threads;
 import io.byssus.runtime.Await;
 import io.byssus.runtime.kafka.KafkaClients;
@@ -19,6 +21,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.HdrHistogram.Histogram;
@@ -73,13 +76,23 @@ public final class FirstSnapshotRun {
    * Runs once, on a cluster and a database of its own.
    *
    * @param baseline how long the application warms up, and how long it then runs without capture
+   * @param classPath the build of Byssus that the cluster runs
    */
-  public static Figures measure(Stage stage, int rows, Duration baseline) throws Exception {
+  public static Figures measure(Stage stage, int rows, Duration baseline, String classPath)
+      throws Exception {
     JvmShape replayer = JvmShape.longLived(REPLAYER_HEAP);
-    try (ReplayerCluster cluster = ReplayerCluster.start(stage, replayer, started -> started)) {
+    UnaryOperator<ProcessesConfig> build =
+        config -> config.withJvm(NodeRole.REPLAYER, replayer).withClassPath(classPath);
+    try (ReplayerCluster cluster = ReplayerCluster.start(stage, build, started -> started)) {
       CapturedDatabase database = cluster.add(CapturedDatabase.start(stage.newFolder("mariadb")));
       stage.report("inserting " + rows + " rows");
       database.insert(rows - 1);
+      try {
+        // In production, Kafka and the replayer do not compete for the database's processors.
+        cluster.lowerPriority();
+      } catch (IOException e) {
+        stage.report("latencies include the wait for the cluster's processes: " + e.getMessage());
+      }
       return new FirstSnapshotRun(cluster, database).measure(baseline);
     }
   }

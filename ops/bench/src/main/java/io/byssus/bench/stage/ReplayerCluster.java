@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
+import java.util.function.UnaryOperator;
 
 /** A cluster with a replayer, and a client of it. */
 final class ReplayerCluster implements AutoCloseable {
@@ -50,14 +51,18 @@ final class ReplayerCluster implements AutoCloseable {
 
   /** Starts all, and then what uses it; where that fails, nothing runs any more. */
   static <T> T start(Stage stage, JvmShape replayer, Use<T> use) throws Exception {
+    return start(stage, config -> config.withJvm(NodeRole.REPLAYER, replayer), use);
+  }
+
+  /** Starts a cluster with a changed configuration. */
+  static <T> T start(Stage stage, UnaryOperator<ProcessesConfig> change, Use<T> use)
+      throws Exception {
     Closing open = new Closing();
     try {
       stage.report("starting a cluster with a replayer");
       Path folder = stage.newFolder("cluster");
       ProcessesConfig config =
-          OwnCluster.config(folder, stage.main())
-              .withReplayers(1)
-              .withJvm(NodeRole.REPLAYER, replayer);
+          change.apply(OwnCluster.config(folder, stage.main()).withReplayers(1));
       ClusterProcesses processes = OwnCluster.start(config, Stage.SHARDS, open);
       ByssusClient client =
           open.add(
@@ -82,6 +87,21 @@ final class ReplayerCluster implements AutoCloseable {
   /** Where its Kafka is. */
   String kafka() {
     return String.join(",", processes.addresses(NodeRole.KAFKA));
+  }
+
+  /**
+   * Lets the cluster use only the processor time that other processes leave.
+   *
+   * @throws IOException if Linux's {@code chrt} is missing or fails
+   */
+  void lowerPriority() throws IOException, InterruptedException {
+    for (String node : processes.nodes()) {
+      String pid = Long.toString(processes.process(node).pid());
+      var chrt = new ProcessBuilder("chrt", "--all-tasks", "--idle", "--pid", "0", pid);
+      if (chrt.inheritIO().start().waitFor() != 0) {
+        throw new IOException("chrt failed for " + node);
+      }
+    }
   }
 
   /** Reads the metrics of its replayer. */
