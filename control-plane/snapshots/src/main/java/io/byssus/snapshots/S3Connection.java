@@ -27,10 +27,12 @@ final class S3Connection implements AutoCloseable {
 
   private final StoreConfig config;
   private final Duration idleTimeout;
+  private final boolean crossRegion;
   private final ExecutorService threads = Threads.pool("s3-call", MAX_CONCURRENT_CALLS, 0);
   private final AtomicReference<S3Client> client = new AtomicReference<>();
 
-  S3Connection(StoreConfig config, Duration idleTimeout) {
+  S3Connection(StoreConfig config, Duration idleTimeout, boolean crossRegion) {
+    this.crossRegion = crossRegion;
     this.config = config;
     this.idleTimeout = idleTimeout;
   }
@@ -66,8 +68,7 @@ final class S3Connection implements AutoCloseable {
     S3ClientBuilder builder =
         S3Client.builder()
             .httpClient(S3Call.abortable(httpClient(endpoint)))
-            // A backup may be in another region than the store of the cluster that restores it.
-            .crossRegionAccessEnabled(true)
+            .crossRegionAccessEnabled(crossRegion)
             .defaultsMode(DefaultsMode.STANDARD)
             .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
             .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)

@@ -94,6 +94,8 @@ final class AmazonS3Test {
 
   @Test
   void aBucketInAnotherRegionIsFollowed() throws IOException {
+    store.put("a/x", Fixtures.bytes("x"));
+    store.put("a/empty", new byte[0]);
     s3.intercept(
         (exchange, key) -> {
           if (!exchange.getRequestHeaders().getFirst("Authorization").contains("/us-west-2/")) {
@@ -102,8 +104,7 @@ final class AmazonS3Test {
           }
         });
 
-    assertEquals(Set.of(), store.folders());
-    store.put("a/x", Fixtures.bytes("x"));
+    assertEquals(Set.of("a"), store.folders());
     assertArrayEquals(Fixtures.bytes("x"), Fixtures.read(store, "a/x"));
   }
 
