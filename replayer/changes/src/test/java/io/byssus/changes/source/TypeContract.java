@@ -71,6 +71,7 @@ public record TypeContract(Table table) {
           case STRING, BIGINT, DECIMAL -> value instanceof String;
           case INT, TINYINT -> value instanceof Long;
           case DOUBLE -> value instanceof Double;
+          case FLOAT -> value instanceof Number || value.toString().matches("NaN|-?Infinity");
           case BOOL -> value instanceof Boolean;
         };
   }
