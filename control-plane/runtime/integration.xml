@@ -20,5 +20,9 @@
       <groupId>io.byssus</groupId>
       <artifactId>byssus-runtime</artifactId>
     </dependency>
+    <dependency>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>sts</artifactId>
+    </dependency>
   </dependencies>
 </project>

@@ -36,6 +36,7 @@ public final class HiddenColumnGuard {
   private final TableSelection selection;
   private final List<String> entries;
   private final Map<String, String> origins = new TreeMap<>();
+  private final ColumnMatcher matcher = new ColumnMatcher(origins);
   private final Set<String> exposed = new TreeSet<>();
   private final Map<TableName, Table> tables = new LinkedHashMap<>();
   private boolean started;
@@ -118,7 +119,8 @@ public final class HiddenColumnGuard {
     List<TableName> added = current.keySet().stream().filter(t -> !tables.containsKey(t)).toList();
     vanished.forEach(table -> gone(table.name()));
     current.forEach((name, columns) -> define(name, columns, false));
-    added.forEach(name -> vanished.forEach(old -> doubtRenamedInCopy(tables.get(name), old)));
+    added.forEach(
+        name -> vanished.forEach(old -> matcher.doubtRenamedInCopy(tables.get(name), old)));
   }
 
   /** Existing tables often share a column name by chance, so a name alone raises no doubt here. */
@@ -138,7 +140,8 @@ public final class HiddenColumnGuard {
     }
     for (Table table : List.copyOf(tables.values())) {
       if (!captured.contains(table.name()) && !selection.names(table.name())) {
-        doubt(table, table.visible(), resemblesHidingTable(table) ? origins : ofMissingTables);
+        matcher.doubt(
+            table, table.visible(), resemblesHidingTable(table) ? origins : ofMissingTables);
       }
     }
     // The stream of an earlier release may be behind the statement that added a hidden column.
@@ -205,41 +208,28 @@ public final class HiddenColumnGuard {
     String id = columns.id();
     List<Table> same =
         tables.values().stream().filter(t -> !id.isEmpty() && t.columns().id().equals(id)).toList();
-    same.forEach(earlier -> doubt(now, now.visible(), earlier.originsByIndex(now)));
+    same.forEach(earlier -> matcher.doubt(now, now.visible(), earlier.originsByIndex(now)));
     if (before != null && !same.contains(before)) {
-      doubtSuccessors(before, now, added, logged);
+      matcher.doubtSuccessors(before, now, added, logged);
     }
     boolean isNew = before == null || before.gone() || !before.columns().id().equals(id);
     if (!added.isEmpty()) {
       copyDoubts(now, added, isNew);
     }
     if (isNew && !selection.names(name)) {
-      doubt(now, added, origins);
+      matcher.doubt(now, added, origins);
     } else if (before == null || before.gone()) {
-      doubt(now, added.stream().filter(this::isDisplaced).toList(), origins);
+      matcher.doubt(now, added.stream().filter(this::isDisplaced).toList(), origins);
     }
     if (resemblesHidingTable(now) && (before == null || !resemblesHidingTable(before))) {
-      doubt(now, now.visible(), origins);
+      matcher.doubt(now, now.visible(), origins);
     }
     if (before == null) {
       tables.values().stream()
           .filter(original -> original.isPartOfName(name))
-          .forEach(original -> doubtRenamedInCopy(now, original));
+          .forEach(original -> matcher.doubtRenamedInCopy(now, original));
     }
     put(now);
-  }
-
-  /** Doubts the columns that may be hidden ones under another name. */
-  private void doubtSuccessors(Table before, Table now, List<String> added, boolean logged) {
-    Optional<String> lost = before.lostOrigin(now);
-    if (lost.isPresent() && added.isEmpty()) {
-      // These names, such as id, are common, so they must raise no doubt in unrelated tables.
-      before.inPlaceOfHidden(now).forEach(c -> now.doubts().putIfAbsent(c, lost.get()));
-    } else if (lost.isPresent()) {
-      doubtAll(now, added, lost.get());
-    } else if (!logged) {
-      doubt(now, added, before.originsByOrder(now));
-    }
   }
 
   /** Passes on the doubts of a table that has replaced this one, or of which this is a new copy. */
@@ -273,15 +263,6 @@ public final class HiddenColumnGuard {
   private boolean holdsHiddenValues(Table table, String column) {
     return table.hidden().contains(column)
         || (exposed.contains(column) && table.doubts().containsKey(column));
-  }
-
-  /** Finds a copy in which a hidden column was renamed before the stream first reported it. */
-  private void doubtRenamedInCopy(Table copy, Table original) {
-    if (copy.present().containsAll(original.visible())) {
-      List<String> unknown = new ArrayList<>(copy.visible());
-      unknown.removeAll(original.present());
-      original.lostOrigin(copy).ifPresent(origin -> doubtAll(copy, unknown, origin));
-    }
   }
 
   private void rename(TableName name, Map<String, String> spelled) {
@@ -338,8 +319,8 @@ public final class HiddenColumnGuard {
             before.map(Table::name).orElse(name),
             new Columns("", columns),
             before.map(Table::doubts).orElse(Map.of()));
-    doubtAll(now, now.visible().stream().filter(c -> !known.contains(c)).toList(), QUERY);
-    doubt(now, now.visible(), origins);
+    matcher.doubtAll(now, now.visible().stream().filter(c -> !known.contains(c)).toList(), QUERY);
+    matcher.doubt(now, now.visible(), origins);
     put(now);
   }
 
@@ -348,23 +329,6 @@ public final class HiddenColumnGuard {
     return Stream.concat(Stream.ofNullable(tables.get(name)), tables.values().stream())
         .filter(table -> table.name().toString().equalsIgnoreCase(name.toString()))
         .findFirst();
-  }
-
-  private void doubt(Table table, List<String> columns, Map<String, String> originByColumn) {
-    for (String column : columns) {
-      String origin = originByColumn.get(column);
-      if (origin != null) {
-        doubtAll(table, List.of(column), origin);
-      }
-    }
-  }
-
-  private void doubtAll(Table table, List<String> columns, String origin) {
-    for (String column : columns) {
-      if (table.doubts().putIfAbsent(column, origin) == null) {
-        origins.putIfAbsent(column, origin);
-      }
-    }
   }
 
   private Table table(TableName name, Columns columns, Map<String, String> doubts) {

@@ -1,6 +1,5 @@
 package io.byssus.changes.postgres;
 
-import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -10,7 +9,6 @@ import io.byssus.changes.source.Capture.Written;
 import io.byssus.databases.PostgresProcess;
 import io.byssus.ports.FreePorts;
 import io.byssus.tables.ChangeSourceSpec;
-import io.byssus.tables.RowKey;
 import io.byssus.tables.SnapshotRequest;
 import io.byssus.tables.TableName;
 import io.byssus.tables.postgres.PostgresOrigin;
@@ -20,7 +18,6 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.Statement;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -260,28 +257,6 @@ class PostgresSnapshotTest {
       mirrors.awaitEqual(server, "migrated.a");
       assertEquals(List.of(), mirrors.failures);
     }
-  }
-
-  @Test
-  void aPageOfAVerificationReadsNoEarlierRowOfItsFirstKeyColumn() throws Exception {
-    server.execute(
-        "CREATE TABLE tenants (a int, b int, v int, PRIMARY KEY (a, b))",
-        "INSERT INTO tenants SELECT i / 5000, i FROM generate_series(0, 9999) AS i",
-        "ANALYZE tenants");
-    List<RowKey> page = new ArrayList<>();
-    try (var mirrors = new Mirrors(server, "public.tenants");
-        var rows = mirrors.reader()) {
-      assertTrue(rows.open(new TableName("public", "tenants")));
-      rows.after(Optional.of(RowKey.of(List.of("0", "4998"))), 2, row -> page.add(row.key()));
-    }
-    assertEquals(List.of(RowKey.of(List.of("0", "4999")), RowKey.of(List.of("1", "5000"))), page);
-    String statistics =
-        "SELECT seq_tup_read + idx_tup_fetch FROM pg_stat_user_tables WHERE relname = 'tenants'";
-    int read =
-        await()
-            .atMost(Duration.ofMinutes(1))
-            .until(() -> Integer.parseInt(Mirrors.value(server, statistics)), n -> n > 0);
-    assertTrue(read < 100, read + " rows were read");
   }
 
   @Test

@@ -85,7 +85,7 @@ final class ExpressionCheck {
       problems = check(expression, shape(false, table, joins), condition).problems();
       if (typed.computesWithQuotedNumbers()) {
         warnings.add(
-            "%s: this generation treats BIGINT and DECIMAL values as strings, and PostgreSQL's whole floating-point values as integers. A rebuild under cluster format %d is recommended, and uses the columns' types. %s"
+            "%s: this generation treats BIGINT and DECIMAL values as strings, and may treat whole floating-point values as integers. A rebuild under cluster format %d is recommended, and uses the columns' types. %s"
                 .formatted(text, ViewCatalog.FORMAT_OF_NUMBERS, REBUILD));
       }
     }
