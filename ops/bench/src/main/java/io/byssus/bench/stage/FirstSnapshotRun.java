@@ -38,6 +38,7 @@ public final class FirstSnapshotRun {
   public static final int REQUESTS_PER_SECOND = 200;
 
   private static final int REPLAYER_HEAP = 512;
+  private static final int BASELINE_PERIODS = 3;
   private static final long SECOND = Duration.ofSeconds(1).toNanos();
   private static final Duration PROGRESS_TIMEOUT = Duration.ofMinutes(5);
   private static final Pattern UPDATE = Pattern.compile("\"after\":\\{[^}]*\"note\":\"at (-?\\d+)");
@@ -75,7 +76,7 @@ public final class FirstSnapshotRun {
   /**
    * Runs once, on a cluster and a database of its own.
    *
-   * @param baseline how long the application warms up, and how long it then runs without capture
+   * @param baseline the length of each period without capture; the lowest p99 of them counts
    * @param classPath the build of Byssus that the cluster runs
    */
   public static Figures measure(Stage stage, int rows, Duration baseline, String classPath)
@@ -98,10 +99,11 @@ public final class FirstSnapshotRun {
   }
 
   private Figures measure(Duration baseline) throws Exception {
-    double without = 0;
-    for (int turn = 0; turn < 2; turn++) {
+    // The server still flushes the inserted rows at first, which would raise the baseline.
+    double without = Double.MAX_VALUE;
+    for (int turn = 0; turn < BASELINE_PERIODS; turn++) {
       long end = System.nanoTime() + baseline.toNanos();
-      without = p99Until(() -> System.nanoTime() - end > 0);
+      without = Math.min(without, p99Until(() -> System.nanoTime() - end > 0));
     }
     var application =
         new FutureTask<>(
