@@ -188,7 +188,12 @@ class LauncherTest {
     }
     assertEquals(1, builds());
     assertTrue(Files.readString(temp.resolve("mvn-calls")).contains("-Dbyssus.mariadb.skip=true"));
-    for (String command : List.of("demo changes", "demo console", "bench --case=views-fan-out")) {
+    for (String command :
+        List.of(
+            "demo changes",
+            "demo console",
+            "bench --case=views-fan-out",
+            "bench --case capture-snapshot")) {
       assertTrue(
           run(launcher, command.split(" ", -1)).line("from").endsWith(":" + server), command);
     }
