@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,6 +30,7 @@ final class ViewProblems {
 
   private final ViewSpec spec;
   private final SourceDatabases databases;
+  private final LongAdder schemaErrors = new LongAdder();
   private Instant checkedAt = Instant.MIN;
   private long failuresAtCheck;
   private boolean failing;
@@ -91,6 +93,7 @@ final class ViewProblems {
               .toList();
       schema =
           new Findings(Stream.concat(missingTables(catalog), errors.stream()).toList(), warnings);
+      schemaErrors.add(schema.errors.size());
     } catch (IOException | RuntimeException e) {
       // The change source reports an unreachable database; the last findings stay.
       log.info("Failed to check the tables of a view of {}: {}", spec.root().table(), e.toString());
@@ -107,6 +110,14 @@ final class ViewProblems {
                     + table.table()
                     + " was dropped or renamed, or can no longer be read; correct the view or the"
                     + " table");
+  }
+
+  /**
+   * The errors that all checks of the tables have found. They need a count of their own, because
+   * some invalid filters are false instead of failing, such as a comparison of text with a boolean.
+   */
+  long schemaErrors() {
+    return schemaErrors.sum();
   }
 
   /** Adds the findings. They do not stop the part. */

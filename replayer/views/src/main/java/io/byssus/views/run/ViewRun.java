@@ -127,7 +127,7 @@ public final class ViewRun implements GenerationRun {
         .counter(
             "byssus.views.failures",
             "Filters, fields and documents that could not be computed",
-            () -> tasks.map(ViewTasks::failures).orElse(0L))
+            () -> tasks.map(ViewTasks::failures).orElse(0L) + problems.schemaErrors())
         .counter(
             "byssus.views.dead.letters",
             "Rows and documents that are too large or cannot be read",

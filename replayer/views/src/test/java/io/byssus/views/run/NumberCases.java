@@ -220,6 +220,7 @@ abstract class NumberCases {
           4 | row.shop == 7 | MODIFY shop TEXT | string == int mixes types | shop is now text
           4 | row.cents + row.fee | MODIFY cents TEXT, MODIFY fee TEXT | | cents is now text
           4 | row.note.startsWith('a') | MODIFY note INT | startsWith() does not accept |
+          4 | row.active == true | MODIFY active TEXT | string == bool mixes types | active is now text
           4 | row.cents / 3 | MODIFY cents DECIMAL(9,2) | | cents is now decimal
           4 | has(row.later) ? row.later + 1 : 0 | ADD later BIGINT | | later is now whole number
           4 | row.cents + row.big | MODIFY fee TEXT, ADD later BIGINT | |
@@ -236,8 +237,10 @@ abstract class NumberCases {
     String yaml = yaml("orders", "document: {field: \"" + expression + "\"}");
     try (var view = new LocalView(server().databases(), yaml, format)) {
       server().execute("ALTER TABLE orders " + migration);
-      PartStatus status = status(problems(yaml), view, 0);
+      ViewProblems problems = problems(yaml);
+      PartStatus status = status(problems, view, 0);
       requireText(error, status.getError());
+      assertEquals(error == null ? 0 : 1, problems.schemaErrors());
       requireText(warning, String.join("\n", status.getWarningsList()));
     }
   }
