@@ -221,6 +221,7 @@ final class ClusterRestore {
           RestoreClusterCommand.newBuilder()
               .setCluster(plan.getCluster())
               .setIncarnation(lastIncarnation(source, from, to) + 1)
+              .setSourceStore(opened.url())
               .setBackup(file.getBackup())
               .setState(file.getState());
       ControlCommand.Builder restore = ControlCommand.newBuilder().setRestoreCluster(command);

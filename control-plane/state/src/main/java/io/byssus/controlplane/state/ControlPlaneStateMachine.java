@@ -214,6 +214,7 @@ public final class ControlPlaneStateMachine {
         .clearWantedReplicas()
         .clearIncarnation()
         .clearGroup()
+        .clearLineage()
         .clearServingPool()
         .clearStandbyPool()
         .build();

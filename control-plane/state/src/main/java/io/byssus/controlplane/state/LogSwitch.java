@@ -112,7 +112,7 @@ public final class LogSwitch {
       throw alreadyInitialised();
     }
     Cluster cluster =
-        ControlPlaneStateMachine.wanted(command.getCluster()).toBuilder()
+        LineageRules.restored(command).toBuilder()
             .setIncarnation(command.getIncarnation())
             .build();
     // The new cluster numbers its backups from 1, and none of them may take an origin as recent.
