@@ -57,7 +57,11 @@ function BackupTable({ storeUrl, backups, onChanged }) {
     {
       title: 'State',
       cell: (backup) =>
-        complete(backup) ? html`<${Badge} tone="ok">Complete<//>` : html`<${Badge} tone="info">In progress<//>`,
+        backup.problem
+          ? html`<${Badge} tone="warn">Cannot be restored<//>`
+          : complete(backup)
+            ? html`<${Badge} tone="ok">Complete<//>`
+            : html`<${Badge} tone="info">In progress<//>`,
     },
     { title: 'Started', class: 'nowrap', cell: (backup) => dateTime(backup.startedMs) },
     { title: 'Trigger', cell: (backup) => (backup.scheduled ? 'Schedule' : 'Request') },

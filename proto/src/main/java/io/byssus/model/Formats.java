@@ -39,6 +39,9 @@ public final class Formats {
   /** The first format that records the members of the control plane. */
   public static final int MEMBERS = 3;
 
+  /** The first format in which a cluster claims its folder in the store, and has a lineage. */
+  public static final int CLAIMS = 4;
+
   /** The highest format that this release reads, and writes once the cluster has reached it. */
   public static final int HIGHEST = 4;
 

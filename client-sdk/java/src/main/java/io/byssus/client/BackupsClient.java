@@ -1,9 +1,11 @@
 package io.byssus.client;
 
 import io.byssus.client.backups.BackupDescription;
+import io.byssus.client.backups.BackupListing;
 import io.byssus.client.backups.BackupStatus;
 import io.byssus.client.backups.RecoveryPreference;
 import io.byssus.client.backups.RestoreSettings;
+import io.byssus.client.backups.RestoredCluster;
 import io.byssus.client.calls.Durations;
 import io.byssus.client.internal.Blocking;
 import io.byssus.client.internal.admin.BackupCodec;
@@ -16,14 +18,18 @@ import io.byssus.proto.admin.v1.BackupServiceGrpc;
 import io.byssus.proto.admin.v1.CreateBackupRequest;
 import io.byssus.proto.admin.v1.DeleteBackupRequest;
 import io.byssus.proto.admin.v1.DeleteBackupResponse;
+import io.byssus.proto.admin.v1.DeleteEarlierBackupRequest;
 import io.byssus.proto.admin.v1.GetBackupStatusRequest;
 import io.byssus.proto.admin.v1.ListBackupsRequest;
 import io.byssus.proto.admin.v1.RebuildDefinitionsRequest;
 import io.byssus.proto.admin.v1.RebuildNamedDefinitionsRequest;
 import io.byssus.proto.admin.v1.RestoreClusterRequest;
 import io.byssus.proto.admin.v1.RestoreClusterResponse;
+import io.byssus.proto.admin.v1.RestoreEarlierNamespaceRequest;
 import io.byssus.proto.admin.v1.RestoreNamespaceRequest;
+import io.byssus.proto.admin.v1.TakeOverRequest;
 import io.byssus.proto.admin.v1.VerifyBackupRequest;
+import io.byssus.proto.admin.v1.VerifyEarlierBackupRequest;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -97,9 +103,17 @@ public final class BackupsClient {
 
   /** Lists the backups, oldest first, including those in progress. */
   public List<BackupDescription> list() {
+    return listAll().own();
+  }
+
+  /** As {@link #list}, with the backups of the clusters from which this one was restored. */
+  public BackupListing listAll() {
     var request = ListBackupsRequest.getDefaultInstance();
     var response = client.call(deadline, BackupServiceGrpc.getListBackupsMethod(), request);
-    return response.getBackupsList().stream().map(BackupCodec::backup).toList();
+    return new BackupListing(
+        response.getBackupsList().stream().map(BackupCodec::backup).toList(),
+        response.getEarlierBackupsList().stream().map(BackupCodec::backup).toList(),
+        response.getEarlierProblemsList());
   }
 
   /**
@@ -161,6 +175,53 @@ public final class BackupsClient {
     return OperationCodec.operation(client.call(deadline, method, request).getOperation());
   }
 
+  /** As {@link #verify}, for one of {@link BackupListing#earlier()}. */
+  public OperationDescription verifyEarlier(String url, boolean deep) {
+    var method = BackupServiceGrpc.getVerifyEarlierBackupMethod();
+    var request = VerifyEarlierBackupRequest.newBuilder().setUrl(url).setDeep(deep).build();
+    return OperationCodec.operation(client.call(deadline, method, request).getOperation());
+  }
+
+  /**
+   * As {@link #restoreNamespace(String, long, String)}, from one of {@link
+   * BackupListing#earlier()}.
+   */
+  public OperationDescription restoreEarlierNamespace(String namespace, String url, String into) {
+    var method = BackupServiceGrpc.getRestoreEarlierNamespaceMethod();
+    var request =
+        RestoreEarlierNamespaceRequest.newBuilder()
+            .setNamespace(namespace)
+            .setUrl(url)
+            .setInto(into)
+            .build();
+    return OperationCodec.operation(client.call(deadline, method, request).getOperation());
+  }
+
+  /**
+   * Starts to delete one of {@link BackupListing#earlier()}, with the objects that only it uses.
+   *
+   * @throws InvalidRequestException before {@link #takeOver}, or if an operation uses the backup
+   */
+  public OperationDescription deleteEarlier(String url) {
+    var method = BackupServiceGrpc.getDeleteEarlierBackupMethod();
+    var request = DeleteEarlierBackupRequest.newBuilder().setUrl(url).build();
+    return OperationCodec.operation(client.call(deadline, method, request).getOperation());
+  }
+
+  /**
+   * Starts to make this cluster the owner of the backups and outside objects of the clusters from
+   * which it was restored, or to end its fence. The operation watches the store for 30 seconds, and
+   * fails if the owner is running. Otherwise it fences the owner.
+   *
+   * @param originalIsGone confirms that the owner is stopped for good; required if its cluster
+   *     format is below 4, or its store is unavailable
+   */
+  public OperationDescription takeOver(boolean originalIsGone) {
+    var request = TakeOverRequest.newBuilder().setOriginalIsGone(originalIsGone).build();
+    return OperationCodec.operation(
+        client.call(deadline, BackupServiceGrpc.getTakeOverMethod(), request).getOperation());
+  }
+
   /**
    * Starts to replace a log that has lost records, or is lost. Repeating the call while that
    * operation runs returns the same operation.
@@ -196,15 +257,21 @@ public final class BackupsClient {
    *     name
    */
   public String restoreCluster(RestoreSettings settings, Consumer<OperationProgress> progress) {
+    return restore(settings, progress).id();
+  }
+
+  /** As {@link #restoreCluster}, and also returns whether an earlier call had done the restore. */
+  public RestoredCluster restore(RestoreSettings settings, Consumer<OperationProgress> progress) {
     RestoreClusterRequest request = BackupCodec.restoreCluster(settings, UUID.randomUUID());
     Backoff polls = new Backoff(MIN_POLL_INTERVAL, MAX_POLL_INTERVAL);
     var method = BackupServiceGrpc.getRestoreClusterMethod();
     RestoreClusterResponse response = client.call(deadline, method, request);
+    boolean alreadyRestored = response.getAlreadyRestored();
     long respondedNanos = System.nanoTime();
     while (true) {
       progress.accept(OperationCodec.progress(response.getProgress()));
       if (response.getDone()) {
-        return response.getClusterId();
+        return new RestoredCluster(response.getClusterId(), alreadyRestored);
       }
       try {
         polls.sleep();

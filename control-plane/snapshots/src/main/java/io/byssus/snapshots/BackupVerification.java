@@ -69,6 +69,11 @@ public final class BackupVerification {
     return progress;
   }
 
+  /** The problems that {@link #run} found. */
+  public List<String> problems() {
+    return List.copyOf(problems);
+  }
+
   /** The first damaged object of each shard that {@link #run} found. */
   public Map<Integer, DamagedObjectException> damagedShards() {
     return damagedShards;

@@ -20,19 +20,18 @@ import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.S3ClientBuilder;
 
-/** The AWS client of a store and the threads that call it. Both are created on first use. */
+/** The AWS clients of a store and the threads that call them. All are created on first use. */
 final class S3Connection implements AutoCloseable {
   private static final int MAX_CONCURRENT_CALLS = 256;
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
 
   private final StoreConfig config;
   private final Duration idleTimeout;
-  private final boolean crossRegion;
   private final ExecutorService threads = Threads.pool("s3-call", MAX_CONCURRENT_CALLS, 0);
   private final AtomicReference<S3Client> client = new AtomicReference<>();
+  private final AtomicReference<S3Client> uploadClient = new AtomicReference<>();
 
-  S3Connection(StoreConfig config, Duration idleTimeout, boolean crossRegion) {
-    this.crossRegion = crossRegion;
+  S3Connection(StoreConfig config, Duration idleTimeout) {
     this.config = config;
     this.idleTimeout = idleTimeout;
   }
@@ -42,12 +41,25 @@ final class S3Connection implements AutoCloseable {
     return new S3Call(threads, idleTimeout, failure);
   }
 
-  /** Returns the client. Use it only within {@link S3Call#run}. */
-  synchronized S3Client client() throws IOException {
-    if (client.get() == null) {
-      client.set(build());
+  /**
+   * Returns a client that follows redirects, because a backup may be in another region than the
+   * store of the cluster that restores it. Use it only within {@link S3Call#run}.
+   */
+  S3Client client() throws IOException {
+    return get(client, true);
+  }
+
+  /** A cross-region client sends "Expect: 100-continue" even with an empty put, which can hang. */
+  S3Client uploadClient() throws IOException {
+    return get(uploadClient, false);
+  }
+
+  private synchronized S3Client get(AtomicReference<S3Client> slot, boolean crossRegion)
+      throws IOException {
+    if (slot.get() == null) {
+      slot.set(build(crossRegion));
     }
-    S3Client current = client.get();
+    S3Client current = slot.get();
     if (current == null || threads.isShutdown()) {
       close();
       throw new IOException("the client is closed");
@@ -60,9 +72,10 @@ final class S3Connection implements AutoCloseable {
   public void close() {
     threads.shutdownNow();
     Optional.ofNullable(client.getAndSet(null)).ifPresent(S3Client::close);
+    Optional.ofNullable(uploadClient.getAndSet(null)).ifPresent(S3Client::close);
   }
 
-  private S3Client build() {
+  private S3Client build(boolean crossRegion) {
     Optional<URI> endpoint = config.endpoint().map(URI::create);
     // Many S3-compatible servers reject the SDK's default checksums and chunked encoding.
     S3ClientBuilder builder =

@@ -47,14 +47,10 @@ final class S3Store implements ObjectStore {
 
   private final StoreUrl.Bucket bucket;
   private final S3Connection connection;
-  private final S3Connection uploads;
 
   S3Store(StoreUrl.Bucket bucket, StoreConfig config, Duration idleTimeout) {
     this.bucket = bucket;
-    // A backup may be in another region than the store of the cluster that restores it.
-    this.connection = new S3Connection(config, idleTimeout, true);
-    // A cross-region client sends "Expect: 100-continue" even with an empty put, which can hang.
-    this.uploads = new S3Connection(config, idleTimeout, false);
+    this.connection = new S3Connection(config, idleTimeout);
   }
 
   @Override
@@ -142,7 +138,6 @@ final class S3Store implements ObjectStore {
   @Override
   public void close() {
     connection.close();
-    uploads.close();
   }
 
   private void upload(String key, ByteSource content) throws IOException {
@@ -163,15 +158,15 @@ final class S3Store implements ObjectStore {
             new DigestInputStream(body.newStream(), md5)
                 .transferTo(OutputStream.nullOutputStream());
             String checksum = Base64.getEncoder().encodeToString(md5.digest());
-            return uploads
-                .client()
+            return connection
+                .uploadClient()
                 .putObject(
                     r -> r.bucket(bucket.name()).key(object).contentMD5(checksum),
                     RequestBody.fromContentProvider(body, size, "application/octet-stream"));
           } catch (SdkClientException e) {
             // A server that rejects a large put closes the connection before its response can be
             // read. A listing reveals a missing bucket or wrong credentials.
-            uploads.client().listObjectsV2(r -> r.bucket(bucket.name()).prefix(object));
+            connection.uploadClient().listObjectsV2(r -> r.bucket(bucket.name()).prefix(object));
             throw e;
           }
         });

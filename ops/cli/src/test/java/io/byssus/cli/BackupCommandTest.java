@@ -12,6 +12,8 @@ import io.byssus.proto.admin.v1.CreateBackupRequest;
 import io.byssus.proto.admin.v1.CreateBackupResponse;
 import io.byssus.proto.admin.v1.DeleteBackupRequest;
 import io.byssus.proto.admin.v1.DeleteBackupResponse;
+import io.byssus.proto.admin.v1.DeleteEarlierBackupRequest;
+import io.byssus.proto.admin.v1.DeleteEarlierBackupResponse;
 import io.byssus.proto.admin.v1.ListBackupsResponse;
 import io.byssus.proto.admin.v1.RebuildNamedDefinitionsRequest;
 import io.byssus.proto.admin.v1.RecoverLogRequest;
@@ -19,10 +21,14 @@ import io.byssus.proto.admin.v1.RecoverLogResponse;
 import io.byssus.proto.admin.v1.RecoveryPreference;
 import io.byssus.proto.admin.v1.RestoreClusterRequest;
 import io.byssus.proto.admin.v1.RestoreClusterResponse;
+import io.byssus.proto.admin.v1.RestoreEarlierNamespaceRequest;
 import io.byssus.proto.admin.v1.RestoreNamespaceRequest;
 import io.byssus.proto.admin.v1.RestoreNamespaceResponse;
+import io.byssus.proto.admin.v1.TakeOverRequest;
+import io.byssus.proto.admin.v1.TakeOverResponse;
 import io.byssus.proto.admin.v1.VerifyBackupRequest;
 import io.byssus.proto.admin.v1.VerifyBackupResponse;
+import io.byssus.proto.admin.v1.VerifyEarlierBackupRequest;
 import io.byssus.proto.operations.v1.Operation;
 import io.byssus.proto.operations.v1.OperationProgress;
 import io.byssus.proto.operations.v1.OperationState;
@@ -110,6 +116,51 @@ class BackupCommandTest {
   }
 
   @Test
+  void theListShowsEarlierBackupsWithoutANumberAndNamesProblems() throws IOException {
+    var backup =
+        Backup.newBuilder().setNumber(1).setStartedMs(NOON).setCompletedMs(NOON).setExpiresMs(NOON);
+    var listed =
+        ListBackupsResponse.newBuilder()
+            .addEarlierBackups(backup.setUrl("s3://b/1").build())
+            .addBackups(backup.setProblem("object x is missing").build())
+            .addEarlierProblems("a store is lost")
+            .build();
+    run(0, "backup list", listed);
+    assertEquals(
+        """
+        NUMBER  KIND     STARTED               EXPIRES               SIZE  NEW  URL       PROBLEM
+             -  earlier  2026-11-22T12:00:00Z  -                      0 B  0 B  s3://b/1
+             1  manual   2026-11-22T12:00:00Z  2026-11-22T12:00:00Z   0 B  0 B            cannot be restored: object x is missing
+        """,
+        command.text());
+    assertEquals("note: a store is lost\n", command.errors());
+    run(0, "backup list --json", listed);
+    assertEquals("object x is missing", command.json().get(0).get("problem").asText());
+    assertEquals(1, command.json().size());
+    run(0, "backup list --json --earlier", listed);
+    assertEquals("s3://b/1", command.json().get(0).get("url").asText());
+  }
+
+  @Test
+  void anEarlierBackupIsNamedByItsUrl() {
+    String url = "s3://bucket/f0000000-0000-0000-0000-000000000001/backups/3";
+    run(0, "backup verify " + url, VerifyBackupResponse.newBuilder().setOperation(DONE).build());
+    assertEquals(url, dispatcher.last(VerifyEarlierBackupRequest.class).getUrl());
+    run(
+        0,
+        "backup restore-namespace a --into b --backup " + url,
+        RestoreNamespaceResponse.newBuilder().setOperation(DONE).build());
+    assertEquals(url, dispatcher.last(RestoreEarlierNamespaceRequest.class).getUrl());
+    run(0, "admin take-over", TakeOverResponse.newBuilder().setOperation(DONE).build());
+    assertFalse(dispatcher.last(TakeOverRequest.class).getOriginalIsGone());
+    run(
+        0,
+        "backup delete " + url,
+        DeleteEarlierBackupResponse.newBuilder().setOperation(DONE).build());
+    assertEquals(url, dispatcher.last(DeleteEarlierBackupRequest.class).getUrl());
+  }
+
+  @Test
   void aNamespaceIsRestoredFromATimeOrABackup() {
     var started = RestoreNamespaceResponse.newBuilder().setOperation(DONE).build();
     var expected = RestoreNamespaceRequest.newBuilder().setNamespace("a").setInto("b");
@@ -169,6 +220,12 @@ class BackupCommandTest {
         0,
         "admin init --from-backup s3://bucket/shop",
         RestoreClusterResponse.newBuilder().setClusterId("new-id").setDone(true).build());
+    assertFalse(command.errors().contains("changed nothing"), command.errors());
+    run(
+        0,
+        "admin init --from-backup s3://bucket/shop",
+        RestoreClusterResponse.newBuilder().setAlreadyRestored(true).build(),
+        RestoreClusterResponse.newBuilder().setDone(true).build());
     assertTrue(command.errors().contains("changed nothing"), command.errors());
   }
 

@@ -71,6 +71,11 @@ class BackupStoreCommandTest {
     run(1, root(), "verify", "--json");
     assertEquals("FAILED", command.json().get("state").asText());
     assertTrue(command.json().get("error").asText().contains("000001.sst is missing"));
+    run(0, root(), "list");
+    assertTrue(
+        command.text().matches("(?s).*cannot be restored: .*sst is missing.*"), command.text());
+    run(0, root(), "list", "--no-check");
+    assertFalse(command.text().contains("PROBLEM"), command.text());
   }
 
   @Test

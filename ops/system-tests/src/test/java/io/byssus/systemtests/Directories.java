@@ -23,7 +23,7 @@ public final class Directories {
   }
 
   /** Copies a directory with all that is in it to a place where nothing is. */
-  static void copy(Path from, Path to) throws IOException {
+  public static void copy(Path from, Path to) throws IOException {
     try (Stream<Path> files = Files.walk(from)) {
       for (Path file : files.toList()) {
         Files.copy(file, to.resolve(from.relativize(file)));

@@ -112,6 +112,7 @@ final class ServerAssembly implements NodeRuntime.Assembly {
                 controlPlane,
                 node.security().clientDirectory(),
                 store,
+                config.store(),
                 config.kafka(),
                 storage));
     MemoryBound.ofThisProcess(config.storage()).register(metrics, () -> host.replicas().size());

@@ -15,6 +15,7 @@ import java.util.Optional;
  * @param scheduled whether the schedule started it
  * @param bytes the size of its files; backups share unchanged files
  * @param newDataBytes the size of the data files that were uploaded for it
+ * @param problem why it cannot be restored, as of the last check; empty if no problem is known
  */
 public record BackupDescription(
     long number,
@@ -24,4 +25,19 @@ public record BackupDescription(
     Optional<Instant> expires,
     boolean scheduled,
     long bytes,
-    long newDataBytes) {}
+    long newDataBytes,
+    Optional<String> problem) {
+  /** A backup without a known problem. */
+  public BackupDescription(
+      long number,
+      String url,
+      Instant started,
+      Optional<Instant> completed,
+      Optional<Instant> expires,
+      boolean scheduled,
+      long bytes,
+      long newDataBytes) {
+    this(
+        number, url, started, completed, expires, scheduled, bytes, newDataBytes, Optional.empty());
+  }
+}

@@ -33,8 +33,9 @@ public record BackupStatus(
    * Something that prevents backups or trimming.
    *
    * @param kind one of {@code no-store}, {@code upgrade-not-finished}, {@code store-unavailable},
-   *     {@code snapshot-failed}, {@code object-damaged}, {@code backup-overdue}, {@code floor-held}
-   *     and {@code trim-failed}; later releases may add kinds
+   *     {@code snapshot-failed}, {@code object-damaged}, {@code backup-overdue}, {@code
+   *     floor-held}, {@code trim-failed}, {@code definitions-frozen}, {@code fenced} and {@code
+   *     backup-unrestorable}; later releases may add kinds
    * @param message the affected shards, the cause and the next step
    * @param needsAction whether an operator must act; otherwise the state is configured or temporary
    */

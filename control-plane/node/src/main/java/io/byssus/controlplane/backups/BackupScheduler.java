@@ -23,6 +23,7 @@ import io.byssus.snapshots.BackupStore;
 import io.byssus.snapshots.DamagedObjectException;
 import io.byssus.snapshots.ObjectStore;
 import io.byssus.snapshots.Progress;
+import io.byssus.snapshots.StoreGuard;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,18 +44,21 @@ final class BackupScheduler {
   private final ObjectStore store;
   private final SnapshotTasks tasks;
   private final StoreHealth health;
+  private final StoreGuard guard;
 
   BackupScheduler(
       LeaderTerm term,
       BackupConfig config,
       ObjectStore store,
       SnapshotTasks tasks,
-      StoreHealth health) {
+      StoreHealth health,
+      StoreGuard guard) {
     this.term = term;
     this.config = config;
     this.store = store;
     this.tasks = tasks;
     this.health = health;
+    this.guard = guard;
   }
 
   void turn(ControlPlaneState before) throws IOException {
@@ -196,6 +200,7 @@ final class BackupScheduler {
                       progress(state, operation)));
       return change(backup, Step.REMOVE);
     }
+    guard.requireOwnership();
     backups.write(
         BackupFile.newBuilder()
             .setBackup(backup.toBuilder().setStored(true))

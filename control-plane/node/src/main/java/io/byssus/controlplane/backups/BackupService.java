@@ -15,19 +15,26 @@ import io.byssus.proto.admin.v1.CreateBackupRequest;
 import io.byssus.proto.admin.v1.CreateBackupResponse;
 import io.byssus.proto.admin.v1.DeleteBackupRequest;
 import io.byssus.proto.admin.v1.DeleteBackupResponse;
+import io.byssus.proto.admin.v1.DeleteEarlierBackupRequest;
+import io.byssus.proto.admin.v1.DeleteEarlierBackupResponse;
 import io.byssus.proto.admin.v1.ListBackupsResponse;
 import io.byssus.proto.admin.v1.RebuildDefinitionsResponse;
 import io.byssus.proto.admin.v1.RebuildNamedDefinitionsRequest;
 import io.byssus.proto.admin.v1.RecoverLogRequest;
 import io.byssus.proto.admin.v1.RecoverLogResponse;
+import io.byssus.proto.admin.v1.RestoreEarlierNamespaceRequest;
 import io.byssus.proto.admin.v1.RestoreNamespaceRequest;
 import io.byssus.proto.admin.v1.RestoreNamespaceResponse;
+import io.byssus.proto.admin.v1.TakeOverRequest;
+import io.byssus.proto.admin.v1.TakeOverResponse;
 import io.byssus.proto.admin.v1.VerifyBackupRequest;
 import io.byssus.proto.admin.v1.VerifyBackupResponse;
+import io.byssus.proto.admin.v1.VerifyEarlierBackupRequest;
 import io.byssus.proto.internal.v1.ChangeBackupCommand;
 import io.byssus.proto.internal.v1.ControlCommand;
 import io.byssus.proto.internal.v1.RebuildDefinitionsCommand;
 import io.byssus.proto.internal.v1.StartBackupCommand;
+import io.byssus.proto.internal.v1.StoredBackup;
 import io.byssus.proto.operations.v1.Operation;
 import io.byssus.runtime.Rpcs;
 import io.byssus.snapshots.BackupStore;
@@ -36,6 +43,8 @@ import io.grpc.ServerServiceDefinition;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 
 /** The public API for backups and recovery. Only the leader serves it. */
 public final class BackupService implements BindableService {
@@ -61,6 +70,10 @@ public final class BackupService implements BindableService {
         .unary(
             BackupServiceGrpc.getRestoreClusterMethod(),
             request -> task().work().restore().poll(known(request)))
+        .unary(BackupServiceGrpc.getTakeOverMethod(), this::takeOver)
+        .unary(BackupServiceGrpc.getVerifyEarlierBackupMethod(), this::verifyEarlier)
+        .unary(BackupServiceGrpc.getRestoreEarlierNamespaceMethod(), this::restoreEarlier)
+        .unary(BackupServiceGrpc.getDeleteEarlierBackupMethod(), this::deleteEarlier)
         .unary(BackupServiceGrpc.getRebuildDefinitionsMethod(), request -> rebuildDefinitions())
         .unary(BackupServiceGrpc.getRebuildNamedDefinitionsMethod(), this::rebuildNamed)
         .unary(
@@ -69,6 +82,7 @@ public final class BackupService implements BindableService {
   }
 
   private CreateBackupResponse createBackup(CreateBackupRequest request) {
+    requireUnfenced();
     try {
       task().requireCurrentCatalog(initialised());
     } catch (IOException e) {
@@ -88,12 +102,16 @@ public final class BackupService implements BindableService {
   private ListBackupsResponse listBackups() {
     ControlPlaneState state = initialised();
     BackupStore store = task().backups(state);
-    return ListBackupsResponse.newBuilder()
-        .addAllBackups(state.catalog().backups().stream().map(store::describe).toList())
-        .build();
+    ListBackupsResponse.Builder list =
+        task().work().earlierList().request(state).join().toBuilder();
+    for (StoredBackup backup : state.catalog().backups()) {
+      list.addBackups(BackupStatus.describe(store, backup, task().health()));
+    }
+    return list.build();
   }
 
   private DeleteBackupResponse deleteBackup(DeleteBackupRequest request) {
+    requireUnfenced();
     submit(
         ControlCommand.newBuilder()
             .setChangeBackup(
@@ -118,9 +136,45 @@ public final class BackupService implements BindableService {
   }
 
   private RecoverLogResponse recoverLog(RecoverLogRequest request) {
+    requireUnfenced();
     ControlPlaneState after = submit(ControlCommand.newBuilder().setRecoverLog(known(request)));
     Operation operation = OperationKind.RECOVER_LOG.running(after).get(0);
     return RecoverLogResponse.newBuilder().setOperation(operation).build();
+  }
+
+  private TakeOverResponse takeOver(TakeOverRequest request) {
+    Map<String, String> arguments =
+        Map.of("original_is_gone", Boolean.toString(request.getOriginalIsGone()));
+    Operation operation = earlier().start(OperationKind.TAKE_OVER.with(arguments));
+    return TakeOverResponse.newBuilder().setOperation(operation).build();
+  }
+
+  private VerifyBackupResponse verifyEarlier(VerifyEarlierBackupRequest request) {
+    Operation operation = earlier().verify(request.getUrl(), request.getDeep());
+    return VerifyBackupResponse.newBuilder().setOperation(operation).build();
+  }
+
+  private RestoreNamespaceResponse restoreEarlier(RestoreEarlierNamespaceRequest request) {
+    Operation operation = earlier().restoreNamespace(known(request));
+    return RestoreNamespaceResponse.newBuilder().setOperation(operation).build();
+  }
+
+  private DeleteEarlierBackupResponse deleteEarlier(DeleteEarlierBackupRequest request) {
+    requireUnfenced();
+    Operation operation = earlier().delete(request.getUrl());
+    return DeleteEarlierBackupResponse.newBuilder().setOperation(operation).build();
+  }
+
+  private EarlierBackups earlier() {
+    initialised();
+    return task().work().earlier();
+  }
+
+  private void requireUnfenced() {
+    Optional<String> reason = task().fenced(initialised());
+    if (reason.isPresent()) {
+      throw new ByssusException(ErrorCode.STORE_UNAVAILABLE, reason.get());
+    }
   }
 
   private RebuildDefinitionsResponse rebuildDefinitions() {

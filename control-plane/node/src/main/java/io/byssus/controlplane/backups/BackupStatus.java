@@ -4,6 +4,7 @@ import io.byssus.controlplane.state.ControlPlaneState;
 import io.byssus.controlplane.state.DefinitionRecovery;
 import io.byssus.controlplane.state.FloorPlanner.Hold;
 import io.byssus.model.Formats;
+import io.byssus.proto.admin.v1.Backup;
 import io.byssus.proto.admin.v1.BackupFinding;
 import io.byssus.proto.admin.v1.GetBackupStatusResponse;
 import io.byssus.proto.internal.v1.StoredBackup;
@@ -12,6 +13,7 @@ import io.byssus.snapshots.ObjectStore;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 
@@ -62,9 +64,16 @@ final class BackupStatus {
       return status.build();
     }
     Optional<StoredBackup> last = state.catalog().lastStored();
-    last.map(new BackupStore(store, state.image().clusterId())::describe)
-        .ifPresent(status::setLastBackup);
+    BackupStore backups = new BackupStore(store, state.image().clusterId());
     StoreHealth health = work.health();
+    last.map(backup -> describe(backups, backup, health)).ifPresent(status::setLastBackup);
+    Optional<String> fenced = work.fence().reason(state);
+    if (fenced.isPresent()) {
+      // The other findings would be consequences, or out of date.
+      add("fenced", fenced.get(), true);
+      addFrozen();
+      return status.build();
+    }
     health.outage().ifPresent(why -> add("store-unavailable", why, true));
     add(
         "snapshot-failed",
@@ -72,6 +81,7 @@ final class BackupStatus {
         work.scheduler().obstacles(state),
         !work.tasks().errors().isEmpty());
     addDamage(health, last);
+    addUnrestorable(health, last);
     addFrozen();
     addOverdue(last, nowMs);
     addHolds(trimmer.holds());
@@ -95,6 +105,34 @@ final class BackupStatus {
                   : ". A new backup is being taken; check the store's settings and lifecycle"
                       + " rules"),
           !replaced);
+    }
+  }
+
+  /** Converts a backup to its public form, with its known problem. */
+  static Backup describe(BackupStore backups, StoredBackup backup, StoreHealth health) {
+    return backups.describe(backup).toBuilder()
+        .setProblem(health.problem(backup).orElse(""))
+        .build();
+  }
+
+  /** Only the newest backup needs action, because a restore of the cluster would use it. */
+  private void addUnrestorable(StoreHealth health, Optional<StoredBackup> last) {
+    NavigableMap<Long, String> problems = new TreeMap<>();
+    for (StoredBackup backup : state.catalog().backups()) {
+      health.problem(backup).ifPresent(problem -> problems.put(backup.getNumber(), problem));
+    }
+    if (!problems.isEmpty()) {
+      add(
+          "backup-unrestorable",
+          ("backup %d cannot be restored (%s)%s; 'byssus backup list' shows each problem. Repair"
+                  + " the objects, or remove the backups with 'byssus backup delete'")
+              .formatted(
+                  problems.lastKey(),
+                  problems.lastEntry().getValue(),
+                  problems.size() == 1
+                      ? ""
+                      : ", nor can %d older backup(s)".formatted(problems.size() - 1)),
+          problems.containsKey(last.orElseThrow().getNumber()));
     }
   }
 

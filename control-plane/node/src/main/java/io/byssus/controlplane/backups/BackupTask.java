@@ -23,6 +23,7 @@ import io.byssus.proto.operations.v1.OperationProgress;
 import io.byssus.runtime.Await;
 import io.byssus.snapshots.BackupStore;
 import io.byssus.snapshots.ObjectStore;
+import io.byssus.snapshots.StoreConfig;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -73,17 +74,22 @@ public final class BackupTask implements LeaderTask {
     SnapshotTasks tasks = new SnapshotTasks(term, config, metrics::snapshotFailed);
     this.work =
         store.map(
-            opened ->
-                new StoreWork(
-                    tasks,
-                    health,
-                    new BackupScheduler(term, config, opened, tasks, health),
-                    new StoreAudit(opened, health, config, term::nanos),
-                    new BackupVerifier(
-                        term, opened, config.store().orElseThrow().bytesPerSecond(), health),
-                    new LogRecovery(term, opened, kafka, tasks),
-                    new ClusterRestore(
-                        term, config.store().orElseThrow(), opened, kafka, buffer, commonFormat)));
+            opened -> {
+              StoreConfig settings = config.store().orElseThrow();
+              StoreFence fence = new StoreFence(term, config, opened, health);
+              return new StoreWork(
+                  tasks,
+                  health,
+                  new BackupScheduler(term, config, opened, tasks, health, fence),
+                  new StoreAudit(opened, health, fence, config, term::nanos),
+                  new BackupVerifier(term, opened, settings, health),
+                  new LogRecovery(term, opened, kafka, tasks),
+                  new ClusterRestore(term, settings, opened, kafka, buffer, commonFormat),
+                  fence,
+                  new TakeOver(term, settings, fence),
+                  new EarlierBackups(term, settings, fence),
+                  new EarlierBackupList(settings, term::nanos));
+            });
   }
 
   @Override
@@ -93,9 +99,33 @@ public final class BackupTask implements LeaderTask {
         ? List.of(trimming)
         : List.of(
             trimming,
-            loop("backups", StoreWork::isReady, this::schedule),
+            loop("store-claims", StoreWork::isReady, this::claim),
+            loop("backups", this::holdsStore, this::schedule),
             loop("backup-verifier", StoreWork::isReady, state -> work().verifier().turn(state)),
-            loop("recovery", state -> true, this::recover));
+            loop("recovery", state -> true, this::recover),
+            loop("ancestors", StoreWork::isReady, this::changeAncestors),
+            loop("earlier-backups", state -> true, state -> work().earlierList().turn(state)));
+  }
+
+  private void claim(ControlPlaneState state) throws IOException {
+    work().fence().turn(state, this::requireCurrentCatalog);
+  }
+
+  private boolean holdsStore(ControlPlaneState state) {
+    return StoreWork.isReady(state) && work.filter(each -> each.fence().holds(state)).isPresent();
+  }
+
+  /** Why the cluster is fenced; empty if it is not. */
+  Optional<String> fenced(ControlPlaneState state) {
+    return work.flatMap(each -> each.fence().reason(state));
+  }
+
+  /** On one thread, so that a deletion does not run between the steps of a take-over. */
+  private void changeAncestors(ControlPlaneState state) {
+    work().takeOver().turn(state);
+    if (holdsStore(state)) {
+      work().earlier().turn(state);
+    }
   }
 
   private void schedule(ControlPlaneState state) throws IOException {
@@ -108,7 +138,7 @@ public final class BackupTask implements LeaderTask {
   }
 
   private void trim(ControlPlaneState state) throws IOException {
-    boolean trims = store.isPresent() && StoreWork.isReady(state);
+    boolean trims = holdsStore(state);
     trimmer.trimAndMeasure(state, trims);
     if (trims) {
       requireCurrentCatalog(state);
@@ -117,10 +147,13 @@ public final class BackupTask implements LeaderTask {
   }
 
   private void recover(ControlPlaneState state) throws InterruptedException {
-    if (StoreWork.isReady(state)) {
-      work().recovery().turn(state);
-    } else {
+    if (!StoreWork.isReady(state)) {
       work().restore().turn(state);
+    } else if (OperationKind.RECOVER_LOG.running(state).isEmpty()
+        ? fenced(state).isEmpty()
+        : holdsStore(state)) {
+      // A clone must not seal the original's log, and a store outage must not keep a log sealed.
+      work().recovery().turn(state);
     }
   }
 
@@ -187,9 +220,11 @@ public final class BackupTask implements LeaderTask {
     request.getDamagedObjectsList().stream()
         .filter(damaged -> beat.state().image().shard(damaged.getShard()).isPresent())
         .forEach(each -> health.reported(each.getShard(), each.getObject(), each.getCorrupt()));
-    beat.response()
-        .addAllSnapshotTasks(work().tasks().exchange(server, request.getSnapshotResultsList()))
-        .addAllDiscardedReplicas(work().recovery().discarded(beat.state(), server));
+    if (holdsStore(beat.state())) {
+      beat.response()
+          .addAllSnapshotTasks(work().tasks().exchange(server, request.getSnapshotResultsList()))
+          .addAllDiscardedReplicas(work().recovery().discarded(beat.state(), server));
+    }
   }
 
   /** Returns the snapshots from which a server builds a replica, or restores a namespace. */
@@ -229,10 +264,26 @@ public final class BackupTask implements LeaderTask {
   @Override
   public Optional<OperationProgress> progress(ControlPlaneState state, Operation operation) {
     return switch (OperationKind.of(operation)) {
-      case BACKUP -> work.map(each -> each.scheduler().progress(state, operation));
+      case BACKUP ->
+          waiting(state).or(() -> work.map(each -> each.scheduler().progress(state, operation)));
+      case DELETE_BACKUP ->
+          waiting(state).or(() -> work.map(each -> each.earlier().progress(operation)));
+      case TAKE_OVER ->
+          waiting(state)
+              .filter(step -> fenced(state).isEmpty())
+              .or(() -> work.map(each -> each.takeOver().progress(operation)));
       case VERIFY_BACKUP -> work.map(each -> each.verifier().progress(operation));
-      case RECOVER_LOG -> work.map(each -> each.recovery().progress(operation));
+      case RECOVER_LOG ->
+          waiting(state).or(() -> work.map(each -> each.recovery().progress(operation)));
       default -> Optional.empty();
     };
+  }
+
+  /** The progress of an operation that waits for this leader's claim to the store. */
+  private Optional<OperationProgress> waiting(ControlPlaneState state) {
+    return work.filter(each -> !holdsStore(state))
+        .map(each -> fenced(state).or(health::outage).orElse("the leader is claiming it"))
+        .map(
+            why -> OperationProgress.newBuilder().setStep("waiting for the store: " + why).build());
   }
 }

@@ -7,8 +7,10 @@ import io.byssus.controlplane.state.StoreOperations;
 import io.byssus.proto.operations.v1.Operation;
 import io.byssus.proto.operations.v1.OperationProgress;
 import io.byssus.snapshots.BackupStore;
+import io.byssus.snapshots.BackupUrl;
 import io.byssus.snapshots.BackupVerification;
 import io.byssus.snapshots.ObjectStore;
+import io.byssus.snapshots.StoreConfig;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.Map;
@@ -18,14 +20,14 @@ import java.util.concurrent.ConcurrentHashMap;
 final class BackupVerifier {
   private final LeaderTerm term;
   private final ObjectStore store;
-  private final long bytesPerSecond;
+  private final StoreConfig config;
   private final StoreHealth health;
   private final Map<Long, BackupVerification> running = new ConcurrentHashMap<>();
 
-  BackupVerifier(LeaderTerm term, ObjectStore store, long bytesPerSecond, StoreHealth health) {
+  BackupVerifier(LeaderTerm term, ObjectStore store, StoreConfig config, StoreHealth health) {
     this.term = term;
     this.store = store;
-    this.bytesPerSecond = bytesPerSecond;
+    this.config = config;
     this.health = health;
   }
 
@@ -36,21 +38,34 @@ final class BackupVerifier {
   }
 
   private void verify(ControlPlaneState state, Operation operation) {
-    long number = StoreOperations.number(operation, "number");
+    if (operation.containsArguments("url")) {
+      BackupUrl url = BackupUrl.parse(operation.getArgumentsOrThrow("url"));
+      try (ObjectStore other = config.withUrl(url.store()).open()) {
+        BackupStore backups = new BackupStore(other, url.clusterId().orElseThrow());
+        // An ancestor's objects have the same names as this cluster's copies of them.
+        verify(operation, backups, url.number().orElseThrow(), new StoreHealth());
+      }
+    } else {
+      BackupStore backups = new BackupStore(store, state.image().clusterId());
+      verify(operation, backups, StoreOperations.number(operation, "number"), health);
+    }
+  }
+
+  private void verify(Operation operation, BackupStore backups, long number, StoreHealth findings) {
     BackupVerification verification =
         new BackupVerification(
-            new BackupStore(store, state.image().clusterId()),
-            number,
-            Boolean.parseBoolean(operation.getArgumentsOrThrow("deep")));
+            backups, number, Boolean.parseBoolean(operation.getArgumentsOrThrow("deep")));
     running.put(operation.getId(), verification);
     try {
-      boolean intact = verification.run(term.whileRunning(operation).limitedTo(bytesPerSecond));
+      boolean intact =
+          verification.run(term.whileRunning(operation).limitedTo(config.bytesPerSecond()));
       // The audit then has each damaged snapshot replaced.
       verification
           .damagedShards()
-          .forEach((shard, damage) -> health.reported(shard, damage.object(), damage.isCorrupt()));
+          .forEach(
+              (shard, damage) -> findings.reported(shard, damage.object(), damage.isCorrupt()));
       if (!intact && verification.damagedShards().isEmpty()) {
-        health.backupDamaged(number, verification.summary());
+        findings.backupDamaged(number, verification.problems().get(0));
       }
       term.endOperation(operation, intact, verification.summary(), verification.progress());
     } catch (IOException e) {

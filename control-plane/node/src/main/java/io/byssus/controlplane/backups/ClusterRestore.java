@@ -103,6 +103,7 @@ final class ClusterRestore {
       }
       OperationProgress ready = new ReplicaReports(image, term.reports()).ready();
       return response
+          .setAlreadyRestored(!clusterId.equals(caller.toString()))
           .setDone(ready.getDone() == ready.getTotal())
           .setProgress(
               image.shards().isEmpty() ? ready.toBuilder().setStep(awaited(image)).build() : ready)

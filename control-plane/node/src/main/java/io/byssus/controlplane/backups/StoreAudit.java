@@ -10,6 +10,7 @@ import io.byssus.snapshots.BackupStore;
 import io.byssus.snapshots.DamagedObjectException;
 import io.byssus.snapshots.ObjectStore;
 import io.byssus.snapshots.SnapshotStore;
+import io.byssus.snapshots.StoreGuard;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
@@ -41,21 +42,25 @@ final class StoreAudit {
 
   private final ObjectStore store;
   private final StoreHealth health;
+  private final StoreGuard guard;
   private final LongSupplier nanos;
   private final long periodNanos;
   private final long retryNanos;
   private final Map<Integer, Audit> shards = new HashMap<>();
+  private final Map<Long, Long> fileReadNanos = new HashMap<>();
   private Optional<Audit> files = Optional.empty();
   private volatile boolean catalogIsCurrent;
-
-  private interface Deletion<T> {
-    void delete(T object) throws IOException;
-  }
 
   /** When an audit ran, and the snapshots or backups that it saw. */
   private record Audit(long nanos, List<Long> numbers) {}
 
-  StoreAudit(ObjectStore store, StoreHealth health, BackupConfig config, LongSupplier nanos) {
+  StoreAudit(
+      ObjectStore store,
+      StoreHealth health,
+      StoreGuard guard,
+      BackupConfig config,
+      LongSupplier nanos) {
+    this.guard = guard;
     this.store = store;
     this.health = health;
     this.nanos = nanos;
@@ -91,7 +96,7 @@ final class StoreAudit {
     catalogIsCurrent = true;
   }
 
-  /** Checks the newest backup's file, and deletes the files of removed backups, if that is due. */
+  /** Checks the backups' files, and deletes the files of removed backups, if that is due. */
   void auditFiles(ControlPlaneState state) throws IOException {
     Catalog catalog = state.catalog();
     List<Long> stored =
@@ -108,27 +113,27 @@ final class StoreAudit {
             .filter(number -> catalog.backup(number).isEmpty())
             .toList(),
         backups::delete);
-    if (!stored.isEmpty()) {
-      long newest = stored.get(stored.size() - 1);
-      try {
-        backups.read(newest);
-      } catch (DamagedObjectException e) {
-        health.backupDamaged(newest, e.getMessage());
+    long now = nanos.getAsLong();
+    fileReadNanos.values().removeIf(read -> now - read >= periodNanos);
+    for (long number : stored) {
+      if (!fileReadNanos.containsKey(number)) {
+        try {
+          backups.read(number);
+          health.backupReadable(number);
+        } catch (DamagedObjectException e) {
+          health.backupDamaged(number, e.getMessage());
+        }
+        fileReadNanos.put(number, now);
       }
     }
-
     files = Optional.of(new Audit(nanos.getAsLong(), stored));
   }
 
-  /** A store that refuses deletes is reported, but does not stop the log from being trimmed. */
-  private <T> void delete(Collection<T> garbage, Deletion<T> deletion) {
-    try {
-      for (T object : garbage) {
-        deletion.delete(object);
-        health.available(GARBAGE);
-      }
-    } catch (IOException e) {
-      health.unavailable(GARBAGE, e);
+  private <T> void delete(Collection<T> garbage, StoreHealth.Deletion<T> deletion)
+      throws IOException {
+    if (!garbage.isEmpty()) {
+      guard.requireOwnership();
+      health.deleteAll(GARBAGE, garbage, deletion);
     }
   }
 

@@ -4,6 +4,7 @@ import io.byssus.controlplane.state.Catalog;
 import io.byssus.proto.internal.v1.ShardSnapshot;
 import io.byssus.proto.internal.v1.StoredBackup;
 import java.io.IOException;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -23,8 +24,13 @@ final class StoreHealth {
   private final Set<Integer> suspects = new HashSet<>();
   private final Map<Integer, NavigableMap<Long, String>> damaged = new TreeMap<>();
   private final Map<String, String> outages = new TreeMap<>();
+  private final Map<Long, String> damagedFiles = new HashMap<>();
   private long damagedBackup;
   private String backupDamage = "";
+
+  interface Deletion<T> {
+    void delete(T object) throws IOException;
+  }
 
   /** Notes an object that could not be used, so that its shard is audited. */
   synchronized void reported(int shard, String object, boolean isCorrupt) {
@@ -74,10 +80,40 @@ final class StoreHealth {
 
   /** Notes that a backup's own file is missing or damaged, or could not be written. */
   synchronized void backupDamaged(long number, String problem) {
+    damagedFiles.put(number, problem);
     if (number > damagedBackup) {
       log.error("Backup {} cannot be restored: {}", number, problem);
       damagedBackup = number;
       backupDamage = problem;
+    }
+  }
+
+  /** Notes that a backup's own file was read. */
+  synchronized void backupReadable(long number) {
+    damagedFiles.remove(number);
+  }
+
+  /** Why a stored backup cannot be restored; empty if no problem is known. */
+  synchronized Optional<String> problem(StoredBackup backup) {
+    return Optional.ofNullable(damagedFiles.get(backup.getNumber()))
+        .or(
+            () ->
+                backup.getSnapshotsList().stream()
+                    .filter(this::isDamaged)
+                    .map(each -> damaged.get(each.getShard()).get(each.getSequence()))
+                    .findFirst())
+        .filter(problem -> backup.getStored());
+  }
+
+  /** A store that refuses deletes is reported, but does not stop the caller's other work. */
+  <T> void deleteAll(String kind, Collection<T> garbage, Deletion<T> deletion) {
+    try {
+      for (T object : garbage) {
+        deletion.delete(object);
+        available(kind);
+      }
+    } catch (IOException e) {
+      unavailable(kind, e);
     }
   }
 

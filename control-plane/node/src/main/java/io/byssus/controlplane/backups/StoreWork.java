@@ -14,7 +14,11 @@ record StoreWork(
     StoreAudit audit,
     BackupVerifier verifier,
     LogRecovery recovery,
-    ClusterRestore restore) {
+    ClusterRestore restore,
+    StoreFence fence,
+    TakeOver takeOver,
+    EarlierBackups earlier,
+    EarlierBackupList earlierList) {
 
   /** Whether a cluster may take snapshots: older releases cannot read the catalog. */
   static boolean isReady(ControlPlaneState state) {

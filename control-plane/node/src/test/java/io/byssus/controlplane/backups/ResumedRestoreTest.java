@@ -112,7 +112,9 @@ final class ResumedRestoreTest {
 
   @Test
   void aNewLeaderFinishesTheSameBackupWithoutTheCallerOrTheFormerLeader() throws Exception {
-    String id = restore.poll(request()).getClusterId();
+    RestoreClusterRequest first = request();
+    String id = restore.poll(first).getClusterId();
+    assertFalse(restore.poll(request()).getAlreadyRestored());
     interruptAtManifests();
     original.requestBackup();
     original.round("later");
@@ -126,6 +128,9 @@ final class ResumedRestoreTest {
     assertFalse(group.state.toBackup().hasRestore());
     restart();
     assertEquals(id, restore.poll(request()).getClusterId());
+    assertTrue(restore.poll(request()).getAlreadyRestored());
+    assertFalse(restore.poll(first).getAlreadyRestored());
+    assertTrue(group.lineage().descendsFrom(TestLeader.CLUSTER));
     assertRefused(ErrorCode.CLUSTER_EXISTS, request().toBuilder().setClusterName("other").build());
   }
 

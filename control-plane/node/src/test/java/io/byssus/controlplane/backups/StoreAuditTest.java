@@ -21,6 +21,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -93,6 +94,33 @@ class StoreAuditTest {
     assertEquals(Set.of("1/shared.sst", "2/manifest", "2/second.sst"), objects());
     assertEquals(Set.of(2L), cluster.files().numbers());
     assertEquals(Map.of(), cluster.health.damage());
+  }
+
+  @Test
+  void everyBackupThatCannotBeRestoredIsNamedUntilItIsRepaired() throws IOException {
+    for (String content : List.of("second", "third")) {
+      cluster.requestBackup();
+      cluster.round(content);
+    }
+    var file = cluster.files().read(1);
+    cluster.files().delete(1);
+    var second = cluster.state.catalog().backup(2).orElseThrow().getSnapshots(1);
+    cluster.objects(1).delete(second.getFolder() + "/second.sst");
+
+    cluster.auditDue();
+    assertTrue(problem(1).endsWith("/backups/1 is missing"), problem(1));
+    assertTrue(problem(2).endsWith("/second.sst is missing"), problem(2));
+    assertEquals("", problem(3));
+
+    cluster.files().write(file);
+    cluster.advance(Duration.ofHours(1));
+    cluster.auditDue();
+    assertEquals("", problem(1));
+  }
+
+  private String problem(long number) {
+    var backup = cluster.state.catalog().backup(number).orElseThrow();
+    return BackupStatus.describe(cluster.files(), backup, cluster.health).getProblem();
   }
 
   @Test

@@ -2,11 +2,14 @@ package io.byssus.controlplane.backups;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.collect.ObjectArrays;
+import io.byssus.clustermap.Lineage;
 import io.byssus.controlplane.leader.LeaderTerm;
 import io.byssus.controlplane.raft.HaltSwitch;
 import io.byssus.controlplane.state.ControlPlaneState;
 import io.byssus.controlplane.state.ControlPlaneStateMachine;
 import io.byssus.controlplane.state.Decision;
+import io.byssus.controlplane.state.OperationKind;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.model.Formats;
@@ -14,13 +17,17 @@ import io.byssus.proto.admin.v1.NamespaceSpec;
 import io.byssus.proto.admin.v1.NodeRole;
 import io.byssus.proto.admin.v1.ReplicaState;
 import io.byssus.proto.internal.v1.AssignShardsCommand;
+import io.byssus.proto.internal.v1.BackupFile;
 import io.byssus.proto.internal.v1.ControlCommand;
 import io.byssus.proto.internal.v1.CreateNamespaceCommand;
 import io.byssus.proto.internal.v1.HeartbeatRequest;
 import io.byssus.proto.internal.v1.InitClusterCommand;
+import io.byssus.proto.internal.v1.LogIdentity;
+import io.byssus.proto.internal.v1.LogReadyCommand;
 import io.byssus.proto.internal.v1.Node;
 import io.byssus.proto.internal.v1.RegisterNodeCommand;
 import io.byssus.proto.internal.v1.ReplicaReport;
+import io.byssus.proto.internal.v1.RestoreClusterCommand;
 import io.byssus.proto.internal.v1.ShardSnapshot;
 import io.byssus.proto.internal.v1.SnapshotResult;
 import io.byssus.proto.internal.v1.SnapshotTask;
@@ -43,6 +50,7 @@ import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
@@ -69,6 +77,9 @@ final class TestLeader implements LeaderTerm.Group {
   StoreHealth health;
   BackupScheduler scheduler;
   StoreAudit audit;
+  StoreFence fence;
+  TakeOver takeOver;
+  EarlierBackups earlier;
   int failures;
   long appliedPosition;
   private final Path directory;
@@ -128,6 +139,49 @@ final class TestLeader implements LeaderTerm.Group {
                     .setShardCount(2)
                     .setReplicationFactor(2)
                     .setLogFormatVersion(Formats.HIGHEST)));
+    place();
+    leader.submit(
+        ControlCommand.newBuilder()
+            .setCreateNamespace(
+                CreateNamespaceCommand.newBuilder()
+                    .setSpec(NamespaceSpec.newBuilder().setName("films"))));
+  }
+
+  /** Continues as a new cluster that is initialised from another one's newest backup. */
+  void restoreFrom(TestLeader source, String clusterId) throws IOException {
+    BackupStore backups = new BackupStore(source.store, source.state.image().clusterId());
+    BackupFile file = backups.read(backups.numbers().last());
+    state = ControlPlaneState.initial();
+    newTerm();
+    leader.submit(
+        ControlCommand.newBuilder()
+            .setRestoreCluster(
+                RestoreClusterCommand.newBuilder()
+                    .setCluster(
+                        InitClusterCommand.newBuilder()
+                            .setClusterId(clusterId)
+                            .setClusterName("restored")
+                            .setShardCount(2)
+                            .setReplicationFactor(2)
+                            .setLogFormatVersion(Formats.HIGHEST))
+                    .setIncarnation(2)
+                    .setSourceStore(source.store.url())
+                    .setBackup(file.getBackup())
+                    .setState(file.getState())));
+    place();
+    withLog();
+  }
+
+  /** Records a log, without which a change of the cluster's entry removes the shards. */
+  TestLeader withLog() {
+    leader.submit(
+        ControlCommand.newBuilder()
+            .setLogReady(
+                LogReadyCommand.newBuilder().setLog(LogIdentity.newBuilder().setTopic("wal"))));
+    return this;
+  }
+
+  private void place() {
     for (String server : SERVERS) {
       Node.Builder node =
           Node.newBuilder()
@@ -143,11 +197,6 @@ final class TestLeader implements LeaderTerm.Group {
     shards.addShardsBuilder().setShard(0).addAllReplicas(SERVERS);
     shards.addShardsBuilder().setShard(1).addAllReplicas(SERVERS);
     leader.submit(ControlCommand.newBuilder().setAssignShards(shards));
-    leader.submit(
-        ControlCommand.newBuilder()
-            .setCreateNamespace(
-                CreateNamespaceCommand.newBuilder()
-                    .setSpec(NamespaceSpec.newBuilder().setName("films"))));
   }
 
   /** Opens a store in a folder of the test's directory. */
@@ -168,8 +217,50 @@ final class TestLeader implements LeaderTerm.Group {
             () -> TimeUnit.MILLISECONDS.toNanos(nowMs));
     tasks = new SnapshotTasks(leader, CONFIG, () -> failures++);
     health = new StoreHealth();
-    scheduler = new BackupScheduler(leader, CONFIG, store, tasks, health);
-    audit = new StoreAudit(store, health, CONFIG, leader::nanos);
+    fence = new StoreFence(leader, CONFIG, store, health);
+    scheduler = new BackupScheduler(leader, CONFIG, store, tasks, health, fence);
+    audit = new StoreAudit(store, health, fence, CONFIG, leader::nanos);
+    takeOver = new TakeOver(leader, StoreConfig.of(store.url()), fence);
+    earlier = new EarlierBackups(leader, StoreConfig.of(store.url()), fence);
+  }
+
+  /** Runs the loops of the claims and of the take-over in some clusters, for a time. */
+  static void run(Duration time, TestLeader... clusters) throws IOException {
+    Duration tick = Duration.ofSeconds(1);
+    for (long i = 0; i < time.dividedBy(tick); i++) {
+      for (TestLeader each : clusters) {
+        each.fence.turn(
+            each.state,
+            state -> each.audit.requireCurrentCatalog(state.image().clusterId(), state::catalog));
+        each.takeOver.turn(each.state);
+        each.advance(tick);
+      }
+    }
+  }
+
+  /** Runs 'byssus admin take-over' to its end, while some other clusters run. */
+  Operation takeOver(boolean originalIsGone, TestLeader... running) throws IOException {
+    Map<String, String> arguments = Map.of("original_is_gone", Boolean.toString(originalIsGone));
+    long id = earlier.start(OperationKind.TAKE_OVER.with(arguments)).getId();
+    run(TakeOver.WATCH.multipliedBy(2), ObjectArrays.concat(this, running));
+    return operation(id);
+  }
+
+  /** Starts another cluster on the same store, with a copy of this one's state and clock. */
+  TestLeader copy() throws IOException {
+    TestLeader copy = new TestLeader(directory);
+    copy.state = ControlPlaneState.of(state.toSnapshot());
+    copy.nowMs = nowMs;
+    copy.newTerm();
+    return copy;
+  }
+
+  boolean holds() {
+    return fence.holds(state);
+  }
+
+  Lineage lineage() {
+    return Lineage.of(state.image());
   }
 
   void advance(Duration time) {

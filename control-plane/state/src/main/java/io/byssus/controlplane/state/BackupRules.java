@@ -107,7 +107,7 @@ public final class BackupRules {
   }
 
   private static Changes remove(ControlPlaneState state, StoredBackup backup) {
-    Optional<Operation> user = StoreOperations.using(state, backup.getNumber());
+    Optional<Operation> user = StoreOperations.users(state, backup.getNumber()).findFirst();
     if (user.isPresent()) {
       throw ByssusException.invalid(
           "number",
@@ -135,7 +135,7 @@ public final class BackupRules {
             .skip(MAX_SCHEDULED)
             .collect(Collectors.toSet());
     return state.catalog().backups().stream()
-        .filter(backup -> StoreOperations.using(state, backup.getNumber()).isEmpty())
+        .filter(backup -> StoreOperations.users(state, backup.getNumber()).findAny().isEmpty())
         .filter(
             backup ->
                 backup.getCompletedMs() == 0

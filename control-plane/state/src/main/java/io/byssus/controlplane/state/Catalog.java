@@ -5,6 +5,7 @@ import io.byssus.proto.internal.v1.ShardCatalog;
 import io.byssus.proto.internal.v1.ShardSnapshot;
 import io.byssus.proto.internal.v1.SkippedNumbers;
 import io.byssus.proto.internal.v1.SnapshotCatalog;
+import io.byssus.proto.internal.v1.StoreClaim;
 import io.byssus.proto.internal.v1.StoredBackup;
 import java.util.Collection;
 import java.util.Collections;
@@ -21,25 +22,34 @@ import java.util.function.Predicate;
  */
 public final class Catalog {
   static final Catalog NONE =
-      new Catalog(new TreeMap<>(), new TreeMap<>(), 0, 0, SkippedNumbers.getDefaultInstance());
+      new Catalog(
+          new TreeMap<>(),
+          new TreeMap<>(),
+          0,
+          0,
+          SkippedNumbers.getDefaultInstance(),
+          StoreClaim.getDefaultInstance());
 
   private final NavigableMap<Integer, ShardCatalog> shards;
   private final NavigableMap<Long, StoredBackup> backups;
   private final long lastBackup;
   private final long lastStartedMs;
   private final SkippedNumbers skipped;
+  private final StoreClaim claim;
 
   private Catalog(
       NavigableMap<Integer, ShardCatalog> shards,
       NavigableMap<Long, StoredBackup> backups,
       long lastBackup,
       long lastStartedMs,
-      SkippedNumbers skipped) {
+      SkippedNumbers skipped,
+      StoreClaim claim) {
     this.shards = shards;
     this.backups = backups;
     this.lastBackup = lastBackup;
     this.lastStartedMs = lastStartedMs;
     this.skipped = skipped;
+    this.claim = claim;
   }
 
   static Catalog of(ControlSnapshot snapshot) {
@@ -51,7 +61,8 @@ public final class Catalog {
             backups,
             stored.getLastBackup(),
             stored.getLastStartedMs(),
-            stored.getSkipped())
+            stored.getSkipped(),
+            stored.getClaim())
         .withShards(stored.getShardsList());
   }
 
@@ -66,6 +77,9 @@ public final class Catalog {
       if (skipped.getLastBackup() != 0) {
         snapshot.getCatalogBuilder().setSkipped(skipped);
       }
+    }
+    if (!claim.equals(StoreClaim.getDefaultInstance())) {
+      snapshot.getCatalogBuilder().setClaim(claim);
     }
   }
 
@@ -159,15 +173,24 @@ public final class Catalog {
     return lastStartedMs;
   }
 
+  /** The cluster's latest claim to its folder in the store; sequence 0 if it has made none. */
+  public StoreClaim claim() {
+    return claim;
+  }
+
+  Catalog withClaim(StoreClaim next) {
+    return new Catalog(shards, backups, lastBackup, lastStartedMs, skipped, next);
+  }
+
   Catalog withShards(Collection<ShardCatalog> changed) {
     NavigableMap<Integer, ShardCatalog> next = new TreeMap<>(shards);
     changed.forEach(shard -> next.put(shard.getShard(), shard));
-    return new Catalog(next, backups, lastBackup, lastStartedMs, skipped);
+    return new Catalog(next, backups, lastBackup, lastStartedMs, skipped, claim);
   }
 
   /** Returns the catalog of a new log that continues from one snapshot of every shard. */
   Catalog withOrigins(List<ShardSnapshot> origins) {
-    return new Catalog(new TreeMap<>(), backups, lastBackup, 0, skipped)
+    return new Catalog(new TreeMap<>(), backups, lastBackup, 0, skipped, claim)
         .withShards(
             origins.stream()
                 .map(
@@ -183,14 +206,14 @@ public final class Catalog {
     NavigableMap<Long, StoredBackup> next = new TreeMap<>(backups);
     next.put(backup.getNumber(), backup);
     return backup.getNumber() > lastBackup
-        ? new Catalog(shards, next, backup.getNumber(), backup.getStartedMs(), skipped)
-        : new Catalog(shards, next, lastBackup, lastStartedMs, skipped);
+        ? new Catalog(shards, next, backup.getNumber(), backup.getStartedMs(), skipped, claim)
+        : new Catalog(shards, next, lastBackup, lastStartedMs, skipped, claim);
   }
 
   Catalog withoutBackups(Predicate<StoredBackup> removed) {
     NavigableMap<Long, StoredBackup> next = new TreeMap<>(backups);
     next.values().removeIf(removed);
-    return new Catalog(shards, next, lastBackup, lastStartedMs, skipped);
+    return new Catalog(shards, next, lastBackup, lastStartedMs, skipped, claim);
   }
 
   @Override
@@ -200,11 +223,12 @@ public final class Catalog {
         && backups.equals(that.backups)
         && lastBackup == that.lastBackup
         && lastStartedMs == that.lastStartedMs
-        && skipped.equals(that.skipped);
+        && skipped.equals(that.skipped)
+        && claim.equals(that.claim);
   }
 
   @Override
   public int hashCode() {
-    return Objects.hash(shards, backups, lastBackup, lastStartedMs, skipped);
+    return Objects.hash(shards, backups, lastBackup, lastStartedMs, skipped, claim);
   }
 }

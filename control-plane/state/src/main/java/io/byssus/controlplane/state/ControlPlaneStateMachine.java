@@ -122,6 +122,7 @@ public final class ControlPlaneStateMachine {
       case REPLACE -> Changes.of(ReplaceRules.change(state, command.getReplace(), now));
       case CHANGE_POLICY -> AccessRules.change(state, command.getChangePolicy(), now);
       case POOL -> PoolRules.apply(state, command.getPool(), now);
+      case LINEAGE -> LineageRules.apply(state, command.getLineage(), now);
       case CHANGE_MEMBER -> Changes.of(MemberRules.change(image, command.getChangeMember()));
       case RECOVER_GROUP, COMMAND_NOT_SET -> throw new IllegalArgumentException("unknown command");
     };

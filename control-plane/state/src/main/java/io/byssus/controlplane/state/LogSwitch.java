@@ -112,9 +112,7 @@ public final class LogSwitch {
       throw alreadyInitialised();
     }
     Cluster cluster =
-        LineageRules.restored(command).toBuilder()
-            .setIncarnation(command.getIncarnation())
-            .build();
+        LineageRules.restored(command).toBuilder().setIncarnation(command.getIncarnation()).build();
     // The new cluster numbers its backups from 1, and none of them may take an origin as recent.
     List<ShardSnapshot> origins =
         command.getBackup().getSnapshotsList().stream()

@@ -19,8 +19,12 @@ public enum OperationKind {
   SET_REPLICAS("set-replicas", Runner.PLACEMENT),
   /** Waits for a backup. Argument: number. */
   BACKUP("backup", Runner.LEADER),
-  /** Checks a backup's objects. Arguments: number, deep. */
+  /** Checks a backup's objects. Arguments: deep, and number or an ancestor's url. */
   VERIFY_BACKUP("verify-backup", Runner.LEADER),
+  /** Deletes an ancestor's backup. Argument: url. */
+  DELETE_BACKUP("delete-backup", Runner.LEADER),
+  /** Takes over the ancestors, or ends a fence. Argument: original_is_gone. */
+  TAKE_OVER("take-over", Runner.LEADER),
   /** Replaces the log. Arguments: prefer, log_is_gone, and the old log's incarnation. */
   RECOVER_LOG("recover-log", Runner.LEADER),
   /** Compares replicas. Argument: shard, or none for all shards. */

@@ -24,6 +24,9 @@ import java.util.TreeMap;
 public final class OperationPlanner {
   static final Duration KEPT = Duration.ofDays(7);
 
+  /** The first format that stores the progress of a running restore. */
+  private static final int RESUMING_FORMAT = 4;
+
   private OperationPlanner() {}
 
   /**
@@ -59,6 +62,8 @@ public final class OperationPlanner {
                 .setAssignOperation(
                     AssignOperationCommand.newBuilder().setId(operation.getId()).setNodeId(least))
                 .build());
+      } else if (runner == OperationKind.Runner.SERVER && state.format() >= RESUMING_FORMAT) {
+        checkpoint(operation, reports).ifPresent(plan::add);
       }
     }
     if (old) {
@@ -69,6 +74,23 @@ public final class OperationPlanner {
               .build());
     }
     return plan;
+  }
+
+  /** Stores the finished shards of a restore, so that its next run skips them. */
+  private static Optional<ControlCommand> checkpoint(
+      Operation operation, Map<String, List<OperationReport>> reports) {
+    return report(operation, reports)
+        .map(OperationReport::getProgress)
+        .filter(progress -> progress.getDone() > operation.getProgress().getDone())
+        .map(
+            progress ->
+                ControlCommand.newBuilder()
+                    .setAssignOperation(
+                        AssignOperationCommand.newBuilder()
+                            .setId(operation.getId())
+                            .setNodeId(operation.getNodeId())
+                            .setProgress(progress.toBuilder().clearStep()))
+                    .build());
   }
 
   /** The number of operations on each node of a role that is up. */

@@ -102,9 +102,10 @@ final class OperationRules {
         .operations()
         .get(command.getId())
         .filter(Operations::runs)
-        .filter(operation -> !operation.getNodeId().equals(command.getNodeId()))
-        .map(operation -> operation.toBuilder().setNodeId(command.getNodeId()).build())
-        .map(operation -> Changes.ofOperations(List.of(operation)))
+        .filter(each -> command.hasProgress() || !each.getNodeId().equals(command.getNodeId()))
+        .map(operation -> operation.toBuilder().setNodeId(command.getNodeId()))
+        .map(next -> command.hasProgress() ? next.setProgress(command.getProgress()) : next)
+        .map(next -> Changes.ofOperations(List.of(next.build())))
         .orElse(Changes.NONE);
   }
 

@@ -1,6 +1,9 @@
 package io.byssus.controlplane.state;
 
+import io.byssus.model.Formats;
 import io.byssus.proto.internal.v1.Cluster;
+import io.byssus.proto.internal.v1.CompletedTakeOver;
+import io.byssus.proto.internal.v1.ControlSnapshot;
 import io.byssus.proto.internal.v1.ShardCatalog;
 import io.byssus.proto.internal.v1.ShardSnapshot;
 import io.byssus.proto.internal.v1.SkippedNumbers;
@@ -27,6 +30,26 @@ final class RecoveredCatalog {
    */
   static SnapshotCatalog of(
       ControlPlaneState survivor, Cluster cluster, List<StoredBackup> stored) {
+    SnapshotCatalog.Builder catalog = merge(survivor, cluster, stored, true);
+    if (cluster.getLogFormatVersion() >= Formats.CLAIMS) {
+      catalog.setClaim(survivor.catalog().claim().toBuilder().setRecovered(true));
+    }
+    return catalog.build();
+  }
+
+  /**
+   * The catalog of a fenced cluster that has taken over its folder. It keeps the other cluster's
+   * backups, but builds no replica from them, because that cluster may have followed another log.
+   */
+  static Catalog takenOver(ControlPlaneState state, CompletedTakeOver takeOver) {
+    Cluster cluster = state.image().cluster().orElseThrow();
+    SnapshotCatalog.Builder catalog =
+        merge(state, cluster, takeOver.getBackupsList(), false).setClaim(takeOver.getClaim());
+    return Catalog.of(ControlSnapshot.newBuilder().setCatalog(catalog).build());
+  }
+
+  private static SnapshotCatalog.Builder merge(
+      ControlPlaneState survivor, Cluster cluster, List<StoredBackup> stored, boolean sameHistory) {
     Catalog known = survivor.catalog();
     NavigableMap<Long, StoredBackup> backups = new TreeMap<>();
     stored.forEach(backup -> backups.put(backup.getNumber(), backup));
@@ -53,7 +76,9 @@ final class RecoveredCatalog {
       for (StoredBackup backup : backups.values()) {
         ShardSnapshot snapshot = backup.getSnapshots(shard);
         lastSequence = Math.max(lastSequence, snapshot.getSequence());
-        if (snapshot.getIncarnation() == incarnation && snapshot.getSequence() >= first) {
+        if (sameHistory
+            && snapshot.getIncarnation() == incarnation
+            && snapshot.getSequence() >= first) {
           // It replaces a snapshot with the same sequence that the survivor never committed.
           snapshots.put(snapshot.getSequence(), snapshot);
         }
@@ -70,7 +95,6 @@ final class RecoveredCatalog {
             SkippedNumbers.newBuilder()
                 .setLastSequence(lastSequence + SKIPPED_SEQUENCES)
                 .setFirstBackup(newestFile + 1)
-                .setLastBackup(lastBackup + SKIPPED_BACKUPS))
-        .build();
+                .setLastBackup(lastBackup + SKIPPED_BACKUPS));
   }
 }

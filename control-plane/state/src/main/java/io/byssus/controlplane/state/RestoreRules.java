@@ -6,9 +6,11 @@ import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.model.NamespaceNames;
 import io.byssus.proto.admin.v1.NamespaceSpec;
+import io.byssus.proto.admin.v1.RestoreEarlierNamespaceRequest;
 import io.byssus.proto.admin.v1.RestoreNamespaceRequest;
 import io.byssus.proto.internal.v1.Cluster;
 import io.byssus.proto.internal.v1.CreateNamespaceCommand;
+import io.byssus.proto.internal.v1.EarlierRestore;
 import io.byssus.proto.internal.v1.MapChange;
 import io.byssus.proto.internal.v1.NamespaceEntry;
 import io.byssus.proto.internal.v1.ShardCatalog;
@@ -24,7 +26,8 @@ import java.util.Optional;
 
 /**
  * How the restore of a namespace begins, and the snapshots that it reads. Its operation has the
- * arguments namespace, namespace_id, into, into_id, and either at_ms or backup. Pure.
+ * arguments namespace, namespace_id, into, into_id, and one of at_ms, backup and an ancestor's url.
+ * Pure.
  */
 public final class RestoreRules {
   private RestoreRules() {}
@@ -34,12 +37,7 @@ public final class RestoreRules {
     if (running(state, request).isPresent()) {
       return Changes.NONE;
     }
-    RequestChecks checks = new RequestChecks();
-    checks.require(!request.getNamespace().isEmpty(), "namespace", "must be set");
-    checks.require(
-        NamespaceNames.problem(request.getInto()).isEmpty() && !request.getInto().startsWith("_"),
-        "into",
-        "must be 1 to 62 characters of a-z, 0-9 and -, starting with a letter");
+    RequestChecks checks = checkNames(request.getNamespace(), request.getInto());
     checks.require(
         request.getAtMs() > 0 || request.getBackup() != 0, "at_ms", "or backup must be set");
     checks.require(request.getAtMs() <= nowMs, "at_ms", "must not be in the future");
@@ -58,11 +56,35 @@ public final class RestoreRules {
               .orElseThrow(
                   () -> notFound(state.image(), request.getNamespace(), request.getAtMs()));
     }
-    NamespaceSpec spec = NamespaceSpecs.of(source).toBuilder().setName(request.getInto()).build();
+    return begin(state, source, arguments(request), nowMs);
+  }
+
+  static Changes startEarlier(ControlPlaneState state, EarlierRestore restore, long nowMs) {
+    RestoreEarlierNamespaceRequest request = restore.getRequest();
+    if (running(state, request).isPresent()) {
+      return Changes.NONE;
+    }
+    checkNames(request.getNamespace(), request.getInto()).done();
+    return begin(state, restore.getSource(), arguments(request), nowMs);
+  }
+
+  private static RequestChecks checkNames(String namespace, String into) {
+    RequestChecks checks = new RequestChecks();
+    checks.require(!namespace.isEmpty(), "namespace", "must be set");
+    checks.require(
+        NamespaceNames.problem(into).isEmpty() && !into.startsWith("_"),
+        "into",
+        "must be 1 to 62 characters of a-z, 0-9 and -, starting with a letter");
+    return checks;
+  }
+
+  private static Changes begin(
+      ControlPlaneState state, NamespaceEntry source, Map<String, String> asked, long nowMs) {
+    NamespaceSpec spec = NamespaceSpecs.of(source).toBuilder().setName(asked.get("into")).build();
     List<MapChange> created =
         NamespaceLifecycle.create(
             state, CreateNamespaceCommand.newBuilder().setSpec(spec).build(), nowMs);
-    Map<String, String> arguments = new HashMap<>(arguments(request));
+    Map<String, String> arguments = new HashMap<>(asked);
     arguments.put("namespace_id", Integer.toString(source.getRules().getNamespaceId()));
     arguments.put("into_id", Integer.toString(state.nextNamespaceId()));
     return Changes.of(created)
@@ -72,10 +94,24 @@ public final class RestoreRules {
   /** The running operation that serves a request. */
   public static Optional<Operation> running(
       ControlPlaneState state, RestoreNamespaceRequest request) {
+    return running(state, arguments(request));
+  }
+
+  /** The running operation that serves a request for an ancestor's backup. */
+  public static Optional<Operation> running(
+      ControlPlaneState state, RestoreEarlierNamespaceRequest request) {
+    return running(state, arguments(request));
+  }
+
+  private static Optional<Operation> running(ControlPlaneState state, Map<String, String> asked) {
     return OperationKind.RESTORE_NAMESPACE.running(state).stream()
-        .filter(
-            each -> each.getArgumentsMap().entrySet().containsAll(arguments(request).entrySet()))
+        .filter(each -> each.getArgumentsMap().entrySet().containsAll(asked.entrySet()))
         .findFirst();
+  }
+
+  private static Map<String, String> arguments(RestoreEarlierNamespaceRequest request) {
+    return Map.of(
+        "namespace", request.getNamespace(), "into", request.getInto(), "url", request.getUrl());
   }
 
   private static Map<String, String> arguments(RestoreNamespaceRequest request) {
@@ -108,7 +144,7 @@ public final class RestoreRules {
   }
 
   /** The namespace that had a name when a backup began, or else when it was completed. */
-  private static NamespaceEntry source(ClusterImage image, String name, StoredBackup backup) {
+  public static NamespaceEntry source(ClusterImage image, String name, StoredBackup backup) {
     NamespaceEntry source =
         named(image, name, backup.getStartedMs())
             .or(() -> named(image, name, backup.getCompletedMs()))

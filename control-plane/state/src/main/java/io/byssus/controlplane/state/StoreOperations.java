@@ -31,13 +31,12 @@ public final class StoreOperations {
         .findFirst();
   }
 
-  /** A running operation that needs a backup. */
-  static Optional<Operation> using(ControlPlaneState state, long backup) {
+  /** The running operations that need a backup. */
+  static Stream<Operation> users(ControlPlaneState state, long backup) {
     return Stream.of(
             OperationKind.BACKUP, OperationKind.VERIFY_BACKUP, OperationKind.RESTORE_NAMESPACE)
         .flatMap(kind -> kind.running(state).stream())
-        .filter(each -> number(each, "number") == backup || number(each, "backup") == backup)
-        .findFirst();
+        .filter(each -> number(each, "number") == backup || number(each, "backup") == backup);
   }
 
   /** A running operation that prevents a snapshot from becoming its shard's floor. */

@@ -32,6 +32,7 @@ import picocli.CommandLine.Command;
       AdminRebuildReplicaCommand.class,
       AdminRepairTopicsCommand.class,
       AdminRecoverLogCommand.class,
+      AdminTakeOverCommand.class,
       AdminRebuildDefinitionsCommand.class,
       AdminFinishUpgradeCommand.class,
       AdminClusterCommand.class,

@@ -13,9 +13,9 @@ import io.byssus.client.RefusedException;
 import io.byssus.client.admin.ClusterDescription;
 import io.byssus.client.admin.ClusterSettings;
 import io.byssus.client.backups.RestoreSettings;
+import io.byssus.client.backups.RestoredCluster;
 import io.byssus.model.ErrorCode;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicInteger;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -177,26 +177,15 @@ final class AdminInitCommand extends Subcommand {
             logReplicationFactor == null);
     OperationProgressLine line = new OperationProgressLine(streams);
     try (ByssusClient client = connection.open()) {
-      String id;
-      AtomicInteger polls = new AtomicInteger();
+      RestoredCluster restored;
       try {
-        id =
-            client
-                .backups()
-                .restoreCluster(
-                    settings,
-                    step -> {
-                      polls.incrementAndGet();
-                      if (!output.json()) {
-                        line.show(step);
-                      }
-                    });
+        restored = client.backups().restore(settings, output.json() ? step -> {} : line::show);
       } finally {
         line.end();
       }
       ClusterDescription cluster = client.admin().describeCluster();
-      print(id, "cluster " + cluster.name() + " is restored, id " + id);
-      if (polls.get() == 1) {
+      print(restored.id(), "cluster " + cluster.name() + " is restored, id " + restored.id());
+      if (restored.alreadyRestored()) {
         streams
             .err()
             .println("note: an earlier command restored the cluster; this one changed nothing.");
@@ -205,7 +194,8 @@ final class AdminInitCommand extends Subcommand {
           .err()
           .println(
               "note: if the backup has definitions, they are frozen until you run 'byssus admin"
-                  + " rebuild-definitions'.");
+                  + " rebuild-definitions'. Unless this is a drill, run 'byssus admin take-over'"
+                  + " first.");
       warnOfFewCopies(cluster.logReplicationFactor());
     }
     return ExitCodes.OK;

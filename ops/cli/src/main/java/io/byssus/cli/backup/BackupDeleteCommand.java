@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.byssus.cli.core.ClientCommand;
 import io.byssus.cli.core.ExitCodes;
 import io.byssus.cli.core.Output;
+import io.byssus.cli.operations.OperationsWatchCommand;
 import io.byssus.client.ByssusClient;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -14,7 +15,9 @@ import picocli.CommandLine.Parameters;
     name = "delete",
     description = {
       "Deletes a backup before it expires.",
-      "Files that other backups share are kept. The only complete backup cannot be deleted."
+      "Files that other backups share are kept. The only complete backup cannot be deleted. The"
+          + " backups of the cluster from which this one was restored can be deleted after 'byssus"
+          + " admin take-over'."
     },
     footer = {"", "Example:", "  byssus backup delete 12"})
 final class BackupDeleteCommand extends ClientCommand {
@@ -24,12 +27,18 @@ final class BackupDeleteCommand extends ClientCommand {
   @Parameters(
       index = "0",
       paramLabel = "NUMBER",
-      converter = BackupNumberText.class,
-      description = "The backup's number, as listed by 'byssus backup list'.")
-  private long number;
+      converter = BackupName.Text.class,
+      description =
+          "The backup's number, or an earlier backup's URL, as listed by 'byssus backup list'.")
+  private BackupName backup;
 
   @Override
   protected int run(ByssusClient client) {
+    if (backup.url().isPresent()) {
+      long operation = client.backups().deleteEarlier(backup.url().get()).id();
+      return OperationsWatchCommand.await(client, operation, streams, output);
+    }
+    long number = backup.number();
     client.backups().delete(number);
     output.print(
         streams,

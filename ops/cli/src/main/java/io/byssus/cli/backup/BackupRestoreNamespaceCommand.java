@@ -45,9 +45,9 @@ final class BackupRestoreNamespaceCommand extends ClusterOperationCommand {
   @Option(
       names = "--backup",
       paramLabel = "NUMBER",
-      converter = BackupNumberText.class,
-      description = "Restore the state in this backup.")
-  private Long backup;
+      converter = BackupName.Text.class,
+      description = "Restore the state in this backup. Name an earlier backup by its URL.")
+  private BackupName backup;
 
   @Option(
       names = "--into",
@@ -65,8 +65,11 @@ final class BackupRestoreNamespaceCommand extends ClusterOperationCommand {
 
   @Override
   protected OperationDescription start(ByssusClient client) {
-    return at == null
-        ? client.backups().restoreNamespace(namespace, backup, into)
-        : client.backups().restoreNamespace(namespace, at, into);
+    if (at != null) {
+      return client.backups().restoreNamespace(namespace, at, into);
+    }
+    return backup.url().isPresent()
+        ? client.backups().restoreEarlierNamespace(namespace, backup.url().get(), into)
+        : client.backups().restoreNamespace(namespace, backup.number(), into);
   }
 }

@@ -54,16 +54,19 @@ final class BackupVerifyCommand extends ClusterOperationCommand {
       index = "0",
       arity = "0..1",
       paramLabel = "NUMBER",
-      converter = BackupNumberText.class,
-      description = "The backup's number. Default: the newest complete backup")
-  private long number;
+      converter = BackupName.Text.class,
+      description =
+          "The backup's number, or an earlier backup's URL. Default: the newest complete backup")
+  private BackupName backup = BackupName.NEWEST;
 
   @Option(names = "--deep", description = "Also read every object, and check its hash.")
   private boolean deep;
 
   @Override
   protected OperationDescription start(ByssusClient client) {
-    return client.backups().verify(number, deep);
+    return backup.url().isPresent()
+        ? client.backups().verifyEarlier(backup.url().get(), deep)
+        : client.backups().verify(backup.number(), deep);
   }
 
   @Override
@@ -76,6 +79,11 @@ final class BackupVerifyCommand extends ClusterOperationCommand {
       throw usage(
           "--no-wait cannot be combined with --store, because this command runs the check itself");
     }
+    if (backup.url().isPresent()) {
+      throw usage(
+          "a backup's URL cannot be combined with --store; pass it as the value of --store");
+    }
+    long number = backup.number();
     BackupUrl url = store.url();
     if (number != 0 && url.number().orElse(number) != number) {
       throw usage(

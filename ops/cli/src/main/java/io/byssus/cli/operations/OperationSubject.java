@@ -16,9 +16,12 @@ final class OperationSubject {
     }
     Map<String, String> arguments = operation.arguments();
     return switch (operation.kind()) {
-      case "backup", "verify-backup" ->
-          "backup " + arguments.get("number") + (isSet(arguments, "deep") ? ", deep" : "");
+      case "backup", "verify-backup", "delete-backup" ->
+          "backup "
+              + arguments.getOrDefault("url", arguments.get("number"))
+              + (isSet(arguments, "deep") ? ", deep" : "");
       case "restore-namespace" -> restore(arguments);
+      case "take-over" -> "the original cluster";
       case "recover-log" -> recovery(arguments);
       default ->
           new TreeMap<>(arguments)
@@ -32,7 +35,7 @@ final class OperationSubject {
     String source =
         arguments.containsKey("at_ms")
             ? "at " + Instant.ofEpochMilli(Long.parseLong(arguments.get("at_ms")))
-            : "from backup " + arguments.get("backup");
+            : "from backup " + arguments.getOrDefault("url", arguments.get("backup"));
     return arguments.get("namespace") + " " + source + " into " + arguments.get("into");
   }
 

@@ -89,7 +89,10 @@ final class NamespaceHistory {
       assertEquals(live.keySet(), found.keySet(), ended::toString);
       found.forEach((key, record) -> assertRecord(live.get(key), record));
       String count = String.format(Locale.ROOT, "Restored %,d record", live.size());
-      assertTrue(ended.result().startsWith(count), ended.result());
+      // A run that resumes counts only its own records.
+      assertTrue(
+          ended.result().startsWith(count) || ended.result().contains("an earlier run"),
+          ended.result());
       if (settings.maxVersions() > 1) {
         for (Key key : live.keySet().stream().limit(MAX_VERSION_CHECKS).toList()) {
           assertEquals(1, into.versions(key, VersionQuery.all()).versions().size(), key::toString);

@@ -76,7 +76,7 @@ final class RestoreFaultsTest {
 
   private void aKilledServerIsReplaced() throws Exception {
     OperationDescription restore = startSlowly("killed");
-    String server = await(restore, now -> now.progress().done() >= 1).nodeId();
+    String server = await(restore, now -> now.progress().done() >= 2).nodeId();
     Awaitility.await().until(() -> Files.exists(workDirectory(server)));
 
     cluster.processes().process(server).kill();
@@ -85,6 +85,7 @@ final class RestoreFaultsTest {
     restart(server);
 
     moment.assertRestoredBy(client, restore);
+    assertTrue(end(restore).result().contains("an earlier run"), "the restore has resumed");
     assertFalse(Files.exists(workDirectory(server)));
   }
 
@@ -135,7 +136,8 @@ final class RestoreFaultsTest {
   }
 
   private void aDamagedObjectIsNamed() throws IOException {
-    try (Stream<Path> objects = Files.walk(store)) {
+    try (Stream<Path> objects =
+        Files.walk(store.resolve(client.admin().describeCluster().id()).resolve("shards"))) {
       for (Path file :
           objects.filter(path -> path.toString().matches(".*/shards/1/.*sst")).toList()) {
         byte[] bytes = Files.readAllBytes(file);

@@ -16,10 +16,13 @@ import io.byssus.proto.operations.v1.OperationProgress;
 import io.byssus.runtime.Await;
 import io.byssus.runtime.DataDirectory;
 import io.byssus.runtime.kafka.KafkaClients;
+import io.byssus.snapshots.BackupStore;
+import io.byssus.snapshots.BackupUrl;
 import io.byssus.snapshots.DamagedObjectException;
 import io.byssus.snapshots.ObjectStore;
 import io.byssus.snapshots.RetryingStore;
 import io.byssus.snapshots.SnapshotStore;
+import io.byssus.snapshots.StoreConfig;
 import io.byssus.storage.NodeStorage;
 import io.byssus.storage.Shard;
 import io.byssus.storage.ShardCopy;
@@ -46,8 +49,8 @@ import org.slf4j.LoggerFactory;
  * The snapshot's files cannot be reused, because the new namespace's id changes the shard of every
  * key.
  *
- * <p>The work directory holds one shard at a time. No progress is stored: if the server stops, the
- * next run starts with the first shard.
+ * <p>The work directory holds one shard at a time. The operation stores the number of finished
+ * shards, so after a server has stopped, the next run skips them.
  */
 final class NamespaceRestore {
   private static final Logger log = LoggerFactory.getLogger(NamespaceRestore.class);
@@ -80,6 +83,7 @@ final class NamespaceRestore {
       ControlPlaneClient controlPlane,
       Optional<Path> tls,
       Optional<ObjectStore> store,
+      Optional<StoreConfig> storeConfig,
       KafkaClients kafka,
       NodeStorage storage,
       Clock clock) {}
@@ -98,11 +102,12 @@ final class NamespaceRestore {
                 POLL_INTERVAL,
                 () -> server.map.get().cluster().filter(Cluster::hasLog))
             .orElseThrow();
-    progress = new RestoreProgress(cluster.getShardCount(), listener);
+    int first = Math.toIntExact(operation.getProgress().getDone());
+    progress = new RestoreProgress(first, cluster.getShardCount(), listener);
     try (RestoreWriter writer =
         new RestoreWriter(request, server.map, server.tls, server.clock, progress)) {
       writer.checkNamespace();
-      for (int shard = 0; shard < cluster.getShardCount(); shard++) {
+      for (int shard = first; shard < cluster.getShardCount(); shard++) {
         restore(shard, writer);
         progress.shardDone();
       }
@@ -112,8 +117,15 @@ final class NamespaceRestore {
     } finally {
       deleteQuietly(server.directory);
     }
-    return "Restored %s of namespace '%s' %s into namespace '%s'."
-        .formatted(progress.records(), request.namespace(), request.source(), request.into());
+    return "Restored %s of namespace '%s' %s into namespace '%s'.%s"
+        .formatted(
+            progress.records(),
+            request.namespace(),
+            request.source(),
+            request.into(),
+            first == 0
+                ? ""
+                : " The count omits %d shard(s) that an earlier run restored.".formatted(first));
   }
 
   private RuntimeException withNextStep(RuntimeException failure) {
@@ -143,6 +155,9 @@ final class NamespaceRestore {
   /** Fills the work directory, and returns the cluster with the log that continues its content. */
   private Cluster download(int shard) throws IOException {
     DataDirectory.deleteTree(server.directory);
+    if (request.url().isPresent()) {
+      return downloadEarlier(BackupUrl.parse(request.url().get()), shard);
+    }
     FindSnapshotsResponse found = findSnapshots(shard);
     Cluster cluster =
         server
@@ -153,12 +168,7 @@ final class NamespaceRestore {
             .orElseThrow(() -> new IOException("this server's cluster map is out of date"));
     Files.createDirectories(server.directory);
     if (found.getSnapshotsCount() > 0) {
-      ObjectStore retrying =
-          RetryingStore.whileThrottled(
-              store(),
-              (cause, attempts) ->
-                  progress.step(
-                      "downloading shard " + shard + "; retrying: " + cause.getMessage()));
+      ObjectStore retrying = retrying(server.store.orElseThrow(this::noStore), shard);
       download(new SnapshotStore(retrying, cluster.getClusterId(), shard), found.getSnapshots(0));
       ShardCopy.prepare(
           server.directory, identity(cluster, shard), found.getIncarnation(), server.storage);
@@ -168,6 +178,31 @@ final class NamespaceRestore {
           "backup " + request.backup() + " has no snapshot of shard " + shard);
     }
     return cluster;
+  }
+
+  /** The catalog does not list an ancestor's backup, so its file names the snapshot. */
+  private Cluster downloadEarlier(BackupUrl url, int shard) throws IOException {
+    Cluster cluster = server.map.get().cluster().orElseThrow();
+    Files.createDirectories(server.directory);
+    try (ObjectStore store =
+        server.storeConfig.orElseThrow(this::noStore).withUrl(url.store()).open()) {
+      BackupStore backups = new BackupStore(retrying(store, shard), url.clusterId().orElseThrow());
+      ShardSnapshot snapshot =
+          backups.read(url.number().orElseThrow()).getBackup().getSnapshots(shard);
+      download(backups.shard(shard), snapshot);
+      ShardCopy.prepare(
+          server.directory, identity(cluster, shard), snapshot.getIncarnation(), server.storage);
+    } catch (DamagedObjectException e) {
+      throw new ByssusException(ErrorCode.BACKUP_DAMAGED, e.getMessage(), e);
+    }
+    return cluster;
+  }
+
+  private ObjectStore retrying(ObjectStore store, int shard) {
+    return RetryingStore.whileThrottled(
+        store,
+        (cause, attempts) ->
+            progress.step("downloading shard " + shard + "; retrying: " + cause.getMessage()));
   }
 
   private FindSnapshotsResponse findSnapshots(int shard) throws IOException {
@@ -185,14 +220,12 @@ final class NamespaceRestore {
     }
   }
 
-  private ObjectStore store() {
-    return server.store.orElseThrow(
-        () ->
-            new ByssusException(
-                ErrorCode.NO_STORE,
-                "server "
-                    + operation.getNodeId()
-                    + " cannot download snapshots: set store.url in its configuration"));
+  private ByssusException noStore() {
+    return new ByssusException(
+        ErrorCode.NO_STORE,
+        "server "
+            + operation.getNodeId()
+            + " cannot download snapshots: set store.url in its configuration");
   }
 
   private void download(SnapshotStore snapshots, ShardSnapshot snapshot) throws IOException {
@@ -206,13 +239,16 @@ final class NamespaceRestore {
             }
           });
     } catch (DamagedObjectException e) {
+      // An ancestor's objects have the same names as this cluster's copies of them.
       damaged =
-          Optional.of(
-              DamagedObject.newBuilder()
-                  .setShard(snapshot.getShard())
-                  .setObject(e.object())
-                  .setCorrupt(e.isCorrupt())
-                  .build());
+          request.url().isPresent()
+              ? Optional.empty()
+              : Optional.of(
+                  DamagedObject.newBuilder()
+                      .setShard(snapshot.getShard())
+                      .setObject(e.object())
+                      .setCorrupt(e.isCorrupt())
+                      .build());
       throw new ByssusException(ErrorCode.BACKUP_DAMAGED, e.getMessage(), e);
     } catch (IOException e) {
       // If the disk is full, the server's replicas need the space until the next attempt.

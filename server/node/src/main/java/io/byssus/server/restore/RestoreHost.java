@@ -12,6 +12,7 @@ import io.byssus.runtime.AssignedTasks;
 import io.byssus.runtime.HostedOperation;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.snapshots.ObjectStore;
+import io.byssus.snapshots.StoreConfig;
 import io.byssus.storage.NodeStorage;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -49,11 +50,20 @@ public final class RestoreHost implements AutoCloseable {
       ControlPlaneClient controlPlane,
       Optional<Path> tls,
       Optional<ObjectStore> store,
+      Optional<StoreConfig> storeConfig,
       KafkaClients kafka,
       NodeStorage storage) {
     dependencies =
         new NamespaceRestore.Dependencies(
-            workDirectory, map, controlPlane, tls, store, kafka, storage, Clock.systemUTC());
+            workDirectory,
+            map,
+            controlPlane,
+            tls,
+            store,
+            storeConfig,
+            kafka,
+            storage,
+            Clock.systemUTC());
     NamespaceRestore.deleteQuietly(workDirectory);
   }
 

@@ -34,7 +34,8 @@ final class RestoreProgress {
     T run() throws IOException, InterruptedException;
   }
 
-  RestoreProgress(int shards, Consumer<OperationProgress> listener) {
+  RestoreProgress(int shardsDone, int shards, Consumer<OperationProgress> listener) {
+    this.shardsDone = shardsDone;
     this.shards = shards;
     this.listener = listener;
   }

@@ -11,7 +11,8 @@ import java.util.Optional;
  * @param namespace the name of the source namespace
  * @param into the name of the new namespace
  * @param at the time to restore, by the log's timestamps; empty for a backup
- * @param backup the number of the backup to restore; 0 for a time
+ * @param backup the number of this cluster's backup to restore; otherwise 0
+ * @param url the backup to restore, if it belongs to a cluster from which this one was restored
  */
 record RestoreRequest(
     long operation,
@@ -20,13 +21,15 @@ record RestoreRequest(
     String into,
     int intoId,
     Optional<Instant> at,
-    long backup) {
+    long backup,
+    Optional<String> url) {
   static final String KIND = "restore-namespace";
 
   static RestoreRequest of(Operation operation) {
     Optional<Instant> at =
         Optional.ofNullable(operation.getArgumentsMap().get("at_ms"))
             .map(millis -> Instant.ofEpochMilli(Long.parseLong(millis)));
+    Optional<String> url = Optional.ofNullable(operation.getArgumentsMap().get("url"));
     return new RestoreRequest(
         operation.getId(),
         argument(operation, "namespace"),
@@ -34,7 +37,8 @@ record RestoreRequest(
         argument(operation, "into"),
         Integer.parseInt(argument(operation, "into_id")),
         at,
-        at.isPresent() ? 0 : Long.parseLong(argument(operation, "backup")));
+        at.isPresent() || url.isPresent() ? 0 : Long.parseLong(argument(operation, "backup")),
+        url);
   }
 
   private static String argument(Operation operation, String name) {
@@ -46,6 +50,7 @@ record RestoreRequest(
 
   /** Describes the restored state, for messages. */
   String source() {
-    return at.map(time -> "as of " + time).orElse("from backup " + backup);
+    return at.map(time -> "as of " + time)
+        .orElse("from backup " + url.orElse(Long.toString(backup)));
   }
 }

@@ -44,7 +44,16 @@ class RestoreHostTest {
   void start(@TempDir Path data) throws IOException {
     work = Files.createDirectory(data.resolve("restore"));
     Files.writeString(work.resolve("000012.sst"), "leftover");
-    host = new RestoreHost(work, () -> MAP, null, Optional.empty(), Optional.empty(), null, null);
+    host =
+        new RestoreHost(
+            work,
+            () -> MAP,
+            null,
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            null,
+            null);
   }
 
   @AfterEach

@@ -27,7 +27,8 @@ public final class BackupCodec {
         instant(backup.getExpiresMs()),
         backup.getScheduled(),
         backup.getBytes(),
-        backup.getNewDataBytes());
+        backup.getNewDataBytes(),
+        Optional.of(backup.getProblem()).filter(problem -> !problem.isEmpty()));
   }
 
   public static BackupStatus status(GetBackupStatusResponse status) {

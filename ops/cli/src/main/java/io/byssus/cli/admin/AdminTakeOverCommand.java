@@ -1,0 +1,36 @@
+package io.byssus.cli.admin;
+
+import io.byssus.client.ByssusClient;
+import io.byssus.client.operations.OperationDescription;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code byssus admin take-over}: makes a restored or fenced cluster replace the original. */
+@Command(
+    name = "take-over",
+    description = {
+      "Makes a restored or fenced cluster the owner of the original's backups and outside objects.",
+      "Stop the original cluster for good first. The command watches the store for 30 seconds, and"
+          + " fails if the original is running. Afterwards the original is fenced if it starts"
+          + " again. Do not use it in a drill."
+    },
+    footer = {
+      "",
+      "Examples:",
+      "  byssus admin take-over",
+      "  byssus admin take-over --original-is-gone"
+    })
+final class AdminTakeOverCommand extends ClusterOperationCommand {
+
+  @Option(
+      names = "--original-is-gone",
+      description =
+          "Confirm that the original is stopped for good. Required if the store cannot show that,"
+              + " because the original's cluster format is below 4 or its store is unavailable.")
+  private boolean originalIsGone;
+
+  @Override
+  protected OperationDescription start(ByssusClient client) {
+    return client.backups().takeOver(originalIsGone);
+  }
+}
