@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 
 /** The {@code byssus} command as a process of its own. */
@@ -29,22 +30,35 @@ public final class CliProcess implements AutoCloseable {
 
   /** Runs {@code byssus local} on a free port. It ends with this JVM. */
   public static CliProcess local(Path directory, Path data) throws IOException {
-    String[] arguments = {"local", "--data", data.toString(), "--port", "0", "--exit-with-stdin"};
-    return start(directory, "local", 1024, arguments);
+    return local(directory, "local", TestJvm.classPath(), data);
+  }
+
+  /** As {@link #local(Path, Path)}, from the class path of any release and with more options. */
+  public static CliProcess local(
+      Path directory, String name, String classPath, Path data, String... options)
+      throws IOException {
+    String[] usual = {"local", "--data", data.toString(), "--port", "0", "--exit-with-stdin"};
+    return start(
+        directory,
+        name,
+        1024,
+        classPath,
+        Stream.concat(Stream.of(usual), Stream.of(options)).toArray(String[]::new));
   }
 
   /** Runs a command; its output goes to a file named after it. */
   static CliProcess start(Path directory, String name, String... arguments) throws IOException {
-    return start(directory, name, 160, arguments);
+    return start(directory, name, 160, TestJvm.classPath(), arguments);
   }
 
   private static CliProcess start(
-      Path directory, String name, int heapMebibytes, String[] arguments) throws IOException {
+      Path directory, String name, int heapMebibytes, String classPath, String[] arguments)
+      throws IOException {
     List<String> command = TestJvm.command(heapMebibytes);
     command.add(ByssusMain.class.getName());
     command.addAll(List.of(arguments));
     ChildProcess process = new ChildProcess(name, directory.resolve(name + ".log"));
-    process.start(command, Map.of("CLASSPATH", TestJvm.classPath()));
+    process.start(command, Map.of("CLASSPATH", classPath));
     return new CliProcess(process);
   }
 

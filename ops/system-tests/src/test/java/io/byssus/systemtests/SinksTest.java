@@ -12,6 +12,7 @@ import io.byssus.client.ScanAll;
 import io.byssus.client.StoredRecord;
 import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.family.GenerationRun;
+import io.byssus.definitions.family.Ownership;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.RunnableGeneration;
 import io.byssus.proto.definitions.v1.GenerationState;
@@ -89,6 +90,7 @@ final class SinksTest {
       ReplayerContext context =
           new ReplayerContext(
               "test",
+              () -> Ownership.of("id", "test"),
               new KafkaClients(kafka),
               client,
               connector -> new ReplayerContext.ConnectorStatus(false, "", ""),

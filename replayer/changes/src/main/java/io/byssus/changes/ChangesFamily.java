@@ -1,6 +1,7 @@
 package io.byssus.changes;
 
 import io.byssus.changes.service.ChangeService;
+import io.byssus.changes.source.SlotRemoval;
 import io.byssus.changes.source.SourceRun;
 import io.byssus.changes.verify.Verification;
 import io.byssus.changes.verify.VerificationSchedule;
@@ -17,9 +18,12 @@ import io.byssus.sinks.SinkSpec;
 import io.byssus.tables.ChangeSourceSpec;
 import io.grpc.BindableService;
 import java.util.List;
+import java.util.Optional;
 
 /** Registers change data capture: sources, sinks and verifications. */
 public final class ChangesFamily implements Family {
+  private final SlotRemoval slots = new SlotRemoval();
+
   @Override
   public List<DefinitionKind<?>> kinds() {
     return List.of(ChangeSourceSpec.KIND, SinkSpec.KIND, VerificationSpec.KIND);
@@ -40,11 +44,18 @@ public final class ChangesFamily implements Family {
         : VerificationSchedule.start(generation, context);
   }
 
+  @Override
+  public Optional<GenerationRun> monitor(RunnableGeneration generation, ReplayerContext context) {
+    return isOf(ChangeSourceSpec.KIND, generation)
+        ? SourceRun.monitor(generation, context)
+        : Optional.empty();
+  }
+
   /** A verification leaves nothing. */
   @Override
   public void remove(RunnableGeneration generation, ReplayerContext context) {
     if (isOf(ChangeSourceSpec.KIND, generation)) {
-      SourceRun.remove(generation, context);
+      SourceRun.remove(generation, context, slots);
     } else if (isOf(SinkSpec.KIND, generation)) {
       SinkRun.remove(generation, context);
     }

@@ -53,6 +53,14 @@ public interface DefinitionKind<T> {
     return List.of();
   }
 
+  /**
+   * Whether running a definition creates or changes anything outside the cluster and its Kafka
+   * topics. A restore drill leaves such a definition frozen.
+   */
+  default boolean writesOutside(T spec) {
+    return false;
+  }
+
   /** Returns the text of a definition without the credentials that it contains. */
   default String redact(String yaml) {
     return yaml;

@@ -41,6 +41,10 @@ public final class MergeQueueFamily implements Family {
 
   @Override
   public GenerationRun start(RunnableGeneration generation, ReplayerContext context) {
+    context
+        .ownership()
+        .get()
+        .requireTakeOver("the original cluster may still push to the queue's branch");
     return QueueRun.start(generation, context, live);
   }
 

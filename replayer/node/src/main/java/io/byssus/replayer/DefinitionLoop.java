@@ -2,6 +2,8 @@ package io.byssus.replayer;
 
 import io.byssus.client.ByssusClient;
 import io.byssus.clustermap.ClusterImage;
+import io.byssus.clustermap.Lineage;
+import io.byssus.definitions.family.Ownership;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.model.ByssusException;
 import io.byssus.proto.internal.v1.Cluster;
@@ -15,6 +17,7 @@ import io.byssus.runtime.ServiceLoop;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
@@ -39,7 +42,8 @@ final class DefinitionLoop implements AutoCloseable {
           .build(this::round);
   private final AtomicLong revision = new AtomicLong(NEVER);
 
-  private DefinitionReader.Listing listing = new DefinitionReader.Listing(List.of(), NEVER);
+  private volatile DefinitionReader.Listing listing =
+      new DefinitionReader.Listing(List.of(), NEVER, Map.of());
   private String failure = "";
   private Optional<ByssusClient> used = Optional.empty();
   private volatile long followed = NEVER;
@@ -108,11 +112,18 @@ final class DefinitionLoop implements AutoCloseable {
     parts
         .generations()
         .follow(listing.generations(), generation -> context(name, client.get(), generation));
+    boolean fenced = Lineage.of(map).fenced();
     parts
         .operations()
-        .knows(listing.generations(), generation -> context(name, client.get(), generation));
+        .knows(
+            fenced ? List.of() : listing.generations(),
+            generation -> context(name, client.get(), generation));
     followed = listing.revision();
-    parts.connect().want(settings(name), parts.generations().connectors());
+    if (fenced) {
+      parts.connect().suspend();
+    } else {
+      parts.connect().want(settings(name), parts.generations().connectors());
+    }
     parts.readiness().ready();
   }
 
@@ -142,6 +153,7 @@ final class DefinitionLoop implements AutoCloseable {
       String clusterName, ByssusClient client, ReadGeneration generation) {
     return new ReplayerContext(
         clusterName,
+        () -> new Ownership(Lineage.of(parts.map().get()), clusterName, listing.entries()),
         parts.config().kafka(),
         client,
         connector ->

@@ -5,6 +5,7 @@ import io.byssus.clustermap.Pages;
 import io.byssus.definitions.DefinitionKind;
 import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.family.Family;
+import io.byssus.definitions.family.Ownership;
 import io.byssus.definitions.family.RunnableGeneration;
 import io.byssus.definitions.family.StoredGenerations;
 import io.byssus.definitions.yaml.Definitions;
@@ -33,8 +34,10 @@ final class DefinitionReader {
    *
    * @param generations of all definitions
    * @param revision of the definitions, when the first of them were listed
+   * @param entries what {@link Ownership} needs of each generation
    */
-  record Listing(List<ReadGeneration> generations, long revision) {}
+  record Listing(
+      List<ReadGeneration> generations, long revision, Map<Integer, Ownership.Entry> entries) {}
 
   DefinitionReader(ControlPlaneClient controlPlane, List<Family> families) {
     this.controlPlane = controlPlane;
@@ -50,19 +53,23 @@ final class DefinitionReader {
    */
   Listing list() {
     List<ReadGeneration> generations = new ArrayList<>();
+    Map<Integer, Ownership.Entry> entries = new HashMap<>();
     List<ListStoredDefinitionsResponse> pages =
         Pages.all(
             ListStoredDefinitionsRequest.getDefaultInstance(),
             request -> StoredGenerations.page(controlPlane, request));
     for (ListStoredDefinitionsResponse page : pages) {
       for (StoredDefinition definition : page.getDefinitionsList()) {
-        definition
-            .getGenerationsList()
-            .forEach(generation -> generations.add(read(definition, generation)));
+        for (Generation generation : definition.getGenerationsList()) {
+          generations.add(read(definition, generation));
+          entries.put(
+              generation.getNumber(),
+              new Ownership.Entry(generation.getCreatorClusterId(), generation.getFrozen()));
+        }
       }
     }
     // A change between two pages raises the revision, and everything is listed again.
-    return new Listing(generations, pages.get(0).getRevision());
+    return new Listing(generations, pages.get(0).getRevision(), Map.copyOf(entries));
   }
 
   private ReadGeneration read(StoredDefinition definition, Generation generation) {

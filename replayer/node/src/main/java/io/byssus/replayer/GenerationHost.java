@@ -1,5 +1,6 @@
 package io.byssus.replayer;
 
+import io.byssus.clustermap.Lineage;
 import io.byssus.clustermap.Threads;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.proto.definitions.v1.GenerationState;
@@ -19,6 +20,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,6 +37,7 @@ final class GenerationHost implements AutoCloseable {
   private final Map<Integer, HostedGeneration> hosted = new ConcurrentSkipListMap<>();
   private final ExecutorService threads = Threads.perTask("generation");
   private final Predicate<String> connectorsGone;
+  private final Supplier<Lineage> lineage;
   private final Duration settle;
   private volatile List<ReadGeneration> known = List.of();
 
@@ -44,8 +47,13 @@ final class GenerationHost implements AutoCloseable {
    * @param connectorsGone whether no connector of an owner is left, see {@link
    *     ReadGeneration#connectorOwner}
    */
-  GenerationHost(Predicate<String> connectorsGone, Duration settle, MeterRegistry metrics) {
+  GenerationHost(
+      Predicate<String> connectorsGone,
+      Supplier<Lineage> lineage,
+      Duration settle,
+      MeterRegistry metrics) {
     this.connectorsGone = connectorsGone;
+    this.lineage = lineage;
     this.settle = settle;
     generations("known", h -> h.hosted.size(), metrics);
     generations(
@@ -83,7 +91,7 @@ final class GenerationHost implements AutoCloseable {
                   new HostedGeneration(
                       generation,
                       new HostedGeneration.Surroundings(
-                          context, this::hasNoConnectors, settle, threads)))
+                          context, this::hasNoConnectors, lineage, settle, threads)))
           .follow(generation);
     }
     hosted.forEach(

@@ -1,8 +1,11 @@
 package io.byssus.replayer;
 
 import io.byssus.clustermap.Backoff;
+import io.byssus.clustermap.Lineage;
+import io.byssus.clustermap.health.DefinitionHealth;
 import io.byssus.definitions.family.GenerationRun;
 import io.byssus.definitions.family.ReplayerContext;
+import io.byssus.definitions.family.TakeOverRequiredException;
 import io.byssus.proto.definitions.v1.PartStatus;
 import io.byssus.proto.internal.v1.GenerationReport;
 import java.time.Duration;
@@ -12,6 +15,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,13 +28,20 @@ final class HostedGeneration {
   private static final Logger log = LoggerFactory.getLogger(HostedGeneration.class);
   private static final Duration FIRST_PAUSE = Duration.ofMillis(500);
   private static final Duration LONGEST_PAUSE = Duration.ofMinutes(1);
+  private static final String FENCED =
+      "nothing runs, because another cluster owns this cluster's outside objects; see 'byssus admin"
+          + " status'";
 
   private final Surroundings surroundings;
   private final Backoff pauses = new Backoff(FIRST_PAUSE, LONGEST_PAUSE);
   private final PartRates rates = new PartRates();
   private ReadGeneration read;
   private Optional<GenerationRun> run = Optional.empty();
+  private Optional<GenerationRun> monitor = Optional.empty();
+  private boolean monitored;
+  private Lineage lineage;
   private String failure = "";
+  private String takeOverReason = "";
   private boolean busy;
   private boolean ended;
   private boolean removedOnce;
@@ -42,6 +53,7 @@ final class HostedGeneration {
    *
    * @param context what a generation's family is given
    * @param connectorsGone whether no connector of a generation is left
+   * @param lineage the cluster's current lineage
    * @param settle how long after the first removal of a generation it is removed again: by then
    *     every other replayer has heard of it, and writes nothing more
    * @param threads where steps are done
@@ -49,6 +61,7 @@ final class HostedGeneration {
   record Surroundings(
       Function<ReadGeneration, ReplayerContext> context,
       Predicate<ReadGeneration> connectorsGone,
+      Supplier<Lineage> lineage,
       Duration settle,
       Executor threads) {}
 
@@ -60,6 +73,7 @@ final class HostedGeneration {
   HostedGeneration(ReadGeneration read, Surroundings surroundings) {
     this.read = read;
     this.surroundings = surroundings;
+    this.lineage = surroundings.lineage().get();
   }
 
   /** Takes note of a newer state. */
@@ -76,7 +90,7 @@ final class HostedGeneration {
 
   /** Whether it was ended, and nothing runs here any more. */
   synchronized boolean over() {
-    return ended && !busy && run.isEmpty();
+    return ended && !busy && run.isEmpty() && monitor.isEmpty();
   }
 
   /** Waits until it is over; false where it is not by this {@link System#nanoTime}. */
@@ -91,7 +105,15 @@ final class HostedGeneration {
 
   /** Begins what is due next; returns at once. */
   synchronized void step() {
-    if (busy || System.nanoTime() - notBefore < 0) {
+    if (busy) {
+      return;
+    }
+    Lineage current = surroundings.lineage().get();
+    if (!current.equals(lineage)) {
+      lineage = current;
+      notBefore = removedOnce && !current.fenced() ? notBefore : System.nanoTime();
+    }
+    if (System.nanoTime() - notBefore < 0) {
       return;
     }
     due()
@@ -103,15 +125,23 @@ final class HostedGeneration {
   }
 
   private Optional<Step> due() {
-    boolean runs = !ended && !read.removing() && !read.frozen();
+    // A clone has the original's id, and possibly its Kafka, so even a reader would disturb it.
+    boolean active = !ended && !lineage.fenced();
+    boolean runs = active && !read.removing() && !read.frozen();
     if (run.isPresent()) {
       return runs ? Optional.empty() : Optional.of(this::close);
     }
-    if (ended || removed || read.family().isEmpty()) {
+    if (monitor.isPresent() && !active) {
+      return Optional.of(this::closeMonitor);
+    }
+    if (!active || removed || read.family().isEmpty()) {
       return Optional.empty();
     }
     if (runs) {
       return Optional.of(this::start);
+    }
+    if (!monitored) {
+      return Optional.of(this::startMonitor);
     }
     return read.removing() && surroundings.connectorsGone().test(read)
         ? Optional.of(this::remove)
@@ -120,8 +150,11 @@ final class HostedGeneration {
 
   private void take(Step step) {
     String problem = "";
+    String reason = "";
     try {
       step.take();
+    } catch (TakeOverRequiredException e) {
+      reason = e.getMessage();
     } catch (Exception | LinkageError e) {
       problem = e.toString();
       log.warn(
@@ -131,7 +164,10 @@ final class HostedGeneration {
       busy = false;
       notifyAll();
       failure = problem;
-      if (!problem.isEmpty()) {
+      takeOverReason = reason;
+      if (!reason.isEmpty()) {
+        notBefore = System.nanoTime() + LONGEST_PAUSE.toNanos();
+      } else if (!problem.isEmpty()) {
         notBefore = System.nanoTime() + pauses.nextNanos();
       }
     }
@@ -160,6 +196,26 @@ final class HostedGeneration {
         run = Optional.empty();
       }
     }
+  }
+
+  private void startMonitor() {
+    ReadGeneration now = read();
+    Optional<GenerationRun> started =
+        now.family().orElseThrow().monitor(now.generation(), surroundings.context().apply(now));
+    synchronized (this) {
+      monitor = started;
+      monitored = true;
+    }
+  }
+
+  private void closeMonitor() {
+    GenerationRun closed;
+    synchronized (this) {
+      closed = monitor.orElseThrow();
+      monitor = Optional.empty();
+      monitored = false;
+    }
+    closed.close();
   }
 
   private void remove() {
@@ -213,8 +269,13 @@ final class HostedGeneration {
     GenerationReport.Builder report = GenerationReport.newBuilder();
     String problem;
     synchronized (this) {
-      running = run;
+      running = run.or(() -> monitor);
       problem = read.problem().isEmpty() ? failure : read.problem();
+      if (lineage.fenced()) {
+        problem = FENCED;
+      } else if (!takeOverReason.isEmpty()) {
+        report.addPartsBuilder().setPart(DefinitionHealth.TAKE_OVER_PART).setError(takeOverReason);
+      }
       report.setRemoved(removed);
     }
     try {

@@ -2,6 +2,7 @@ package io.byssus.replayer;
 
 import io.byssus.clustermap.ClusterMapWatcher;
 import io.byssus.clustermap.ControlPlaneClient;
+import io.byssus.clustermap.Lineage;
 import io.byssus.definitions.family.Family;
 import io.byssus.proto.admin.v1.NodeRole;
 import io.byssus.replayer.connect.ConnectHost;
@@ -37,7 +38,9 @@ final class ReplayerAssembly implements NodeRuntime.Assembly {
     node.closeAtStop("listener", node.listen(services));
     ClientHost client =
         node.closeAtStop("client", new ClientHost(node.security().clientDirectory()));
-    GenerationHost generations = new GenerationHost(connect::gone, GenerationHost.SETTLE, metrics);
+    GenerationHost generations =
+        new GenerationHost(
+            connect::gone, () -> Lineage.of(map.current()), GenerationHost.SETTLE, metrics);
     OperationHost operations = node.closeAtStop("operations", new OperationHost());
     DefinitionLoop definitions =
         new DefinitionLoop(

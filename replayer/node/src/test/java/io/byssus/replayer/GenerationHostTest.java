@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.byssus.clustermap.Lineage;
 import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.family.RunnableGeneration;
 import io.byssus.proto.definitions.v1.GenerationState;
@@ -18,15 +19,18 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class GenerationHostTest {
   private final ScriptedFamily family = new ScriptedFamily();
   private final Set<String> connectorsLeft = ConcurrentHashMap.newKeySet();
+  private volatile Lineage lineage = new Lineage("id", List.of(), false, false);
   private final GenerationHost host =
       new GenerationHost(
           owner -> !connectorsLeft.contains(owner),
+          () -> lineage,
           Duration.ofMillis(50),
           new SimpleMeterRegistry());
 
@@ -100,6 +104,43 @@ class GenerationHostTest {
     assertTrue(family.removals.isEmpty());
 
     followUntil(() -> report(1).getRemoved(), frozen(1, GenerationState.REMOVING), rebuilt);
+  }
+
+  @Test
+  void startsAndRemovalsContinueAsSoonAsTheClusterHasTakenOver() {
+    family.needsTakeOver = true;
+    ReadGeneration[] all = {
+      frozen(1, GenerationState.REMOVING), generation(2, GenerationState.BUILDING)
+    };
+    followUntil(() -> report(1).getPartsCount() + report(2).getPartsCount() == 2, all);
+    for (GenerationReport report : host.reports()) {
+      assertEquals("take-over", report.getParts(0).getPart());
+      assertTrue(report.getParts(0).getError().contains("byssus admin take-over"));
+      assertFalse(report.getRemoved() || report.getReady());
+    }
+    assertEquals(Map.of(), host.connectors().running());
+
+    family.needsTakeOver = false;
+    lineage = new Lineage("id", List.of(), true, false);
+    followUntil(() -> report(1).getRemoved() && report(2).getReady(), all);
+    assertEquals(0, report(1).getPartsCount());
+  }
+
+  @Test
+  void aFencedClusterRunsAndRemovesNothing() {
+    ReadGeneration serving = generation(1, GenerationState.SERVING);
+    followUntil(() -> family.running.contains(1), serving);
+    lineage = new Lineage("id", List.of(), false, true);
+    ReadGeneration[] all = {
+      serving, generation(2, GenerationState.REMOVING), generation(3, GenerationState.BUILDING)
+    };
+    AtomicInteger rounds = new AtomicInteger();
+    followUntil(() -> family.running.isEmpty() && rounds.incrementAndGet() > 20, all);
+    assertEquals(Map.of(), family.removals);
+    assertTrue(report(3).getParts(0).getError().contains("another cluster owns"));
+
+    lineage = new Lineage("id", List.of(), false, false);
+    followUntil(() -> family.running.equals(Set.of(1, 3)) && report(2).getRemoved(), all);
   }
 
   @Test

@@ -5,6 +5,7 @@ import io.byssus.definitions.family.Family;
 import io.byssus.definitions.family.GenerationRun;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.RunnableGeneration;
+import io.byssus.definitions.family.TakeOverRequiredException;
 import io.byssus.proto.definitions.v1.PartStatus;
 import io.byssus.proto.internal.v1.GenerationReport;
 import io.byssus.replayer.connectors.ConnectorSpec;
@@ -22,6 +23,9 @@ final class ScriptedFamily implements Family {
   /** The generations that cannot be started. */
   final Set<Integer> broken = ConcurrentHashMap.newKeySet();
 
+  /** Whether starts and removals need a take-over. */
+  volatile boolean needsTakeOver;
+
   /** Whether generations share their connectors. */
   volatile boolean keepsConnectors;
 
@@ -37,6 +41,7 @@ final class ScriptedFamily implements Family {
 
   @Override
   public GenerationRun start(RunnableGeneration generation, ReplayerContext context) {
+    requireTakeOver();
     if (broken.contains(generation.number())) {
       throw new IllegalStateException("it is broken");
     }
@@ -64,6 +69,13 @@ final class ScriptedFamily implements Family {
 
   @Override
   public void remove(RunnableGeneration generation, ReplayerContext context) {
+    requireTakeOver();
     removals.computeIfAbsent(generation.number(), n -> new AtomicInteger()).incrementAndGet();
+  }
+
+  private void requireTakeOver() {
+    if (needsTakeOver) {
+      throw new TakeOverRequiredException("it is shared");
+    }
   }
 }

@@ -1,6 +1,8 @@
 package io.byssus.sinks;
 
 import io.byssus.clustermap.Threads;
+import io.byssus.definitions.family.Ownership;
+import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.model.XxHash64;
 import io.byssus.tables.TableName;
 import java.nio.charset.StandardCharsets;
@@ -8,6 +10,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -15,15 +19,18 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
  * Keeps an index of OpenSearch for each table, which it creates. An index belongs to one generation
- * of the sink; people read an alias, which leads to that of the generation that serves.
+ * of the sink, and its name ends with that generation's number and tag. People read an alias, which
+ * leads to the index of the generation that serves.
  */
 final class OpenSearchTarget implements SinkTarget {
   private static final long LOOK_NANOS = TimeUnit.SECONDS.toNanos(5);
+  private static final String PREFIX = "byssus-";
   private static final String OWNER = "table_";
   private static final String DELETES = "index.gc_deletes";
   private static final Pattern TIME = Pattern.compile("([0-9]{1,15})(ms|s|m|h|d)");
@@ -36,7 +43,12 @@ final class OpenSearchTarget implements SinkTarget {
           "d", Duration.ofDays(1));
 
   private final OpenSearchServer server;
-  private final SinkNames names;
+  private final Supplier<Ownership> ownership;
+  private final String suffix;
+
+  /** The prefix of the aliases through which this generation writes. */
+  private final String writes;
+
   private final Duration rememberDeletes;
   private final Function<TableName, String> aliases;
   private final Map<TableName, CompletableFuture<SearchIndex>> indexes = new ConcurrentHashMap<>();
@@ -50,21 +62,28 @@ final class OpenSearchTarget implements SinkTarget {
    */
   OpenSearchTarget(
       OpenSearchServer server,
-      SinkNames names,
+      int generation,
+      Supplier<Ownership> ownership,
       Duration rememberDeletes,
       Function<TableName, String> aliases) {
     this.server = server;
-    this.names = names;
+    this.ownership = ownership;
+    Ownership now = ownership.get();
+    String tag = now.tag(generation).isEmpty() ? "" : "-" + now.tag(generation);
+    String number = "-" + Integer.toUnsignedString(generation);
+    this.suffix = number + tag;
+    this.writes = PREFIX + now.creatorName(generation) + tag + number + "-";
     this.rememberDeletes = rememberDeletes;
     this.aliases = aliases;
   }
 
   /** A target as a definition describes it. */
-  static OpenSearchTarget of(SinkSpec spec, SinkNames names, Function<String, String> secrets) {
+  static OpenSearchTarget of(SinkSpec spec, SinkNames names, ReplayerContext context) {
     var target = (SinkSpec.OpenSearch) spec.target();
     return new OpenSearchTarget(
-        new OpenSearchServer(target, secrets::apply),
-        names,
+        new OpenSearchServer(target, context.secrets()),
+        names.generation(),
+        context.ownership(),
         target.rememberDeletes(),
         table -> spec.served(names.sink(), table));
   }
@@ -90,7 +109,7 @@ final class OpenSearchTarget implements SinkTarget {
 
   private SearchIndex open(TablePartition from) {
     String name = name(aliases.apply(from.table()));
-    String alias = writes() + aliases.apply(from.table());
+    String alias = writes + aliases.apply(from.table());
     SearchIndex index = new SearchIndex(server, name, alias);
     if (!from.begun()) {
       Map<String, Object> wanted =
@@ -114,7 +133,7 @@ final class OpenSearchTarget implements SinkTarget {
   /** The alias that marks an index as a table's. No served name contains an underscore. */
   private String owner(TableName table) {
     byte[] exact = (table.database() + "\0" + table.table()).getBytes(StandardCharsets.UTF_8);
-    return writes() + OWNER + Long.toHexString(XxHash64.hash(exact, 0));
+    return writes + OWNER + Long.toHexString(XxHash64.hash(exact, 0));
   }
 
   /**
@@ -125,7 +144,7 @@ final class OpenSearchTarget implements SinkTarget {
     Map<?, ?> index =
         (Map<?, ?>) server.ask("GET", "/" + name + "/_alias", Map.of()).body().get(name);
     for (Object alias : ((Map<?, ?>) index.get("aliases")).keySet()) {
-      if (alias.toString().startsWith(writes() + OWNER) && !alias.equals(owner(table))) {
+      if (alias.toString().startsWith(writes + OWNER) && !alias.equals(owner(table))) {
         throw new IllegalStateException(
             ("index %s holds a table other than %s, because both tables map to the same index name;"
                     + " add {database} to openSearch.index, or use separate sinks")
@@ -165,12 +184,20 @@ final class OpenSearchTarget implements SinkTarget {
   }
 
   private String name(String alias) {
-    return alias + "-" + Integer.toUnsignedString(names.generation());
+    return alias + suffix;
   }
 
-  /** What the aliases begin with by which this generation writes; nobody else's do. */
-  private String writes() {
-    return "byssus-" + names.cluster() + "-" + Integer.toUnsignedString(names.generation()) + "-";
+  /** Returns an index that a sink of another cluster writes on this server. */
+  Optional<String> indexOfAnotherCluster() {
+    String own = "-" + ownership.get().tag();
+    return indexes(PREFIX).stream().filter(index -> !index.endsWith(own)).sorted().findFirst();
+  }
+
+  /** The pattern matches the aliases, and any index that a deletion has created in place of one. */
+  private Set<String> indexes(String aliasPrefix) {
+    OpenSearchServer.Answer found =
+        server.ask("GET", "/" + aliasPrefix + "*/_settings?expand_wildcards=all", Map.of(), 404);
+    return found.found() ? found.body().keySet() : Set.of();
   }
 
   @Override
@@ -200,7 +227,10 @@ final class OpenSearchTarget implements SinkTarget {
     }
     List<Object> actions = new ArrayList<>();
     for (String index : led) {
-      if (!index.matches(Pattern.quote(alias) + "-[0-9]+")) {
+      Matcher parts =
+          Pattern.compile(Pattern.quote(alias) + "-([0-9]{1,9})(?:-(" + Ownership.TAG + "))?")
+              .matcher(index);
+      if (!parts.matches()) {
         throw new IllegalStateException(
             "the alias "
                 + alias
@@ -208,6 +238,13 @@ final class OpenSearchTarget implements SinkTarget {
                 + index
                 + ", which does not belong to this sink: remove the alias, or set another name"
                 + " in the sink");
+      }
+      String tag = Objects.requireNonNullElse(parts.group(2), "");
+      if (!ownership.get().owns(Integer.parseInt(parts.group(1)), tag)) {
+        throw new IllegalStateException(
+            ("the alias %s points to the index %s, which belongs to another cluster; set another"
+                    + " name in the sink, or remove the alias if that cluster no longer exists")
+                .formatted(alias, index));
       }
       actions.add(Map.of("remove", Map.of("index", index, "alias", alias)));
     }
@@ -217,12 +254,7 @@ final class OpenSearchTarget implements SinkTarget {
 
   /** Deletes what this generation has written. */
   void remove() {
-    // The pattern matches the aliases, and any index that a deletion has created in place of one.
-    OpenSearchServer.Answer own =
-        server.ask("GET", "/" + writes() + "*/_settings?expand_wildcards=all", Map.of(), 404);
-    if (own.found()) {
-      own.body().keySet().forEach(index -> server.ask("DELETE", "/" + index, Map.of(), 404));
-    }
+    indexes(writes).forEach(index -> server.ask("DELETE", "/" + index, Map.of(), 404));
   }
 
   @Override

@@ -23,11 +23,12 @@ final class RedisRestarts {
   /**
    * Creates the check of one generation of a sink.
    *
+   * @param key see {@link RedisKeys#server}
    * @param repair has all rows written again; throws if that is not certain to happen
    */
-  RedisRestarts(RedisServer redis, String sink, int generation, Runnable repair) {
+  RedisRestarts(RedisServer redis, String key, Runnable repair) {
     this.redis = redis;
-    this.key = "byssus:" + sink + ":server:" + generation;
+    this.key = key;
     this.repair = repair;
   }
 

@@ -69,8 +69,10 @@ public final class SinkRun implements GenerationRun {
             context);
   }
 
-  /** Starts it; returns at once. */
+  /** Starts it. Only a restored cluster contacts the target first. */
   public static SinkRun start(RunnableGeneration generation, ReplayerContext context) {
+    SharedTargets.requireWritable(
+        (SinkSpec) generation.spec(), SinkNames.of(generation, context), context);
     SinkRun run = new SinkRun(generation, context);
     run.sink.start();
     return run;
@@ -79,7 +81,7 @@ public final class SinkRun implements GenerationRun {
   private static SinkTarget target(
       SinkSpec spec, SinkNames names, int source, ReplayerContext context) {
     if (spec.target() instanceof SinkSpec.OpenSearch) {
-      return OpenSearchTarget.of(spec, names, context.secrets());
+      return OpenSearchTarget.of(spec, names, context);
     }
     if (spec.target() instanceof SinkSpec.Redis redis) {
       KeyExpression name = new KeyExpression(redis.key());
@@ -90,10 +92,13 @@ public final class SinkRun implements GenerationRun {
               name,
               names.sink(),
               source,
+              context.ownership(),
               new RedisRestarts(
                   server,
-                  names.sink(),
-                  names.generation(),
+                  RedisKeys.server(
+                      names.sink(),
+                      names.generation(),
+                      context.ownership().get().tag(names.generation())),
                   () -> writeAgain(spec, source, context)))
           : new CacheInvalidation(server, name, redis.fillTime());
     }
@@ -134,24 +139,15 @@ public final class SinkRun implements GenerationRun {
   public static void remove(RunnableGeneration generation, ReplayerContext context) {
     SinkNames names = SinkNames.of(generation, context);
     SinkSpec spec = (SinkSpec) generation.spec();
-    if (spec.target() instanceof SinkSpec.OpenSearch && generation.frozen()) {
-      // After a restore drill, the cluster that was backed up still serves these indexes.
-      log.warn(
-          "Keeping the OpenSearch indexes of a frozen generation; delete those whose names end in"
-              + " -{} if no cluster uses them: sink={}",
-          names.generation(),
-          names.sink());
-    } else if (spec.target() instanceof SinkSpec.OpenSearch) {
-      try (OpenSearchTarget target = OpenSearchTarget.of(spec, names, context.secrets())) {
-        target.remove();
-      }
-    }
     List<String> namespaces =
         context.client().admin().listNamespaces().stream()
             .map(namespace -> namespace.settings().name())
             .filter(name -> name.startsWith(names.namespacePrefix()))
             .toList();
     StreamsRemoval.remove(context, names.group(), List.of(names.group()), namespaces);
+    if (spec.target() instanceof SinkSpec.OpenSearch) {
+      SharedTargets.removeIndexes(spec, names, context);
+    }
   }
 
   @Override

@@ -330,6 +330,11 @@ public record SinkSpec(DefinitionName from, List<String> tables, Target target) 
     }
 
     @Override
+    public boolean writesOutside(SinkSpec spec) {
+      return !(spec.target() instanceof Namespaces);
+    }
+
+    @Override
     public void check(String name, SinkSpec value, Section spec) {
       if (!(value.target() instanceof Named named) || value.ofView()) {
         return;

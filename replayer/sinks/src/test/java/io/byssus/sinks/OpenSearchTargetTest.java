@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.byssus.definitions.family.Ownership;
 import io.byssus.opensearch.EmbeddedOpenSearch;
 import io.byssus.ports.FreePorts;
 import io.byssus.tables.RowKey;
@@ -74,11 +75,21 @@ class OpenSearchTargetTest implements SinkTargetContract {
   }
 
   private static OpenSearchTarget target(String url, int generation) {
+    // All generations are untagged, as those of earlier releases are.
+    Map<Integer, Ownership.Entry> stored = new TreeMap<>();
+    IntStream.range(0, 1_000).forEach(number -> stored.put(number, new Ownership.Entry("", false)));
+    var ownership = new Ownership(Ownership.of("id", "test").lineage(), "test", stored);
+    return target(url, generation, ownership, "search-");
+  }
+
+  private static OpenSearchTarget target(
+      String url, int generation, Ownership ownership, String prefix) {
     return new OpenSearchTarget(
         new OpenSearchServer(spec(url), secret -> secret),
-        new SinkNames("test", "search", generation),
+        generation,
+        () -> ownership,
         WEEK,
-        table -> "search-" + table.table());
+        table -> prefix + table.table());
   }
 
   private String index() {
@@ -303,6 +314,49 @@ class OpenSearchTargetTest implements SinkTargetContract {
       later.remove();
       assertEquals(404, direct.ask("GET", "/" + index(), Map.of(), 404).status());
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "original"})
+  void onlyATakeOverGivesAClusterTheAliasAndIndexOfAnother(String creator) {
+    Ownership original =
+        creator.isEmpty()
+            ? Ownership.of("original", "test")
+            : Clusters.tagging(creator, generation);
+    Ownership drill = Clusters.restored(Map.entry(generation, creator), generation + 10_000, false);
+    Ownership successor =
+        Clusters.restored(Map.entry(generation, creator), generation + 10_000, true);
+    String prefix = "shared" + creator + "-";
+    try (var first = target(node.url(), generation, original, prefix);
+        var namesake =
+            target(node.url(), generation, Clusters.tagging("other", generation), prefix);
+        var rehearsed = target(node.url(), generation + 10_000, drill, prefix);
+        var rebuilt = target(node.url(), generation + 10_000, successor, prefix);
+        var inherited = target(node.url(), generation, successor, prefix)) {
+      var rows = new RowChanges(List.of(row("1", "{}", 0)));
+      List.of(first, namesake, rebuilt).forEach(each -> each.write(FIRST, rows).join());
+      Awaitility.await()
+          .until(() -> first.serve(Set.of(TABLE)).isEmpty() && !named(prefix + "orders").isEmpty());
+      Set<String> originals = named(prefix + "orders");
+      assertTrue(rehearsed.indexOfAnotherCluster().isPresent());
+      for (SinkTarget other : List.of(namesake, rehearsed)) {
+        Awaitility.await().until(() -> other.serve(Set.of(TABLE)).contains("another cluster"));
+      }
+      namesake.remove();
+      assertEquals(originals, named(prefix + "orders"));
+
+      Set<String> own = Set.of(prefix + "orders-" + (generation + 10_000) + "-" + successor.tag());
+      Awaitility.await()
+          .until(
+              () -> rebuilt.serve(Set.of(TABLE)).isEmpty() && named(prefix + "orders").equals(own));
+      inherited.remove();
+      assertEquals(own, named(prefix + "*"));
+    }
+  }
+
+  private static Set<String> named(String pattern) {
+    OpenSearchServer.Answer answer = direct.ask("GET", "/" + pattern, Map.of(), 404);
+    return answer.found() ? answer.body().keySet() : Set.of();
   }
 
   private void awaitAlias(SinkTarget serving) {

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.byssus.databases.RedisProcess;
+import io.byssus.definitions.family.Ownership;
 import io.byssus.ports.FreePorts;
 import io.byssus.runtime.config.HostPort;
 import io.byssus.tables.KeyExpression;
@@ -51,6 +52,7 @@ import redis.clients.jedis.Protocol;
 @Tag("integration")
 class RedisTargetTest implements SinkTargetContract {
   private static final TablePartition PARTITION = new TablePartition(TABLE, 0, 1, false, false);
+  private static final Ownership OWNER = Ownership.of("id", "test");
 
   private static int port;
   private static RedisProcess server;
@@ -322,14 +324,15 @@ class RedisTargetTest implements SinkTargetContract {
     try (first;
         var redis = new RedisServer(spec, file -> "", "cache");
         var client = new Jedis("127.0.0.1", own)) {
-      new RedisRestarts(redis, "cache", 1, repair).check();
+      new RedisRestarts(redis, "byssus:1", repair).check();
       client.save();
     }
     RedisProcess second = RedisProcess.start(Program.REDIS.require(), any -> options);
     var redis = new RedisServer(spec, file -> "", "cache");
-    var restarts = new RedisRestarts(redis, "cache", 1, repair);
+    var restarts = new RedisRestarts(redis, "byssus:1", repair);
     try (second;
-        var rows = new RedisRows(redis, new KeyExpression("key.id"), "cache", 1, restarts);
+        var rows =
+            new RedisRows(redis, new KeyExpression("key.id"), "cache", 1, () -> OWNER, restarts);
         var client = new Jedis("127.0.0.1", own)) {
       rows.write(PARTITION, new RowChanges(List.of(row("new", 1)))).join();
       Awaitility.await().until(() -> rows.serve(Set.of(TABLE)).equals("not now"));
@@ -342,7 +345,7 @@ class RedisTargetTest implements SinkTargetContract {
       assertEquals(3, repairs.get());
 
       client.aclSetUser("default", "-info");
-      var withoutInfo = new RedisRestarts(redis, "cache", 2, repair);
+      var withoutInfo = new RedisRestarts(redis, "byssus:2", repair);
       withoutInfo.check();
       withoutInfo.check();
       assertEquals(3, repairs.get());
@@ -374,7 +377,8 @@ class RedisTargetTest implements SinkTargetContract {
             name,
             "cache",
             source,
-            new RedisRestarts(redis, "cache", source, Assertions::fail))
+            () -> OWNER,
+            new RedisRestarts(redis, RedisKeys.server("cache", source, ""), Assertions::fail))
         : new CacheInvalidation(redis, name, fillTime);
   }
 

@@ -167,6 +167,11 @@ public record ChangeSourceSpec(
     }
 
     @Override
+    public boolean writesOutside(ChangeSourceSpec spec) {
+      return spec.origin() instanceof PostgresOrigin;
+    }
+
+    @Override
     public List<String> refusals(ChangeSourceSpec spec) {
       return spec.origin().refusals();
     }

@@ -11,8 +11,10 @@ import io.byssus.proto.definitions.v1.GenerationProblemKind;
 import io.byssus.proto.definitions.v1.GenerationState;
 import io.byssus.proto.definitions.v1.PartStatus;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 
 /** Reports the stops and problems that the control plane's leader has found in definitions. */
@@ -22,6 +24,12 @@ public final class DefinitionHealth {
 
   /** The name of the part that the leader adds to a serving generation that no replayer runs. */
   public static final String STOPPED_PART = "stopped";
+
+  /** The name of the part whose error explains why a generation waits for a take-over. */
+  public static final String TAKE_OVER_PART = "take-over";
+
+  /** The name of the part whose error names abandoned replication slots. */
+  public static final String ABANDONED_PART = "abandoned slot";
 
   private static final int MAX_NAMED = 5;
 
@@ -49,7 +57,9 @@ public final class DefinitionHealth {
           ? List.of()
           : List.of(finding(Severity.NOTE, problem, "check again with 'byssus admin status'"));
     }
-    List<Problem> problems = all.stream().flatMap(each -> problems(each).stream()).toList();
+    // Every source of a database reports the slots that belong to no known generation.
+    Set<String> slots = new HashSet<>();
+    List<Problem> problems = all.stream().flatMap(each -> problems(each, slots).stream()).toList();
     List<HealthFinding> findings = new ArrayList<>();
     for (Severity severity : List.of(Severity.RISK, Severity.NOTE)) {
       List<Problem> found = problems.stream().filter(each -> each.severity() == severity).toList();
@@ -77,7 +87,7 @@ public final class DefinitionHealth {
 
   private record Problem(Definition of, Severity severity, String text) {}
 
-  private static List<Problem> problems(Definition definition) {
+  private static List<Problem> problems(Definition definition, Set<String> slots) {
     List<Problem> problems = new ArrayList<>();
     stopReason(definition)
         .ifPresent(
@@ -86,20 +96,32 @@ public final class DefinitionHealth {
       boolean serving = generation.getState() == GenerationState.SERVING;
       for (GenerationProblem problem : generation.getProblemsList()) {
         GenerationProblemKind kind = problem.getKind();
+        if (kind == GenerationProblemKind.ABANDONED_SLOT) {
+          if (slots.add(problem.getDetail())) {
+            String text = "has an abandoned slot; " + problem.getDetail();
+            problems.add(new Problem(definition, Severity.RISK, text));
+          }
+          continue;
+        }
         boolean urgent =
             kind == GenerationProblemKind.FAILING || kind == GenerationProblemKind.WITHHOLDING;
+        boolean removing = generation.getState() == GenerationState.REMOVING;
+        // Its predecessor is frozen, and no other finding reports that.
+        boolean blocked = kind == GenerationProblemKind.AWAITING_TAKE_OVER && !removing;
         String state =
             switch (kind) {
               case FAILING -> "is failing";
               case WITHHOLDING -> "withholds a table";
               case LAGGING -> "is lagging";
+              case AWAITING_TAKE_OVER -> "waits for a take-over";
               default -> "has an error";
             };
-        String where = serving ? "" : " in its new generation " + generation.getNumber();
+        String which = removing ? "deleted" : "new";
+        String where = serving ? "" : " in its " + which + " generation " + generation.getNumber();
         problems.add(
             new Problem(
                 definition,
-                serving && urgent ? Severity.RISK : Severity.NOTE,
+                blocked || (serving && urgent) ? Severity.RISK : Severity.NOTE,
                 state + where + "; " + problem.getDetail()));
       }
     }

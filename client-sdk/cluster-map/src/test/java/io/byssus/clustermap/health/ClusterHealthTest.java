@@ -266,6 +266,9 @@ class ClusterHealthTest {
     "SERVING, WITHHOLDING, RISK, withholds a table",
     "SERVING, DEGRADED, NOTE, has an error",
     "SERVING, LAGGING, NOTE, is lagging",
+    "KEPT, ABANDONED_SLOT, RISK, has an abandoned slot",
+    "BUILDING, AWAITING_TAKE_OVER, RISK, waits for a take-over in its new generation 7",
+    "REMOVING, AWAITING_TAKE_OVER, NOTE, waits for a take-over in its deleted generation 7",
     "BUILDING, FAILING, NOTE, is failing in its new generation 7"
   })
   void aProblemOfADefinitionIsNamedUnlessItIsHidden(

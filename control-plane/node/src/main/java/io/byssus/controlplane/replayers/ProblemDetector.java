@@ -31,6 +31,13 @@ final class ProblemDetector {
   private static final int MAX_LAG_RECORDS = 100;
   private static final int MAX_LAG_SECONDS = 10;
 
+  /** The parts that report why a generation is not removed. */
+  private static final Set<String> REMOVAL_PARTS =
+      Set.of("definition", DefinitionHealth.TAKE_OVER_PART);
+
+  private static final Set<String> SELF_EXPLAINING_PARTS =
+      Set.of(DefinitionHealth.ABANDONED_PART, DefinitionHealth.TAKE_OVER_PART);
+
   private Map<Key, Sighting> sightings = Map.of();
   private volatile Map<Integer, List<GenerationProblem>> lasting = Map.of();
 
@@ -51,8 +58,9 @@ final class ProblemDetector {
           Key key = new Key(number, problem.getKey());
           long since = sightings.containsKey(key) ? sightings.get(key).sinceNanos() : nowNanos;
           next.put(key, new Sighting(since, problem.getValue()));
-          // A table stays withheld until an operator acts.
+          // These two last until an operator acts.
           if (key.kind() == GenerationProblemKind.WITHHOLDING
+              || key.kind() == GenerationProblemKind.AWAITING_TAKE_OVER
               || nowNanos - since >= MIN_DURATION_NANOS) {
             var shown =
                 GenerationProblem.newBuilder().setKind(key.kind()).setDetail(problem.getValue());
@@ -65,7 +73,7 @@ final class ProblemDetector {
     lasting = found;
   }
 
-  /** A generation's lasting problems as of the last update, most severe first. */
+  /** A generation's lasting problems as of the last update. */
   List<GenerationProblem> problems(int generation) {
     return lasting.getOrDefault(generation, List.of());
   }
@@ -73,20 +81,30 @@ final class ProblemDetector {
   private Map<GenerationProblemKind, String> current(
       String kind, Generation generation, List<GenerationStatus> reports) {
     boolean serving = generation.getState() == GenerationState.SERVING;
-    if (generation.getFrozen() || !(serving || generation.getState() == GenerationState.BUILDING)) {
-      return Map.of();
-    }
+    boolean removing = generation.getState() == GenerationState.REMOVING;
+    boolean wanted =
+        !generation.getFrozen() && (serving || generation.getState() == GenerationState.BUILDING);
     List<PartStatus> parts =
         reports.stream().flatMap(each -> each.getPartsList().stream()).toList();
     Map<GenerationProblemKind, String> problems = new EnumMap<>(GenerationProblemKind.class);
     parts.stream()
         // StopDetector reports a start that takes too long.
         .filter(part -> !part.getError().isEmpty() && !part.getError().endsWith("not started yet"))
-        .collect(Collectors.groupingBy(part -> classify(kind, part)))
+        .filter(
+            part ->
+                wanted
+                    || part.getPart().equals(DefinitionHealth.ABANDONED_PART)
+                    || (removing && REMOVAL_PARTS.contains(part.getPart())))
+        .collect(Collectors.groupingBy(part -> classify(kind, part, removing)))
         .forEach((problem, affected) -> problems.put(problem, describe(affected)));
+    if (!wanted) {
+      return problems;
+    }
     Sighting failure =
         sightings.get(new Key(generation.getNumber(), GenerationProblemKind.FAILING));
-    if (failure != null && StopReason.of(kind, reports).isPresent()) {
+    if (failure != null
+        && !problems.containsKey(GenerationProblemKind.AWAITING_TAKE_OVER)
+        && StopReason.of(kind, reports).isPresent()) {
       // A task that keeps failing reports no error while it restarts.
       problems.putIfAbsent(GenerationProblemKind.FAILING, failure.detail());
     }
@@ -96,7 +114,14 @@ final class ProblemDetector {
     return problems;
   }
 
-  private static GenerationProblemKind classify(String kind, PartStatus part) {
+  private static GenerationProblemKind classify(String kind, PartStatus part, boolean removing) {
+    if (part.getPart().equals(DefinitionHealth.TAKE_OVER_PART)) {
+      return GenerationProblemKind.AWAITING_TAKE_OVER;
+    }
+    if (part.getPart().equals(DefinitionHealth.ABANDONED_PART)
+        || (removing && part.getError().contains("replication slot"))) {
+      return GenerationProblemKind.ABANDONED_SLOT;
+    }
     if (kind.equals("ChangeSource") && isTable(part)) {
       if (part.getError().contains(DefinitionHealth.WITHHELD)) {
         return GenerationProblemKind.WITHHOLDING;
@@ -111,6 +136,9 @@ final class ProblemDetector {
 
   private static String describe(List<PartStatus> affected) {
     PartStatus first = affected.get(0);
+    if (SELF_EXPLAINING_PARTS.contains(first.getPart())) {
+      return first.getError();
+    }
     long others = affected.stream().map(PartStatus::getPart).distinct().count() - 1;
     return first.getPart()
         + (others > 0 ? " (and " + others + " more)" : "")

@@ -1,5 +1,6 @@
 package io.byssus.controlplane.replayers;
 
+import io.byssus.clustermap.health.DefinitionHealth;
 import io.byssus.proto.definitions.v1.GenerationStatus;
 import io.byssus.proto.definitions.v1.PartStatus;
 import java.util.List;
@@ -29,7 +30,11 @@ record StopReason(Cause cause, String detail) {
 
   /** Returns empty if a replayer runs the generation. */
   static Optional<StopReason> of(String kind, List<GenerationStatus> reports) {
-    List<PartStatus> all = reports.stream().flatMap(each -> each.getPartsList().stream()).toList();
+    List<PartStatus> all =
+        reports.stream()
+            .flatMap(each -> each.getPartsList().stream())
+            .filter(part -> !part.getPart().equals(DefinitionHealth.ABANDONED_PART))
+            .toList();
     List<PartStatus> main = all.stream().filter(p -> MAIN_PARTS.contains(p.getPart())).toList();
     List<PartStatus> deciding = main.isEmpty() ? all : main;
     if (deciding.stream().anyMatch(StopReason::isWorking)) {

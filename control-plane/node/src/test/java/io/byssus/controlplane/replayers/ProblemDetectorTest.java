@@ -67,6 +67,26 @@ final class ProblemDetectorTest {
   }
 
   @Test
+  void anAbandonedSlotIsReportedInEveryStateAndIsNoFailure() {
+    assertEquals("ABANDONED_SLOT s", lasting(running("capture"), failed("abandoned slot", "s")));
+    generation.setState(GenerationState.KEPT).setFrozen(true);
+    assertEquals("ABANDONED_SLOT s", lasting(failed("abandoned slot", "s")));
+    generation.setState(GenerationState.REMOVING);
+    assertEquals(
+        "ABANDONED_SLOT definition: replication slot s was not dropped",
+        lasting(failed("definition", "replication slot s was not dropped")));
+    assertEquals("FAILING definition: no Kafka", lasting(failed("definition", "no Kafka")));
+  }
+
+  @Test
+  void aWaitForATakeOverIsReportedAtOnce() {
+    generation.setState(GenerationState.BUILDING);
+    assertEquals("AWAITING_TAKE_OVER why", at(0, failed("take-over", "why")));
+    generation.setState(GenerationState.REMOVING).setFrozen(true);
+    assertEquals("AWAITING_TAKE_OVER why", at(1, failed("take-over", "why")));
+  }
+
+  @Test
   void aSlowStartIsNoProblem() {
     assertEquals("", lasting());
     assertEquals("", lasting(running("capture").setProgress("starting")));

@@ -191,6 +191,22 @@ final class DefinitionDraft {
         });
   }
 
+  /** Records the cluster's id in the generations that this draft has added. */
+  void recordCreator(String clusterId) {
+    if (lastGeneration == before.lastGeneration()) {
+      return;
+    }
+    for (DefinitionKey key : List.copyOf(entries.keySet())) {
+      change(
+          key,
+          generation -> {
+            if (generation.getNumber() > before.lastGeneration()) {
+              generation.setCreatorClusterId(clusterId);
+            }
+          });
+    }
+  }
+
   /** Forgets a generation; the last one takes its definition along. */
   void forget(DefinitionKey key, int number) {
     put(key, generations(key).stream().filter(g -> g.getNumber() != number).toList());

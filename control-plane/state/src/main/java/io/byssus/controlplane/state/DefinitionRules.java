@@ -42,6 +42,8 @@ final class DefinitionRules {
   /** The cluster format from which a generation records when its names were first served. */
   private static final int FORMAT_OF_SERVED_TIMES = 3;
 
+  private static final int FORMAT_OF_CREATORS = 4;
+
   private DefinitionRules() {}
 
   static Changes store(ControlPlaneState state, StoreDefinitionsCommand command, long nowMs) {
@@ -334,6 +336,9 @@ final class DefinitionRules {
   }
 
   static Changes changes(ControlPlaneState state, DefinitionDraft draft) {
+    if (state.format() >= FORMAT_OF_CREATORS) {
+      draft.recordCreator(state.image().clusterId());
+    }
     List<StoredDefinition> changed = draft.changes();
     return new Changes(ServedNames.changes(state, changed), changed, List.of());
   }

@@ -5,6 +5,7 @@ import static io.byssus.controlplane.state.RecoveredDefinitions.SOURCE;
 import static io.byssus.controlplane.state.RecoveredDefinitions.sink;
 import static io.byssus.controlplane.state.RecoveredDefinitions.source;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import io.byssus.model.ErrorCode;
 import io.byssus.model.Formats;
@@ -12,6 +13,7 @@ import io.byssus.proto.internal.v1.GenerationReport;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class DefinitionRecoveryTest {
@@ -186,6 +188,19 @@ class DefinitionRecoveryTest {
 
     world.rebuild("Sink/copy", "Source/db");
     assertEquals(3, world.generation(4).getInputs(0).getGeneration());
+  }
+
+  @Test
+  void onlyGenerationsThatAreCreatedInTheNewFormatRecordTheirCluster() {
+    world.raiseFormat(4);
+    world.apply(sink("b"));
+    world.freeze();
+    world.rebuild();
+    String id = world.state.image().clusterId();
+    assertNotEquals("", id);
+    assertEquals(
+        List.of("", "", id, id, id),
+        Stream.of(1, 2, 3, 4, 5).map(n -> world.generation(n).getCreatorClusterId()).toList());
   }
 
   private void assertRefused(ErrorCode code, String... names) {

@@ -31,13 +31,14 @@ import picocli.CommandLine.Parameters;
           + " results can be read, but are not updated. A frozen generation serves reads until the"
           + " new one has caught up. Change sources read their tables again, and merge queues start"
           + " empty.",
-      "Sinks and connectors write to their targets again. In a restore drill, name only"
-          + " definitions that do not use production systems."
+      "In a restored cluster, a sink, connector or merge queue that could change the original"
+          + " cluster's data waits for 'admin take-over'. The command then ends with exit code 6."
     },
     footer = {
       "",
       "Example:",
       "  byssus admin rebuild-definitions --wait 10m",
+      "  byssus admin rebuild-definitions --drill",
       "  byssus admin rebuild-definitions ChangeSource/shop View/orders"
     })
 final class AdminRebuildDefinitionsCommand extends ClientCommand {
@@ -66,9 +67,25 @@ final class AdminRebuildDefinitionsCommand extends ClientCommand {
   @Option(names = "--no-wait", description = "Return as soon as the builds have started.")
   private boolean noWait;
 
+  @Option(
+      names = "--drill",
+      description =
+          "Write to nothing outside the cluster. Redis, Memcached and OpenSearch sinks, connectors,"
+              + " merge queues, PostgreSQL sources and their readers stay frozen.")
+  private boolean drill;
+
   @Override
   protected int run(ByssusClient client) throws InterruptedException {
-    List<String> names = names();
+    List<String> names = drill ? namesForDrill(names(), client) : names();
+    if (drill && names.isEmpty()) {
+      if (output.json()) {
+        Output.printAll(
+            streams, List.<DefinitionDescription>of(), AdminRebuildDefinitionsCommand::json);
+      } else {
+        streams.out().println("no definition can be rebuilt in a drill");
+      }
+      return ExitCodes.OK;
+    }
     List<String> started =
         names.isEmpty()
             ? client.backups().rebuildDefinitions()
@@ -93,6 +110,28 @@ final class AdminRebuildDefinitionsCommand extends ClientCommand {
         ? ExitCodes.OK
         : new GenerationWait(client.definitions(), streams.err(), System::nanoTime)
             .await(rebuilt, timeout);
+  }
+
+  /** Includes the builds of an earlier call, so that a repeated command waits for them. */
+  private List<String> namesForDrill(List<String> named, ByssusClient client) {
+    List<DefinitionDescription> all = client.definitions().list();
+    DrillPlanner planner = new DrillPlanner(all);
+    List<String> candidates =
+        named.isEmpty()
+            ? all.stream()
+                .filter(each -> each.current().isPresent())
+                .map(AdminRebuildDefinitionsCommand::path)
+                .toList()
+            : named;
+    List<String> allowed = new ArrayList<>();
+    for (String name : candidates) {
+      planner
+          .obstacle(name)
+          .ifPresentOrElse(
+              why -> streams.err().println(name.replace('/', ' ') + " stays frozen: " + why),
+              () -> allowed.add(name));
+    }
+    return allowed;
   }
 
   private List<String> names() {

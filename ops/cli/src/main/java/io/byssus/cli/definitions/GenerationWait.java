@@ -7,6 +7,7 @@ import io.byssus.client.definitions.DefinitionDescription;
 import io.byssus.client.definitions.GenerationDescription;
 import io.byssus.client.definitions.GenerationState;
 import io.byssus.client.definitions.PartDescription;
+import io.byssus.clustermap.health.DefinitionHealth;
 import io.byssus.runtime.Await;
 import java.io.PrintStream;
 import java.time.Duration;
@@ -88,6 +89,11 @@ public final class GenerationWait {
               each + " is frozen, so it is not built until 'byssus admin rebuild-definitions'");
           waiting.remove(each);
           exit = ExitCodes.CONFLICT;
+        } else if (takeOverReason(now).isPresent() && nanos.getAsLong() - begin > SILENCE_NANOS) {
+          // No sooner: the report may be from before the take-over.
+          err.println(each + " waits for a take-over: " + takeOverReason(now).get());
+          waiting.remove(each);
+          exit = ExitCodes.CONFLICT;
         } else if (isRefused(now) && nanos.getAsLong() - begin > SILENCE_NANOS) {
           // No sooner: the report may be from before a table was corrected.
           printIfNew(each, doing(now.current().orElseThrow().parts()), nanos.getAsLong());
@@ -116,6 +122,13 @@ public final class GenerationWait {
       }
       Await.pause(POLL_INTERVAL);
     }
+  }
+
+  private static Optional<String> takeOverReason(DefinitionDescription definition) {
+    return definition.current().orElseThrow().parts().stream()
+        .filter(part -> part.part().equals(DefinitionHealth.TAKE_OVER_PART))
+        .map(PartDescription::error)
+        .findFirst();
   }
 
   private static boolean isRefused(DefinitionDescription definition) {

@@ -33,6 +33,9 @@ public final class BinlogSettings {
 
   private static final int MAX_QUEUED_BYTES = 4 * 1024 * 1024;
 
+  /** Two readers with the same id would disconnect each other. */
+  private static final String SERVER_ID = "database.server.id";
+
   private static final String EXCLUDED = "byssus.exclude";
   private static final String UNICODE_CASE = "(?u)";
   private static final Pattern ESCAPE = Pattern.compile("\\\\x\\{(\\p{XDigit}+)}");
@@ -42,7 +45,7 @@ public final class BinlogSettings {
   /**
    * Returns the settings.
    *
-   * @param identity the name of the generation, unique among all clusters
+   * @param identity the name of the generation, which includes the name of its cluster
    * @param secrets returns the text that stands for a secret file
    * @param kafka the settings of Kafka clients
    */
@@ -59,8 +62,7 @@ public final class BinlogSettings {
     config.put("enable.time.adjuster", "false");
     // TIMESTAMP comes in the session's time zone, and some modes make SHOW CREATE TABLE incomplete.
     config.put("database.initial.statements", "SET time_zone = '+00:00', sql_mode = ''");
-    // Two readers with the same id would disconnect each other.
-    config.put("database.server.id", String.valueOf(serverId(identity)));
+    config.put(SERVER_ID, serverId(identity));
     config.putAll(BinlogDatabase.settings(database, secrets));
     // A stored definition can predate the refusal of references. Its ${file:…} keeps working, but
     // the replayers' Kafka login must not reach the database.
@@ -76,6 +78,11 @@ public final class BinlogSettings {
     config.put(
         "schema.history.internal.kafka.topic", new ChangeTopics(identity + ".").schemaHistory());
     return config;
+  }
+
+  /** Makes the server id, if the settings have one, differ between clusters of the same name. */
+  public static void tagServerId(Map<String, String> config, String tag) {
+    config.computeIfPresent(SERVER_ID, (key, untagged) -> serverId(untagged + tag));
   }
 
   private static void tables(Map<String, String> config, ChangeSourceSpec spec) {
@@ -180,8 +187,8 @@ public final class BinlogSettings {
     return text.toString();
   }
 
-  private static long serverId(String identity) {
+  private static String serverId(String identity) {
     long hash = XxHash64.hash(identity.getBytes(StandardCharsets.UTF_8), 0);
-    return FIRST_SERVER_ID + Long.remainderUnsigned(hash, SERVER_IDS);
+    return String.valueOf(FIRST_SERVER_ID + Long.remainderUnsigned(hash, SERVER_IDS));
   }
 }

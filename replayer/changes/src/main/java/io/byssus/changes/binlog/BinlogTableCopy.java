@@ -93,9 +93,9 @@ final class BinlogTableCopy extends ChunkedCopy {
    */
   boolean open(MariaDbConnectorConfig config, VisibleCommits commits, String topic)
       throws SQLException, DatabaseException {
-    lock =
-        "byssus-"
-            + Hashing.murmur3_128().hashString(config.getLogicalName(), StandardCharsets.UTF_8);
+    // The server id distinguishes clusters of the same name, whose sessions must not be ended.
+    String reader = config.getLogicalName() + config.getServerId();
+    lock = "byssus-" + Hashing.murmur3_128().hashString(reader, StandardCharsets.UTF_8);
     try (Statement session = jdbc().createStatement()) {
       if (!isKnown(Catalog.read(session, id))) {
         return false;

@@ -21,6 +21,9 @@ public interface ChangeStream {
   /** The connector setting that names the kind of database; absent for MariaDB and MySQL. */
   String ORIGIN = "byssus.origin";
 
+  /** The connector setting with the cluster's tag; absent for generations before format 4. */
+  String CLUSTER_TAG = "byssus.cluster.tag";
+
   /**
    * A key of every offset before {@link StreamMark#started}, and of no later one. No stream resumes
    * from such an offset.

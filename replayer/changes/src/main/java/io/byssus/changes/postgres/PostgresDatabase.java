@@ -132,6 +132,16 @@ public final class PostgresDatabase implements Database {
     return new PostgresReader(settings);
   }
 
+  /** Whether the generation's replication slot exists. */
+  public boolean hasSlot() {
+    try (Session session = settings.connect()) {
+      return slot.state(session).isPresent();
+    } catch (SQLException e) {
+      throw new ConnectException(
+          "replication slot %s was not checked: %s".formatted(slot.name(), settings.explain(e)));
+    }
+  }
+
   @Override
   public void remove() {
     try (Session session = settings.connect()) {

@@ -101,19 +101,25 @@ public final class PostgresSettings {
         .toList();
   }
 
-  /** The name of a generation's replication slot, and of the publication that capture creates. */
-  static String slotName(ChangeTopics topics) {
+  /**
+   * The name of a generation's replication slot, and of the publication that capture creates.
+   *
+   * @param tag the generation's tag; if empty, a hash that includes the cluster's name replaces it
+   */
+  public static String slotName(ChangeTopics topics, String tag) {
     String[] parts = topics.prefix().split("[.]", -1);
     String source = topics.source().toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]", "_");
-    return "byssus_%s_%s_%08x"
+    return "byssus_%s_%s_%s"
         .formatted(
             source.substring(0, Math.min(source.length(), MAX_SOURCE_LENGTH)),
             parts[parts.length - 2],
-            (int) XxHash64.hash(topics.prefix().getBytes(UTF_8), 0));
+            tag.isEmpty()
+                ? "%08x".formatted((int) XxHash64.hash(topics.prefix().getBytes(UTF_8), 0))
+                : tag);
   }
 
   String slotName() {
-    return slotName(topics());
+    return slotName(topics(), config.getOrDefault(ChangeStream.CLUSTER_TAG, ""));
   }
 
   Optional<ExistingPublication> existingPublication() {

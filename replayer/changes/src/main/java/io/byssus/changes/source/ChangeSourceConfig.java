@@ -88,6 +88,19 @@ public final class ChangeSourceConfig {
     return config;
   }
 
+  /**
+   * Adds a generation's tag, from which the names of its objects in the database are derived. An
+   * empty tag changes nothing, so that the objects of earlier releases stay in use.
+   */
+  static Map<String, String> tagged(Map<String, String> untagged, String tag) {
+    Map<String, String> config = new HashMap<>(untagged);
+    if (!tag.isEmpty()) {
+      config.put(ChangeStream.CLUSTER_TAG, tag);
+      BinlogSettings.tagServerId(config, tag);
+    }
+    return config;
+  }
+
   private static Map<String, String> origin(
       ChangeSourceSpec spec,
       String identity,

@@ -1,7 +1,7 @@
 package io.byssus.changes.source;
 
 import io.byssus.changes.namespace.ClusterClients;
-import io.byssus.changes.postgres.SlotMetrics;
+import io.byssus.changes.postgres.SlotMonitor;
 import io.byssus.definitions.family.GenerationRun;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.RunnableGeneration;
@@ -11,20 +11,16 @@ import io.byssus.runtime.kafka.Topics;
 import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.ChangeTopics;
 import io.byssus.tables.dynamodb.DynamoDbOrigin;
-import io.byssus.tables.origin.Origin;
 import io.byssus.tables.postgres.PostgresOrigin;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A generation of a change source: one connector, which some replayer runs. That replayer reports
  * for it, the others where it does not run.
  */
 public final class SourceRun implements GenerationRun {
-  private static final Logger log = LoggerFactory.getLogger(SourceRun.class);
   private static final String CONNECTOR = "capture";
 
   /** A replayer of an earlier format could run the task, and would ignore these settings. */
@@ -33,17 +29,22 @@ public final class SourceRun implements GenerationRun {
   private final Map<String, String> connector;
   private final Function<String, ReplayerContext.ConnectorStatus> status;
   private final ClusterClients.Registration client;
-  private final Optional<SlotMetrics> slot;
+  private final Optional<GenerationRun> slot;
 
-  private SourceRun(Map<String, String> connector, Origin origin, ReplayerContext context) {
+  private SourceRun(
+      Map<String, String> connector, RunnableGeneration generation, ReplayerContext context) {
     this.connector = connector;
     this.status = context.connectorStatus();
     this.client = ClusterClients.register(connector, context.client());
-    var topics = new ChangeTopics(connector.get(ChangeSourceConfig.TOPICS));
-    this.slot =
-        origin instanceof PostgresOrigin postgres
-            ? Optional.of(new SlotMetrics(postgres, topics, context.secrets(), context.metrics()))
-            : Optional.empty();
+    this.slot = monitor(generation, context);
+  }
+
+  /** Starts to monitor the generation's replication slot, if its origin has one. */
+  public static Optional<GenerationRun> monitor(
+      RunnableGeneration generation, ReplayerContext context) {
+    return ((ChangeSourceSpec) generation.spec()).origin() instanceof PostgresOrigin postgres
+        ? Optional.of(new SlotMonitor(postgres, generation, context))
+        : Optional.empty();
   }
 
   /** Starts it; returns at once. */
@@ -57,11 +58,11 @@ public final class SourceRun implements GenerationRun {
           "'%s' needs cluster format %d; upgrade all processes, then run byssus admin finish-upgrade"
               .formatted(setting.get(), FORMAT_OF_NEW_SETTINGS));
     }
-    return new SourceRun(
+    Map<String, String> connector =
         ChangeSourceConfig.of(
-            context.clusterName(), name, generation.number(), spec, context.kafka()),
-        spec.origin(),
-        context);
+            context.clusterName(), name, generation.number(), spec, context.kafka());
+    String tag = context.ownership().get().tag(generation.number());
+    return new SourceRun(ChangeSourceConfig.tagged(connector, tag), generation, context);
   }
 
   private static Optional<String> newSetting(ChangeSourceSpec spec) {
@@ -85,7 +86,8 @@ public final class SourceRun implements GenerationRun {
    *
    * @throws IllegalStateException while its connector runs, which would create them again
    */
-  public static void remove(RunnableGeneration generation, ReplayerContext context) {
+  public static void remove(
+      RunnableGeneration generation, ReplayerContext context, SlotRemoval slots) {
     if (context.connectorStatus().apply(CONNECTOR).running()) {
       throw new IllegalStateException(
           "the change source's topics cannot be removed until its connector has stopped");
@@ -95,27 +97,9 @@ public final class SourceRun implements GenerationRun {
     try (Topics topics = context.kafka().topics(context.clusterName())) {
       // The other origins keep no state.
       if (spec.origin() instanceof PostgresOrigin) {
-        removeFromDatabase(names, spec, context, topics);
+        slots.remove(generation, context, topics.names());
       }
       topics.delete(topic -> topic.startsWith(names.prefix()));
-    }
-  }
-
-  private static void removeFromDatabase(
-      ChangeTopics names, ChangeSourceSpec spec, ReplayerContext context, Topics topics) {
-    try {
-      ChangeSourceConfig.database(
-              ChangeSourceConfig.of(names, spec, context.kafka(), context.secrets()))
-          .remove();
-    } catch (RuntimeException e) {
-      // A source creates this topic before its slot. One with a wrong address has neither.
-      if (topics.names().contains(names.positions())) {
-        throw new IllegalStateException(
-            "%s; the removal is retried; if the database no longer exists, delete the Kafka topic %s"
-                .formatted(e.getMessage(), names.positions()),
-            e);
-      }
-      log.warn("Skipping the database of change source {}: {}", names.source(), e.getMessage());
     }
   }
 
@@ -141,6 +125,7 @@ public final class SourceRun implements GenerationRun {
     } else if (!now.error().isEmpty()) {
       report.addParts(PartStatus.newBuilder().setPart("connector").setError(now.error()));
     }
+    slot.ifPresent(monitor -> report.mergeFrom(monitor.report()));
     return report.build();
   }
 
@@ -148,6 +133,6 @@ public final class SourceRun implements GenerationRun {
   @Override
   public void close() {
     client.close();
-    slot.ifPresent(SlotMetrics::close);
+    slot.ifPresent(GenerationRun::close);
   }
 }

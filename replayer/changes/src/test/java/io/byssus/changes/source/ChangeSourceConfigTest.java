@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigTransformer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -61,6 +62,18 @@ final class ChangeSourceConfigTest {
         .forEach(
             (key, value) ->
                 assertEquals(key.endsWith(".sasl.jaas.config"), value.contains(LOGIN), key));
+  }
+
+  @Test
+  void clustersOfTheSameNameHaveDifferentServerIds() throws IOException {
+    Map<String, String> untagged = resolved("ada", "a");
+    assertEquals(untagged, ChangeSourceConfig.tagged(untagged, ""));
+    assertEquals(
+        3,
+        Stream.of("", "0123456789ab", "ba9876543210")
+            .map(tag -> ChangeSourceConfig.tagged(untagged, tag).get("database.server.id"))
+            .distinct()
+            .count());
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.byssus.definitions.family;
 import io.byssus.definitions.DefinitionKind;
 import io.grpc.BindableService;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -48,13 +49,24 @@ public interface Family {
    * Starts this process' part of a generation. Every replayer does the same; the engines divide the
    * work. Returns at once: what takes time, or waits for a system that is away, goes on by itself
    * and is reported by {@link GenerationRun#report}.
+   *
+   * @throws TakeOverRequiredException if it could change an outside object of another cluster
    */
   GenerationRun start(RunnableGeneration generation, ReplayerContext context);
+
+  /**
+   * Starts to monitor the outside objects of a generation that is frozen or being removed. Returns
+   * at once, and changes nothing.
+   */
+  default Optional<GenerationRun> monitor(RunnableGeneration generation, ReplayerContext context) {
+    return Optional.empty();
+  }
 
   /**
    * Removes what a generation has left: topics, consumer groups, namespaces. May be called again,
    * and by several replayers at once.
    *
+   * @throws TakeOverRequiredException if only outside objects of another cluster remain
    * @throws RuntimeException where something could not be removed; it is tried again
    */
   void remove(RunnableGeneration generation, ReplayerContext context);

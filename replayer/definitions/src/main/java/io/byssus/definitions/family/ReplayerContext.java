@@ -6,12 +6,14 @@ import io.micrometer.core.instrument.MeterRegistry;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
  * What a replayer gives to the families.
  *
  * @param clusterName the first part of every topic's name
+ * @param ownership which outside objects the cluster may change now
  * @param kafka how to reach Kafka
  * @param client a client of the cluster
  * @param connectorStatus what is known of a connector of {@link GenerationRun#connectors}, by name
@@ -23,6 +25,7 @@ import java.util.function.UnaryOperator;
  */
 public record ReplayerContext(
     String clusterName,
+    Supplier<Ownership> ownership,
     KafkaClients kafka,
     ByssusClient client,
     Function<String, ConnectorStatus> connectorStatus,

@@ -138,6 +138,11 @@ public record MergeQueueSpec(
     }
 
     @Override
+    public boolean writesOutside(MergeQueueSpec spec) {
+      return true;
+    }
+
+    @Override
     public List<String> refusals(MergeQueueSpec spec) {
       return RepositoryUrls.isRedacted(spec.repository())
           ? List.of(

@@ -41,6 +41,7 @@ public final class ConnectHost implements AutoCloseable {
   private volatile WantedConnectors wanted = WantedConnectors.NONE;
   private volatile Optional<ConnectWorker> worker = Optional.empty();
   private volatile String fault = "";
+  private volatile boolean suspended;
   private long startFrom = System.nanoTime();
   private long neededAt = System.nanoTime();
 
@@ -71,10 +72,16 @@ public final class ConnectHost implements AutoCloseable {
   /** Says which connectors there are to be. */
   public void want(ConnectSettings worked, WantedConnectors connectors) {
     settings = Optional.of(worked);
+    suspended = false;
     if (!connectors.equals(wanted)) {
       wanted = connectors;
       loop.wakeUp();
     }
+  }
+
+  /** Stops the worker and its tasks until the next {@link #want}. Changes no connector. */
+  public void suspend() {
+    suspended = true;
   }
 
   /** What is known of a connector. */
@@ -148,7 +155,9 @@ public final class ConnectHost implements AutoCloseable {
     if (connectors.needsWorker()) {
       neededAt = now;
     }
-    if (worker.isEmpty()) {
+    if (suspended) {
+      stopWorker();
+    } else if (worker.isEmpty()) {
       if (connectors.needsWorker() && now - startFrom >= 0) {
         startWorker(settings.orElseThrow());
       }

@@ -24,6 +24,10 @@ public final class ConnectorFamily implements Family {
 
   @Override
   public GenerationRun start(RunnableGeneration generation, ReplayerContext context) {
+    context
+        .ownership()
+        .get()
+        .requireTakeOver("the connector may use the same systems as that of the original cluster");
     return new ConnectorRun((ConnectorSpec) generation.spec(), context.connectorStatus());
   }
 

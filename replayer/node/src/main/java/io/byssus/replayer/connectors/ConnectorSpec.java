@@ -72,6 +72,11 @@ public record ConnectorSpec(String connectorClass, Map<String, String> config) {
     }
 
     @Override
+    public boolean writesOutside(ConnectorSpec spec) {
+      return true;
+    }
+
+    @Override
     public List<String> insecureSettings(ConnectorSpec spec) {
       List<String> problems = new ArrayList<>();
       for (String key : new TreeSet<>(spec.config().keySet())) {

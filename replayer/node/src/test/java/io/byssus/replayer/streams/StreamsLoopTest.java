@@ -91,7 +91,16 @@ final class StreamsLoopTest {
     topics.create(INPUT.topic(), 1, Map.of());
     var context =
         new ReplayerContext(
-            "test", kafka, null, null, null, null, folder, Optional.empty(), Optional.empty());
+            "test",
+            null,
+            kafka,
+            null,
+            null,
+            null,
+            null,
+            folder,
+            Optional.empty(),
+            Optional.empty());
     loop = new StreamsLoop(NAME, application, context, STALL_TIMEOUT);
   }
 

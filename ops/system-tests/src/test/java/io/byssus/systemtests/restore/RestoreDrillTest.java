@@ -1,0 +1,226 @@
+package io.byssus.systemtests.restore;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.byssus.cli.ByssusCommand;
+import io.byssus.cli.core.Streams;
+import io.byssus.databases.PostgresProcess;
+import io.byssus.databases.RedisProcess;
+import io.byssus.ports.FreePorts;
+import io.byssus.systemtests.CliProcess;
+import io.byssus.systemtests.ReleasedBuild;
+import io.byssus.testkit.Program;
+import io.byssus.testkit.TestJvm;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+import redis.clients.jedis.JedisPooled;
+
+/**
+ * A cluster is restored under the same name beside the original. The original has outside objects
+ * that a release created, and others that carry its id.
+ */
+@Tag("slow")
+final class RestoreDrillTest {
+  private static final String SLOTS =
+      """
+      SELECT concat_ws(' ', slot_name, p.oid, active_pid) FROM pg_replication_slots
+      LEFT JOIN pg_publication p ON pubname = slot_name ORDER BY slot_name
+      """;
+
+  @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+  private Path folder;
+
+  private final List<CliProcess> clusters = new ArrayList<>();
+  private PostgresProcess postgres;
+  private RedisProcess redisServer;
+  private JedisPooled redis;
+  private String original;
+  private String drill;
+
+  @AfterEach
+  void stop() {
+    clusters.forEach(CliProcess::close);
+    if (redis != null) {
+      redis.close();
+      redisServer.close();
+    }
+    if (postgres != null) {
+      postgres.close();
+    }
+  }
+
+  @Test
+  void aRestoredClusterChangesNothingOfTheOriginalsUntilItTakesOver() throws Exception {
+    postgres =
+        PostgresProcess.start(
+            Program.POSTGRESQL.require(), folder.resolve("pg"), FreePorts.nextUntilExit());
+    redisServer = RedisProcess.start(Program.REDIS.require(), anyPort -> List.of());
+    redis = new JedisPooled("127.0.0.1", redisServer.port());
+    postgres.execute(
+        "CREATE TABLE kilns (id INT PRIMARY KEY)", "INSERT INTO kilns VALUES (1), (2)");
+    String store = Files.createDirectory(folder.resolve("store")).toString();
+
+    upgradeAdoptsTheObjectsOfARelease(store);
+    drill = start("drill", TestJvm.classPath(), "drill", "--from-backup", store);
+    drillChangesNothing();
+  }
+
+  private void upgradeAdoptsTheObjectsOfARelease(String store) throws Exception {
+    String release = ReleasedBuild.classPath("7d6f1294");
+    original = start("release", release, "original", "--shards", "1", "--store", store);
+    apply(original, source("works") + sink("rows", "write"));
+    await().until(() -> redis.hexists("rows:2", "row"));
+    String publication = query("SELECT oid FROM pg_publication").get(0);
+    Map<String, String> row = redis.hgetAll("rows:2");
+    clusters.get(0).close();
+
+    original = start("upgraded", TestJvm.classPath(), "original");
+    await().untilAsserted(() -> byssus(original, 0, "admin finish-upgrade"));
+    apply(
+        original,
+        source("later")
+            + sink("cache", "invalidate")
+            + definition(
+                "Signal",
+                "visits",
+                "{topic: visits, id: event.id, value: event.id, partitions: 1}"));
+    postgres.execute("INSERT INTO kilns VALUES (3)");
+    await().until(() -> redis.hexists("rows:3", "row"));
+    assertEquals(row, redis.hgetAll("rows:2"), "no new snapshot");
+    assertContains(" " + publication + " ", query(SLOTS).toString());
+    byssus(original, 0, "backup create");
+  }
+
+  private void drillChangesNothing() throws Exception {
+    List<String> slots = query(SLOTS);
+    assertEquals(2, slots.size(), slots::toString);
+    Map<String, String> row = redis.hgetAll("rows:2");
+    redis.set("cache:1", "cached");
+
+    String rehearsed = byssus(drill, 0, "admin rebuild-definitions --drill --wait 2m");
+    assertContains("Signal visits serves", rehearsed);
+    for (String name : List.of("ChangeSource works", "Sink rows", "Sink cache")) {
+      assertContains(name + " stays frozen: it would write outside", rehearsed);
+    }
+    assertEquals(slots, query(SLOTS));
+
+    byssus(drill, 0, "delete ChangeSource later");
+    String rebuilt = byssus(drill, 6, "admin rebuild-definitions --wait 2m");
+    assertContains("ChangeSource works serves", rebuilt);
+    assertContains("Sink rows waits for a take-over: Redis at", rebuilt);
+    assertContains("Sink cache waits for a take-over", rebuilt);
+    assertContains("byssus admin take-over", byssus(drill, 0, "describe sink rows"));
+    await()
+        .untilAsserted(
+            () ->
+                assertContains(
+                    "later waits for a take-over in its deleted",
+                    byssus(drill, 1, "admin status")));
+    assertContains("Sink rows waits for a take-over", byssus(drill, 1, "admin status"));
+
+    assertEquals(3, query(SLOTS).size());
+    assertTrue(query(SLOTS).containsAll(slots), "the original keeps its connections");
+    assertEquals(row, redis.hgetAll("rows:2"));
+    assertEquals("cached", redis.get("cache:1"));
+  }
+
+  private String start(String name, String classPath, String data, String... options)
+      throws IOException {
+    String[] all =
+        Stream.concat(Stream.of("--servers", "1"), Stream.of(options)).toArray(String[]::new);
+    CliProcess cluster = CliProcess.local(folder, name, classPath, folder.resolve(data), all);
+    clusters.add(cluster);
+    String ready =
+        await()
+            .until(
+                () -> cluster.output().lines().filter(line -> line.startsWith("ready ")).toList(),
+                lines -> !lines.isEmpty())
+            .get(0);
+    Files.writeString(folder.resolve(data).resolve("secrets/pg"), PostgresProcess.CAPTURE_PASSWORD);
+    return ready.split(" ", -1)[1];
+  }
+
+  private String source(String name) {
+    return definition(
+        "ChangeSource",
+        name,
+        ("{postgresql: {address: '127.0.0.1:%d', database: shop, user: capture, passwordFile: pg},"
+                + " tables: [public.kilns], partitions: 1}")
+            .formatted(postgres.port()));
+  }
+
+  private String sink(String name, String mode) {
+    return definition(
+        "Sink",
+        name,
+        "{from: works, redis: {address: '127.0.0.1:%d', mode: %s, key: \"'%s:' + string(key.id)\"%s}}"
+            .formatted(
+                redisServer.port(), mode, name, mode.equals("write") ? "" : ", fillTime: 1s"));
+  }
+
+  private static String definition(String kind, String name, String spec) {
+    return "---\napiVersion: byssus/v1\nkind: %s\nmetadata: {name: %s}\nspec: %s\n"
+        .formatted(kind, name, spec);
+  }
+
+  private List<String> query(String sql) throws SQLException {
+    List<String> values = new ArrayList<>();
+    try (Connection connection = postgres.connect();
+        Statement statement = connection.createStatement();
+        ResultSet rows = statement.executeQuery(sql)) {
+      while (rows.next()) {
+        values.add(rows.getString(1));
+      }
+    }
+    return values;
+  }
+
+  private static void apply(String endpoint, String yaml) {
+    byssus(endpoint, 0, "apply -f - --wait 2m", yaml);
+  }
+
+  private static String byssus(String endpoint, int exit, String words) {
+    return byssus(endpoint, exit, words, "");
+  }
+
+  /** Runs a command, checks its exit code, and returns all of its output. */
+  private static String byssus(String endpoint, int exit, String words, String input) {
+    var output = new ByteArrayOutputStream();
+    var both = new PrintStream(output, true, UTF_8);
+    var streams = new Streams(new ByteArrayInputStream(input.getBytes(UTF_8)), both, both, false);
+    int actual = ByssusCommand.on(streams).execute((words + " --endpoint " + endpoint).split(" "));
+    System.out.println("DBG " + java.time.LocalTime.now() + " " + words + "\n" + output);
+    assertEquals(exit, actual, () -> words + "\n" + output);
+    return output.toString(UTF_8);
+  }
+
+  private static void assertContains(String expected, String output) {
+    assertTrue(output.contains(expected), output);
+  }
+
+  private static ConditionFactory await() {
+    return Awaitility.await().atMost(Duration.ofMinutes(2)).pollInterval(Duration.ofMillis(500));
+  }
+}

@@ -1,0 +1,34 @@
+package io.byssus.sinks;
+
+import io.byssus.clustermap.Lineage;
+import io.byssus.definitions.family.Ownership;
+import io.byssus.proto.internal.v1.Ancestor;
+import java.util.List;
+import java.util.Map;
+
+/** Clusters that all have the name "test". */
+final class Clusters {
+  private Clusters() {}
+
+  /** A cluster that was never restored, with one generation that it has tagged. */
+  static Ownership tagging(String id, int generation) {
+    return new Ownership(
+        new Lineage(id, List.of(), false, false),
+        "test",
+        Map.of(generation, new Ownership.Entry(id, false)));
+  }
+
+  /** A cluster that was restored from "original", and has rebuilt a frozen generation. */
+  static Ownership restored(
+      Map.Entry<Integer, String> frozenWithCreator, int rebuilt, boolean takenOver) {
+    Ancestor original = Ancestor.newBuilder().setClusterId("original").setName("test").build();
+    return new Ownership(
+        new Lineage("copy", List.of(original), takenOver, false),
+        "test",
+        Map.of(
+            frozenWithCreator.getKey(),
+            new Ownership.Entry(frozenWithCreator.getValue(), true),
+            rebuilt,
+            new Ownership.Entry("copy", false)));
+  }
+}

@@ -1,0 +1,171 @@
+package io.byssus.sinks;
+
+import static io.byssus.sinks.SinkTargetContract.TABLE;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
+import io.byssus.databases.RedisProcess;
+import io.byssus.definitions.family.Ownership;
+import io.byssus.runtime.config.HostPort;
+import io.byssus.tables.KeyExpression;
+import io.byssus.tables.RowKey;
+import io.byssus.tables.TableRecord;
+import io.byssus.testkit.Program;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionException;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Assertions;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import redis.clients.jedis.JedisPooled;
+
+/** Several clusters of the same name write to one Redis. */
+@Tag("integration")
+class RedisOwnershipTest {
+  private static final TablePartition PARTITION = new TablePartition(TABLE, 0, 1, false, false);
+
+  private RedisProcess server;
+  private JedisPooled direct;
+
+  @BeforeEach
+  void start() throws Exception {
+    server = RedisProcess.start(Program.REDIS.require(), anyPort -> List.of());
+    direct = new JedisPooled("127.0.0.1", server.port());
+  }
+
+  @AfterEach
+  void stop() {
+    if (server != null) {
+      direct.close();
+      server.close();
+    }
+  }
+
+  @Test
+  void anotherClusterNeitherOverwritesNorSweepsRows() {
+    write(Clusters.tagging("original", 1), 1, 1, "original");
+    Ownership other = Clusters.tagging("other", 1);
+    assertRefused(other, 1);
+    write(other, 1, 2, "other");
+    try (RedisRows rows = rows(other, 1)) {
+      rows.sweep(PARTITION, new Sweep(100, List.of())).join();
+    }
+    assertEquals("original", direct.hget("1", "row"));
+    assertNull(direct.hget("2", "row"));
+  }
+
+  @Test
+  void theRowsOfAnEarlierReleaseAreAdopted() {
+    writeAsRelease();
+    Ownership upgraded = Ownership.of("original", "test");
+    write(upgraded, 1, 1, "new");
+    assertEquals(List.of("new", upgraded.tag()), direct.hmget("1", "row", "cluster"));
+    try (RedisRows rows = rows(upgraded, 1)) {
+      rows.sweep(PARTITION, new Sweep(5, List.of())).join();
+    }
+    assertNull(direct.hget("2", "row"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "original"})
+  void aRestoredClusterContinuesTheOriginalsRowsOnlyAfterATakeOver(String creator) {
+    Ownership original = Clusters.tagging("original", 1);
+    if (creator.isEmpty()) {
+      writeAsRelease();
+    } else {
+      write(original, 1, 1, "old");
+      write(original, 1, 2, "old");
+    }
+    Ownership drill = Clusters.restored(Map.entry(1, creator), 10_002, false);
+    try (RedisServer redis = redis()) {
+      assertTrue(RedisKeys.ofAnotherCluster(redis, drill).isPresent());
+      assertEquals(List.of(), RedisKeys.abandoned(redis, "cache", 10_002, drill));
+    }
+    assertRefused(drill, 10_002);
+    assertEquals("old", direct.hget("1", "row"));
+
+    Ownership successor = Clusters.restored(Map.entry(1, creator), 10_002, true);
+    write(successor, 10_002, 1, "new");
+    try (RedisRows rows = rows(successor, 10_002)) {
+      Awaitility.await("the row that the rebuild did not write is deleted")
+          .until(() -> rows.serve(Set.of(TABLE)).isEmpty() && direct.hget("2", "row") == null);
+    }
+    assertRefused(original, 1);
+    assertEquals("new", direct.hget("1", "row"));
+  }
+
+  @Test
+  void aRestoredClusterMayUseAServerOfItsOwn() {
+    Ownership drill = Clusters.restored(Map.entry(1, "original"), 10_002, false);
+    write(drill, 10_002, 1, "first");
+    write(drill, 10_002, 2, "second");
+    try (RedisServer redis = redis()) {
+      assertEquals(Optional.empty(), RedisKeys.ofAnotherCluster(redis, drill));
+    }
+  }
+
+  /** Two rows as release 7d6f1294 stores them. */
+  private void writeAsRelease() {
+    for (String key : List.of("1", "2")) {
+      direct.hset(key, Map.of("version", "0000000001.0000000000000000001", "row", "old"));
+      direct.zadd("byssus:cache:1:" + TABLE + ":0", 1, key);
+    }
+  }
+
+  private void assertRefused(Ownership ownership, int source) {
+    String message =
+        assertThrows(CompletionException.class, () -> write(ownership, source, 1, "refused"))
+            .getMessage();
+    assertTrue(message.contains("the key 1 belongs to another cluster"), message);
+  }
+
+  private void write(Ownership ownership, int source, int id, String text) {
+    RowKey key = RowKey.of(List.of("" + id));
+    var row =
+        new RowChange(
+            key,
+            new TableRecord.Written(key, ByteString.copyFromUtf8(text), Optional.empty()),
+            10,
+            ByteString.copyFromUtf8("{\"id\":\"" + id + "\"}"),
+            0);
+    try (RedisRows rows = rows(ownership, source)) {
+      assertEquals(List.of(), rows.write(PARTITION, new RowChanges(List.of(row))).join());
+    }
+  }
+
+  private RedisRows rows(Ownership ownership, int source) {
+    RedisServer redis = redis();
+    String key = RedisKeys.server("cache", source, ownership.tag(source));
+    return new RedisRows(
+        redis,
+        new KeyExpression("key.id"),
+        "cache",
+        source,
+        () -> ownership,
+        new RedisRestarts(redis, key, Assertions::fail));
+  }
+
+  private RedisServer redis() {
+    var spec =
+        new SinkSpec.Redis(
+            new HostPort("127.0.0.1", server.port()),
+            Optional.empty(),
+            Optional.empty(),
+            "",
+            SinkSpec.RedisMode.WRITE,
+            Duration.ofSeconds(1),
+            Optional.empty());
+    return new RedisServer(spec, file -> "", "cache");
+  }
+}
