@@ -85,6 +85,7 @@ final class RestoreDrillTest {
     upgradeAdoptsTheObjectsOfARelease(store);
     drill = start("drill", TestJvm.classPath(), "drill", "--from-backup", store);
     drillChangesNothing();
+    takeOverContinuesAndCleansUp();
   }
 
   private void upgradeAdoptsTheObjectsOfARelease(String store) throws Exception {
@@ -144,6 +145,31 @@ final class RestoreDrillTest {
     assertTrue(query(SLOTS).containsAll(slots), "the original keeps its connections");
     assertEquals(row, redis.hgetAll("rows:2"));
     assertEquals("cached", redis.get("cache:1"));
+  }
+
+  private void takeOverContinuesAndCleansUp() throws Exception {
+    String abandoned =
+        query("SELECT slot_name FROM pg_replication_slots WHERE slot_name ~ 'works_1_'").get(0);
+    clusters.get(1).close();
+    postgres.execute("DELETE FROM kilns WHERE id = 1", "INSERT INTO kilns VALUES (4)");
+    byssus(drill, 0, "admin take-over");
+
+    await().until(() -> redis.hexists("rows:4", "row") && !redis.hexists("rows:1", "row"));
+    assertTrue(redis.hexists("rows:2", "row"));
+    await().until(() -> !redis.exists("cache:1"));
+    await().until(() -> query(SLOTS).stream().noneMatch(slot -> slot.contains("later")));
+    assertEquals(2, query("SELECT pubname FROM pg_publication").size());
+    await()
+        .untilAsserted(
+            () ->
+                assertContains(
+                    "nothing reads replication slot " + abandoned,
+                    byssus(drill, 1, "admin status")));
+
+    for (String name : List.of("Sink rows", "Sink cache", "ChangeSource works")) {
+      byssus(drill, 0, "delete " + name);
+    }
+    await().until(() -> query(SLOTS).isEmpty() && query("SELECT 1 FROM pg_publication").isEmpty());
   }
 
   private String start(String name, String classPath, String data, String... options)

@@ -7,7 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.clustermap.Threads;
 import io.byssus.databases.PostgresProcess;
+import io.byssus.definitions.DefinitionName;
+import io.byssus.definitions.family.Ownership;
+import io.byssus.definitions.family.ReplayerContext;
+import io.byssus.definitions.family.RunnableGeneration;
 import io.byssus.ports.FreePorts;
+import io.byssus.proto.definitions.v1.GenerationState;
 import io.byssus.runtime.config.HostPort;
 import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.ChangeTopics;
@@ -20,6 +25,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
@@ -71,22 +77,40 @@ class PostgresServerTest {
     server.execute(NOISE);
     var registry = new SimpleMeterRegistry();
     var topics = new ChangeTopics(mirrors.capture.config().get("topic.prefix") + ".");
-    try (var metrics =
-        new SlotMetrics(
-            Mirrors.origin(server.port()),
-            topics,
-            file -> PostgresProcess.CAPTURE_PASSWORD,
-            registry)) {
+    try (var running = monitor(topics, false, registry);
+        var frozen = monitor(topics, true, new SimpleMeterRegistry())) {
       await()
           .atMost(Duration.ofMinutes(1))
           .until(() -> registry.get("byssus.source.slot.lag.bytes").gauge().value() > 1_000_000);
       assertTrue(registry.get("byssus.source.slot.retained.bytes").gauge().value() > 1_000_000);
+      await().atMost(Duration.ofMinutes(1)).until(() -> frozen.report().getPartsCount() == 1);
+      assertTrue(frozen.report().getParts(0).getError().contains(slot("slot_name")));
+      assertEquals(0, running.report().getPartsCount());
     }
 
     mirrors.poll();
     new PostgresDatabase(mirrors.capture.config()).remove();
     assertEquals(null, slot("1"));
     assertEquals("0", Mirrors.value(server, "SELECT count(*) FROM pg_publication"));
+  }
+
+  private SlotMonitor monitor(ChangeTopics topics, boolean frozen, SimpleMeterRegistry registry) {
+    var name = new DefinitionName(ChangeTopics.SOURCE_KIND, topics.source());
+    return new SlotMonitor(
+        Mirrors.origin(server.port()),
+        new RunnableGeneration(
+            topics.generation(), name, "", Map.of(), GenerationState.SERVING, frozen, 0),
+        new ReplayerContext(
+            topics.cluster(),
+            () -> Ownership.of("id", topics.cluster()),
+            null,
+            null,
+            null,
+            file -> PostgresProcess.CAPTURE_PASSWORD,
+            registry,
+            folder,
+            Optional.empty(),
+            Optional.empty()));
   }
 
   @Test
