@@ -99,14 +99,14 @@ final class RestoreDrillTest {
 
     original = start("upgraded", TestJvm.classPath(), "original");
     await().untilAsserted(() -> byssus(original, 0, "admin finish-upgrade"));
+    await()
+        .untilAsserted(
+            () -> byssus(original, 0, "admin namespaces create visits --change-retention 1h"));
     apply(
         original,
         source("later")
             + sink("cache", "invalidate")
-            + definition(
-                "Signal",
-                "visits",
-                "{topic: visits, id: event.id, value: event.id, partitions: 1}"));
+            + definition("ChangeSource", "visits", "{namespace: visits, partitions: 1}"));
     postgres.execute("INSERT INTO kilns VALUES (3)");
     await().until(() -> redis.hexists("rows:3", "row"));
     assertEquals(row, redis.hgetAll("rows:2"), "no new snapshot");
@@ -121,7 +121,7 @@ final class RestoreDrillTest {
     redis.set("cache:1", "cached");
 
     String rehearsed = byssus(drill, 0, "admin rebuild-definitions --drill --wait 2m");
-    assertContains("Signal visits serves", rehearsed);
+    assertContains("ChangeSource visits serves", rehearsed);
     for (String name : List.of("ChangeSource works", "Sink rows", "Sink cache")) {
       assertContains(name + " stays frozen: it would write outside", rehearsed);
     }
@@ -184,7 +184,8 @@ final class RestoreDrillTest {
                 () -> cluster.output().lines().filter(line -> line.startsWith("ready ")).toList(),
                 lines -> !lines.isEmpty())
             .get(0);
-    Files.writeString(folder.resolve(data).resolve("secrets/pg"), PostgresProcess.CAPTURE_PASSWORD);
+    Path secrets = Files.createDirectories(folder.resolve(data).resolve("secrets"));
+    Files.writeString(secrets.resolve("pg"), PostgresProcess.CAPTURE_PASSWORD);
     return ready.split(" ", -1)[1];
   }
 
@@ -237,7 +238,6 @@ final class RestoreDrillTest {
     var both = new PrintStream(output, true, UTF_8);
     var streams = new Streams(new ByteArrayInputStream(input.getBytes(UTF_8)), both, both, false);
     int actual = ByssusCommand.on(streams).execute((words + " --endpoint " + endpoint).split(" "));
-    System.out.println("DBG " + java.time.LocalTime.now() + " " + words + "\n" + output);
     assertEquals(exit, actual, () -> words + "\n" + output);
     return output.toString(UTF_8);
   }
