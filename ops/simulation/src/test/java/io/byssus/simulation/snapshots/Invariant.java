@@ -36,6 +36,10 @@ enum Invariant {
   SOURCE_IS_UNTOUCHED,
   /** Initialisation from a backup yields its state, or fails and names an unusable object. */
   DRILL_RESTORES_OR_FAILS,
+  /** A replay yields the source's state at its start, with every write acknowledged until then. */
+  REPLAY_YIELDS_THE_LOG,
+  /** A log that is intact and not trimmed past the backup is replayed. */
+  A_SURVIVING_LOG_IS_REPLAYED,
   /** A cluster that was initialised from a backup has an incarnation above those of all backups. */
   INCARNATIONS_RISE,
   /** After the faults, recoveries and restores end, and all running replicas become equal. */

@@ -7,25 +7,27 @@ import io.byssus.simulation.snapshots.Folder.Reference;
 import java.util.List;
 
 /**
- * The command {@code init --from-backup} while the source cluster keeps running. It copies a
- * backup, and then runs a second cluster that takes snapshots and collects garbage.
+ * The command {@code init --from-backup} while the source cluster keeps running. It copies a backup
+ * and the log after it, and then runs a second cluster that takes snapshots and collects garbage.
  */
 final class RestoreDrill {
   private final ModelCluster source;
   private final World world;
   private final int clusterId;
   private final Folder target;
+  private final BackupFile file;
   private final Snapshot backup;
   private final int highestIncarnation;
   private final int incarnation;
   private boolean repeated;
+  private int leader;
 
   private RestoreDrill(ModelCluster source, List<BackupFile> files) {
     this.source = source;
     world = source.world;
     clusterId = world.nextId();
     target = world.follows(Rule.NEW_CLUSTER_ID) ? new Folder(clusterId) : source.store;
-    BackupFile file = world.any(files);
+    file = world.oneIn(2) ? files.get(files.size() - 1) : world.any(files);
     backup = file.snapshot();
     highestIncarnation = files.stream().mapToInt(BackupFile::incarnation).max().orElseThrow();
     incarnation =
@@ -52,7 +54,7 @@ final class RestoreDrill {
   private void copy(Manifest manifest, int index) {
     if (index == manifest.references().size()) {
       target.put(backup.manifest(), manifest);
-      runCluster();
+      copyTail();
       return;
     }
     Reference reference = manifest.references().get(index);
@@ -86,22 +88,41 @@ final class RestoreDrill {
     }
   }
 
-  private void runCluster() {
+  /** A deposed leader goes on to store its tail, but cannot initialise the cluster. */
+  private void copyTail() {
+    int term = ++leader;
+    if (world.oneIn(3)) {
+      leader++;
+      source.later(this::copyTail);
+    }
+    new TailCopy(
+            source,
+            target,
+            file,
+            origin -> {
+              if (term == leader) {
+                runCluster(origin);
+              }
+            })
+        .start();
+  }
+
+  private void runCluster(Snapshot origin) {
     Invariant.INCARNATIONS_RISE.require(incarnation > highestIncarnation);
-    Invariant.DRILL_RESTORES_OR_FAILS.require(target.isIntact(backup));
+    Invariant.DRILL_RESTORES_OR_FAILS.require(target.isIntact(origin));
     Scenario scenario = Scenario.ofDrill(world.now());
     ModelCluster cluster = new ModelCluster(world, clusterId, scenario, target);
     cluster.log().seal();
-    cluster.startLog(incarnation, backup.inNewCluster());
+    cluster.startLog(incarnation, origin.inNewCluster());
     cluster.start();
     cluster.every(3, cluster::write);
-    world.after(scenario.end() - world.now(), () -> verify(cluster));
+    world.after(scenario.end() - world.now(), () -> verify(cluster, origin));
   }
 
-  private void verify(ModelCluster cluster) {
+  private void verify(ModelCluster cluster, Snapshot origin) {
     Head head = cluster.listed().get(0).replica.head;
     Invariant.DRILL_RESTORES_OR_FAILS.require(
-        head != null && head.offset() > 0 && head.contents().contains(backup.head().contents()));
-    world.note(Milestone.DRILL_SUCCEEDED, backup);
+        head != null && head.offset() > 0 && head.contents().contains(origin.head().contents()));
+    world.note(Milestone.DRILL_SUCCEEDED, origin);
   }
 }

@@ -132,5 +132,18 @@ enum Rule {
   /** An object is stored only after its hash is checked, because a repeated copy skips it. */
   CHECK_BEFORE_PUT,
   /** The incarnation exceeds those of all the source's backups, not only the restored one's. */
-  ABOVE_ALL_BACKUPS
+  ABOVE_ALL_BACKUPS,
+
+  // Replaying the log after the backup
+
+  /** A log that a recovery has replaced is not replayed. */
+  NO_TAIL_OF_REPLACED_LOG,
+  /** The log that the backup's file names does not continue a snapshot of an earlier log. */
+  NO_TAIL_FOR_EARLIER_SNAPSHOT,
+  /** The log must have the last record that was read, with the same leader epoch. */
+  TAIL_COMPARES_EPOCH,
+  /** A log that starts right after that record is not replayed, because it cannot be compared. */
+  TAIL_NEEDS_LAST_RECORD,
+  /** Each leader stores the tail in a folder of its own, because each reads to another end. */
+  TAIL_HAS_OWN_FOLDER
 }

@@ -25,6 +25,11 @@ record Snapshot(
     return new Snapshot(manifest, head, backup, server, takenAt, scrubbedAt, time);
   }
 
+  /** This snapshot with another manifest, which adds the log's records up to {@code end}. */
+  Snapshot withTail(Folder.Key extended, Head end) {
+    return new Snapshot(extended, end, backup, server, takenAt, scrubbedAt, stamp);
+  }
+
   /** This snapshot as the origin of a new cluster, which numbers its backups from the start. */
   Snapshot inNewCluster() {
     return new Snapshot(manifest, head, -1, server, takenAt, scrubbedAt, 0);
