@@ -260,7 +260,10 @@ public final class BackupsClient {
     return restore(settings, progress).id();
   }
 
-  /** As {@link #restoreCluster}, and also returns whether an earlier call had done the restore. */
+  /**
+   * As {@link #restoreCluster}, and also returns how much of the old cluster's log was replayed.
+   * {@link RestoreSettings#backupUrl} decides whether the log is used.
+   */
   public RestoredCluster restore(RestoreSettings settings, Consumer<OperationProgress> progress) {
     RestoreClusterRequest request = BackupCodec.restoreCluster(settings, UUID.randomUUID());
     Backoff polls = new Backoff(MIN_POLL_INTERVAL, MAX_POLL_INTERVAL);
@@ -271,7 +274,11 @@ public final class BackupsClient {
     while (true) {
       progress.accept(OperationCodec.progress(response.getProgress()));
       if (response.getDone()) {
-        return new RestoredCluster(response.getClusterId(), alreadyRestored);
+        return new RestoredCluster(
+            response.getClusterId(),
+            alreadyRestored,
+            response.getLogReplay().getComplete(),
+            response.getLogReplay().getNotesList());
       }
       try {
         polls.sleep();

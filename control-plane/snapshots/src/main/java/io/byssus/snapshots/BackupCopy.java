@@ -21,6 +21,13 @@ public final class BackupCopy {
   private static final String THREADS = "backup-copy";
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
 
+  /** The work for one shard. */
+  @FunctionalInterface
+  public interface Step {
+    /** Does the work; {@code buffer} is an unused local path. */
+    void run(ShardSnapshot snapshot, Path buffer) throws IOException;
+  }
+
   private BackupCopy() {}
 
   /**
@@ -36,6 +43,18 @@ public final class BackupCopy {
       Path buffers,
       Progress progress)
       throws IOException, InterruptedException {
+    forEach(
+        snapshots,
+        buffers,
+        (snapshot, buffer) -> {
+          int shard = snapshot.getShard();
+          source.shard(shard).copyTo(target.shard(shard), snapshot, buffer, progress);
+        });
+  }
+
+  /** Runs a step for each snapshot, with the threads and buffers of {@link #run}. */
+  public static void forEach(List<ShardSnapshot> snapshots, Path buffers, Step step)
+      throws IOException, InterruptedException {
     DataDirectory.deleteTree(buffers);
     // A thread of an earlier copy may outlast its stop timeout, and must not share a file.
     Path own = Files.createTempDirectory(Files.createDirectories(buffers), "copy");
@@ -43,12 +62,11 @@ public final class BackupCopy {
     try {
       var copies = new ExecutorCompletionService<Void>(threads);
       for (ShardSnapshot snapshot : snapshots) {
-        int shard = snapshot.getShard();
-        Path buffer = own.resolve(Integer.toString(shard));
+        Path buffer = own.resolve(Integer.toString(snapshot.getShard()));
         var unused =
             copies.submit(
                 () -> {
-                  source.shard(shard).copyTo(target.shard(shard), snapshot, buffer, progress);
+                  step.run(snapshot, buffer);
                   return null;
                 });
       }

@@ -53,6 +53,12 @@ public final class SnapshotUpload {
     newest.getFilesList().forEach(file -> objectsByHash.put(file.getSha256(), file.getObject()));
   }
 
+  /** Adds all files of another snapshot, without copying their objects. */
+  void include(SnapshotManifest other) {
+    manifest.addAllFiles(other.getFilesList());
+    other.getFilesList().forEach(file -> snapshot.setBytes(snapshot.getBytes() + file.getSize()));
+  }
+
   /**
    * Adds a file to the snapshot.
    *

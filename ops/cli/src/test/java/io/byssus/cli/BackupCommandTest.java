@@ -15,6 +15,7 @@ import io.byssus.proto.admin.v1.DeleteBackupResponse;
 import io.byssus.proto.admin.v1.DeleteEarlierBackupRequest;
 import io.byssus.proto.admin.v1.DeleteEarlierBackupResponse;
 import io.byssus.proto.admin.v1.ListBackupsResponse;
+import io.byssus.proto.admin.v1.LogReplay;
 import io.byssus.proto.admin.v1.RebuildNamedDefinitionsRequest;
 import io.byssus.proto.admin.v1.RecoverLogRequest;
 import io.byssus.proto.admin.v1.RecoverLogResponse;
@@ -203,7 +204,12 @@ class BackupCommandTest {
         0,
         "admin init --from-backup s3://bucket/shop",
         RestoreClusterResponse.newBuilder().setProgress(copying).build(),
-        RestoreClusterResponse.newBuilder().setClusterId("new-id").setDone(true).build());
+        RestoreClusterResponse.newBuilder()
+            .setClusterId("new-id")
+            .setDone(true)
+            .setLogReplay(LogReplay.newBuilder().addNotes("Replayed 3 writes."))
+            .build());
+    assertTrue(command.errors().contains("note: Replayed 3 writes."), command.errors());
     assertEquals(
         RestoreClusterRequest.newBuilder()
             .setBackupUrl("s3://bucket/shop")

@@ -15,8 +15,10 @@ import io.byssus.proto.internal.v1.ShardSnapshot;
 import io.byssus.runtime.Await;
 import io.byssus.runtime.DataDirectory;
 import io.byssus.runtime.ServiceLoop;
+import io.byssus.server.restore.TailApplier;
 import io.byssus.snapshots.DamagedObjectException;
 import io.byssus.snapshots.ObjectStore;
+import io.byssus.snapshots.Progress;
 import io.byssus.snapshots.RetryingStore;
 import io.byssus.snapshots.SnapshotStore;
 import io.byssus.storage.NodeStorage;
@@ -331,16 +333,19 @@ final class SnapshotInstaller implements AutoCloseable {
     Path directory = Files.createDirectories(work.resolve("download-" + ++downloads));
     job.sequence = snapshot.getSequence();
     bytesLeft = snapshot.getBytes();
+    Progress progress =
+        bytes -> {
+          bytesLeft -= bytes;
+          if (job.cancelled || !loop.isOpen()) {
+            throw new InterruptedIOException("the download was abandoned");
+          }
+        };
     try {
-      objects.download(
-          snapshot,
-          directory,
-          bytes -> {
-            bytesLeft -= bytes;
-            if (job.cancelled || !loop.isOpen()) {
-              throw new InterruptedIOException("the download was abandoned");
-            }
-          });
+      objects.download(snapshot, directory, progress);
+      // A build that reports no progress is given up.
+      bytesLeft = TailApplier.bytes(directory);
+      TailApplier.apply(directory, storage, progress);
+      bytesLeft = 0;
       ShardCopy.prepare(directory, job.identity, job.incarnation, storage);
     } catch (IOException | RuntimeException e) {
       DataDirectory.deleteTree(directory);

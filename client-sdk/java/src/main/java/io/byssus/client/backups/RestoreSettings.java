@@ -7,9 +7,10 @@ import java.util.Objects;
  * The settings of a cluster that is initialised from a backup. The number of shards is the
  * backup's.
  *
- * @param backupUrl a {@link BackupDescription#url()}; or the URL of a store with one cluster, for
- *     its newest backup. The control plane reads it with the endpoint and credentials of its own
- *     store
+ * @param backupUrl a {@link BackupDescription#url()}, for exactly that backup; that URL followed by
+ *     {@code +log}, to replay the old cluster's log after it; or the URL of a store with one
+ *     cluster, for its newest backup and the log after it. The control plane reads it with the
+ *     endpoint and credentials of its own store
  * @param name as in {@link ClusterSettings}; empty: as in the backup
  * @param replicationFactor as in {@link ClusterSettings}; 0: as in the backup
  * @param expectedServers as in {@link ClusterSettings}

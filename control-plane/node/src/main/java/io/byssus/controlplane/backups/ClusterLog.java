@@ -70,6 +70,11 @@ final class ClusterLog implements AutoCloseable {
     return id.equals(Optional.of(cluster.getLog().getTopicId())) ? Presence.OURS : Presence.DELETED;
   }
 
+  /** The topic that a recovery has created to replace this log, if Kafka has one. */
+  Optional<String> successor() {
+    return Optional.of(topics.newestLog()).filter(newest -> !newest.equals(topic));
+  }
+
   /** The offsets of every shard, by shard. */
   List<Range> ranges() {
     List<TopicPartition> partitions = partitions();

@@ -25,6 +25,7 @@ import io.byssus.snapshots.BackupStore;
 import io.byssus.snapshots.BackupUrl;
 import io.byssus.snapshots.DamagedObjectException;
 import io.byssus.snapshots.ObjectStore;
+import io.byssus.snapshots.Progress;
 import io.byssus.snapshots.RetryingStore;
 import io.byssus.snapshots.StoreConfig;
 import java.io.IOException;
@@ -101,6 +102,7 @@ final class ClusterRestore {
           || state.restore().filter(plan -> !plan.getRequest().equals(wanted)).isPresent()) {
         throw LogSwitch.alreadyInitialised();
       }
+      state.restore().ifPresent(plan -> response.setLogReplay(plan.getLogReplay()));
       OperationProgress ready = new ReplicaReports(image, term.reports()).ready();
       return response
           .setAlreadyRestored(!clusterId.equals(caller.toString()))
@@ -228,19 +230,25 @@ final class ClusterRestore {
       ControlCommand.Builder restore = ControlCommand.newBuilder().setRestoreCluster(command);
       term.requireAccepted(restore);
       List<ShardSnapshot> snapshots = file.getBackup().getSnapshotsList();
-      running.startCopy(snapshots.stream().mapToLong(ShardSnapshot::getBytes).sum());
+      running.start(
+          "copying the backup",
+          "bytes",
+          snapshots.stream().mapToLong(ShardSnapshot::getBytes).sum());
       BackupStore target = new BackupStore(to, plan.getCluster().getClusterId());
-      BackupCopy.run(
-          source,
-          target,
-          snapshots,
-          buffer,
-          bytes -> {
+      Progress progress =
+          units -> {
             requireCurrent(running);
-            running.copied(bytes);
-          });
+            running.copied(units);
+          };
+      BackupCopy.run(source, target, snapshots, buffer, progress);
+      TailResult tails =
+          new TailCopy(kafka, source, target, file, running, progress).run(buffer, term.millis());
       requireCurrent(running);
-      term.submit(restore);
+      term.submit(
+          ControlCommand.newBuilder()
+              .setPlanRestore(plan.toBuilder().setLogReplay(tails.report())));
+      command.setBackup(tails.file().getBackup()).setState(tails.file().getState());
+      term.submit(restore.setRestoreCluster(command));
     }
   }
 
@@ -248,7 +256,7 @@ final class ClusterRestore {
   private RestorePlan plan(RestoreJob running, RetryingStore.Listener retries)
       throws IOException, InterruptedException {
     stopPlan();
-    BackupUrl url = BackupUrl.parse(running.request.getBackupUrl());
+    BackupUrl url = TailCopy.backupUrl(running.request.getBackupUrl());
     try (ObjectStore opened = storeConfig.withUrl(url.store()).open()) {
       BackupStore source =
           url.backupsIn(RetryingStore.whileThrottled(opened, retries), "backup_url");

@@ -51,13 +51,21 @@ final class LogReader implements AutoCloseable {
   }
 
   LogReader(LogProvisioner kafka, String topic) {
+    this(kafka, topic, 64 << 10);
+  }
+
+  /** A reader that fetches up to a number of bytes from a partition at a time. */
+  LogReader(LogProvisioner kafka, String topic, int fetchBytes) {
     this.topic = topic;
     this.consumer =
         kafka.consumer(
             Map.of(
-                "max.partition.fetch.bytes", 64 << 10,
-                "fetch.max.bytes", 1 << 20,
-                "fetch.max.wait.ms", 50));
+                "max.partition.fetch.bytes",
+                fetchBytes,
+                "fetch.max.bytes",
+                1 << 20,
+                "fetch.max.wait.ms",
+                50));
   }
 
   /** Compares the last record of each head with the log. */
@@ -112,7 +120,7 @@ final class LogReader implements AutoCloseable {
 
   /** Counts the writes of clients in a range of offsets, as opposed to the servers' own marks. */
   long countWrites(int shard, long from, long to) {
-    seek(Map.of(shard, from));
+    seek(shard, from);
     long writes = 0;
     for (long next = from; next < to; ) {
       for (ConsumerRecord<byte[], byte[]> record : poll()) {
@@ -123,7 +131,12 @@ final class LogReader implements AutoCloseable {
     return writes;
   }
 
-  private static LogRecord parse(ConsumerRecord<byte[], byte[]> record) {
+  /** The time to which a record moves the shard clock. */
+  static long clockMs(ConsumerRecord<byte[], byte[]> entry, LogRecord record) {
+    return Math.min(entry.timestamp(), record.getWriterTimeMs() + StampTimes.WRITER_LEAD_MILLIS);
+  }
+
+  static LogRecord parse(ConsumerRecord<byte[], byte[]> record) {
     try {
       return LogRecord.parseFrom(record.value() == null ? new byte[0] : record.value());
     } catch (InvalidProtocolBufferException e) {
@@ -138,15 +151,19 @@ final class LogReader implements AutoCloseable {
     while (stamps.size() < offsets.size()) {
       for (ConsumerRecord<byte[], byte[]> record : poll()) {
         if (!stamps.containsKey(record.partition())) {
-          long writerMs = parse(record).getWriterTimeMs() + StampTimes.WRITER_LEAD_MILLIS;
           stamps.put(
               record.partition(),
-              new Stamp(record.leaderEpoch().orElse(-1), Math.min(record.timestamp(), writerMs)));
+              new Stamp(record.leaderEpoch().orElse(-1), clockMs(record, parse(record))));
           consumer.pause(List.of(new TopicPartition(topic, record.partition())));
         }
       }
     }
     return stamps;
+  }
+
+  /** Makes {@link #poll} return one shard's records from an offset. */
+  void seek(int shard, long offset) {
+    seek(Map.of(shard, offset));
   }
 
   private void seek(Map<Integer, Long> offsets) {
@@ -156,7 +173,8 @@ final class LogReader implements AutoCloseable {
     offsets.forEach((shard, offset) -> consumer.seek(new TopicPartition(topic, shard), offset));
   }
 
-  private Iterable<ConsumerRecord<byte[], byte[]>> poll() {
+  /** Returns at least one record. */
+  Iterable<ConsumerRecord<byte[], byte[]>> poll() {
     for (int polls = 0; polls < MAX_EMPTY_POLLS; polls++) {
       var records = consumer.poll(POLL);
       if (!records.isEmpty()) {

@@ -39,13 +39,13 @@ final class RestoreJob {
     return callers.contains(caller);
   }
 
-  synchronized void startCopy(long bytes) {
-    progress.setStep("copying the backup").setUnit("bytes").setTotal(bytes).setDone(0);
+  synchronized void start(String step, String unit, long total) {
+    progress.setStep(step).setUnit(unit).setTotal(total).setDone(0);
     retried = "";
   }
 
-  synchronized void copied(long bytes) {
-    progress.setDone(progress.getDone() + bytes);
+  synchronized void copied(long units) {
+    progress.setDone(progress.getDone() + units);
     retried = "";
   }
 

@@ -184,13 +184,19 @@ public final class RecoveredState {
       lastId = Math.max(lastId, entry.getRules().getNamespaceId());
       entry.getRulesBuilder().setVersion(entry.getRules().getVersion() + SKIPPED_IDS);
     }
-    lastId += SKIPPED_IDS;
-    // A restore from a backup continues after the highest id that the map lists.
-    map.addNamespaces(
-        NamespaceEntry.newBuilder()
-            .setRules(NamespaceRules.newBuilder().setNamespaceId(lastId).setName("_skipped-ids"))
-            .setState(NamespaceState.DROPPED));
-    return lastId;
+    map.addNamespaces(skipIdsAfter(lastId));
+    return lastId + SKIPPED_IDS;
+  }
+
+  /** A restore from a backup continues after the highest id that the map lists. */
+  static NamespaceEntry skipIdsAfter(int lastId) {
+    return NamespaceEntry.newBuilder()
+        .setRules(
+            NamespaceRules.newBuilder()
+                .setNamespaceId(lastId + SKIPPED_IDS)
+                .setName("_skipped-ids"))
+        .setState(NamespaceState.DROPPED)
+        .build();
   }
 
   /** The lost members may have cancelled or finished it. */

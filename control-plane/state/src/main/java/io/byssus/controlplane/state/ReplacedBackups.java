@@ -86,7 +86,7 @@ public final class ReplacedBackups {
         || (!periods.isEmpty() && periods.get(0).getFromMs() < startedMs);
   }
 
-  private static boolean hasRecords(NamespaceEntry entry) {
+  static boolean hasRecords(NamespaceEntry entry) {
     return ClusterImage.isActive(entry) || entry.getState() == NamespaceState.DELETED;
   }
 

@@ -101,8 +101,10 @@ final class AdminInitCommand extends Subcommand {
       converter = StoreUrlText.class,
       description =
           "Restore this backup, as listed by 'byssus backup list --store URL'; or, given the URL of"
-              + " a store with one cluster, its newest backup. The control plane reads it with the"
-              + " endpoint and credentials of its own store.")
+              + " a store with one cluster, its newest backup and the old log after it, if Kafka"
+              + " still has that log. Append +log to a backup's URL to replay the log after that"
+              + " backup. The control plane reads the backup with the endpoint and credentials of"
+              + " its own store.")
   private String fromBackup;
 
   @Option(
@@ -184,7 +186,14 @@ final class AdminInitCommand extends Subcommand {
         line.end();
       }
       ClusterDescription cluster = client.admin().describeCluster();
-      print(restored.id(), "cluster " + cluster.name() + " is restored, id " + restored.id());
+      output.print(
+          streams,
+          JsonNodeFactory.instance
+              .objectNode()
+              .put("cluster_id", restored.id())
+              .put("log_replayed", restored.logReplayed()),
+          "cluster " + cluster.name() + " is restored, id " + restored.id());
+      restored.notes().forEach(note -> streams.err().println("note: " + note));
       if (restored.alreadyRestored()) {
         streams
             .err()

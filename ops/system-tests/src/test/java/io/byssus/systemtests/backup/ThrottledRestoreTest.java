@@ -85,6 +85,7 @@ final class ThrottledRestoreTest {
       earlier = operator.backUp();
       client.admin().deleteNamespace("deleted");
       operator.backUp();
+      client.namespace("films").put(Key.of("2"), "Brazil");
       for (String node : NODES) {
         cluster.processes().stop(node, ClusterOperator.TIMEOUT);
         Path data = cluster.directory().resolve(node).resolve("data");
@@ -104,7 +105,7 @@ final class ThrottledRestoreTest {
     var stopped = new CountDownLatch(1);
     s3.intercept(
         (exchange, key) -> {
-          if (exchange.getRequestMethod().equals("PUT") && key.endsWith("/manifest")) {
+          if (exchange.getRequestMethod().equals("PUT") && key.contains("/tail-")) {
             copying.complete(null);
             stopped.await();
           } else if (exchange.getRequestMethod().equals("GET")
@@ -122,8 +123,12 @@ final class ThrottledRestoreTest {
     stopped.countDown();
     cluster.processes().start(LEADER);
 
-    assertEquals(new RestoredCluster(restore.get(), true), backups.restore(settings, step -> {}));
+    String restored = restore.get();
+    RestoredCluster repeated = backups.restore(settings, step -> {});
+    assertEquals(restored, repeated.id());
+    assertTrue(repeated.alreadyRestored());
     assertEquals("Alien", client.namespace("films").get(Key.of("1")).orElseThrow().valueUtf8());
+    assertEquals("Brazil", client.namespace("films").get(Key.of("2")).orElseThrow().valueUtf8());
     try (ClusterOperator operator = new ClusterOperator(cluster)) {
       long id = backups.restoreNamespace("films", operator.backUp(), "copy").id();
       assertEquals(OperationState.SUCCEEDED, client.operations().await(id, step -> {}).state());

@@ -100,6 +100,14 @@ final class NamespaceHistory {
       }
     }
 
+    /** Compares a namespace with this moment, once its short-lived records have expired. */
+    void assertHeldBy(Namespace namespace) {
+      Awaitility.await()
+          .atMost(Duration.ofSeconds(30))
+          .untilAsserted(() -> assertEquals(live.keySet(), scan(namespace).keySet()));
+      scan(namespace).forEach((key, record) -> assertRecord(live.get(key), record));
+    }
+
     private void assertRecord(Row expected, StoredRecord record) {
       assertArrayEquals(expected.value, record.value(), record::toString);
       if (settings.conflictRule() == ConflictRule.VERSION) {

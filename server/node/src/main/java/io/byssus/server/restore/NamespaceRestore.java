@@ -20,6 +20,7 @@ import io.byssus.snapshots.BackupStore;
 import io.byssus.snapshots.BackupUrl;
 import io.byssus.snapshots.DamagedObjectException;
 import io.byssus.snapshots.ObjectStore;
+import io.byssus.snapshots.Progress;
 import io.byssus.snapshots.RetryingStore;
 import io.byssus.snapshots.SnapshotStore;
 import io.byssus.snapshots.StoreConfig;
@@ -229,15 +230,15 @@ final class NamespaceRestore {
   }
 
   private void download(SnapshotStore snapshots, ShardSnapshot snapshot) throws IOException {
+    Progress untilCancelled =
+        bytes -> {
+          if (Thread.currentThread().isInterrupted()) {
+            throw new InterruptedIOException("the restore was cancelled");
+          }
+        };
     try {
-      snapshots.download(
-          snapshot,
-          server.directory,
-          bytes -> {
-            if (Thread.currentThread().isInterrupted()) {
-              throw new InterruptedIOException("the restore was cancelled");
-            }
-          });
+      snapshots.download(snapshot, server.directory, untilCancelled);
+      TailApplier.apply(server.directory, server.storage, untilCancelled);
     } catch (DamagedObjectException e) {
       // An ancestor's objects have the same names as this cluster's copies of them.
       damaged =
