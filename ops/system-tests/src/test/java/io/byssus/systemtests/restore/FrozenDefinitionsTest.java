@@ -93,6 +93,8 @@ final class FrozenDefinitionsTest {
             startDefinitions();
             recoverWithTheSameKafka();
             recoverWithoutTheTopicsOfDefinitions();
+            deleteDefinitions();
+            new InheritedSignals(cluster, client, this::byssus).run();
           }
         });
   }
@@ -164,9 +166,7 @@ final class FrozenDefinitionsTest {
     send(4);
 
     assertEquals(4, JSON.readTree(byssus(0, "admin rebuild-definitions --no-wait --json")).size());
-    await()
-        .untilAsserted(() -> assertContains("partial: true", byssus(0, "describe signal films")));
-    awaitResults(3);
+    awaitResults(4);
 
     client.definitions().apply(SIGNAL.formatted(", partial: true"));
     awaitResults(1);
@@ -177,6 +177,13 @@ final class FrozenDefinitionsTest {
                     .flatMap(definition -> definition.generations().stream())
                     .noneMatch(GenerationDescription::frozen));
     assertEquals(1, client.mergeQueue("main").enqueue(change()).number());
+  }
+
+  private void deleteDefinitions() {
+    client.definitions().delete("View", "orders");
+    client.definitions().delete("ChangeSource", "shop");
+    client.definitions().delete("Signal", "films");
+    client.definitions().delete("MergeQueue", "main");
   }
 
   private static NewChange change() {

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.common.TopicPartition;
 
@@ -78,6 +79,11 @@ public final class ForgottenUsers {
   public long untilMs(String user) {
     Request request = requests.get(user);
     return request == null ? Long.MIN_VALUE : request.untilMs();
+  }
+
+  /** The latest request to forget a user. */
+  public Optional<Request> request(String user) {
+    return Optional.ofNullable(requests.get(user));
   }
 
   /** The offset after the last request that was read. */

@@ -30,67 +30,138 @@ final class LostEvents {
   private final Topics topics;
   private final ReplayerContext context;
   private final Clock clock;
+  private final GenerationDescription serving;
+  private final SignalNames servingNames;
+  private final Map<DefinitionName, Integer> inputs;
+  private final long appliedMs;
 
-  LostEvents(Topics topics, ReplayerContext context, Clock clock) {
+  /**
+   * Compares the definition's new generation with the serving one.
+   *
+   * @param inputs the generations that the new one reads from
+   */
+  LostEvents(
+      Topics topics,
+      ReplayerContext context,
+      Clock clock,
+      DefinitionDescription definition,
+      GenerationDescription serving,
+      Map<DefinitionName, Integer> inputs) {
     this.topics = topics;
     this.context = context;
     this.clock = clock;
-  }
-
-  /**
-   * Why a generation must not be served, with the next step; empty: it may.
-   *
-   * @param inputs the generations that it reads from
-   */
-  Optional<String> find(SignalNames names, EventSpec spec, Map<DefinitionName, Integer> inputs) {
-    DefinitionDescription definition =
-        context.client().definitions().get(names.definition().kind(), names.definition().name());
-    long appliedMs =
+    this.serving = serving;
+    this.servingNames =
+        new SignalNames(
+            context.clusterName(),
+            new DefinitionName(definition.kind(), definition.name()),
+            serving.number());
+    this.inputs = inputs;
+    this.appliedMs =
         definition.current().map(wanted -> wanted.applied().toEpochMilli()).orElse(Long.MAX_VALUE);
-    return definition
-        .serving()
-        .map(GenerationDescription::number)
-        .filter(serving -> serving != names.generation())
-        .map(serving -> new SignalNames(names.cluster(), names.definition(), serving))
-        .flatMap(serving -> refusal(serving, spec, inputs, appliedMs));
   }
 
-  private Optional<String> refusal(
-      SignalNames serving, EventSpec spec, Map<DefinitionName, Integer> inputs, long appliedMs) {
+  /** Why the new generation must not be served, with the next step; empty if it may. */
+  Optional<String> refusal(EventSpec spec) {
     return spec.sources().stream()
-        .filter(source -> !source.partial() && source.history().isEmpty())
-        .flatMap(source -> loss(serving, source, spec.lifetime(source), inputs, appliedMs).stream())
+        .filter(source -> !source.partial())
+        .flatMap(source -> unsuppliedLoss(source, spec.lifetime(source)).stream())
         .findFirst()
         .map(
             loss ->
                 loss
                     + ", but the serving generation "
-                    + serving.generation()
+                    + serving.number()
                     + " has results computed from the missing events, so the new generation would"
                     + " be incomplete. Set 'partial: true' to accept that. If the source is a"
                     + " topic, you can instead list files that contain those events in 'history'");
   }
 
-  private Optional<String> loss(
-      SignalNames serving,
-      EventSource source,
-      Optional<Duration> lifetime,
-      Map<DefinitionName, Integer> inputs,
-      long appliedMs) {
-    String topic = serving.events(source, inputs);
+  /** History files count as complete, unless the serving generation needed more than the same. */
+  private Optional<String> unsuppliedLoss(EventSource source, Optional<Duration> lifetime) {
+    if (source.history().isEmpty()) {
+      return loss(source, lifetime);
+    }
+    return inheritedLoss(source, lifetime)
+        .filter(
+            loss ->
+                Definitions.readStored(serving.yaml(), SignalSpec.KIND).sources().stream()
+                    .anyMatch(old -> old.history().equals(source.history())));
+  }
+
+  /** Which events are lost, regardless of {@code partial} and {@code history}; empty if none. */
+  Optional<String> loss(EventSpec spec) {
+    return spec.sources().stream()
+        .flatMap(source -> loss(source, spec.lifetime(source)).stream())
+        .findFirst();
+  }
+
+  private Optional<String> loss(EventSource source, Optional<Duration> lifetime) {
+    return topicLoss(source, lifetime)
+        .or(() -> inheritedLoss(source, lifetime))
+        .or(() -> source.input().flatMap(input -> inputLoss(input, lifetime)));
+  }
+
+  /** A topic that was created after a recovery shows no loss itself. */
+  private Optional<String> inheritedLoss(EventSource source, Optional<Duration> lifetime) {
+    return serving.applied().toEpochMilli() > keptMs(lifetime) && inherits(servingNames)
+        ? Optional.of("the source " + source.name() + " lacks the events from before a recovery")
+        : Optional.empty();
+  }
+
+  private Optional<String> inputLoss(DefinitionName input, Optional<Duration> lifetime) {
+    int number = inputs.get(input);
+    return TopicFlow.inputs(serving).getOrDefault(input, number) == number
+        ? Optional.empty()
+        : incompleteInheritance(input, number, lifetime);
+  }
+
+  /** A signal cannot inherit what it had deleted, but its readers may still have results of it. */
+  private Optional<String> incompleteInheritance(
+      DefinitionName signal, int number, Optional<Duration> lifetime) {
+    GenerationDescription generation =
+        TopicFlow.generation(context.client().definitions(), signal, number);
+    if (!inherits(new SignalNames(context.clusterName(), signal, number))) {
+      return TopicFlow.inputs(generation).entrySet().stream()
+          .flatMap(one -> incompleteInheritance(one.getKey(), one.getValue(), lifetime).stream())
+          .findFirst();
+    }
+    SignalSpec spec = Definitions.readStored(generation.yaml(), SignalSpec.KIND);
+    boolean expiresEarlier =
+        spec.age().isPresent()
+            && (lifetime.isEmpty() || spec.age().get().compareTo(lifetime.get()) < 0);
+    return spec.count() > 0 || expiresEarlier
+        ? Optional.of(
+            "the signal "
+                + signal.name()
+                + " inherited only the results that its 'keepFor' or 'keepLast' had kept")
+        : Optional.empty();
+  }
+
+  private boolean inherits(SignalNames names) {
+    return Inheritance.of(names, topics, context.kafka()).inherits();
+  }
+
+  /** Events up to this time have no part in a result any more. */
+  private long keptMs(Optional<Duration> lifetime) {
+    return lifetime.map(age -> clock.millis() - age.toMillis()).orElse(Long.MIN_VALUE);
+  }
+
+  private Optional<String> topicLoss(EventSource source, Optional<Duration> lifetime) {
+    String topic = servingNames.events(source, inputs);
     if (isLost(topic, lifetime)) {
       return Optional.of("the topic " + topic + " has lost its oldest events");
     }
     if (source.input().isPresent()) {
       return source
           .input()
-          .filter(input -> keepsSome(input, inputs) && isCompacted(topic))
+          .filter(input -> keepsSome(input) && isCompacted(topic))
           .map(
               input ->
                   "the signal " + input.name() + " keeps only the newest results of each user");
     }
-    long keptMs = lifetime.map(age -> clock.millis() - age.toMillis()).orElse(Long.MIN_VALUE);
-    if (topics.describe(serving.topics().topic(serving.tables().get(0))).isEmpty()) {
+    long keptMs = keptMs(lifetime);
+    if (topics.describe(servingNames.results()).isEmpty()) {
       // Kafka was replaced before the new generation was applied, so no lost event is newer.
       return appliedMs > keptMs
           ? Optional.of(
@@ -99,8 +170,9 @@ final class LostEvents {
                   + " has probably lost its events too")
           : Optional.empty();
     }
-    var backup = new OffsetBackup(context.kafka(), context.clusterName(), serving.application());
-    if (backup.lastCommitToDeletedTopicMs(serving.application(), topic).orElse(keptMs) > keptMs) {
+    String application = servingNames.application();
+    var backup = new OffsetBackup(context.kafka(), context.clusterName(), application);
+    if (backup.lastCommitToDeletedTopicMs(application, topic).orElse(keptMs) > keptMs) {
       return Optional.of("the topic " + topic + " was deleted and created again");
     }
     return hasCompactionGap(topic, keptMs)
@@ -137,7 +209,7 @@ final class LostEvents {
   }
 
   /** Whether a signal deletes results that others were made of. */
-  private boolean keepsSome(DefinitionName input, Map<DefinitionName, Integer> inputs) {
+  private boolean keepsSome(DefinitionName input) {
     return TopicFlow.built(context.client().definitions(), input, inputs.get(input))
         .map(from -> Definitions.readStored(from.yaml(), SignalSpec.KIND).count() > 0)
         .orElse(false);

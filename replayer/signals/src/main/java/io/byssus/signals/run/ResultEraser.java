@@ -107,7 +107,8 @@ final class ResultEraser implements AutoCloseable {
       if (due.isEmpty()) {
         return;
       }
-      if (!topics.committed(names.application()).isEmpty()) {
+      if (!topics.committed(names.application()).isEmpty()
+          || Inheritance.of(names, topics, context.kafka()).inherits()) {
         try (var producer = context.kafka().producer(names.forgetGroup(), Map.of())) {
           notifyTasks(due, producer);
           deleteResults(due, topics, producer);

@@ -25,6 +25,11 @@ record SignalNames(String cluster, DefinitionName definition, int generation) {
     return cluster + ".signals." + definition.name() + "." + number();
   }
 
+  /** The names of another generation of the definition. */
+  SignalNames with(int other) {
+    return new SignalNames(cluster, definition, other);
+  }
+
   private String number() {
     return Integer.toUnsignedString(generation);
   }
@@ -42,6 +47,16 @@ record SignalNames(String cluster, DefinitionName definition, int generation) {
   /** The topics of the results. */
   ChangeTopics topics() {
     return new ChangeTopics(application() + ".");
+  }
+
+  /** The topic of the first table. */
+  String results() {
+    return topics().topic(tables().get(0));
+  }
+
+  /** The topic of the {@link Inheritance}, and the group that copies the inherited results. */
+  String inheritance() {
+    return application() + ".inheritance";
   }
 
   /** The tables of the results; the first is named like the definition. */
@@ -90,11 +105,7 @@ record SignalNames(String cluster, DefinitionName definition, int generation) {
   String events(EventSource source, Map<DefinitionName, Integer> inputs) {
     return source
         .input()
-        .map(
-            input -> {
-              SignalNames from = new SignalNames(cluster, input, inputs.get(input));
-              return from.topics().topic(from.tables().get(0));
-            })
+        .map(input -> new SignalNames(cluster, input, inputs.get(input)).results())
         .orElse(source.topic());
   }
 

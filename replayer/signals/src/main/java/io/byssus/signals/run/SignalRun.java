@@ -1,6 +1,7 @@
 package io.byssus.signals.run;
 
 import io.byssus.client.ByssusClientException;
+import io.byssus.client.definitions.DefinitionDescription;
 import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.family.GenerationRun;
 import io.byssus.definitions.family.ReplayerContext;
@@ -52,6 +53,7 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
   private final EventCounts counts = new EventCounts();
   private final StateCopies copies = new StateCopies();
   private final OffsetBackup backup;
+  private final ForgottenUsers forgotten;
   private final RunEnvironment environment;
   private final ResultEraser eraser;
   private final SchemaPrefetch schemas;
@@ -63,8 +65,10 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
   /** The last time up to which all events were processed; initially the start of this run. */
   private volatile long reachedMs = CLOCK.millis();
 
-  /** Not empty while history files are copied. */
+  /** Not empty while history files or inherited results are copied. */
   private volatile String progress = "";
+
+  private volatile Inheritance inheritance = Inheritance.NONE;
 
   /** Why the results must not be served although the application runs; empty if they may. */
   private volatile String refusal = "";
@@ -83,6 +87,7 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
       RunnableGeneration generation, ReplayerContext context, ForgottenUsers forgotten) {
     EventSpec spec = (EventSpec) generation.spec();
     this.context = context;
+    this.forgotten = forgotten;
     this.inputs = generation.inputs();
     this.names = names(generation, context);
     this.plan =
@@ -126,6 +131,7 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
     SignalNames names = names(generation, context);
     List<String> groups =
         new ArrayList<>(List.of(names.application(), names.sinkGroup(), names.forgetGroup()));
+    groups.add(names.inheritance());
     groups.addAll(names.histories((EventSpec) generation.spec()).values());
     StreamsRemoval.remove(
         context,
@@ -179,9 +185,17 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
   @Override
   public KafkaStreams prepare(Topics opened, Properties settings) throws InterruptedException {
     var setup = new SignalSetup(names, plan, context, opened);
+    setup.checkSources();
+    inheritance = new InheritanceDecider(opened, context, CLOCK).decide(names, plan.spec(), inputs);
     results = setup.prepareTopics();
-    setup.checkOffsets(backup, results);
     try {
+      if (inheritance.inherits()) {
+        String copying = "copying the results of generation " + inheritance.from() + ": ";
+        setup.inherit(
+            inheritance.from(), backup, forgotten, count -> progress = copying + count + " so far");
+      } else {
+        setup.checkOffsets(backup, results);
+      }
       setup.copyHistory(events -> progress = "copying events from files: " + events + " so far");
     } finally {
       progress = "";
@@ -248,7 +262,7 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
     }
     recheckAt = System.nanoTime() + RECHECK_NANOS;
     try {
-      refusal = new LostEvents(topics, context, CLOCK).find(names, plan.spec(), inputs).orElse("");
+      refusal = inheritance.inherits() ? "" : findRefusal().orElse("");
     } catch (ByssusClientException e) {
       refusal =
           "failed to check whether this generation is missing events, so it does not serve reads"
@@ -259,6 +273,16 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
       ResultTopics.endBeginning(context.kafka(), results);
       markedComplete = true;
     }
+  }
+
+  private Optional<String> findRefusal() {
+    DefinitionDescription definition =
+        context.client().definitions().get(names.definition().kind(), names.definition().name());
+    return definition
+        .serving()
+        .filter(serving -> serving.number() != names.generation())
+        .map(serving -> new LostEvents(topics, context, CLOCK, definition, serving, inputs))
+        .flatMap(lost -> lost.refusal(plan.spec()));
   }
 
   private String problem() {
@@ -279,6 +303,7 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
             .setLagRecords(lag)
             .addAllWarnings(backup.warnings());
     eraser.warning().ifPresent(events::addWarnings);
+    inheritance.warning(CLOCK.millis()).ifPresent(events::addWarnings);
     if (counts.deadLetters() > 0) {
       events.addWarnings(
           counts.deadLetters()

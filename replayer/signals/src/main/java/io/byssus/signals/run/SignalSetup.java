@@ -6,10 +6,13 @@ import io.byssus.replayer.PartitionScan;
 import io.byssus.replayer.streams.StreamsSettings;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.signals.events.HistoryFolder;
+import io.byssus.signals.forget.ForgottenUsers;
 import io.byssus.signals.topology.SignalPlan;
+import io.byssus.signals.topology.SignalTopology;
 import io.byssus.sinks.ResultTopics;
 import io.byssus.tables.ControlRecords;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.LongConsumer;
@@ -19,19 +22,29 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /** The steps before the application of a generation starts. Each may be repeated. */
 record SignalSetup(SignalNames names, SignalPlan plan, ReplayerContext context, Topics topics) {
+  /** What Kafka Streams sets if it creates a repartition topic itself. */
+  private static final Map<String, String> REPARTITION_SETTINGS =
+      Map.of(
+          "cleanup.policy", "delete",
+          "segment.bytes", String.valueOf(50 << 20),
+          "message.timestamp.type", "CreateTime");
+
   /**
-   * Creates the topics of results and dead letters.
+   * Checks that the events can be read.
    *
-   * @return the partitions of the result topics
    * @throws UnknownTopicOrPartitionException if a source topic does not exist yet
    */
-  List<TopicPartition> prepareTopics() {
+  void checkSources() {
     for (String source : plan.events()) {
       if (topics.describe(source).isEmpty()) {
         throw new UnknownTopicOrPartitionException(
             "there is no topic " + source + "; processing starts once it exists");
       }
     }
+  }
+
+  /** Creates the topics of results and dead letters, and returns the partitions of the former. */
+  List<TopicPartition> prepareTopics() {
     topics.create(names.deadLetters(), 1, StreamsSettings.KEPT);
     Map<String, String> settings =
         ResultTopics.settings(plan.spec().lifetime(plan.spec().events().get(0)));
@@ -84,7 +97,7 @@ record SignalSetup(SignalNames names, SignalPlan plan, ReplayerContext context, 
     for (Map.Entry<String, String> history : plan.histories().entrySet()) {
       List<TopicPartition> copies =
           topics.create(history.getValue(), HistoryCopy.PARTITIONS, StreamsSettings.KEPT);
-      if (HistoryCopy.isDone(topics, copies) || isBuilt()) {
+      if (SharedCopy.isDone(topics, copies) || isBuilt()) {
         continue;
       }
       HistoryFolder folder = new HistoryFolder(context.history());
@@ -93,10 +106,34 @@ record SignalSetup(SignalNames names, SignalPlan plan, ReplayerContext context, 
               .filter(source -> source.topic().equals(history.getKey()))
               .flatMap(source -> source.history().stream())
               .toList();
-      try (HistoryCopy copy =
-          new HistoryCopy(topics, context.kafka(), copies, folder, folder.find(patterns), copied)) {
+      var files = new HistoryCopy(topics, context.kafka(), folder, folder.find(patterns));
+      try (var copy = new SharedCopy(topics, context.kafka(), copies, files, copied)) {
         copy.run();
       }
+    }
+  }
+
+  /**
+   * Copies the results of an earlier generation, together with the other replayers. No event is
+   * processed before that is done, so the result of an event always replaces an inherited one.
+   *
+   * @param copied receives the number of results that this process has copied
+   */
+  void inherit(int from, OffsetBackup backup, ForgottenUsers forgotten, LongConsumer copied)
+      throws InterruptedException {
+    List<TopicPartition> work = Topics.partitions(names.inheritance(), 1);
+    // The other two conditions outlast the offset that records the end of the copy.
+    if (SharedCopy.isDone(topics, work) || !backup.isEmpty(names.application()) || isBuilt()) {
+      return;
+    }
+    if (SignalTopology.keepsEvents(plan.spec())) {
+      Map<String, String> settings = new HashMap<>(StreamsSettings.KEPT);
+      settings.putAll(REPARTITION_SETTINGS);
+      topics.create(names.byUser(), plan.spec().partitions(), settings);
+    }
+    var results = new InheritedResults(names, from, plan, context, topics, forgotten);
+    try (var copy = new SharedCopy(topics, context.kafka(), work, results, copied)) {
+      copy.run();
     }
   }
 

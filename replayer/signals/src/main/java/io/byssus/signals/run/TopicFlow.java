@@ -75,6 +75,26 @@ final class TopicFlow {
         .findFirst();
   }
 
+  /** A generation that a running one needs, in any state. */
+  static GenerationDescription generation(
+      DefinitionsClient definitions, DefinitionName name, int number) {
+    return definitions.get(name.kind(), name.name()).generations().stream()
+        .filter(generation -> generation.number() == number)
+        .findFirst()
+        .orElseThrow(
+            () ->
+                new IllegalStateException("generation " + number + " of " + name + " was removed"));
+  }
+
+  /** The generations that a generation reads from. */
+  static Map<DefinitionName, Integer> inputs(GenerationDescription generation) {
+    Map<DefinitionName, Integer> inputs = new HashMap<>();
+    generation
+        .inputs()
+        .forEach(one -> inputs.put(new DefinitionName(one.kind(), one.name()), one.generation()));
+    return inputs;
+  }
+
   private boolean addInput(
       List<Stage> stages,
       SignalNames reader,
@@ -91,14 +111,10 @@ final class TopicFlow {
     if (from.isEmpty()) {
       return false;
     }
-    Map<DefinitionName, Integer> own = new HashMap<>();
-    from.get()
-        .inputs()
-        .forEach(one -> own.put(new DefinitionName(one.kind(), one.name()), one.generation()));
     return add(
         stages,
         new SignalNames(reader.cluster(), input, number),
         Definitions.readStored(from.get().yaml(), SignalSpec.KIND),
-        own);
+        inputs(from.get()));
   }
 }

@@ -7,11 +7,12 @@ import java.time.Duration;
 import java.util.Optional;
 
 /** Encodes results as records of a table's topic. */
-final class ResultFormat {
+public final class ResultFormat {
   private final SignalPlan plan;
   private final Optional<Long> ageMs;
 
-  ResultFormat(SignalPlan plan) {
+  /** The format of a plan's results. */
+  public ResultFormat(SignalPlan plan) {
     this.plan = plan;
     this.ageMs = plan.spec().age().map(Duration::toMillis);
   }
@@ -22,13 +23,17 @@ final class ResultFormat {
    * @param anchorMs the time from which {@code keepFor} counts, or {@link Step#NEVER}
    */
   Outgoing row(int table, SignalKey key, String json, long anchorMs) {
+    return new Outgoing(plan.tables().get(table), key.user(), value(json, anchorMs));
+  }
+
+  /** The bytes of {@link #row}. */
+  public byte[] value(String json, long anchorMs) {
     String expires =
         ageMs.isEmpty() || anchorMs == Step.NEVER
             ? ""
             : ",\"expires_ms\":" + Math.max(1, anchorMs + ageMs.get());
     String value = "{\"op\":\"u\"" + expires + ",\"after\":" + json + "}";
-    return new Outgoing(
-        plan.tables().get(table), key.user(), value.getBytes(StandardCharsets.UTF_8));
+    return value.getBytes(StandardCharsets.UTF_8);
   }
 
   /** The deletion of a row. */

@@ -71,9 +71,8 @@ final class HistoryCopyTest {
   private static void copy(Topics topics, KafkaClients kafka, Path files, LongConsumer copied)
       throws InterruptedException {
     var history = new HistoryFolder(Optional.of(files));
-    List<String> names = history.find(List.of("*.jsonl"));
-    try (var copy =
-        new HistoryCopy(topics, kafka, topics.partitions(TOPIC), history, names, copied)) {
+    var source = new HistoryCopy(topics, kafka, history, history.find(List.of("*.jsonl")));
+    try (var copy = new SharedCopy(topics, kafka, topics.partitions(TOPIC), source, copied)) {
       copy.run();
     }
   }

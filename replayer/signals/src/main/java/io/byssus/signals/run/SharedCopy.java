@@ -1,0 +1,260 @@
+package io.byssus.signals.run;
+
+import io.byssus.replayer.streams.StreamsSettings;
+import io.byssus.runtime.kafka.KafkaClients;
+import io.byssus.runtime.kafka.Topics;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.LongConsumer;
+import java.util.function.Predicate;
+import org.apache.kafka.clients.consumer.ConsumerConfig;
+import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerConfig;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.InterruptException;
+
+/**
+ * Copies records into Kafka before a generation starts, together with the other replayers.
+ *
+ * <p>Kafka assigns the partitions of a topic to the replayers, and each part of the source belongs
+ * to one partition. The progress is committed in one transaction with the records, as the metadata
+ * of that partition's offset. A replayer that has lost the partition cannot commit, so nothing is
+ * written after the copy is done.
+ */
+final class SharedCopy implements AutoCloseable {
+  private static final int BATCH_RECORDS = 5_000;
+  private static final int BATCH_BYTES = 8 << 20;
+  private static final Duration POLL = Duration.ofMillis(100);
+  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(3);
+
+  private final Topics topics;
+  private final List<TopicPartition> partitions;
+  private final Source source;
+  private final LongConsumer copied;
+  private final KafkaConsumer<byte[], byte[]> member;
+  private final KafkaProducer<byte[], byte[]> producer;
+  private final List<ProducerRecord<byte[], byte[]>> batch = new ArrayList<>();
+  private long batchBytes;
+  private long count;
+
+  /** The progress of the partitions that this process has; emptied by each rebalance. */
+  private final Map<TopicPartition, Progress> open = new HashMap<>();
+
+  /** The records to copy. */
+  interface Source {
+    /** The names of its parts, sorted as text. */
+    List<String> parts();
+
+    /**
+     * Passes the records of a part to {@code visitor}, until it returns false.
+     *
+     * @param copied how many records of the part are committed already
+     * @param partition the partition to which the part belongs
+     * @return false if the visitor ended the read
+     */
+    boolean read(
+        String part,
+        long copied,
+        TopicPartition partition,
+        Predicate<ProducerRecord<byte[], byte[]>> visitor)
+        throws IOException;
+
+    /** Where to continue a partition that has no committed offset, which may have expired. */
+    Progress recover(TopicPartition partition);
+  }
+
+  /**
+   * How far the parts of a partition are copied.
+   *
+   * @param part the current or last one; empty if none was begun
+   * @param records how many of its records are copied, or {@link #ALL}
+   * @param done whether all parts are copied
+   */
+  record Progress(String part, long records, boolean done) {
+    static final long ALL = -1;
+    static final Progress NONE = new Progress("", ALL, false);
+
+    static Progress of(OffsetAndMetadata committed) {
+      String[] fields = committed.metadata().split(" ", 3);
+      return new Progress(fields[2], Long.parseLong(fields[1]), fields[0].equals("done"));
+    }
+
+    OffsetAndMetadata toOffset() {
+      return new OffsetAndMetadata(0, (done ? "done " : "open ") + records + " " + part);
+    }
+
+    boolean isBefore(String other) {
+      return other.compareTo(part) > 0 || (other.equals(part) && records != ALL);
+    }
+  }
+
+  /**
+   * Creates the Kafka clients.
+   *
+   * @param partitions of the topic whose name is also that of the consumer group
+   * @param copied receives the number of records that this process has copied
+   */
+  SharedCopy(
+      Topics topics,
+      KafkaClients kafka,
+      List<TopicPartition> partitions,
+      Source source,
+      LongConsumer copied) {
+    this.topics = topics;
+    this.partitions = List.copyOf(partitions);
+    this.source = source;
+    this.copied = copied;
+    this.member = member(kafka, topic());
+    this.producer = producer(kafka, topic());
+  }
+
+  private String topic() {
+    return partitions.get(0).topic();
+  }
+
+  /** Copies this process's share, and returns when all replayers have finished. */
+  void run() throws InterruptedException {
+    copied.accept(0);
+    try {
+      producer.initTransactions();
+      member.subscribe(List.of(topic()), new Rebalances());
+      while (!isDone(topics, partitions)) {
+        member.poll(POLL);
+        readProgress();
+        for (TopicPartition partition : partitions) {
+          if (open.containsKey(partition) && !open.get(partition).done()) {
+            copyNextPart(partition);
+          }
+        }
+      }
+    } catch (InterruptException e) {
+      throw new InterruptedException(e.getMessage());
+    } catch (IOException e) {
+      throw new UncheckedIOException("a file of events cannot be read: " + e, e);
+    }
+  }
+
+  /** Whether all parts are copied. */
+  static boolean isDone(Topics topics, List<TopicPartition> partitions) {
+    String group = partitions.get(0).topic();
+    Map<TopicPartition, OffsetAndMetadata> committed =
+        Topics.get(
+            topics.admin().listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata(),
+            "read the offsets of group " + group);
+    return partitions.stream()
+        .map(committed::get)
+        .allMatch(at -> at != null && Progress.of(at).done());
+  }
+
+  private void readProgress() {
+    if (open.isEmpty()) {
+      member
+          .committed(member.assignment())
+          .forEach(
+              (partition, committed) ->
+                  open.put(
+                      partition,
+                      committed == null ? source.recover(partition) : Progress.of(committed)));
+    }
+  }
+
+  private void copyNextPart(TopicPartition partition) throws IOException {
+    Progress from = open.get(partition);
+    Optional<String> next =
+        source.parts().stream()
+            .filter(
+                part -> Math.floorMod(part.hashCode(), partitions.size()) == partition.partition())
+            .filter(from::isBefore)
+            .findFirst();
+    if (next.isEmpty()) {
+      commit(partition, new Progress(from.part(), from.records(), true));
+      return;
+    }
+    String part = next.get();
+    long before = part.equals(from.part()) ? from.records() : 0;
+    open.put(partition, new Progress(part, before, false));
+    if (source.read(part, before, partition, record -> add(partition, record))) {
+      commit(partition, new Progress(part, Progress.ALL, false));
+    }
+  }
+
+  /** Returns false after a rebalance, in which another process may have continued the part. */
+  private boolean add(TopicPartition partition, ProducerRecord<byte[], byte[]> record) {
+    batch.add(record);
+    batchBytes += record.key().length + record.value().length;
+    if (batch.size() == BATCH_RECORDS || batchBytes >= BATCH_BYTES) {
+      Progress last = open.get(partition);
+      commit(partition, new Progress(last.part(), last.records() + batch.size(), false));
+      member.poll(Duration.ZERO);
+    }
+    return open.containsKey(partition);
+  }
+
+  /** The batch is read first, so that a slow source does not make the transaction time out. */
+  private void commit(TopicPartition partition, Progress progress) {
+    producer.beginTransaction();
+    for (ProducerRecord<byte[], byte[]> record : batch) {
+      // If the send fails, so does the commit.
+      var unused = producer.send(record);
+    }
+    producer.sendOffsetsToTransaction(
+        Map.of(partition, progress.toOffset()), member.groupMetadata());
+    producer.commitTransaction();
+    open.put(partition, progress);
+    count += batch.size();
+    batch.clear();
+    batchBytes = 0;
+    copied.accept(count);
+  }
+
+  private final class Rebalances implements ConsumerRebalanceListener {
+    @Override
+    public void onPartitionsAssigned(Collection<TopicPartition> assigned) {
+      // The group only divides the work; the partitions' records are not needed.
+      member.pause(assigned);
+      open.clear();
+    }
+
+    @Override
+    public void onPartitionsRevoked(Collection<TopicPartition> revoked) {
+      open.clear();
+    }
+  }
+
+  private static KafkaConsumer<byte[], byte[]> member(KafkaClients kafka, String topic) {
+    Map<String, Object> settings = new HashMap<>();
+    settings.put(ConsumerConfig.GROUP_ID_CONFIG, topic);
+    settings.put(ConsumerConfig.SESSION_TIMEOUT_MS_CONFIG, 10_000);
+    settings.put(ConsumerConfig.HEARTBEAT_INTERVAL_MS_CONFIG, 2_500);
+    return kafka.consumer(topic, settings);
+  }
+
+  private static KafkaProducer<byte[], byte[]> producer(KafkaClients kafka, String topic) {
+    Map<String, Object> settings = new HashMap<>();
+    settings.put(ProducerConfig.TRANSACTIONAL_ID_CONFIG, topic + "." + UUID.randomUUID());
+    settings.put(ProducerConfig.TRANSACTION_TIMEOUT_CONFIG, 10_000);
+    settings.put(ProducerConfig.LINGER_MS_CONFIG, 5);
+    settings.put(ProducerConfig.COMPRESSION_TYPE_CONFIG, "lz4");
+    settings.put(ProducerConfig.MAX_REQUEST_SIZE_CONFIG, StreamsSettings.MOST_RECORD_BYTES);
+    return kafka.producer(topic, settings);
+  }
+
+  /** Aborts what is not committed. */
+  @Override
+  public void close() {
+    producer.close(CLOSE_TIMEOUT);
+    member.close();
+  }
+}
