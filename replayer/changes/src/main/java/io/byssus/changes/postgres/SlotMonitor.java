@@ -140,7 +140,8 @@ public final class SlotMonitor implements GenerationRun {
           .addPartsBuilder()
           .setPart(DefinitionHealth.ABANDONED_PART)
           .setError(
-              ("nothing reads replication %s %s, so the server at %s keeps its WAL; in database %s,"
+              ("nothing reads replication %s %s, so the server at %s keeps its WAL; unless the"
+                   + " reader is another cluster that is stopped, connect to database %s and"
                    + " execute SELECT pg_drop_replication_slot('%5$s'); DROP PUBLICATION IF EXISTS"
                    + " %5$s")
                   .formatted(
