@@ -16,7 +16,7 @@ enum ClaimRule {
   CHECK_AFTER_LISTING,
   /** After a lost majority, a claim that the survivor lacks does not fence it at once. */
   RECOVERY_TOLERATES_CLAIMS,
-  /** After a lost majority, the survivor claims the store only if nobody renews a claim. */
+  /** After a lost majority, the survivor claims the store only if no claim is renewed. */
   RECOVERY_WATCHES,
   /** One new claim during that watch may be a lost leader's last write. */
   ONE_LATE_WRITE,

@@ -88,7 +88,7 @@ final class RestoreDrill {
     }
   }
 
-  /** A deposed leader goes on to store its tail, but cannot initialise the cluster. */
+  /** A deposed leader still stores its tail, but cannot initialise the cluster. */
   private void copyTail() {
     int term = ++leader;
     if (world.oneIn(3)) {
