@@ -128,6 +128,10 @@ final class Redefinition {
     }
     List<Column> old = captured(before.get(), isCaptured);
     List<Column> now = captured(after.get(), isCaptured);
+    // If a statement copies the table, a non-strict mode turns invalid dates into zero dates.
+    if (!statement.isStrict() && old.stream().anyMatch(c -> c.typeName().startsWith("DATE"))) {
+      return false;
+    }
     boolean kept = old.size() == now.size();
     for (int i = 0; kept && i < old.size(); i++) {
       kept = keepsValues(old.get(i), now.get(i), change.declaration(old.get(i).name()));

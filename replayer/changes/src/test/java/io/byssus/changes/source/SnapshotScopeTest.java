@@ -105,6 +105,21 @@ class SnapshotScopeTest {
 
   @ParameterizedTest
   @EnumSource(Engine.class)
+  void invalidDatesAreReadAgainAfterNonStrictDdl(Engine engine) throws Exception {
+    try (var db = scenario(engine, "dates", "CREATE TABLE days (id INT PRIMARY KEY, d DATE)")) {
+      db.execute(
+          "SET sql_mode = 'ALLOW_INVALID_DATES'",
+          "INSERT INTO days VALUES (1, '2021-02-30')",
+          "SET sql_mode = ''",
+          "ALTER TABLE days ADD CHECK (id > 0)");
+      db.settle();
+      db.assertMirrored();
+      assertEquals(1, db.rowsRead("days"));
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(Engine.class)
   void ddlThatMayChangeValuesCausesASnapshot(Engine engine) throws Exception {
     List<String> lines = new ArrayList<>(HARMFUL);
     if (engine == Engine.MARIADB) {
