@@ -849,6 +849,8 @@
             <groups>(${test.selected}) &amp; !(${test.surefire})</groups>
             <skipITs>${skipITs}</skipITs>
             <forkCount>${test.forks}</forkCount>
+            <!-- The file system's order differs between clones, and with it the length of a run. -->
+            <runOrder>alphabetical</runOrder>
             <trimStackTrace>false</trimStackTrace>
             <environmentVariables>
               <BYSSUS_CONFIG>${project.build.directory}/contexts</BYSSUS_CONFIG>

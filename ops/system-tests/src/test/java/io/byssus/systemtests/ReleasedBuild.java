@@ -19,8 +19,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * An earlier release, built from this repository's history into this module's build folder. The
- * first caller builds it; other threads and processes wait for that build and reuse it.
+ * An earlier release, built from this repository's history into the user's cache. The first caller
+ * builds it; other threads, processes and checkouts wait for that build and reuse it.
  *
  * <p>{@code -Dbyssus.released.COMMIT=DIR} uses an existing build instead. {@code DIR} is an
  * unmodified git checkout of that commit in which {@code mvn package} has run.
@@ -74,7 +74,8 @@ public final class ReleasedBuild {
       run(checkout, List.of("git", "--no-pager", "diff", "--stat", "--exit-code", commit));
       return checkout;
     }
-    Path sources = Path.of("target", "released", commit).toAbsolutePath();
+    Path sources =
+        Program.cache(System.getenv()).resolve("releases").resolve(commit).toAbsolutePath();
     Path built = sources.resolve("built");
     Path lockFile = Files.createDirectories(sources.getParent()).resolve(commit + ".lock");
     try (FileChannel channel = FileChannel.open(lockFile, CREATE, WRITE);

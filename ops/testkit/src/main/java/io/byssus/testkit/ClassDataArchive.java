@@ -44,8 +44,13 @@ final class ClassDataArchive {
       }
     }
     if (archive.toFile().length() > 0) {
-      // A JVM with another class path ignores the archive.
-      return List.of("-XX:SharedArchiveFile=" + archive, "-Xlog:cds*=off");
+      // A JVM with another class path ignores the archive. At a random address, which is the
+      // default, each JVM would rewrite the archive's pointers in a private copy of its pages.
+      return List.of(
+          "-XX:SharedArchiveFile=" + archive,
+          "-XX:+UnlockDiagnosticVMOptions",
+          "-XX:ArchiveRelocationMode=0",
+          "-Xlog:cds*=off");
     }
     return create ? List.of() : List.of("-XX:DumpLoadedClassList=" + lists.resolve("%p.txt"));
   }

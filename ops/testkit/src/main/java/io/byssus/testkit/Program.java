@@ -93,14 +93,16 @@ public enum Program {
     return executables;
   }
 
-  private static Stream<Path> folders(Map<String, String> environment) {
+  /** The folder for programs that all checkouts share. */
+  public static Path cache(Map<String, String> environment) {
     String configured = environment.getOrDefault("XDG_CACHE_HOME", "");
-    Path cache =
-        configured.isEmpty()
-            ? Path.of(environment.getOrDefault("HOME", System.getProperty("user.home")), ".cache")
-            : Path.of(configured);
+    String home = environment.getOrDefault("HOME", System.getProperty("user.home"));
+    return configured.isEmpty() ? Path.of(home, ".cache", "byssus") : Path.of(configured, "byssus");
+  }
+
+  private static Stream<Path> folders(Map<String, String> environment) {
     return Stream.concat(
-        Stream.of(cache.resolve("byssus/programs/bin")),
+        Stream.of(cache(environment).resolve("programs/bin")),
         Stream.of(environment.getOrDefault("PATH", "").split(File.pathSeparator, -1))
             .filter(folder -> !folder.isEmpty())
             .map(Path::of));
