@@ -71,7 +71,6 @@ public final class OffsetBackup {
   private static final Duration WARNING_LIFETIME = Duration.ofDays(7);
   private static final Clock CLOCK = Clock.systemUTC();
   private static final int RETENTION_CHECK_TIMEOUT_MILLIS = 2_000;
-  private static final int TRANSACTION_TIMEOUT_MILLIS = 8_000;
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
   private final KafkaClients kafka;
@@ -278,7 +277,11 @@ public final class OffsetBackup {
     Producer<byte[], byte[]> producer =
         kafka.producer(
             id,
-            Map.of("transactional.id", id, "transaction.timeout.ms", TRANSACTION_TIMEOUT_MILLIS));
+            Map.of(
+                "transactional.id",
+                id,
+                "transaction.timeout.ms",
+                kafka.transactionTimeoutMillis()));
     try {
       producer.initTransactions();
       producer.beginTransaction();

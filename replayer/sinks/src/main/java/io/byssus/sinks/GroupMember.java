@@ -2,6 +2,7 @@ package io.byssus.sinks;
 
 import io.byssus.runtime.ServiceLoop;
 import io.byssus.runtime.kafka.KafkaClients;
+import java.util.HashMap;
 import java.util.Map;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerPartitionAssignor;
@@ -24,15 +25,14 @@ public final class GroupMember {
       Class<? extends ConsumerPartitionAssignor> assignor) {
     this.kafka = kafka;
     this.clientId = clientId;
-    this.settings =
+    this.settings = new HashMap<>(kafka.memberSettings());
+    settings.putAll(
         Map.ofEntries(
             Map.entry("group.id", group),
             Map.entry("partition.assignment.strategy", assignor.getName()),
-            Map.entry("session.timeout.ms", 10_000),
-            Map.entry("heartbeat.interval.ms", 2_000),
             Map.entry("max.poll.records", 2_000),
             Map.entry("max.partition.fetch.bytes", 512 * 1024),
-            Map.entry("fetch.max.bytes", 16 * 1024 * 1024));
+            Map.entry("fetch.max.bytes", 16 * 1024 * 1024)));
   }
 
   /** Opens a consumer, which the caller closes. */

@@ -77,7 +77,7 @@ public final class KafkaWal implements Wal {
     for (int shard = 0; shard < shardCount; shard++) {
       gates[shard] = new ShardGate(shard, bytesInFlight);
     }
-    Map<String, Object> producerSettings = settings(encoding, shardCount);
+    Map<String, Object> producerSettings = settings(config, encoding, shardCount);
     this.producers =
         new ProducerHost(
             () -> new GuardedProducer(config, producerSettings, clusterId, this::metForeign));
@@ -96,8 +96,9 @@ public final class KafkaWal implements Wal {
     producers.logSeen();
   }
 
-  private static Map<String, Object> settings(Map<String, Object> encoding, int shardCount) {
-    Map<String, Object> settings = new HashMap<>();
+  private static Map<String, Object> settings(
+      KafkaClients kafka, Map<String, Object> encoding, int shardCount) {
+    Map<String, Object> settings = new HashMap<>(kafka.logSettings());
     settings.put("acks", "all");
     settings.put("enable.idempotence", true);
     settings.put("linger.ms", 0);
@@ -110,7 +111,6 @@ public final class KafkaWal implements Wal {
     settings.put("buffer.memory", bufferBytes());
     settings.put("max.block.ms", 1_000);
     settings.put("max.request.size", Limits.MAX_LOG_RECORD_BYTES);
-    settings.put("request.timeout.ms", 10_000);
     settings.put("delivery.timeout.ms", 30_000);
     settings.put("metadata.max.idle.ms", 24 * 60 * 60 * 1000L);
     settings.putAll(encoding);

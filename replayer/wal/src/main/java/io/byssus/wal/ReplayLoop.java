@@ -82,7 +82,7 @@ final class ReplayLoop implements AutoCloseable {
     this.consumer =
         config.consumer(
             "byssus-" + name,
-            settings(),
+            settings(config),
             new ClusterIdGuard(identity.getKafkaClusterId(), this::metForeign));
     this.loop =
         ServiceLoop.named(name)
@@ -92,8 +92,8 @@ final class ReplayLoop implements AutoCloseable {
     loop.start();
   }
 
-  private static Map<String, Object> settings() {
-    Map<String, Object> settings = new HashMap<>();
+  private static Map<String, Object> settings(KafkaClients kafka) {
+    Map<String, Object> settings = new HashMap<>(kafka.logSettings());
     settings.put("auto.offset.reset", "none");
     settings.put("isolation.level", "read_uncommitted");
     settings.put("check.crcs", true);
@@ -103,7 +103,6 @@ final class ReplayLoop implements AutoCloseable {
     settings.put("max.partition.fetch.bytes", 2 * 1024 * 1024);
     settings.put("receive.buffer.bytes", 1024 * 1024);
     settings.put("default.api.timeout.ms", 5_000);
-    settings.put("request.timeout.ms", 5_000);
     return settings;
   }
 

@@ -25,13 +25,24 @@ import org.apache.kafka.common.serialization.Serializer;
  *
  * <p><b>Lost brokers.</b> If no known broker returns metadata, clients start again from the
  * bootstrap addresses (KIP-899, KIP-1102). Connection attempts are short, because a client tries no
- * other host while it waits for one that has vanished.
+ * other host while it waits for one that has vanished. A host that loses power closes no
+ * connection, so clients notice its loss only when a request times out. That timeout causes a
+ * retry, not a failure; see {@code ops/decisions/0067-failure-timeout.md}.
  *
  * @param bootstrapServers {@code host:port,…}
  * @param properties the operator's connection settings ({@code security.…}, {@code ssl.…}, {@code
  *     sasl.…}, {@code socket.…}, {@code client.…}); nothing that the log's safety depends on
+ * @param failureTimeout how long a broker or a member of a group may be silent before it counts as
+ *     lost
  */
-public record KafkaClients(String bootstrapServers, Map<String, String> properties) {
+public record KafkaClients(
+    String bootstrapServers, Map<String, String> properties, Duration failureTimeout) {
+  /** The default and the minimum: by default, brokers refuse shorter sessions of group members. */
+  public static final Duration MIN_FAILURE_TIMEOUT = Duration.ofSeconds(6);
+
+  /** Longer requests would not fit into the delivery timeouts of producers. */
+  public static final Duration MAX_FAILURE_TIMEOUT = Duration.ofSeconds(30);
+
   /** The maximum age of a client's metadata while brokers respond. */
   public static final int METADATA_AGE_MILLIS = 5_000;
 
@@ -53,6 +64,11 @@ public record KafkaClients(String bootstrapServers, Map<String, String> properti
     Secrets.registerKafka(properties);
   }
 
+  /** Kafka with the default failure timeout. */
+  public KafkaClients(String bootstrapServers, Map<String, String> properties) {
+    this(bootstrapServers, properties, MIN_FAILURE_TIMEOUT);
+  }
+
   /** Kafka at an address, without connection settings. */
   public KafkaClients(String bootstrapServers) {
     this(bootstrapServers, Map.of());
@@ -67,8 +83,9 @@ public record KafkaClients(String bootstrapServers, Map<String, String> properti
     all.put("metadata.max.age.ms", METADATA_AGE_MILLIS);
     all.put("metadata.recovery.strategy", "rebootstrap");
     all.put("metadata.recovery.rebootstrap.trigger.ms", 15_000);
-    all.put("socket.connection.setup.timeout.ms", 3_000);
-    all.put("socket.connection.setup.timeout.max.ms", 10_000);
+    all.put("request.timeout.ms", failureMillis());
+    all.put("socket.connection.setup.timeout.ms", failureMillis() / 2);
+    all.put("socket.connection.setup.timeout.max.ms", failureMillis());
     all.put("reconnect.backoff.ms", 50);
     all.put("reconnect.backoff.max.ms", 1_000);
     all.put("enable.metrics.push", false);
@@ -76,6 +93,25 @@ public record KafkaClients(String bootstrapServers, Map<String, String> properti
     all.put("bootstrap.servers", bootstrapServers);
     all.putAll(ours);
     return all;
+  }
+
+  /**
+   * The settings of the log's producers and consumers. A client's call waits for them, so they give
+   * up on a broker sooner than others, and find a new leader within a second.
+   */
+  public Map<String, Object> logSettings() {
+    return Map.of("request.timeout.ms", failureMillis() / 2, "metadata.max.age.ms", 1_000);
+  }
+
+  /** The settings of a member of a group, which decide how soon others take over its work. */
+  public Map<String, Object> memberSettings() {
+    return Map.of(
+        "session.timeout.ms", failureMillis(), "heartbeat.interval.ms", failureMillis() / 4);
+  }
+
+  /** The timeout of a transaction, which blocks readers if its producer is lost. */
+  public int transactionTimeoutMillis() {
+    return failureMillis() * 4 / 3;
   }
 
   /** An admin client with Kafka's timeout of one minute per call. */
@@ -87,7 +123,8 @@ public record KafkaClients(String bootstrapServers, Map<String, String> properti
   public Admin admin(String clientId, Duration timeout) {
     int millis = Math.toIntExact(timeout.toMillis());
     return admin(
-        clientId, Map.of("request.timeout.ms", millis / 2, "default.api.timeout.ms", millis));
+        clientId,
+        Map.of("request.timeout.ms", attemptMillis(millis), "default.api.timeout.ms", millis));
   }
 
   /** An admin client with additional settings. */
@@ -123,7 +160,7 @@ public record KafkaClients(String bootstrapServers, Map<String, String> properti
     int millis = Math.toIntExact(timeout.toMillis());
     Map<String, Object> all = new HashMap<>(settings);
     all.putIfAbsent("max.block.ms", millis);
-    all.putIfAbsent("request.timeout.ms", millis / 2);
+    all.putIfAbsent("request.timeout.ms", attemptMillis(millis));
     all.putIfAbsent("delivery.timeout.ms", millis);
     return producer(clientId, all);
   }
@@ -159,6 +196,15 @@ public record KafkaClients(String bootstrapServers, Map<String, String> properti
   public String toString() {
     return "KafkaClients[bootstrapServers=%s, properties=%s]"
         .formatted(bootstrapServers, new TreeSet<>(properties.keySet()));
+  }
+
+  private int failureMillis() {
+    return Math.toIntExact(failureTimeout.toMillis());
+  }
+
+  /** Leaves time for a second attempt within a call's timeout. */
+  private int attemptMillis(int callMillis) {
+    return Math.min(callMillis / 2, failureMillis());
   }
 
   private Map<String, Object> merged(

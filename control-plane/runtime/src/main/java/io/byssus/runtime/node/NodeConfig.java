@@ -1,5 +1,8 @@
 package io.byssus.runtime.node;
 
+import static io.byssus.runtime.kafka.KafkaClients.MAX_FAILURE_TIMEOUT;
+import static io.byssus.runtime.kafka.KafkaClients.MIN_FAILURE_TIMEOUT;
+
 import io.byssus.clustermap.Pools;
 import io.byssus.runtime.ProcessConfig;
 import io.byssus.runtime.config.HostPort;
@@ -47,22 +50,37 @@ public interface NodeConfig {
 
   /** Reads the section {@code kafka}. */
   static KafkaClients readKafka(Section file) {
-    return readKafka(file, KafkaClients::new);
+    return file.section(
+        "kafka",
+        kafka ->
+            new KafkaClients(
+                readBootstrap(kafka),
+                readProperties(kafka),
+                kafka
+                    .duration("failure-timeout", MIN_FAILURE_TIMEOUT, MAX_FAILURE_TIMEOUT)
+                    .about(
+                        "how long a broker or a replayer may be silent before Kafka clients treat"
+                            + " it as lost")
+                    .orElse(MIN_FAILURE_TIMEOUT)));
   }
 
   /** Reads the section {@code kafka} into a value of its brokers and client properties. */
   static <T> T readKafka(Section file, BiFunction<String, Map<String, String>, T> create) {
     return file.section(
-        "kafka",
-        kafka ->
-            create.apply(
-                kafka
-                    .string("bootstrap")
-                    .about("Kafka brokers, as host:port separated by commas")
-                    .required(),
-                kafka
-                    .properties("properties")
-                    .about("settings for all Kafka clients, such as those for TLS and SASL")
-                    .orElse(Map.of())));
+        "kafka", kafka -> create.apply(readBootstrap(kafka), readProperties(kafka)));
+  }
+
+  private static String readBootstrap(Section kafka) {
+    return kafka
+        .string("bootstrap")
+        .about("Kafka brokers, as host:port separated by commas")
+        .required();
+  }
+
+  private static Map<String, String> readProperties(Section kafka) {
+    return kafka
+        .properties("properties")
+        .about("settings for all Kafka clients, such as those for TLS and SASL")
+        .orElse(Map.of());
   }
 }

@@ -56,9 +56,8 @@ public record ConnectSettings(
     all.put("consumer.isolation.level", "read_committed");
     // A sink that starts before its source would let the broker create the source's topic.
     all.put("consumer.allow.auto.create.topics", "false");
-    // Decides how soon the connectors of a dead worker go on: 6 s is the least that brokers allow.
-    all.put("session.timeout.ms", "6000");
-    all.put("heartbeat.interval.ms", "1500");
+    kafka.memberSettings().forEach((name, value) -> all.put(name, value.toString()));
+    kafka.memberSettings().forEach((name, value) -> all.put("consumer." + name, value.toString()));
     all.put("scheduled.rebalance.max.delay.ms", "0");
     for (String part : List.of("key", "value")) {
       all.put(part + ".converter", "org.apache.kafka.connect.json.JsonConverter");

@@ -234,17 +234,15 @@ final class SharedCopy implements AutoCloseable {
   }
 
   private static KafkaConsumer<byte[], byte[]> member(KafkaClients kafka, String topic) {
-    Map<String, Object> settings = new HashMap<>();
+    Map<String, Object> settings = new HashMap<>(kafka.memberSettings());
     settings.put(ConsumerConfig.GROUP_ID_CONFIG, topic);
-    settings.put(ConsumerConfig.SESSION_TIMEOUT_MS_CONFIG, 10_000);
-    settings.put(ConsumerConfig.HEARTBEAT_INTERVAL_MS_CONFIG, 2_500);
     return kafka.consumer(topic, settings);
   }
 
   private static KafkaProducer<byte[], byte[]> producer(KafkaClients kafka, String topic) {
     Map<String, Object> settings = new HashMap<>();
     settings.put(ProducerConfig.TRANSACTIONAL_ID_CONFIG, topic + "." + UUID.randomUUID());
-    settings.put(ProducerConfig.TRANSACTION_TIMEOUT_CONFIG, 10_000);
+    settings.put(ProducerConfig.TRANSACTION_TIMEOUT_CONFIG, kafka.transactionTimeoutMillis());
     settings.put(ProducerConfig.LINGER_MS_CONFIG, 5);
     settings.put(ProducerConfig.COMPRESSION_TYPE_CONFIG, "lz4");
     settings.put(ProducerConfig.MAX_REQUEST_SIZE_CONFIG, StreamsSettings.MOST_RECORD_BYTES);

@@ -45,8 +45,6 @@ final class DocumentLoop implements AutoCloseable {
 
   private static final long MOST_NOTIFICATIONS = 500_000;
 
-  private static final int TRANSACTION_MILLIS = 8_000;
-
   private final KafkaClients kafka;
   private final ViewNames names;
   private final OffsetBackup backup;
@@ -135,7 +133,7 @@ final class DocumentLoop implements AutoCloseable {
         Map.ofEntries(
             // No other has it: the group fences a worker that was replaced.
             Map.entry("transactional.id", names.prefix() + UUID.randomUUID()),
-            Map.entry("transaction.timeout.ms", TRANSACTION_MILLIS),
+            Map.entry("transaction.timeout.ms", kafka.transactionTimeoutMillis()),
             Map.entry("max.request.size", StreamsSettings.MOST_RECORD_BYTES),
             Map.entry("batch.size", 1 << 16),
             // The commit sends what lingers.
