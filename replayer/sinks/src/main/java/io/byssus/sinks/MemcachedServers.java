@@ -1,6 +1,7 @@
 package io.byssus.sinks;
 
 import io.byssus.runtime.config.HostPort;
+import io.byssus.runtime.net.ProbedSockets;
 import java.io.BufferedOutputStream;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -72,7 +73,7 @@ final class MemcachedServers implements CacheInvalidation.Cache {
   }
 
   private static void delete(HostPort address, List<String> commands) throws IOException {
-    try (Socket socket = new Socket()) {
+    try (Socket socket = new ProbedSockets().createSocket()) {
       socket.connect(new InetSocketAddress(address.host(), address.port()), TIMEOUT_MILLIS);
       socket.setSoTimeout(TIMEOUT_MILLIS);
       OutputStream out = new BufferedOutputStream(socket.getOutputStream());

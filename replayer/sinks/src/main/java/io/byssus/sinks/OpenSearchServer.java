@@ -2,6 +2,7 @@ package io.byssus.sinks;
 
 import io.byssus.expressions.JsonValues;
 import io.byssus.runtime.certs.TrustedCertificates;
+import io.byssus.runtime.net.HttpCalls;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -60,7 +61,6 @@ final class OpenSearchServer {
   CompletableFuture<Answer> call(String method, String path, byte[] json, Set<Integer> allowed) {
     HttpRequest.Builder request =
         HttpRequest.newBuilder(URI.create(url + path))
-            .timeout(LIMIT)
             .header("Content-Type", "application/json")
             .method(
                 method,
@@ -68,7 +68,7 @@ final class OpenSearchServer {
                     ? HttpRequest.BodyPublishers.noBody()
                     : HttpRequest.BodyPublishers.ofByteArray(json));
     login.ifPresent(header -> request.header("Authorization", header));
-    return http.sendAsync(request.build(), HttpResponse.BodyHandlers.ofByteArray())
+    return HttpCalls.send(http, request.build(), HttpResponse.BodyHandlers.ofByteArray(), LIMIT)
         .handle(
             (answer, failure) -> {
               if (failure != null) {

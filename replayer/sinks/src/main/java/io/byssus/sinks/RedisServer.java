@@ -1,21 +1,32 @@
 package io.byssus.sinks;
 
 import io.byssus.runtime.certs.TrustedCertificates;
+import io.byssus.runtime.net.ProbedSockets;
+import java.io.IOException;
+import java.net.Socket;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocket;
+import javax.net.ssl.SSLSocketFactory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import redis.clients.jedis.ConnectionFactory;
 import redis.clients.jedis.DefaultJedisClientConfig;
+import redis.clients.jedis.DefaultJedisSocketFactory;
 import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.JedisClientConfig;
 import redis.clients.jedis.JedisCluster;
 import redis.clients.jedis.JedisPooled;
+import redis.clients.jedis.SSLSocketWrapper;
+import redis.clients.jedis.exceptions.JedisConnectionException;
 import redis.clients.jedis.exceptions.JedisException;
 import redis.clients.jedis.exceptions.JedisRedirectionException;
+import redis.clients.jedis.util.IOUtils;
 
 /** A Redis server, or for deletions a Redis Cluster. Connects on first use. Thread-safe. */
 final class RedisServer implements CacheInvalidation.Cache {
@@ -59,7 +70,29 @@ final class RedisServer implements CacheInvalidation.Cache {
     }
     this.address = new HostAndPort(spec.address().host(), spec.address().port());
     this.config = builder.build();
-    this.redis = new JedisPooled(address, config);
+    this.redis = new JedisPooled(new ConnectionFactory(this::connect, config));
+  }
+
+  /** The read timeout does not end a blocked write, and Jedis hides the socket beneath TLS. */
+  private Socket connect() {
+    JedisClientConfig withoutTls =
+        DefaultJedisClientConfig.builder().timeoutMillis(TIMEOUT_MILLIS).build();
+    Socket plain = new DefaultJedisSocketFactory(address, withoutTls).createSocket();
+    try {
+      ProbedSockets.probe(plain);
+      if (!config.isSsl()) {
+        return plain;
+      }
+      SSLSocketFactory tls =
+          Objects.requireNonNullElseGet(
+              config.getSslSocketFactory(), () -> (SSLSocketFactory) SSLSocketFactory.getDefault());
+      var secure = (SSLSocket) tls.createSocket(plain, address.getHost(), address.getPort(), true);
+      secure.setSSLParameters(config.getSslParameters());
+      return new SSLSocketWrapper(secure, plain);
+    } catch (IOException e) {
+      IOUtils.closeQuietly(plain);
+      throw new JedisConnectionException(e);
+    }
   }
 
   /** The author's permission covers one address, but a Redis Cluster names its other nodes. */

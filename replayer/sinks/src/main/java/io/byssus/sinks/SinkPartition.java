@@ -17,7 +17,7 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 /** How far a partition is that this process carries. For the thread of its {@link SinkLoop}. */
 final class SinkPartition {
   private static final Duration FIRST_PAUSE = Duration.ofMillis(200);
-  private static final Duration LONGEST_PAUSE = Duration.ofSeconds(30);
+  private static final Duration LONGEST_PAUSE = Duration.ofSeconds(5);
   private static final int MOST_IN_BATCH = 2_000;
   private static final int MOST_BYTES_IN_BATCH = 512 * 1024;
 

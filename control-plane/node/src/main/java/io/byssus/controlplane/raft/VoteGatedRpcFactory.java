@@ -103,7 +103,9 @@ public final class VoteGatedRpcFactory extends GrpcRaftRpcFactory {
     // A RaftClient sends keep-alive pings.
     server
         .permitKeepAliveTime(PeerChannel.KEEP_ALIVE.toMillis() / 2, TimeUnit.MILLISECONDS)
-        .permitKeepAliveWithoutCalls(true);
+        .permitKeepAliveWithoutCalls(true)
+        .keepAliveTime(30, TimeUnit.SECONDS)
+        .keepAliveTimeout(10, TimeUnit.SECONDS);
     return new GrpcServer(server.build(), handlers, parsers, getMarshallerRegistry());
   }
 }

@@ -2,6 +2,7 @@ package io.byssus.changes.binlog;
 
 import com.github.shyiko.mysql.binlog.BinaryLogClient;
 import com.github.shyiko.mysql.binlog.event.Event;
+import com.github.shyiko.mysql.binlog.event.EventType;
 import com.github.shyiko.mysql.binlog.event.deserialization.EventDeserializer;
 import com.github.shyiko.mysql.binlog.network.SSLMode;
 import com.github.shyiko.mysql.binlog.network.SSLSocketFactory;
@@ -25,6 +26,7 @@ final class BinlogClient extends BinaryLogClient {
   private final List<EventListener> listeners = new CopyOnWriteArrayList<>();
   private final MySqlEvents mysql = new MySqlEvents(this::deliver);
   private volatile Thread receiver;
+  private BinlogSocket socket;
   private boolean failed;
 
   /** A client for the server of a connector's configuration. */
@@ -37,9 +39,15 @@ final class BinlogClient extends BinaryLogClient {
     if (BinlogDatabase.usesTls(config.asMap())) {
       // The JDK verifies the host name. The library would compare with a reverse lookup.
       super.setSSLMode(SSLMode.REQUIRED);
-      super.setSslSocketFactory(socket -> secure(socket, config));
+      super.setSslSocketFactory(plain -> secure(plain, config));
     }
+    super.setSocketFactory(this::newSocket);
     super.registerEventListener(this::receive);
+  }
+
+  private Socket newSocket() throws SocketException {
+    socket = new BinlogSocket();
+    return socket;
   }
 
   private static SSLSocket secure(Socket socket, Configuration config) throws SocketException {
@@ -77,6 +85,10 @@ final class BinlogClient extends BinaryLogClient {
   private void receive(Event event) {
     if (failed) {
       return;
+    }
+    EventType type = event.getHeader().getEventType();
+    if (type == EventType.HEARTBEAT || type == EventType.XID) {
+      socket.streaming();
     }
     receiver = Thread.currentThread();
     try {

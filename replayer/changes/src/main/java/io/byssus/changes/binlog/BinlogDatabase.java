@@ -31,7 +31,7 @@ public final class BinlogDatabase implements Database {
   /** Debezium's setting for the columns whose texts become three asterisks. */
   public static final String MASKED = "column.mask.with.3.chars";
 
-  private static final String DRIVER = "driver.";
+  static final String DRIVER = "driver.";
 
   /** The setting with the content of {@code certificateFile}. */
   static final String CERTIFICATES = DRIVER + "serverSslCert";
@@ -167,7 +167,7 @@ public final class BinlogDatabase implements Database {
   }
 
   private String unreachable(SQLException e) {
-    String database = "the database at " + address();
+    String database = name();
     String message = String.valueOf(e.getMessage());
     if (e.getErrorCode() == TLS_REQUIRED) {
       return database + " accepts only TLS connections; add 'tls' to the ChangeSource";
@@ -188,11 +188,14 @@ public final class BinlogDatabase implements Database {
           + "; the server needs a certificate for the host in 'address', issued by a certificate"
           + " authority in 'tls.certificateFile'";
     }
-    return database + " cannot be queried: " + message;
+    return database
+        + (Catalog.isDisconnect(e) ? DatabaseCheck.NO_CONNECTION : " cannot be queried: ")
+        + message;
   }
 
-  private String address() {
-    return config.get("database.hostname") + ":" + config.get("database.port");
+  @Override
+  public String name() {
+    return "the database at " + config.get("database.hostname") + ":" + config.get("database.port");
   }
 
   Connection connect() throws SQLException {

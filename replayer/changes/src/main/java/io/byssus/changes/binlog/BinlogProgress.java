@@ -2,22 +2,19 @@ package io.byssus.changes.binlog;
 
 import com.github.shyiko.mysql.binlog.BinaryLogClient;
 import com.github.shyiko.mysql.binlog.event.EventHeaderV4;
+import com.google.common.base.Throwables;
+import java.net.SocketException;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Knows how far the binlog has been read, and its changes put into the queue, and whether it is
  * still read. Thread-safe.
  */
 final class BinlogProgress extends BinaryLogClient.AbstractLifecycleListener {
-  /** The server sends something every two seconds, also where nothing happens. */
-  private static final long LONGEST_SILENCE_NANOS = TimeUnit.SECONDS.toNanos(30);
-
   private volatile BinlogPosition reached;
-  private volatile boolean connected;
   private volatile boolean disconnected;
   private volatile boolean failed;
-  private volatile long heardAt;
+  private volatile boolean cutOff;
 
   /** Whether everything before a position is in the queue, or was taken from it. */
   boolean isPast(BinlogPosition position) {
@@ -26,22 +23,23 @@ final class BinlogProgress extends BinaryLogClient.AbstractLifecycleListener {
 
   /** Whether nothing more will come; to be asked while the queue, which makes it wait, is empty. */
   boolean hasEnded() {
-    return (disconnected && !failed)
-        || (connected && System.nanoTime() - heardAt > LONGEST_SILENCE_NANOS);
+    return cutOff || (disconnected && !failed);
+  }
+
+  /** Whether the connection was reset or has timed out. */
+  boolean isCutOff() {
+    return cutOff;
   }
 
   /** Debezium has registered its listener by then, so that it sees each event before this does. */
   @Override
   public void onConnect(BinaryLogClient binlog) {
-    heardAt = System.nanoTime();
-    connected = true;
     if (binlog.getGtidSet() == null && binlog.getBinlogFilename() != null) {
       // An idle server sends no event with a position before its first heartbeat.
       reached = new BinlogPosition(binlog.getBinlogFilename(), binlog.getBinlogPosition());
     }
     binlog.registerEventListener(
         event -> {
-          heardAt = System.nanoTime();
           long next = ((EventHeaderV4) event.getHeader()).getNextPosition();
           // Events that the server makes up when a reader connects have none.
           if (next > 0 && binlog.getBinlogFilename() != null) {
@@ -54,6 +52,8 @@ final class BinlogProgress extends BinaryLogClient.AbstractLifecycleListener {
   @Override
   public void onCommunicationFailure(BinaryLogClient binlog, Exception failure) {
     failed = true;
+    cutOff =
+        Throwables.getCausalChain(failure).stream().anyMatch(SocketException.class::isInstance);
   }
 
   @Override

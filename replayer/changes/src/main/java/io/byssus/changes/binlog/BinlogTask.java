@@ -8,6 +8,7 @@ import io.byssus.changes.database.DebeziumStream;
 import io.byssus.changes.database.LogPosition;
 import io.byssus.changes.database.TableCopy;
 import io.byssus.changes.database.TableNotice;
+import io.byssus.runtime.Await;
 import io.byssus.tables.TableName;
 import io.debezium.DebeziumException;
 import io.debezium.bean.StandardBeanNames;
@@ -57,6 +58,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.connect.data.Struct;
+import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.source.SourceRecord;
 
 /**
@@ -330,7 +332,7 @@ final class BinlogTask extends BinlogSourceTask<MariaDbPartition, MariaDbOffsetC
 
   @Override
   protected List<SourceRecord> doPoll() throws InterruptedException {
-    List<SourceRecord> records = queue.poll().stream().map(DataChangeEvent::getRecord).toList();
+    List<SourceRecord> records = take();
     for (SourceRecord record : records) {
       start.complete(record);
       commits.returned(
@@ -338,9 +340,24 @@ final class BinlogTask extends BinlogSourceTask<MariaDbPartition, MariaDbOffsetC
               ? topicNames.dataChangeTopic(id(notice.table()))
               : record.topic());
     }
+    boolean reported = away;
     away = records.isEmpty() && progress.hasEnded();
-    server.check(away);
+    // The status must show the loss before an attempt to connect blocks this thread.
+    server.check(away && reported);
     return records;
+  }
+
+  private List<SourceRecord> take() throws InterruptedException {
+    try {
+      return queue.poll().stream().map(DataChangeEvent::getRecord).toList();
+    } catch (ConnectException e) {
+      if (!progress.isCutOff()) {
+        throw e;
+      }
+      // The task fails once the server is reachable, and its successor reads the queued changes.
+      Await.pause(config.getPollInterval());
+      return List.of();
+    }
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.byssus.changes.binlog;
 
 import io.byssus.changes.columns.ColumnTypes;
 import io.byssus.changes.columns.ExactFieldReader;
+import io.byssus.tables.mysql.DatabaseConnection;
 import io.debezium.config.Configuration;
 import io.debezium.connector.binlog.gtid.GtidSet;
 import io.debezium.connector.mariadb.MariaDbConnectorConfig;
@@ -15,7 +16,15 @@ import java.util.function.Predicate;
 /** A connection whose queries return every column exactly. */
 class ExactConnection extends MariaDbConnection {
   ExactConnection(Configuration jdbc, MariaDbConnectorConfig config) {
-    super(new MariaDbConnectionConfiguration(jdbc), new ExactFieldReader(config));
+    super(
+        new MariaDbConnectionConfiguration(withSocketSettings(jdbc)), new ExactFieldReader(config));
+  }
+
+  private static Configuration withSocketSettings(Configuration jdbc) {
+    Configuration.Builder all = jdbc.edit();
+    DatabaseConnection.SOCKET_SETTINGS.forEach(
+        (name, value) -> all.with(BinlogDatabase.DRIVER + name, value));
+    return all.build();
   }
 
   BinlogPosition binlogEnd() throws SQLException {

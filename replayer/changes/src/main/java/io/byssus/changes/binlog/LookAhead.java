@@ -8,7 +8,6 @@ import com.google.common.collect.Lists;
 import io.debezium.DebeziumException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -78,12 +77,6 @@ final class LookAhead {
     client.setBlocking(false);
     client.setBinlogFilename(scanned.file());
     client.setBinlogPosition(scanned.offset());
-    client.setSocketFactory(
-        () -> {
-          var socket = new Socket();
-          socket.setSoTimeout((int) SCAN_TIMEOUT.toMillis());
-          return socket;
-        });
     client.registerLifecycleListener(
         new BinaryLogClient.AbstractLifecycleListener() {
           @Override

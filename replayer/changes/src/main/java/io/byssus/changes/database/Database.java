@@ -9,6 +9,11 @@ import java.util.Optional;
 
 /** The database of a change source. An instance holds no connection. */
 public interface Database {
+  /** Names the database in messages. */
+  default String name() {
+    return "the database";
+  }
+
   /** Checks the server and the selected tables. An unreachable server is reported as a problem. */
   DatabaseCheck check();
 

@@ -36,6 +36,9 @@ public record DatabaseCheck(
       NO_MATCH
           + "; check the names and 'exclude', or GRANT SELECT on the tables to the database user";
 
+  /** Stands between the name of an unreachable database and the driver's message. */
+  public static final String NO_CONNECTION = " cannot be queried, because the connection failed: ";
+
   /** Creates a result without columns. */
   public DatabaseCheck(
       Map<String, TableName> tables,
@@ -80,6 +83,11 @@ public record DatabaseCheck(
                 !p.startsWith(NO_MATCH)
                     && leftOut.values().stream().noneMatch(why -> why.contains(p)))
         .toList();
+  }
+
+  /** The problem of a server that could not be reached. */
+  public Optional<String> unreachable() {
+    return problems.stream().filter(p -> p.contains(NO_CONNECTION)).findFirst();
   }
 
   /** Whether the check found the table, captured or not. */

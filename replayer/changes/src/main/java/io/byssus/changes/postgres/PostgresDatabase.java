@@ -40,6 +40,11 @@ public final class PostgresDatabase implements Database {
   }
 
   @Override
+  public String name() {
+    return settings.serverName();
+  }
+
+  @Override
   public DatabaseCheck check() {
     var result =
         new DatabaseCheck(
@@ -71,7 +76,12 @@ public final class PostgresDatabase implements Database {
             .addAll(GeneratedColumns.warnings(session, settings.publicationName(), oids));
       }
     } catch (SQLException e) {
-      result.problems().add(settings.explain(e));
+      result
+          .problems()
+          .add(
+              settings.isUnreachable(e)
+                  ? name() + DatabaseCheck.NO_CONNECTION + e.getMessage()
+                  : settings.explain(e));
     }
     captured = Set.copyOf(result.tables().values());
     obstacles.clear();

@@ -161,7 +161,15 @@ public final class PostgresSettings {
             "preferQueryMode", "simple"));
   }
 
-  boolean isTlsFailure(SQLException e) {
+  String serverName() {
+    return "the database at " + origin.address();
+  }
+
+  boolean isUnreachable(SQLException e) {
+    return Session.isDisconnect(e) && !isTlsFailure(e);
+  }
+
+  private boolean isTlsFailure(SQLException e) {
     return origin.tls().isPresent()
         && String.valueOf(e.getMessage())
             .matches("(?s).*(SSL|certificate|could not be verified).*");
@@ -169,7 +177,7 @@ public final class PostgresSettings {
 
   /** Describes a failure, with the next step if there is one. */
   String explain(SQLException e) {
-    String server = "the database at " + origin.address();
+    String server = serverName();
     String message = String.valueOf(e.getMessage());
     if (Session.isLoginRefused(e)) {
       return "%s rejected user '%s': %s; check 'passwordFile', 'tls' and the server's pg_hba.conf"

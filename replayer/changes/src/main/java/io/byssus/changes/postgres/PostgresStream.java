@@ -128,7 +128,7 @@ final class PostgresStream implements ChangeStream {
     try {
       settings.connect().close();
     } catch (SQLException e) {
-      if (Session.isDisconnect(e) && !settings.isTlsFailure(e)) {
+      if (settings.isUnreachable(e)) {
         Await.pause(RECONNECT_PAUSE);
         return;
       }

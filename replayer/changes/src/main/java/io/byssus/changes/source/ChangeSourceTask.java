@@ -12,6 +12,7 @@ import io.byssus.changes.database.StreamMark;
 import io.byssus.changes.database.TableNotice;
 import io.byssus.changes.source.RequestReader.Read;
 import io.byssus.changes.source.TopicRecords.Position;
+import io.byssus.runtime.Await;
 import io.byssus.runtime.FaultPoint;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.runtime.kafka.Topics;
@@ -20,6 +21,7 @@ import io.byssus.tables.ControlRecords;
 import io.byssus.tables.TableName;
 import io.debezium.DebeziumException;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -50,6 +52,7 @@ import org.slf4j.LoggerFactory;
 public final class ChangeSourceTask extends SourceTask {
   private static final Logger log = LoggerFactory.getLogger(ChangeSourceTask.class);
   private static final String NEXT_REQUEST = "next_request";
+  private static final Duration RECONNECT_PAUSE = Duration.ofSeconds(1);
 
   /** In the offset of an earlier release's task that had not yet ended its first snapshot. */
   private static final String OWED_ENDS = "byssus_owed_ends";
@@ -74,6 +77,9 @@ public final class ChangeSourceTask extends SourceTask {
 
   /** The requests that the first snapshot replaces; committed with its own requests. */
   private Optional<Position> carriedOut = Optional.empty();
+
+  /** The requests with which capture starts once the database is reachable; otherwise null. */
+  private List<Read> postponed;
 
   /** Whether the first snapshot has ended with the records given out so far. */
   private volatile boolean ended;
@@ -137,6 +143,12 @@ public final class ChangeSourceTask extends SourceTask {
   private void capture(List<Read> asked) {
     database = server.check();
     Map<String, ?> stored = context.offsetStorageReader().offset(stream);
+    // Restarts of a failed task would back off for up to two minutes.
+    status.stalled(database.unreachable());
+    postponed = stored != null && database.unreachable().isPresent() ? asked : null;
+    if (postponed != null) {
+      return;
+    }
     List<String> problems =
         stored == null || stored.containsKey(SNAPSHOT)
             ? database.problems()
@@ -192,6 +204,11 @@ public final class ChangeSourceTask extends SourceTask {
 
   @Override
   public List<SourceRecord> poll() throws InterruptedException {
+    if (postponed != null) {
+      Await.pause(RECONNECT_PAUSE);
+      capture(postponed);
+      return null;
+    }
     List<SourceRecord> records = new ArrayList<>();
     if (owing) {
       owing = false;
@@ -201,6 +218,9 @@ public final class ChangeSourceTask extends SourceTask {
     if (asked.stream().anyMatch(r -> r.request().table().isEmpty())) {
       stopCapture();
       capture(asked);
+      if (postponed != null) {
+        return records;
+      }
     } else {
       asked.forEach(this::add);
     }
@@ -221,7 +241,7 @@ public final class ChangeSourceTask extends SourceTask {
     ended = isFollowing() && !progress.isLoading();
     status.stalled(
         changes.isAway()
-            ? Optional.of("the database is not responding; capture resumes when it does")
+            ? Optional.of(server.name() + " is not responding; capture resumes when it does")
             : changes.waitingFor());
     status.captured(records.stream().filter(ChangeSourceTask::isChange).count());
     FaultPoint.SLOW_CONSUMER.delay(topics.source(), records.size());

@@ -20,7 +20,11 @@ import io.byssus.tables.origin.Tls;
 import io.byssus.tables.postgres.PostgresOrigin;
 import io.byssus.testkit.Program;
 import io.byssus.testkit.TestCertificate;
+import io.byssus.testkit.proxy.FaultProxy;
+import io.byssus.testkit.proxy.ProxyLoop;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -135,6 +139,32 @@ class PostgresServerTest {
     }
     mirrors.awaitEqual(server, TABLE);
     assertEquals(List.of("c{\"id\":3}"), mirrors.changes(TABLE));
+  }
+
+  @Test
+  void anUnreachableServerIsNamedAndATaskThatStartsMeanwhileWaitsForIt() throws Exception {
+    InetAddress host = InetAddress.getLoopbackAddress();
+    try (var loop = new ProxyLoop();
+        FaultProxy link =
+            loop.open(new InetSocketAddress(host, 0), new InetSocketAddress(host, server.port()));
+        var remote =
+            new Mirrors(
+                new ChangeSourceSpec(
+                    Mirrors.origin(link.port()), List.of(TABLE), List.of(), List.of(), 2))) {
+      remote.awaitReady();
+      String name = "the database at 127.0.0.1:" + link.port();
+      link.cut();
+      remote.untilEquals(
+          name + " is not responding; capture resumes when it does", () -> remote.error("capture"));
+      remote.capture.stopTask();
+      remote.poll();
+      assertTrue(remote.error("capture").startsWith(name + " cannot be queried"));
+      server.execute("INSERT INTO orders VALUES (3)");
+      link.heal();
+      remote.awaitEqual(server, TABLE);
+      assertEquals("", remote.error("capture"));
+      assertEquals(List.of(), remote.failures);
+    }
   }
 
   @Test

@@ -6,6 +6,7 @@ import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import io.byssus.mergequeue.github.GitHubException.Kind;
 import io.byssus.runtime.Await;
+import io.byssus.runtime.net.HttpCalls;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -20,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
@@ -40,7 +42,9 @@ final class GitHubConnection {
   private static final Pattern NEXT_PAGE = Pattern.compile("<([^>]*)>;\\s*rel=\"next\"");
   private static final JsonMapper JSON = new JsonMapper();
 
-  private final HttpClient http = HttpClient.newBuilder().connectTimeout(TIMEOUT).build();
+  // With HTTP/2, the client would keep using a dead connection after a timeout.
+  private final HttpClient http =
+      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(TIMEOUT).build();
   private final ReentrantLock lock = new ReentrantLock(true);
 
   /** Responses with an ETag. GitHub does not count a request that it answers with 304. */
@@ -160,7 +164,7 @@ final class GitHubConnection {
         if (write) {
           Await.pause(limits.untilNextWrite());
         }
-        response = http.send(request.build(), BodyHandlers.ofString());
+        response = HttpCalls.send(http, request.build(), BodyHandlers.ofString(), TIMEOUT).get();
       } finally {
         if (write) {
           limits.recordWrite();
@@ -179,8 +183,8 @@ final class GitHubConnection {
         cache.put(uri, response);
       }
       return cached != null && response.statusCode() == 304 ? cached : response;
-    } catch (IOException e) {
-      throw new GitHubException("GitHub cannot be reached at " + api, e);
+    } catch (ExecutionException e) {
+      throw new GitHubException("GitHub cannot be reached at " + api, e.getCause());
     } finally {
       lock.unlock();
     }
@@ -195,7 +199,6 @@ final class GitHubConnection {
 
   private HttpRequest.Builder request(String method, URI uri, String body) throws GitHubException {
     return HttpRequest.newBuilder(uri)
-        .timeout(TIMEOUT)
         .header("Accept", "application/vnd.github+json")
         .header("Authorization", "Bearer " + token())
         .header("Content-Type", "application/json")

@@ -6,6 +6,7 @@ import io.byssus.model.Permission;
 import io.byssus.proto.definitions.v1.Endpoint;
 import io.byssus.runtime.config.HostPort;
 import io.byssus.runtime.config.Section;
+import io.byssus.runtime.net.ProbedSockets;
 import io.byssus.tables.origin.Catalog;
 import io.byssus.tables.origin.Origin;
 import io.byssus.tables.origin.SecretFile;
@@ -50,6 +51,10 @@ public record DatabaseConnection(
    */
   public static final String TIMEOUTS = "wait_timeout = 20, net_write_timeout = 20";
 
+  /** The driver's settings that detect a lost server. Like {@link #TIMEOUTS}, never stored. */
+  public static final Map<String, String> SOCKET_SETTINGS =
+      Map.of("socketFactory", ProbedSockets.class.getName(), "socketTimeout", "60000");
+
   /** The databases that can be captured. */
   public enum Engine {
     /** MariaDB. */
@@ -72,7 +77,7 @@ public record DatabaseConnection(
       throws SQLException {
     var settings = new Properties();
     settings.put("connectTimeout", "10000");
-    settings.put("socketTimeout", "60000");
+    settings.putAll(SOCKET_SETTINGS);
     settings.putAll(driverSettings);
     settings.put("initSql", SESSION + ", " + TIMEOUTS);
     return DriverManager.getConnection("jdbc:mariadb://" + host + ":" + port + "/", settings);

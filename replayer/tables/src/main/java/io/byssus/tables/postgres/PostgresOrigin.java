@@ -6,6 +6,7 @@ import io.byssus.proto.definitions.v1.Endpoint;
 import io.byssus.runtime.certs.TrustedCertificates;
 import io.byssus.runtime.config.HostPort;
 import io.byssus.runtime.config.Section;
+import io.byssus.runtime.net.ProbedSockets;
 import io.byssus.tables.origin.Catalog;
 import io.byssus.tables.origin.Origin;
 import io.byssus.tables.origin.SecretFile;
@@ -144,6 +145,7 @@ public record PostgresOrigin(
     settings.put("assumeMinServerVersion", "12");
     settings.put("connectTimeout", "10");
     settings.put("socketTimeout", "60");
+    settings.put("socketFactory", ProbedSockets.class.getName());
     settings.put("tcpKeepAlive", "true");
     settings.put("gssEncMode", "disable");
     // The details of an error can contain values of rows.

@@ -1,0 +1,33 @@
+package io.byssus.runtime.net;
+
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.HttpTimeoutException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/** Bounds whole HTTP exchanges. The timeout of a request does not cover the response's body. */
+public final class HttpCalls {
+  private HttpCalls() {}
+
+  /** Sends a request. After the timeout, it is aborted with an {@link HttpTimeoutException}. */
+  public static <T> CompletableFuture<HttpResponse<T>> send(
+      HttpClient http, HttpRequest request, HttpResponse.BodyHandler<T> body, Duration timeout) {
+    CompletableFuture<HttpResponse<T>> call = http.sendAsync(request, body);
+    return call.copy()
+        .orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS)
+        .exceptionallyCompose(
+            failure -> {
+              if (!(failure instanceof TimeoutException)) {
+                return CompletableFuture.failedFuture(failure);
+              }
+              call.cancel(true);
+              return CompletableFuture.failedFuture(
+                  new HttpTimeoutException(
+                      "the server did not respond within " + timeout.toMillis() + " ms"));
+            });
+  }
+}

@@ -1,0 +1,2 @@
+/** Timeouts for connections to systems outside the cluster. */
+package io.byssus.runtime.net;
