@@ -34,16 +34,27 @@ public final class ProbedSockets extends SocketFactory {
 
   private static final int IDLE_SECONDS = 2;
   private static final Logger log = LoggerFactory.getLogger(ProbedSockets.class);
-  private static final boolean HAS_USER_TIMEOUT = hasUserTimeout();
 
-  private static boolean hasUserTimeout() {
-    boolean available = Epoll.isAvailable() && PlatformDependent.hasUnsafe();
-    if (!available) {
-      log.warn(
-          "TCP_USER_TIMEOUT is not available on this platform; a request to a lost database or"
-              + " cache fails only after its read timeout");
+  /** The offsets of the fields that lead from a socket to its file descriptor, or none. */
+  private static final long[] PATH_TO_DESCRIPTOR = pathToDescriptor();
+
+  private static long[] pathToDescriptor() {
+    try {
+      if (Epoll.isAvailable() && PlatformDependent.hasUnsafe()) {
+        return new long[] {
+          offset(Socket.class, "impl"),
+          offset(Class.forName("java.net.DelegatingSocketImpl"), "delegate"),
+          offset(SocketImpl.class, "fd"),
+          offset(FileDescriptor.class, "fd")
+        };
+      }
+    } catch (ReflectiveOperationException e) {
+      log.warn("The sockets of this JDK have an unknown structure", e);
     }
-    return available;
+    log.warn(
+        "TCP_USER_TIMEOUT is not available on this platform; a request to a lost database or"
+            + " cache fails only after its read timeout");
+    return new long[0];
   }
 
   /** Enables the probes on a socket that was created with {@code new Socket()}. */
@@ -55,7 +66,7 @@ public final class ProbedSockets extends SocketFactory {
       socket.setOption(TCP_KEEPINTERVAL, 1);
       socket.setOption(TCP_KEEPCOUNT, (int) TIMEOUT.toSeconds() - IDLE_SECONDS);
     }
-    if (HAS_USER_TIMEOUT) {
+    if (PATH_TO_DESCRIPTOR.length > 0) {
       // The JDK lacks the option. The channel is never registered, and does not own the descriptor.
       new EpollSocketChannel(descriptor(socket))
           .config()
@@ -64,16 +75,13 @@ public final class ProbedSockets extends SocketFactory {
   }
 
   private static int descriptor(Socket socket) {
-    try {
-      Object socks = PlatformDependent.getObject(socket, offset(Socket.class, "impl"));
-      Class<?> delegating = Class.forName("java.net.DelegatingSocketImpl");
-      Object plain =
-          PlatformDependent.getObject(delegating.cast(socks), offset(delegating, "delegate"));
-      Object file = PlatformDependent.getObject(plain, offset(SocketImpl.class, "fd"));
-      return PlatformDependent.getInt(requireNonNull(file), offset(FileDescriptor.class, "fd"));
-    } catch (ReflectiveOperationException e) {
-      throw new LinkageError("this version of the JDK is not supported", e);
+    Object socks = PlatformDependent.getObject(socket, PATH_TO_DESCRIPTOR[0]);
+    if (!socks.getClass().getName().equals("java.net.SocksSocketImpl")) {
+      throw new IllegalArgumentException("the socket was not created with new Socket()");
     }
+    Object plain = PlatformDependent.getObject(socks, PATH_TO_DESCRIPTOR[1]);
+    Object file = PlatformDependent.getObject(plain, PATH_TO_DESCRIPTOR[2]);
+    return PlatformDependent.getInt(requireNonNull(file), PATH_TO_DESCRIPTOR[3]);
   }
 
   private static long offset(Class<?> type, String field) throws NoSuchFieldException {
