@@ -47,7 +47,7 @@ enum Fault {
   }
 
   /**
-   * Returns the ports of the client's host whose connections stay dead after the fault, as if a
+   * Returns the ports of the client's host whose connections are dead from the fault on, as if a
    * firewall had lost their state.
    */
   List<Integer> cutPorts(int redisPort) {
@@ -64,7 +64,7 @@ enum Fault {
     String capture = address(leaders.capture());
     String client = address(Network.CLIENT_HOST);
     return switch (this) {
-      case NONE -> List.of();
+      case NONE, FORGOTTEN -> List.of();
       case LEADER -> isolate(leaders.raft());
       case CAPTURE -> isolate(leaders.capture());
       case DEAF -> List.of("ip daddr " + address(leaders.raft()));
@@ -73,7 +73,7 @@ enum Fault {
           List.of(
               "ip saddr " + capture + " ip daddr != " + client,
               "ip daddr " + capture + " ip saddr != " + client);
-      case DATABASES, REDIS, FORGOTTEN -> {
+      case DATABASES, REDIS -> {
         String ports =
             cutPorts(redisPort).stream()
                 .map(String::valueOf)

@@ -15,6 +15,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -119,9 +120,7 @@ final class HostCluster {
     for (int host : Network.CLUSTER_HOSTS) {
       processes.startRoles(host);
     }
-    operator = newClient();
-    // Much cheaper to repeat than a command.
-    poller.retry("no control plane", () -> operator.members().list());
+    awaitPorts();
     administer(
         "admin",
         "init",
@@ -131,12 +130,25 @@ final class HostCluster {
         "--expected-servers=3",
         "--log-replication-factor=3",
         "--timeout=60s");
+    operator = newClient();
     poller.retry(
         "no namespace",
         () ->
             operator.admin().listNamespaces().isEmpty()
                 ? operator.admin().createNamespace(NAMESPACE)
                 : operator.admin().describeNamespace(NAMESPACE));
+  }
+
+  /** Waits for dispatchers, members and brokers, which is much cheaper than repeating a command. */
+  private void awaitPorts() throws IOException, InterruptedException, TimeoutException {
+    for (int host : Network.CLUSTER_HOSTS) {
+      for (int port : List.of(7400, 7402, 9092)) {
+        String address = Network.address(host);
+        poller
+            .retry("nothing listens on " + address + ":" + port, () -> new Socket(address, port))
+            .close();
+      }
+    }
   }
 
   /** Applies the definitions, and waits until their results are readable. */

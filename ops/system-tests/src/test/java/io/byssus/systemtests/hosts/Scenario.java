@@ -69,8 +69,10 @@ final class Scenario {
     progress("applying the fault " + name);
     List<String> oldConnections =
         network.connectionsTo(Network.CLIENT_HOST, fault.cutPorts(databases.redisPort()));
+    List<String> matches = new ArrayList<>(oldConnections);
+    matches.addAll(fault.matches(leaders, lostHost, databases.redisPort()));
     long begin = calls.now();
-    network.drop(fault.matches(leaders, lostHost, databases.redisPort()));
+    network.drop(matches);
     if (fault == Fault.POWER) {
       processes.kill(lostHost);
       powerLosses++;
