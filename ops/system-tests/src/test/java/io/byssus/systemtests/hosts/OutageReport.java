@@ -6,10 +6,15 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Formats what the load observed since a fault began. */
 final class OutageReport {
-  private static final int MAX_DETAIL_LENGTH = 600;
+  /** Separates the findings in the result of a call. */
+  static final String SEPARATOR = " | ";
+
+  private static final int MAX_FINDING_LENGTH = 300;
 
   private OutageReport() {}
 
@@ -20,24 +25,38 @@ final class OutageReport {
       List<Call> calls = log.of(function).stream().filter(call -> call.end() > begin).toList();
       text.append(outage(function, calls, begin));
     }
-    for (Function function : List.of(Function.STATUS, Function.DESCRIBE)) {
-      String previous = null;
-      for (Call call : ended(log.of(function), begin)) {
-        String detail = call.detail();
-        if (!detail.equals(previous)) {
-          text.append(
-              String.format(
-                  Locale.ROOT,
-                  "  %s at %.0f s: %s%s%n",
-                  function,
-                  (call.end() - begin) / 1e3,
-                  call.succeeded() ? "" : call.outcome() + ": ",
-                  detail.substring(0, Math.min(detail.length(), MAX_DETAIL_LENGTH))));
+    return text + changes(Function.STATUS, log, begin) + changes(Function.DESCRIBE, log, begin);
+  }
+
+  /** Returns a line for each finding when it appears (+) and when it disappears (-). */
+  private static String changes(Function function, CallLog log, long begin) {
+    StringBuilder text = new StringBuilder();
+    List<String> previous = List.of();
+    for (Call call : ended(log.of(function), begin)) {
+      List<String> current = findings(call);
+      String prefix = "  " + function + " at " + Math.round((call.end() - begin) / 1e3) + " s: ";
+      for (String finding : previous) {
+        if (!current.contains(finding)) {
+          text.append(prefix + "- " + finding + "\n");
         }
-        previous = detail;
       }
+      for (String finding : current) {
+        if (!previous.contains(finding)) {
+          text.append(prefix + "+ " + finding + "\n");
+        }
+      }
+      previous = current;
     }
     return text.toString();
+  }
+
+  /** Removes timestamps, which would make every repetition of a finding a change. */
+  private static List<String> findings(Call call) {
+    String all = call.succeeded() ? call.detail() : call.outcome() + ": " + call.detail();
+    return Stream.of(all.replaceAll("\\d{9,}", "N").split(Pattern.quote(SEPARATOR), -1))
+        .filter(finding -> !finding.isEmpty())
+        .map(finding -> finding.substring(0, Math.min(finding.length(), MAX_FINDING_LENGTH)))
+        .toList();
   }
 
   private static List<Call> ended(List<Call> calls, long begin) {

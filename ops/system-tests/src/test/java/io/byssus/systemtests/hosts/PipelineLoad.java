@@ -7,6 +7,7 @@ import io.byssus.testkit.history.Operation;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /**
  * Changes both databases and sends events, and watches each change arrive in the view, Redis, the
@@ -87,13 +88,13 @@ final class PipelineLoad {
     return user;
   }
 
-  private List<String> findings() {
+  private String findings() {
     return operator.status().health().findings().stream()
         .map(finding -> finding.severity() + " " + finding.problem())
-        .toList();
+        .collect(Collectors.joining(OutageReport.SEPARATOR));
   }
 
-  private List<String> definitionErrors() {
+  private String definitionErrors() {
     return operator.definitions().list().stream()
         .map(listed -> operator.definitions().get(listed.kind(), listed.name()))
         .flatMap(
@@ -101,6 +102,6 @@ final class PipelineLoad {
                 definition.generations().get(0).parts().stream()
                     .filter(part -> !part.error().isEmpty())
                     .map(part -> definition.name() + " on " + part.nodeId() + ": " + part.error()))
-        .toList();
+        .collect(Collectors.joining(OutageReport.SEPARATOR));
   }
 }
