@@ -229,6 +229,11 @@ public record CallFailure(
     return named ? code == ErrorCode.SHUTTING_DOWN : BROKEN.contains(status);
   }
 
+  /** Whether the dispatcher did not respond in time. */
+  boolean timedOut() {
+    return !named && status == Status.Code.DEADLINE_EXCEEDED;
+  }
+
   /** Whether the dispatcher could not be reached at all, or broke. */
   public boolean unreachable() {
     return !named && status == Status.Code.UNAVAILABLE;

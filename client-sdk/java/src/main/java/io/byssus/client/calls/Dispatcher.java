@@ -1,6 +1,7 @@
 package io.byssus.client.calls;
 
 import io.byssus.model.ErrorCode;
+import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import java.util.List;
 import java.util.function.LongSupplier;
@@ -31,6 +32,9 @@ public final class Dispatcher {
   /** The moment of the last failure; {@link #NEVER} since a call succeeded. */
   private volatile long failedAt = NEVER;
 
+  /** Whether a call has timed out since the last success. */
+  private volatile boolean silent;
+
   /**
    * @param nanoTime a monotonic clock
    * @param all the client's dispatchers; complete before the first call
@@ -57,10 +61,18 @@ public final class Dispatcher {
     return security.failed(address, CallFailure.of(cause, sent));
   }
 
-  /** Whether it failed a moment ago. */
+  /** Whether it failed a moment ago, or was silent and has not accepted a new connection yet. */
   boolean isAvoided() {
     long failed = failedAt;
-    return failed != NEVER && nanoTime.getAsLong() - failed < AVOIDED_NANOS;
+    if (failed == NEVER) {
+      return false;
+    }
+    return (silent && isConnecting()) || nanoTime.getAsLong() - failed < AVOIDED_NANOS;
+  }
+
+  private boolean isConnecting() {
+    ConnectivityState state = channel.getState(true);
+    return state == ConnectivityState.IDLE || state == ConnectivityState.CONNECTING;
   }
 
   /** Whether it has just refused a call, and the last call to every other dispatcher failed. */
@@ -78,6 +90,7 @@ public final class Dispatcher {
     security.answered();
     if (failedAt != NEVER) {
       failedAt = NEVER;
+      silent = false;
       LOG.info("dispatcher recovered address={}", address);
     }
   }
@@ -87,6 +100,11 @@ public final class Dispatcher {
       LOG.info("dispatcher failed address={} reason={}", address, failure.message());
     }
     failedAt = nanoTime.getAsLong();
+    if (failure.timedOut() && !silent && all.size() > 1) {
+      silent = true;
+      // The connection to a lost host looks healthy until a ping times out. Open calls continue.
+      channel.enterIdle();
+    }
     if (failure.code() == ErrorCode.SHUTTING_DOWN && !hasJustRefused()) {
       refusedAt = nanoTime.getAsLong();
       // Behind a load balancer, only a new connection reaches another dispatcher.

@@ -1,11 +1,17 @@
 package io.byssus.client.calls;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertSame;
 
 import io.byssus.clustermap.replicas.EventLoops;
+import io.grpc.Server;
 import io.grpc.Status;
+import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -23,16 +29,19 @@ final class DispatchersTest {
 
   private final AtomicLong nanos = new AtomicLong(-5);
   private final EventLoops loops = new EventLoops("test-io", 1);
-  private final Dispatchers dispatchers =
-      Dispatchers.to(
-          List.of("127.0.0.1:1", "127.0.0.1:2", "127.0.0.1:3"),
-          ClientSecurity.plaintext(List.of()),
-          loops,
-          Duration.ofMinutes(30),
-          Optional.empty(),
-          "test",
-          nanos::get);
+  private final Dispatchers dispatchers = to("127.0.0.1:1", "127.0.0.1:2", "127.0.0.1:3");
   private final List<Dispatcher> all = dispatchers.all();
+
+  private Dispatchers to(String... endpoints) {
+    return Dispatchers.to(
+        List.of(endpoints),
+        ClientSecurity.plaintext(List.of()),
+        loops,
+        Duration.ofMinutes(30),
+        Optional.empty(),
+        "test",
+        nanos::get);
+  }
 
   @AfterEach
   void close() {
@@ -70,6 +79,25 @@ final class DispatchersTest {
       picked.add(dispatchers.pick(null));
     }
     assertEquals(3, picked.size());
+  }
+
+  @Test
+  void aSilentOneIsAvoidedUntilItsNewConnectionIsReady() throws Exception {
+    InetAddress loopback = InetAddress.getLoopbackAddress();
+    Server live = NettyServerBuilder.forAddress(new InetSocketAddress(loopback, 0)).build().start();
+    try (ServerSocket mute = new ServerSocket(0, 1, loopback)) {
+      Dispatchers two = to("127.0.0.1:" + mute.getLocalPort(), "127.0.0.1:" + live.getPort());
+      CallFailure timeout = CallFailure.of(Status.DEADLINE_EXCEEDED.asRuntimeException(), true);
+      two.all().forEach(dispatcher -> dispatcher.failed(timeout));
+      nanos.addAndGet(60_000_000_000L);
+      await().until(() -> !two.all().get(1).isAvoided());
+      for (int i = 0; i < 4; i++) {
+        assertSame(two.all().get(1), two.pick(null));
+      }
+      two.close();
+    } finally {
+      live.shutdownNow();
+    }
   }
 
   @Test
