@@ -78,7 +78,7 @@ public final class TlsFiles implements AutoCloseable {
   /** Reads the directory now. */
   public synchronized void reload() {
     try {
-      TlsMaterial read = TlsMaterial.read(directory);
+      TlsMaterial read = TlsMaterial.read(directory, current);
       if (!read.hasCertificatesOf(current)) {
         use(read);
         log.info("Reloaded TLS certificates: directory={}", directory);

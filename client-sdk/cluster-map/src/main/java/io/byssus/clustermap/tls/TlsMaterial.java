@@ -60,6 +60,11 @@ public final class TlsMaterial {
    * @throws IOException with a message that names the file and the problem
    */
   public static TlsMaterial read(Path directory) throws IOException {
+    return read(directory, null);
+  }
+
+  /** Reads a directory. Skips the costly check of the key if {@code known} has the same pair. */
+  static TlsMaterial read(Path directory, TlsMaterial known) throws IOException {
     if (Files.isRegularFile(directory)) {
       throw new IOException(
           directory + " is a file; name the directory that contains " + AUTHORITIES);
@@ -74,7 +79,9 @@ public final class TlsMaterial {
       List<X509Certificate> chain = certificates(certificateFile);
       PrivateKey key = key(keyFile);
       // gRPC accepts a mismatched pair, and every handshake then fails.
-      if (!isPair(key, chain.get(0))) {
+      boolean checked =
+          known != null && chain.equals(known.chain) && known.key.equals(Optional.of(key));
+      if (!checked && !isPair(key, chain.get(0))) {
         throw new IOException(keyFile + " is not the key of the certificate in " + certificateFile);
       }
       return new TlsMaterial(authorities, chain, Optional.of(key));
