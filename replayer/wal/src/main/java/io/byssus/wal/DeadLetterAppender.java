@@ -30,7 +30,6 @@ public final class DeadLetterAppender implements AutoCloseable {
     settings.put("max.block.ms", 1_000);
     settings.put("max.request.size", Limits.MAX_LOG_RECORD_BYTES + 64 * 1024);
     settings.put("delivery.timeout.ms", 30_000);
-    settings.put("linger.ms", 0);
     this.topic = topic;
     this.producer = config.producer("byssus-dead-letters", settings);
   }

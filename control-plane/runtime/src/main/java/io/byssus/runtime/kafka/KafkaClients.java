@@ -84,7 +84,8 @@ public record KafkaClients(
     all.put("metadata.recovery.strategy", "rebootstrap");
     all.put("metadata.recovery.rebootstrap.trigger.ms", 15_000);
     all.put("request.timeout.ms", failureMillis());
-    all.put("socket.connection.setup.timeout.ms", failureMillis() / 2);
+    // Doubles with each failed attempt, so a slow handshake succeeds later.
+    all.put("socket.connection.setup.timeout.ms", failureMillis() / 6);
     all.put("socket.connection.setup.timeout.max.ms", failureMillis());
     all.put("reconnect.backoff.ms", 50);
     all.put("reconnect.backoff.max.ms", 1_000);
@@ -95,12 +96,14 @@ public record KafkaClients(
     return all;
   }
 
-  /**
-   * The settings of the log's producers and consumers. A client's call waits for them, so they give
-   * up on a broker sooner than others, and find a new leader within a second.
-   */
+  /** The request timeout of producers, which leaves time for a retry within a transaction. */
+  public int produceTimeoutMillis() {
+    return failureMillis() / 2;
+  }
+
+  /** The settings of the log's producers and consumers, for which users' calls wait. */
   public Map<String, Object> logSettings() {
-    return Map.of("request.timeout.ms", failureMillis() / 2, "metadata.max.age.ms", 1_000);
+    return Map.of("request.timeout.ms", produceTimeoutMillis(), "metadata.max.age.ms", 1_000);
   }
 
   /** The settings of a member of a group, which decide how soon others take over its work. */
@@ -124,7 +127,11 @@ public record KafkaClients(
     int millis = Math.toIntExact(timeout.toMillis());
     return admin(
         clientId,
-        Map.of("request.timeout.ms", attemptMillis(millis), "default.api.timeout.ms", millis));
+        Map.of(
+            "request.timeout.ms",
+            Math.min(millis / 2, failureMillis()),
+            "default.api.timeout.ms",
+            millis));
   }
 
   /** An admin client with additional settings. */
@@ -150,8 +157,10 @@ public record KafkaClients(
   /** A {@link #producer(String, Map) producer} with its own serializer for values. */
   public KafkaProducer<byte[], byte[]> producer(
       String clientId, Map<String, ?> settings, Serializer<byte[]> values) {
+    Map<String, Object> defaults =
+        Map.of("acks", "all", "request.timeout.ms", produceTimeoutMillis());
     return new KafkaProducer<>(
-        merged(clientId, Map.of("acks", "all"), settings), new ByteArraySerializer(), values);
+        merged(clientId, defaults, settings), new ByteArraySerializer(), values);
   }
 
   /** A {@link #producer(String, Map) producer} that blocks and retries for {@code timeout} each. */
@@ -160,7 +169,7 @@ public record KafkaClients(
     int millis = Math.toIntExact(timeout.toMillis());
     Map<String, Object> all = new HashMap<>(settings);
     all.putIfAbsent("max.block.ms", millis);
-    all.putIfAbsent("request.timeout.ms", attemptMillis(millis));
+    all.putIfAbsent("request.timeout.ms", Math.min(millis / 2, produceTimeoutMillis()));
     all.putIfAbsent("delivery.timeout.ms", millis);
     return producer(clientId, all);
   }
@@ -200,11 +209,6 @@ public record KafkaClients(
 
   private int failureMillis() {
     return Math.toIntExact(failureTimeout.toMillis());
-  }
-
-  /** Leaves time for a second attempt within a call's timeout. */
-  private int attemptMillis(int callMillis) {
-    return Math.min(callMillis / 2, failureMillis());
   }
 
   private Map<String, Object> merged(

@@ -20,11 +20,13 @@ import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * A cluster on three hosts resumes after packet loss and power losses, and its data stays correct.
  * Outage times are printed but not asserted, because they depend on the machine's load.
  */
+@Isolated("its 16 JVMs keep two processors busy")
 final class SeveralHostsTest {
   private static final Duration TIMEOUT_PER_FAULT = Duration.ofMinutes(30);
   private static final ObjectMapper JSON = new ObjectMapper();

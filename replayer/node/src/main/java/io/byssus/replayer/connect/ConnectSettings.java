@@ -58,6 +58,7 @@ public record ConnectSettings(
     all.put("consumer.allow.auto.create.topics", "false");
     kafka.memberSettings().forEach((name, value) -> all.put(name, value.toString()));
     kafka.memberSettings().forEach((name, value) -> all.put("consumer." + name, value.toString()));
+    all.put("producer.request.timeout.ms", String.valueOf(kafka.produceTimeoutMillis()));
     all.put("scheduled.rebalance.max.delay.ms", "0");
     for (String part : List.of("key", "value")) {
       all.put(part + ".converter", "org.apache.kafka.connect.json.JsonConverter");
