@@ -47,6 +47,7 @@ final class StoreFence implements StoreGuard {
   private final long startNanos;
   private volatile Name confirmed = NONE;
   private volatile boolean rivalBeforeUpgrade;
+  private volatile Optional<String> obstacle = Optional.empty();
   private long confirmedNanos;
   private Name watched = NONE;
   private long watchedNanos;
@@ -68,6 +69,11 @@ final class StoreFence implements StoreGuard {
   /** Whether this leader may upload, delete and trim. */
   boolean holds(ControlPlaneState state) {
     return !confirmed.equals(NONE) && reason(state).isEmpty();
+  }
+
+  /** Why this leader makes no first claim, and the next step; empty if no check has failed. */
+  Optional<String> obstacle() {
+    return obstacle;
   }
 
   /** Why the cluster is fenced, and the next step; empty if it is not. */
@@ -138,7 +144,7 @@ final class StoreFence implements StoreGuard {
       health.deleteAll(
           "claims", listed.headSet(new Name(name.sequence() - 1, Long.MIN_VALUE)), claims::delete);
     } else if (holderHadTimeToRenew(own)) {
-      precondition.check(state);
+      check(precondition, state);
       claim(claims, own.getSequence() + 1);
     }
   }
@@ -162,9 +168,22 @@ final class StoreFence implements StoreGuard {
     if (watches > 2 || !claims.claimant(highest).equals(state.image().clusterId())) {
       fence(claims);
     } else if (hasPassed(period.multipliedBy(WATCHED_PERIODS), watchedNanos)) {
-      precondition.check(state);
+      check(precondition, state);
       long last = Math.max(highest.getSequence(), state.catalog().claim().getSequence());
       claim(claims, last + SKIPPED_SEQUENCES);
+    }
+  }
+
+  private void check(Precondition precondition, ControlPlaneState state) throws IOException {
+    try {
+      precondition.check(state);
+      obstacle = Optional.empty();
+    } catch (IOException e) {
+      // If this member is stopping, the next leader repeats the check.
+      if (!Thread.currentThread().isInterrupted()) {
+        obstacle = Optional.ofNullable(e.getMessage());
+      }
+      throw e;
     }
   }
 
@@ -194,6 +213,7 @@ final class StoreFence implements StoreGuard {
 
   private void fence(ClaimStore claims) {
     confirmed = NONE;
+    obstacle = Optional.empty();
     submit(LineageCommand.newBuilder().setFence(true));
     log.error(
         "Fenced this cluster, because another one has claimed its folder in the store; 'byssus"

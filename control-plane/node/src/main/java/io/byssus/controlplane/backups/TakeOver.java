@@ -86,8 +86,14 @@ final class TakeOver {
   void turn(ControlPlaneState state) {
     Operation operation = OperationKind.TAKE_OVER.running(state).stream().findFirst().orElse(null);
     boolean fenced = Lineage.of(state.image()).fenced();
+    if (operation == null) {
+      return;
+    }
     // A leader that has not confirmed its claim may be a clone's.
-    if (operation == null || !(fenced || fence.holds(state))) {
+    if (!fenced && !fence.holds(state)) {
+      fence
+          .obstacle()
+          .ifPresent(why -> end(operation, false, "the leader cannot claim the store: " + why));
       return;
     }
     try {

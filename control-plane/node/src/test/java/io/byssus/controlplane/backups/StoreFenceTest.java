@@ -18,6 +18,7 @@ import io.byssus.proto.internal.v1.GroupMember;
 import io.byssus.proto.internal.v1.RaiseFormatCommand;
 import io.byssus.proto.internal.v1.StoreClaim;
 import io.byssus.proto.operations.v1.OperationState;
+import io.byssus.snapshots.BackupSurvey;
 import io.byssus.snapshots.BackupVerification;
 import io.byssus.snapshots.ClaimStore;
 import io.byssus.snapshots.Progress;
@@ -211,15 +212,35 @@ class StoreFenceTest {
     assertEquals(Set.of(), claims.list());
   }
 
+  @Test
+  void aTakeOverByACopyThatLacksALaterBackupFailsWithAStepThatWorks() throws IOException {
+    TestLeader clone = original.copy();
+    original.requestBackup();
+    original.round("b");
+
+    assertThrows(IOException.class, () -> clone.takeOver(true));
+    clone.takeOver.turn(clone.state);
+
+    String error = clone.operation(clone.state.operations().last()).getError();
+    assertContains("older than backup " + original.files().url(2), error);
+    assertContains("force-new-group", error);
+
+    recover(clone);
+    assertEquals(OperationState.SUCCEEDED, clone.takeOver(true).getState());
+    assertTrue(clone.holds());
+    assertEquals(List.of(1L, 2L), clone.stored());
+  }
+
   private static void recover(TestLeader survivor) throws IOException {
-    var file = survivor.files().read(1);
+    var files = survivor.files();
+    var file = files.read(files.numbers().last());
     survivor.state =
         ControlPlaneState.of(
             new RecoveredState(survivor.state, new ChangeHistory(1, 0))
                 .build(
                     GroupMember.newBuilder().setId("survivor").build(),
                     0,
-                    List.of(file.getBackup()),
+                    BackupSurvey.read(files, files.numbers()).backups(),
                     Optional.of(file),
                     survivor.leader.millis()));
     survivor.newTerm();
