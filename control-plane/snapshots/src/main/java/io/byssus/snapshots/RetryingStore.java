@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import software.amazon.awssdk.core.exception.SdkServiceException;
 
 /**
@@ -23,6 +24,10 @@ public final class RetryingStore implements ObjectStore {
   private static final Duration FIRST_DELAY = Duration.ofMillis(100);
   private static final Duration MAX_DELAY = Duration.ofSeconds(5);
   private static final Set<Integer> BUSY_STATUSES = Set.of(408, 429, 500, 502, 503, 504);
+
+  /** The JDK reports ENOSPC and EDQUOT only by the operating system's message. */
+  private static final Pattern DISK_FULL =
+      Pattern.compile("No space left on device|[Qq]uota exceeded");
 
   private final ObjectStore store;
   private final Predicate<IOException> retried;
@@ -55,7 +60,7 @@ public final class RetryingStore implements ObjectStore {
 
   /**
    * As {@link #whileThrottled}, and also while the store is unreachable. A wrong address has the
-   * same effect, so use this only for a store that has responded before.
+   * same effect, so use this only for a store that has responded before. A full disk ends the call.
    */
   public static ObjectStore whileUnavailable(ObjectStore store, Listener listener) {
     return new RetryingStore(store, e -> isThrottled(e) || !isRejected(e), listener);
@@ -75,7 +80,9 @@ public final class RetryingStore implements ObjectStore {
         || Throwables.getCausalChain(failure).stream()
             .anyMatch(
                 cause ->
-                    cause instanceof SdkServiceException || cause instanceof AccessDeniedException);
+                    cause instanceof SdkServiceException
+                        || cause instanceof AccessDeniedException
+                        || DISK_FULL.matcher(String.valueOf(cause.getMessage())).find());
   }
 
   @Override

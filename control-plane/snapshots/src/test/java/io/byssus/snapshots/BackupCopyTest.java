@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import com.google.common.reflect.Reflection;
 import io.byssus.proto.internal.v1.ShardSnapshot;
 import io.byssus.testkit.FakeS3;
 import java.io.IOException;
@@ -25,6 +26,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("integration")
 @Timeout(120)
@@ -116,6 +119,27 @@ final class BackupCopyTest {
 
     assertArrayEquals(content, Fixtures.read(retrying, "a/x"));
     assertEquals(2, retries.get());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"No space left on device", "Disk quota exceeded"})
+  void aFullDiskIsNotRetried(String reason) {
+    IOException failure =
+        StoreFailure.of("file:///full", "write a/x", reason, new IOException(reason));
+    var full =
+        Reflection.newProxy(
+            ObjectStore.class,
+            (proxy, method, arguments) -> {
+              throw failure;
+            });
+    ObjectStore retrying =
+        RetryingStore.whileUnavailable(
+            full,
+            (cause, attempts) -> {
+              throw new AssertionError(cause);
+            });
+
+    assertEquals(failure, assertThrows(IOException.class, () -> retrying.put("a/x", new byte[1])));
   }
 
   @Test
