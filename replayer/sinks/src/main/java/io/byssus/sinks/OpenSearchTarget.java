@@ -240,11 +240,19 @@ final class OpenSearchTarget implements SinkTarget {
                 + " in the sink");
       }
       String tag = Objects.requireNonNullElse(parts.group(2), "");
-      if (!ownership.get().owns(Integer.parseInt(parts.group(1)), tag)) {
+      Ownership now = ownership.get();
+      if (!now.owns(Integer.parseInt(parts.group(1)), tag)) {
+        // The removal of a frozen, untagged generation keeps its index, and so its alias.
+        String problem =
+            tag.isEmpty() && now.lineage().mayAdopt()
+                ? ("remains from a deleted sink or belongs to another cluster; if no cluster writes"
+                        + " to it, send DELETE /%s to OpenSearch, and the sink takes the alias;"
+                        + " otherwise set another name in the sink")
+                    .formatted(index)
+                : "belongs to another cluster; set another name in the sink, or remove the alias if"
+                    + " that cluster no longer exists";
         throw new IllegalStateException(
-            ("the alias %s points to the index %s, which belongs to another cluster; set another"
-                    + " name in the sink, or remove the alias if that cluster no longer exists")
-                .formatted(alias, index));
+            "the alias %s points to the index %s, which %s".formatted(alias, index, problem));
       }
       actions.add(Map.of("remove", Map.of("index", index, "alias", alias)));
     }

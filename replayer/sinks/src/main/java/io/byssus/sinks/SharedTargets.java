@@ -3,6 +3,7 @@ package io.byssus.sinks;
 import io.byssus.definitions.family.Ownership;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.TakeOverRequiredException;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,23 +43,37 @@ final class SharedTargets {
     throw new TakeOverRequiredException(server + " has the " + object + " of another cluster");
   }
 
-  /** Deletes the search indexes of a generation, if this cluster owns them. */
-  static void removeIndexes(SinkSpec spec, SinkNames names, ReplayerContext context) {
-    Ownership.Owner owner = context.ownership().get().owner(names.generation());
+  /**
+   * Deletes the search indexes of a generation, if this cluster owns them. The server of a frozen
+   * generation may have been lost with the log, so its failure does not block the removal.
+   */
+  static void removeIndexes(SinkNames names, Ownership ownership, Supplier<OpenSearchTarget> open) {
+    Ownership.Owner owner = ownership.owner(names.generation());
     if (owner == Ownership.Owner.ANOTHER_CLUSTER) {
       throw new TakeOverRequiredException(
           "its OpenSearch indexes belong to the original cluster, so they are not deleted");
     }
     if (owner == Ownership.Owner.UNKNOWN) {
-      log.warn(
-          "Keeping the OpenSearch indexes of a frozen generation; delete those whose names end in"
-              + " -{} if no cluster uses them: sink={}",
-          names.generation(),
-          names.sink());
+      warnOfKeptIndexes(names, "", "they may belong to another cluster");
       return;
     }
-    try (OpenSearchTarget target = OpenSearchTarget.of(spec, names, context)) {
+    try (OpenSearchTarget target = open.get()) {
       target.remove();
+    } catch (RuntimeException e) {
+      if (!ownership.isFrozen(names.generation())) {
+        throw e;
+      }
+      warnOfKeptIndexes(names, ownership.tag(names.generation()), e.getMessage());
     }
+  }
+
+  private static void warnOfKeptIndexes(SinkNames names, String tag, String cause) {
+    log.warn(
+        "Keeping the OpenSearch indexes of a frozen generation; delete those whose names end in"
+            + " -{}{} if no cluster uses them: sink={} cause={}",
+        names.generation(),
+        tag.isEmpty() ? "" : "-" + tag,
+        names.sink(),
+        cause);
   }
 }

@@ -146,7 +146,8 @@ public final class SinkRun implements GenerationRun {
             .toList();
     StreamsRemoval.remove(context, names.group(), List.of(names.group()), namespaces);
     if (spec.target() instanceof SinkSpec.OpenSearch) {
-      SharedTargets.removeIndexes(spec, names, context);
+      SharedTargets.removeIndexes(
+          names, context.ownership().get(), () -> OpenSearchTarget.of(spec, names, context));
     }
   }
 

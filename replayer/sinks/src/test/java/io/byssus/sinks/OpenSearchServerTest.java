@@ -5,6 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpServer;
+import io.byssus.definitions.family.Ownership;
+import io.byssus.definitions.family.TakeOverRequiredException;
+import io.byssus.ports.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -19,6 +22,38 @@ import org.junit.jupiter.api.Test;
 
 @Tag("integration")
 final class OpenSearchServerTest {
+  @Test
+  void onlyAFrozenGenerationIsRemovedWithoutItsServer() throws Exception {
+    String gone = "http://127.0.0.1:" + FreePorts.nextUntilExit();
+    var recovered =
+        new Ownership(
+            Ownership.of("id", "test").lineage(),
+            "test",
+            Map.of(1, new Ownership.Entry("id", true)));
+
+    removeIndexes(gone, recovered);
+    removeIndexes(gone, Clusters.restored(Map.entry(1, "original"), 2, true));
+
+    assertThrows(
+        TakeOverRequiredException.class,
+        () -> removeIndexes(gone, Clusters.restored(Map.entry(1, "original"), 2, false)));
+    var failure =
+        assertThrows(
+            CompletionException.class, () -> removeIndexes(gone, Clusters.tagging("id", 1)));
+    assertTrue(failure.getMessage().contains("cannot be reached"), failure::toString);
+  }
+
+  private static void removeIndexes(String url, Ownership ownership) {
+    Duration day = Duration.ofDays(1);
+    var spec =
+        new SinkSpec.OpenSearch(url, Optional.empty(), Optional.empty(), Optional.empty(), "", day);
+    var server = new OpenSearchServer(spec, file -> file);
+    SharedTargets.removeIndexes(
+        new SinkNames("test", "search", 1),
+        ownership,
+        () -> new OpenSearchTarget(server, 1, () -> ownership, day, table -> "search"));
+  }
+
   @Test
   void aRedirectIsAnErrorAndReceivesNoPassword() throws IOException {
     List<String> paths = new CopyOnWriteArrayList<>();

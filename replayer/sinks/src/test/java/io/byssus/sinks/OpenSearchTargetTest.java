@@ -1,5 +1,6 @@
 package io.byssus.sinks;
 
+import static java.util.concurrent.TimeUnit.MINUTES;
 import static java.util.stream.Collectors.joining;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -351,6 +352,18 @@ class OpenSearchTargetTest implements SinkTargetContract {
               () -> rebuilt.serve(Set.of(TABLE)).isEmpty() && named(prefix + "orders").equals(own));
       inherited.remove();
       assertEquals(own, named(prefix + "*"));
+    }
+  }
+
+  @Test
+  void theAliasOfADeletedUntaggedGenerationIsTakenAfterTheAdvisedStep() {
+    direct.ask("PUT", "/kept-orders-7", Map.of("aliases", Map.of("kept-orders", Map.of())));
+    try (var again = target(node.url(), generation, Clusters.tagging("id", generation), "kept-")) {
+      again.write(FIRST, new RowChanges(List.of(row("1", "{}", 0)))).join();
+      Awaitility.await().until(() -> again.serve(Set.of(TABLE)).contains("DELETE /kept-orders-7"));
+      direct.ask("DELETE", "/kept-orders-7", Map.of());
+      Awaitility.await().atMost(1, MINUTES).until(() -> again.serve(Set.of(TABLE)).isEmpty());
+      assertEquals(1, named("kept-orders").size());
     }
   }
 

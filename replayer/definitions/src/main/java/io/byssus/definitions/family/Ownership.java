@@ -107,6 +107,11 @@ public record Ownership(Lineage lineage, String clusterName, Map<Integer, Entry>
     return entry.frozen() && lineage.ancestors().isEmpty() ? Owner.UNKNOWN : Owner.THIS_CLUSTER;
   }
 
+  /** Whether a log recovery or a restore has frozen a generation. */
+  public boolean isFrozen(int generation) {
+    return entry(generation).frozen();
+  }
+
   /** Whether a generation came from a backup. */
   public boolean isInherited(int generation) {
     return !lineage.ancestors().isEmpty()
