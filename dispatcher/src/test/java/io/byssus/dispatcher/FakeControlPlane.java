@@ -21,6 +21,7 @@ import io.byssus.proto.admin.v1.Namespace;
 import io.byssus.proto.admin.v1.NamespaceSpec;
 import io.byssus.proto.admin.v1.NamespaceState;
 import io.byssus.proto.admin.v1.NodeDescription;
+import io.byssus.proto.admin.v1.ShardProblem;
 import io.byssus.proto.admin.v1.UndeleteNamespaceRequest;
 import io.byssus.proto.admin.v1.UndeleteNamespaceResponse;
 import io.byssus.proto.admin.v1.UpdateNamespaceRequest;
@@ -65,6 +66,10 @@ final class FakeControlPlane implements AutoCloseable {
   static final long UNDELETE_UNTIL_MS = 1_795_435_200_000L;
 
   final FakeDefinitionStore definitions = new FakeDefinitionStore();
+
+  /** The problems in the latest heartbeat. */
+  volatile List<ShardProblem> shardProblems = List.of();
+
   private final List<ServerCallStreamObserver<WatchResponse>> watchers = new ArrayList<>();
   private final Map<String, NamespaceEntry> namespaces = new TreeMap<>();
   private final List<String> asked = new CopyOnWriteArrayList<>();
@@ -243,6 +248,7 @@ final class FakeControlPlane implements AutoCloseable {
 
     @Override
     public void heartbeat(HeartbeatRequest request, StreamObserver<HeartbeatResponse> caller) {
+      shardProblems = request.getShardProblemsList();
       answer(caller, HeartbeatResponse.newBuilder().setLeaseMs(5_000).build());
     }
 

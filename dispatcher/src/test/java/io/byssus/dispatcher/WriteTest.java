@@ -18,6 +18,7 @@ import io.byssus.model.Limits;
 import io.byssus.model.Position;
 import io.byssus.model.Stamps;
 import io.byssus.proto.admin.v1.ReplicaState;
+import io.byssus.proto.admin.v1.ShardProblem;
 import io.byssus.proto.kv.v1.DeleteRequest;
 import io.byssus.proto.kv.v1.PutRequest;
 import io.byssus.proto.kv.v1.Remove;
@@ -291,18 +292,28 @@ class WriteTest {
   }
 
   @Test
-  void writesToAShardWhoseReplicasAllLagAreRefused() {
+  void writesToAShardWhoseReplicasAllLagAreRefusedAndReported() {
     cluster.server(1).reports().standAs(ReplicaState.CATCHING_UP, 61_000, 100);
-    cluster.put("de", "a", "");
+    int shard = cluster.put("de", "a", "").getShard();
     cluster.server(2).reports().standAs(ReplicaState.CATCHING_UP, 90_000, 100);
     await()
         .untilAsserted(
             () ->
                 assertEquals(
                     ErrorCode.SHARD_LAGGING, failure(() -> cluster.put("de", "b", "")).code()));
+    await()
+        .untilAsserted(
+            () -> {
+              List<ShardProblem> problems = cluster.controlPlane.shardProblems;
+              assertEquals(1, problems.size());
+              assertTrue(problems.get(0).getWritesFail());
+              assertTrue(problems.get(0).getCause().contains("'lag-limit'"));
+              assertTrue(problems.get(0).getShardsList().contains(shard));
+            });
     // Old, but nothing to fetch: Kafka is away, and the log will say so itself.
     cluster.server(2).reports().standAs(ReplicaState.CATCHING_UP, 90_000, 0);
     await().ignoreExceptions().until(() -> cluster.put("de", "b", "").getPosition() != 0);
+    await().until(() -> cluster.controlPlane.shardProblems.isEmpty());
   }
 
   @Test

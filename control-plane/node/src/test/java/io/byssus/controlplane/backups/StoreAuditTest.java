@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.controlplane.state.Catalog;
 import io.byssus.controlplane.state.ControlPlaneState;
+import io.byssus.proto.admin.v1.BackupFinding;
 import io.byssus.proto.internal.v1.ControlCommand;
 import io.byssus.proto.internal.v1.RaiseFloorsCommand;
 import io.byssus.proto.internal.v1.ShardSnapshot;
@@ -116,6 +117,52 @@ class StoreAuditTest {
     cluster.advance(Duration.ofHours(1));
     cluster.auditDue();
     assertEquals("", problem(1));
+  }
+
+  @Test
+  void theStatusNamesUnrestorableBackupsAndNeedsActionOnlyForTheNewest() throws IOException {
+    cluster.requestBackup();
+    cluster.round("second");
+    cluster.auditDue();
+    assertEquals(Optional.empty(), unrestorable());
+
+    cluster.files().delete(1);
+    cluster.advance(Duration.ofHours(1));
+    cluster.auditDue();
+    BackupFinding older = unrestorable().orElseThrow();
+    assertContains("backup 1 cannot be restored", older.getMessage());
+    assertContains("/backups/1 is missing", older.getMessage());
+    assertFalse(older.getNeedsAction());
+
+    cluster.objects(0).delete(cluster.newest(0).getFolder() + "/second.sst");
+    cluster.advance(Duration.ofHours(1));
+    cluster.auditDue();
+    BackupFinding newest = unrestorable().orElseThrow();
+    assertContains("backup 2 cannot be restored", newest.getMessage());
+    assertContains("second.sst is missing), nor can 1 older backup(s)", newest.getMessage());
+    assertTrue(newest.getNeedsAction());
+  }
+
+  /** The status uses neither Kafka nor the parts that are null here. */
+  private Optional<BackupFinding> unrestorable() {
+    var trimmer = new LogTrimmer(cluster.leader, CONFIG, null, cluster.health);
+    var work =
+        new StoreWork(
+            cluster.tasks,
+            cluster.health,
+            cluster.scheduler,
+            cluster.audit,
+            null,
+            null,
+            null,
+            cluster.fence,
+            cluster.takeOver,
+            cluster.earlier,
+            null);
+    return new BackupStatus(cluster.state, CONFIG, trimmer)
+        .withStore(cluster.store, work, trimmer, cluster.leader.millis()).getFindingsList().stream()
+            .filter(finding -> finding.getKind().equals("backup-unrestorable"))
+            .findAny();
   }
 
   private String problem(long number) {
