@@ -10,6 +10,8 @@ imagePullSecrets: []
 kafka:
   # Brokers, as host:port separated by commas.
   bootstrap: ""
+  # From 6s, the default, to 30s. See docs/operations/hosts.md.
+  failureTimeout: ""
   # Client properties, such as security.protocol.
   properties: {}
   # Client properties whose values are in Secrets. Restart the pods after you change such a Secret.

@@ -35,6 +35,9 @@ kafka:
   {{- $_ := set $properties $name (printf "${env:KAFKA_SECRET_%d}" $index) }}
   {{- end }}
   properties: {{ toJson $properties }}
+  {{- if and $all.kafka.failureTimeout (ne .role "control-plane") }}
+  failure-timeout: {{ $all.kafka.failureTimeout }}
+  {{- end }}
 {{- $members := include "byssus.host" (dict "root" .root "role" "control-plane") }}
 {{ if eq .role "control-plane" }}
 raft-listen: "{{ $all.listenHost }}:7403"

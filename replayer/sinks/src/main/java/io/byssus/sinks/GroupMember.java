@@ -31,8 +31,7 @@ public final class GroupMember {
             Map.entry("group.id", group),
             Map.entry("partition.assignment.strategy", assignor.getName()),
             Map.entry("max.poll.records", 2_000),
-            Map.entry("max.partition.fetch.bytes", 512 * 1024),
-            Map.entry("fetch.max.bytes", 16 * 1024 * 1024)));
+            Map.entry("max.partition.fetch.bytes", 512 * 1024)));
   }
 
   /** Opens a consumer, which the caller closes. */

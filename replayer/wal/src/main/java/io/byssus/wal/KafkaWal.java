@@ -77,7 +77,7 @@ public final class KafkaWal implements Wal {
     for (int shard = 0; shard < shardCount; shard++) {
       gates[shard] = new ShardGate(shard, bytesInFlight);
     }
-    Map<String, Object> producerSettings = settings(config, encoding, shardCount);
+    Map<String, Object> producerSettings = settings(encoding, shardCount);
     this.producers =
         new ProducerHost(
             () -> new GuardedProducer(config, producerSettings, clusterId, this::metForeign));
@@ -96,9 +96,8 @@ public final class KafkaWal implements Wal {
     producers.logSeen();
   }
 
-  private static Map<String, Object> settings(
-      KafkaClients kafka, Map<String, Object> encoding, int shardCount) {
-    Map<String, Object> settings = new HashMap<>(kafka.logSettings());
+  private static Map<String, Object> settings(Map<String, Object> encoding, int shardCount) {
+    Map<String, Object> settings = new HashMap<>(KafkaClients.FAST_FAILOVER);
     settings.put("acks", "all");
     settings.put("enable.idempotence", true);
     settings.put("linger.ms", 0);

@@ -82,7 +82,7 @@ final class ReplayLoop implements AutoCloseable {
     this.consumer =
         config.consumer(
             "byssus-" + name,
-            settings(config),
+            settings(),
             new ClusterIdGuard(identity.getKafkaClusterId(), this::metForeign));
     this.loop =
         ServiceLoop.named(name)
@@ -92,8 +92,8 @@ final class ReplayLoop implements AutoCloseable {
     loop.start();
   }
 
-  private static Map<String, Object> settings(KafkaClients kafka) {
-    Map<String, Object> settings = new HashMap<>(kafka.logSettings());
+  private static Map<String, Object> settings() {
+    Map<String, Object> settings = new HashMap<>(KafkaClients.FAST_FAILOVER);
     settings.put("auto.offset.reset", "none");
     settings.put("isolation.level", "read_uncommitted");
     settings.put("check.crcs", true);

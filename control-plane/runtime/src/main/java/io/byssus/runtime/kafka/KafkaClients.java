@@ -46,6 +46,9 @@ public record KafkaClients(
   /** The maximum age of a client's metadata while brokers respond. */
   public static final int METADATA_AGE_MILLIS = 5_000;
 
+  /** Makes a client for which users' calls wait find a new partition leader within a second. */
+  public static final Map<String, Object> FAST_FAILOVER = Map.of("metadata.max.age.ms", 1_000);
+
   private static final List<String> ALLOWED =
       List.of("security.", "ssl.", "sasl.", "socket.", "client.rack", "client.dns.lookup");
 
@@ -84,6 +87,8 @@ public record KafkaClients(
     all.put("metadata.recovery.strategy", "rebootstrap");
     all.put("metadata.recovery.rebootstrap.trigger.ms", 15_000);
     all.put("request.timeout.ms", failureMillis());
+    // A response must arrive whole within that timeout, and a retry asks for the same size.
+    all.put("fetch.max.bytes", 4 << 20);
     // Doubles with each failed attempt, so a slow handshake succeeds later.
     all.put("socket.connection.setup.timeout.ms", failureMillis() / 6);
     all.put("socket.connection.setup.timeout.max.ms", failureMillis());
@@ -99,11 +104,6 @@ public record KafkaClients(
   /** The request timeout of producers, which leaves time for a retry within a transaction. */
   public int produceTimeoutMillis() {
     return failureMillis() / 2;
-  }
-
-  /** The settings of the log's producers and consumers, for which users' calls wait. */
-  public Map<String, Object> logSettings() {
-    return Map.of("request.timeout.ms", produceTimeoutMillis(), "metadata.max.age.ms", 1_000);
   }
 
   /** The settings of a member of a group, which decide how soon others take over its work. */

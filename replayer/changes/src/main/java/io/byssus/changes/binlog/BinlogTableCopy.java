@@ -257,7 +257,8 @@ final class BinlogTableCopy extends ChunkedCopy {
     } else if (before < 0 && progress.isPast((BinlogPosition) position())) {
       before = queue.totalCapacity() - queue.remainingCapacity();
     }
-    return before == 0;
+    // After a reset, the queue discards the changes that it was about to return.
+    return before == 0 && !progress.isCutOff();
   }
 
   @Override

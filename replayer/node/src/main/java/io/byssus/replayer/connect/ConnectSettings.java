@@ -57,7 +57,6 @@ public record ConnectSettings(
     // A sink that starts before its source would let the broker create the source's topic.
     all.put("consumer.allow.auto.create.topics", "false");
     kafka.memberSettings().forEach((name, value) -> all.put(name, value.toString()));
-    kafka.memberSettings().forEach((name, value) -> all.put("consumer." + name, value.toString()));
     all.put("producer.request.timeout.ms", String.valueOf(kafka.produceTimeoutMillis()));
     all.put("scheduled.rebalance.max.delay.ms", "0");
     for (String part : List.of("key", "value")) {
