@@ -31,8 +31,8 @@ public final class AdmissionControl implements BeforeAllCallback {
   static final String PROPERTY = "test.admission";
 
   private static final int MAX_CLASSES_PER_PROCESSOR = 3;
-  private static final double MAX_CPU_LOAD = 0.85;
-  private static final Duration SAMPLE = Duration.ofMillis(1500);
+  private static final double MAX_CPU_LOAD = 0.8;
+  private static final Duration SAMPLE = Duration.ofMillis(500);
   private static final long QUEUE_BYTE = 0;
 
   /** Called by the service loader. */
@@ -53,7 +53,7 @@ public final class AdmissionControl implements BeforeAllCallback {
       // The store closes the channel after the class.
       context
           .getStore(Namespace.create(AdmissionControl.class))
-          .put("slot", admit(Path.of(file), processors, alone, AdmissionControl::measureLoad));
+          .put("slot", admit(Path.of(file), processors, alone, new SmoothedLoad()));
     }
   }
 
@@ -99,12 +99,22 @@ public final class AdmissionControl implements BeforeAllCallback {
     return own != null;
   }
 
-  private static double measureLoad() throws InterruptedException {
-    var system = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
-    // Each call reports the load since the previous call, or a negative number if it is unknown.
-    system.getCpuLoad();
-    Thread.sleep(SAMPLE.toMillis());
-    double load = system.getCpuLoad();
-    return load < 0 ? 1 : load;
+  /**
+   * Ignores short pauses. A waiting cluster also uses processor time, so one class too many makes
+   * all classes cost more.
+   */
+  private static final class SmoothedLoad implements LoadProbe {
+    private double average = 1;
+
+    @Override
+    public double measure() throws InterruptedException {
+      var system = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
+      // Each call reports the load since the previous call, or a negative number if it is unknown.
+      system.getCpuLoad();
+      Thread.sleep(SAMPLE.toMillis());
+      double load = system.getCpuLoad();
+      average += ((load < 0 ? 1 : load) - average) / 6;
+      return average;
+    }
   }
 }
