@@ -38,6 +38,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.ServiceLoader;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -71,25 +72,31 @@ public final class ByssusCommand {
     ServiceLoader.load(CommandPlugin.class).stream()
         .sorted(Comparator.comparing(provider -> provider.type().getName()))
         .forEach(provider -> byssus.addSubcommand(provider.get().command()));
-    byssus
-        .addSubcommand("control-plane", role("a control-plane member", ControlPlaneMain::run))
-        .addSubcommand("server", role("a server", ServerMain::run))
-        .addSubcommand("dispatcher", role("a dispatcher", DispatcherMain::run))
-        .addSubcommand(
-            "replayer", role("a replayer, which computes derived data,", ReplayerMain::run))
-        .addSubcommand(new CompletionCommand())
-        .addSubcommand(new HelpCommand());
+    roles().forEach((name, role) -> byssus.addSubcommand(name, role.get()));
+    byssus.addSubcommand(new CompletionCommand()).addSubcommand(new HelpCommand());
     return configure(byssus, streams);
   }
 
   /** Runs a command line. Builds only the command that it names, since building all is slow. */
-  static int execute(Streams streams, String... arguments) {
-    Class<?> named = arguments.length == 0 ? null : clientCommands().get(arguments[0]);
+  public static int execute(Streams streams, String... arguments) {
+    String name = arguments.length == 0 ? "" : arguments[0];
+    Supplier<CommandLine> role = roles().get(name);
+    Object named = role == null ? clientCommands().get(name) : role.get();
     if (named == null) {
       return on(streams).execute(arguments);
     }
-    CommandLine byssus = new CommandLine(new ByssusCommand()).addSubcommand(arguments[0], named);
+    CommandLine byssus = new CommandLine(new ByssusCommand()).addSubcommand(name, named);
     return configure(byssus, streams).execute(arguments);
+  }
+
+  private static Map<String, Supplier<CommandLine>> roles() {
+    Map<String, Supplier<CommandLine>> roles = new LinkedHashMap<>();
+    roles.put("control-plane", () -> role("a control-plane member", ControlPlaneMain::run));
+    roles.put("server", () -> role("a server", ServerMain::run));
+    roles.put("dispatcher", () -> role("a dispatcher", DispatcherMain::run));
+    roles.put(
+        "replayer", () -> role("a replayer, which computes derived data,", ReplayerMain::run));
+    return roles;
   }
 
   private static Map<String, Class<?>> clientCommands() {

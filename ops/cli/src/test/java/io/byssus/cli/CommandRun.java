@@ -36,7 +36,7 @@ final class CommandRun {
             new PrintStream(out, true, StandardCharsets.UTF_8),
             new PrintStream(err, true, StandardCharsets.UTF_8),
             false);
-    return ByssusCommand.on(streams).execute(words.toArray(String[]::new));
+    return ByssusCommand.execute(streams, words.toArray(String[]::new));
   }
 
   /** Runs a command against a dispatcher, and checks its exit code. */

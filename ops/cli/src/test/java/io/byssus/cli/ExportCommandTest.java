@@ -238,8 +238,8 @@ class ExportCommandTest {
             false);
     assertEquals(
         1,
-        ByssusCommand.on(streams)
-            .execute("export", "--namespace", "t", "--endpoint", dispatcher.address()));
+        ByssusCommand.execute(
+            streams, "export", "--namespace", "t", "--endpoint", dispatcher.address()));
   }
 
   @Test

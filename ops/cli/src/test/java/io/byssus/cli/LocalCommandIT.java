@@ -116,6 +116,6 @@ class LocalCommandIT {
             new PrintStream(out, true, StandardCharsets.UTF_8),
             System.err,
             false);
-    return ByssusCommand.on(streams).execute(all.toArray(String[]::new));
+    return ByssusCommand.execute(streams, all.toArray(String[]::new));
   }
 }

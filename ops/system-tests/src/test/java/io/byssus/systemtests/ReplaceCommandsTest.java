@@ -221,7 +221,7 @@ final class ReplaceCommandsTest {
     var both = new PrintStream(output, true, UTF_8);
     var input = new ByteArrayInputStream((HEADER + rows).getBytes(UTF_8));
     int code =
-        ByssusCommand.on(new Streams(input, both, both, false)).execute(all.toArray(String[]::new));
+        ByssusCommand.execute(new Streams(input, both, both, false), all.toArray(String[]::new));
     String text = "$ byssus " + words + "\n" + output.toString(UTF_8);
     System.out.print(text);
     assertEquals(exit, code, text);

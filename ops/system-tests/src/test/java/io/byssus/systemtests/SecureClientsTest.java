@@ -330,7 +330,7 @@ final class SecureClientsTest {
             new PrintStream(out, true, StandardCharsets.UTF_8),
             new PrintStream(err, true, StandardCharsets.UTF_8),
             false);
-    int code = ByssusCommand.on(streams).execute(all.toArray(String[]::new));
+    int code = ByssusCommand.execute(streams, all.toArray(String[]::new));
     String text = out.toString(StandardCharsets.UTF_8) + err.toString(StandardCharsets.UTF_8);
     assertEquals(exit, code, text);
     return text;

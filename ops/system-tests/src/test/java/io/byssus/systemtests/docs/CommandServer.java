@@ -48,8 +48,8 @@ public final class CommandServer {
     try (InputStream in = Files.newInputStream(call.resolve("in"));
         var out = new PrintStream(call.resolve("out").toFile(), UTF_8);
         var err = new PrintStream(call.resolve("err").toFile(), UTF_8)) {
-      return ByssusCommand.on(new Streams(in, out, err, false))
-          .execute(Arrays.copyOf(arguments, arguments.length - 1));
+      return ByssusCommand.execute(
+          new Streams(in, out, err, false), Arrays.copyOf(arguments, arguments.length - 1));
     }
   }
 

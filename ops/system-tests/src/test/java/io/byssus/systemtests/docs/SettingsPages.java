@@ -45,8 +45,8 @@ final class SettingsPages {
     PrintStream print = new PrintStream(out, true, UTF_8);
     assertEquals(
         0,
-        ByssusCommand.on(new Streams(InputStream.nullInputStream(), print, print, false))
-            .execute("schema"));
+        ByssusCommand.execute(
+            new Streams(InputStream.nullInputStream(), print, print, false), "schema"));
     Page page =
         new Page(
             "Definition settings",

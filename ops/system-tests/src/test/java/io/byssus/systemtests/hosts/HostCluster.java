@@ -260,8 +260,9 @@ final class HostCluster {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     PrintStream out = new PrintStream(bytes, true, UTF_8);
     int code =
-        ByssusCommand.on(new Streams(InputStream.nullInputStream(), out, out, false))
-            .execute(words.toArray(String[]::new));
+        ByssusCommand.execute(
+            new Streams(InputStream.nullInputStream(), out, out, false),
+            words.toArray(String[]::new));
     String text = "$ byssus " + String.join(" ", words) + "\n" + bytes.toString(UTF_8);
     Files.writeString(files.log("commands"), text, CREATE, APPEND);
     if (code != 0) {

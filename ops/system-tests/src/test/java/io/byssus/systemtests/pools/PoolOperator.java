@@ -38,8 +38,9 @@ final class PoolOperator {
     PrintStream out = new PrintStream(bytes, true, StandardCharsets.UTF_8);
     String endpoint = cluster.processes().address("dispatcher-1");
     int actual =
-        ByssusCommand.on(new Streams(InputStream.nullInputStream(), out, out, false))
-            .execute(("admin " + command + " --endpoint " + endpoint).split(" "));
+        ByssusCommand.execute(
+            new Streams(InputStream.nullInputStream(), out, out, false),
+            ("admin " + command + " --endpoint " + endpoint).split(" "));
     String output = bytes.toString(StandardCharsets.UTF_8);
     System.out.println("$ byssus admin " + command + "\n" + output + "(exit code " + actual + ")");
     assertEquals(exitCode, actual, output);

@@ -232,8 +232,7 @@ final class FrozenDefinitionsTest {
     var both = new PrintStream(output, true, UTF_8);
     String line = words + " --endpoint " + cluster.processes().address("dispatcher-1");
     var streams = new Streams(InputStream.nullInputStream(), both, both, false);
-    assertEquals(
-        exit, ByssusCommand.on(streams).execute(line.split(" ")), () -> line + "\n" + output);
+    assertEquals(exit, ByssusCommand.execute(streams, line.split(" ")), () -> line + "\n" + output);
     return output.toString(UTF_8);
   }
 

@@ -237,7 +237,7 @@ final class RestoreDrillTest {
     var output = new ByteArrayOutputStream();
     var both = new PrintStream(output, true, UTF_8);
     var streams = new Streams(new ByteArrayInputStream(input.getBytes(UTF_8)), both, both, false);
-    int actual = ByssusCommand.on(streams).execute((words + " --endpoint " + endpoint).split(" "));
+    int actual = ByssusCommand.execute(streams, (words + " --endpoint " + endpoint).split(" "));
     assertEquals(exit, actual, () -> words + "\n" + output);
     return output.toString(UTF_8);
   }
