@@ -200,12 +200,11 @@ final class RollingUpgradeTest {
             .flatMap(role -> processes.nodes(role).stream())
             .toList();
     for (String node : nodes) {
-      restart(processes, node, PRESENT);
+      restart(processes, List.of(node), PRESENT);
     }
+    // One node of each role, as on one host.
     List<String> back = List.of("control-plane-2", "server-1", "dispatcher-1");
-    for (String node : back) {
-      restart(processes, node, released);
-    }
+    restart(processes, back, released);
     // A dispatcher of the old release does not know the call.
     try (ByssusClient upgraded = cluster.clientOf("dispatcher-2")) {
       // A node can serve from its map on disk before its first heartbeat reports its release.
@@ -216,9 +215,7 @@ final class RollingUpgradeTest {
     }
     assertEquals(format, client.admin().describeCluster().format());
 
-    for (String node : back) {
-      restart(processes, node, PRESENT);
-    }
+    restart(processes, back, PRESENT);
   }
 
   private static void assertFinishIsRefused(ByssusClient client, List<String> old) {
@@ -244,19 +241,22 @@ final class RollingUpgradeTest {
     Awaitility.await("a process of the old release is refused")
         .atMost(LIMIT)
         .until(() -> processes.process("dispatcher-2").logTail(50).contains("upgrade it"));
-    restart(processes, "dispatcher-2", PRESENT);
+    restart(processes, List.of("dispatcher-2"), PRESENT);
   }
 
-  private void restart(ClusterProcesses processes, String node, String classPath) throws Exception {
-    stop(processes, node);
-    processes.runFrom(node, classPath);
-    for (NodeRole role : newSettings.keySet()) {
-      if (processes.nodes(role).contains(node)) {
-        processes.configure(node, classPath.equals(PRESENT) ? newSettings.get(role) : Map.of());
+  private void restart(ClusterProcesses processes, List<String> nodes, String classPath)
+      throws Exception {
+    for (String node : nodes) {
+      stop(processes, node);
+      processes.runFrom(node, classPath);
+      for (NodeRole role : newSettings.keySet()) {
+        if (processes.nodes(role).contains(node)) {
+          processes.configure(node, classPath.equals(PRESENT) ? newSettings.get(role) : Map.of());
+        }
       }
+      processes.start(node);
     }
-    processes.start(node);
-    processes.awaitServing(node, LIMIT);
+    processes.awaitServing(nodes, LIMIT);
   }
 
   private static void stop(ClusterProcesses processes, String node) {
