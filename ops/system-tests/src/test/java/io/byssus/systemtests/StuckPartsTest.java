@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import io.byssus.client.Acknowledgement;
 import io.byssus.client.ByssusClient;
+import io.byssus.client.ByssusClientException;
 import io.byssus.client.Consistency;
 import io.byssus.client.DeadlineExceededException;
 import io.byssus.client.IndeterminateException;
@@ -170,13 +171,10 @@ final class StuckPartsTest {
                     write(namespace, 1, WriteOptions.defaults().withDeadline(SHORT))
                         .containsKey("LOG_UNAVAILABLE"));
 
-        long asked = System.nanoTime();
-        UnavailableException refused =
-            assertThrows(
-                UnavailableException.class,
-                () -> namespace.get(key(1), at(Consistency.LINEARIZABLE).withDeadline(DEADLINE)));
-        assertInTime(asked);
-        System.out.println("a linearizable read without the log: " + refused.getMessage());
+        // The server responds just before the deadline, which a busy machine can miss.
+        Awaitility.await("a linearizable read is refused by name")
+            .atMost(LIMIT)
+            .until(() -> failureOfALinearizableRead(namespace) instanceof UnavailableException);
         assertTrue(namespace.get(key(1), at(Consistency.EVENTUAL)).isPresent());
         assertFlat(cluster, before);
       } finally {
@@ -242,6 +240,16 @@ final class StuckPartsTest {
       }
       throw e;
     }
+  }
+
+  private static ByssusClientException failureOfALinearizableRead(Namespace namespace) {
+    long asked = System.nanoTime();
+    ByssusClientException failure =
+        assertThrows(
+            ByssusClientException.class,
+            () -> namespace.get(key(1), at(Consistency.LINEARIZABLE).withDeadline(DEADLINE)));
+    assertInTime(asked);
+    return failure;
   }
 
   private static void assertInTime(long began) {

@@ -315,15 +315,15 @@ final class WrongKafkaTest {
         .build();
   }
 
-  /** The servers' files of records. */
+  /** The replicas' folders that have files of records. A compaction may replace the files. */
   private Set<String> tables() throws IOException {
     Set<String> tables = new TreeSet<>();
     for (String server : processes.nodes(NodeRole.SERVER)) {
       try (Stream<Path> files = Files.walk(cluster.directory().resolve(server))) {
         tables.addAll(
             files
-                .map(Path::toString)
-                .filter(file -> file.endsWith(".sst"))
+                .filter(file -> file.toString().endsWith(".sst"))
+                .map(file -> file.getParent().toString())
                 .collect(Collectors.toSet()));
       }
     }
