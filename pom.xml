@@ -849,8 +849,6 @@
             <groups>(${test.selected}) &amp; !(${test.surefire})</groups>
             <skipITs>${skipITs}</skipITs>
             <forkCount>${test.forks}</forkCount>
-            <!-- The file system's order differs between clones, and with it the length of a run. -->
-            <runOrder>alphabetical</runOrder>
             <trimStackTrace>false</trimStackTrace>
             <environmentVariables>
               <BYSSUS_CONFIG>${project.build.directory}/contexts</BYSSUS_CONFIG>
@@ -1094,6 +1092,8 @@
         <test.class-data>use</test.class-data>
         <test.jvm.tier>-Djunit.jupiter.extensions.autodetection.enabled=true "-Dtest.admission=${maven.multiModuleProjectDirectory}/target/admission.lock"</test.jvm.tier>
         <test.forks>${test.slow.forks}</test.forks>
+        <!-- Keeps the longest classes away from the end in every clone. It overrides @Order, which the default tier needs. -->
+        <failsafe.runOrder>alphabetical</failsafe.runOrder>
         <!-- Skips Surefire, which would start a JVM per module and find no test. -->
         <skipTests>true</skipTests>
         <failsafe.rerunFailingTestsCount>1</failsafe.rerunFailingTestsCount>
