@@ -53,6 +53,10 @@ final class BadInputTest {
   @BeforeAll
   static void createNamespace() {
     EXTENSION.cluster().createNamespace(NAMESPACE);
+    // A new dispatcher refuses writes until Kafka has responded, and only the SDK retries.
+    try (ByssusClient first = EXTENSION.cluster().clientOf("dispatcher-1")) {
+      first.namespace(NAMESPACE).put(Key.of("first"), "v");
+    }
   }
 
   @BeforeEach
