@@ -48,6 +48,9 @@ public final class AdmissionControl implements BeforeAllCallback {
     String file = System.getProperty(PROPERTY);
     boolean nested = context.getParent().flatMap(ExtensionContext::getTestClass).isPresent();
     if (file != null && !nested) {
+      // May create the class-data archive. Admitted classes would all wait for it, make the machine
+      // look idle, and then start their clusters at once.
+      TestJvm.flags();
       int processors = Runtime.getRuntime().availableProcessors();
       boolean alone = context.getRequiredTestClass().isAnnotationPresent(Isolated.class);
       // The store closes the channel after the class.
