@@ -65,14 +65,17 @@ public final class AdmissionControl implements BeforeAllCallback {
       throws IOException, InterruptedException {
     Files.createDirectories(file.getParent());
     FileChannel slots = FileChannel.open(file, CREATE, WRITE);
-    try (FileLock turn = slots.lock(QUEUE_BYTE, 1, false)) {
+    try {
       if (alone) {
+        // Lets other classes pass, because the machine would be half idle while it empties.
         slots.lock(QUEUE_BYTE + 1, (long) processors * MAX_CLASSES_PER_PROCESSOR, false);
         return slots;
       }
-      boolean idle = false;
-      while (!tryAdmit(slots, processors, idle)) {
-        idle = load.measure() < MAX_CPU_LOAD;
+      try (FileLock turn = slots.lock(QUEUE_BYTE, 1, false)) {
+        boolean idle = false;
+        while (!tryAdmit(slots, processors, idle)) {
+          idle = load.measure() < MAX_CPU_LOAD;
+        }
       }
       return slots;
     } catch (IOException | InterruptedException | RuntimeException e) {
