@@ -228,9 +228,12 @@ final class WrongKafkaTest {
     }
   }
 
+  /** In a new session, because replicas may lack the last writes before Kafka was killed. */
   private void assertStillReads() {
-    for (int i = 0; i < RECORDS; i++) {
-      assertEquals(value(i), client.namespace(name).get(record(i)).orElseThrow().valueUtf8());
+    try (ByssusClient reader = cluster.client().build()) {
+      for (int i = 0; i < RECORDS; i++) {
+        assertEquals(value(i), reader.namespace(name).get(record(i)).orElseThrow().valueUtf8());
+      }
     }
   }
 
