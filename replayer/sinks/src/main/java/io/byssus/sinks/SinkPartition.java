@@ -17,7 +17,7 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 /** How far a partition is that this process carries. For the thread of its {@link SinkLoop}. */
 final class SinkPartition {
   private static final Duration FIRST_PAUSE = Duration.ofMillis(200);
-  private static final Duration LONGEST_PAUSE = Duration.ofSeconds(5);
+  private static final Duration MAX_PAUSE = Duration.ofSeconds(5);
   private static final int MOST_IN_BATCH = 2_000;
   private static final int MOST_BYTES_IN_BATCH = 512 * 1024;
 
@@ -28,7 +28,7 @@ final class SinkPartition {
   private static final long QUICK_BATCH_NANOS = Duration.ofMillis(200).toNanos();
 
   private TablePartition table;
-  private final Backoff backoff = new Backoff(FIRST_PAUSE, LONGEST_PAUSE, new Random());
+  private final Backoff backoff = new Backoff(FIRST_PAUSE, MAX_PAUSE, new Random());
 
   /** Everything before it is acknowledged; null: not known yet, or nothing. */
   private OffsetAndMetadata done;

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.condition.OS;
 @Tag("integration")
 @EnabledOnOs(OS.LINUX)
 class ProbedSocketsTest {
-  /** A peer that never reads stands in for packet loss, which needs privileges. */
+  /** Uses a peer that never reads, because dropping packets requires privileges. */
   @Test
   void undeliverableDataFailsAConnectionButASlowResponseDoesNot() throws Exception {
     try (var server = new ServerSocket(0, 2, InetAddress.getLoopbackAddress());
