@@ -24,7 +24,7 @@ import java.util.function.Supplier;
  *       On Linux a connection also ends when the peer's host acknowledges nothing for 2 s.
  *   <li>That holds without calls too: else a connection whose peer falls silent before its first
  *       word would stay for ever, and so would the calls that wait for it.
- *   <li>An attempt to connect ends after 5 s.
+ *   <li>An attempt to connect ends after 2 s too, so that a call has time to try another peer.
  *   <li>gRPC looks for a lost peer after ever longer waits, up to two minutes, and fails calls
  *       meanwhile. A call that finds it waiting has it look at once.
  *   <li>After its certificates have changed, new calls use a new connection. Open calls continue.
@@ -38,7 +38,6 @@ public final class PeerChannel extends ManagedChannel {
   public static final Duration KEEP_ALIVE = Duration.ofSeconds(10);
 
   private static final Duration SIGN_OF_LIFE = Duration.ofSeconds(2);
-  private static final Duration CONNECT = Duration.ofSeconds(5);
   private static final long LOOK_AGAIN_NANOS = Duration.ofMillis(100).toNanos();
 
   private final ManagedChannel channel;
@@ -67,7 +66,7 @@ public final class PeerChannel extends ManagedChannel {
     String target = "dns:///" + address.replace("[", "%5B").replace("]", "%5D");
     NettyChannelBuilder builder =
         NettyChannelBuilder.forTarget(target, credentials.grpc())
-            .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) CONNECT.toMillis())
+            .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) SIGN_OF_LIFE.toMillis())
             .keepAliveTime(KEEP_ALIVE.toNanos(), TimeUnit.NANOSECONDS)
             .keepAliveTimeout(SIGN_OF_LIFE.toNanos(), TimeUnit.NANOSECONDS)
             .keepAliveWithoutCalls(true);

@@ -121,7 +121,7 @@ public final class SignalsClient {
    */
   public void send(String topic, List<String> events) {
     client.call(
-        client.defaults().readDeadline(),
+        client.defaults().writeDeadline(),
         SignalServiceGrpc.getSendEventsMethod(),
         SendEventsRequest.newBuilder().setTopic(topic).addAllEvents(events).build());
   }

@@ -12,7 +12,8 @@ import java.util.Optional;
  * over is unanswered for two seconds, so that callers hear "certainly not written" at once instead
  * of "perhaps" much later, and so that a partition without a leader cannot fill the buffer that all
  * shards share; and it is shut while the log is another one or may not be written. A probe opens it
- * again.
+ * again. So does the late acknowledgement, if its offset shows that the log still holds the earlier
+ * records: after a broker is lost, a probe can wait seconds for that broker.
  *
  * <p>It shuts for good once the log has lost what it had acknowledged: that needs an operator. Two
  * things prove it: an acknowledgement with an offset that the log was known to hold before, and a
@@ -26,6 +27,9 @@ final class ShardGate {
   static final long PATIENCE_NANOS = 2_000_000_000L;
   static final long DOUBT_NANOS = 10_000_000_000L;
 
+  private static final String STALLED =
+      "an earlier record has been waiting more than 2 s for Kafka's acknowledgement";
+
   private final int shard;
   private final long maxBytesInFlight;
   private final ArrayDeque<HandOver> inFlight = new ArrayDeque<>();
@@ -33,6 +37,7 @@ final class ShardGate {
   private long bytesInFlight;
   private String shutBecause =
       "this process has not yet verified that the log topic belongs to this cluster";
+  private boolean stalled;
   private String refusedBecause;
   private String lostBecause;
   private long known = -1;
@@ -76,8 +81,8 @@ final class ShardGate {
       throw new ByssusException(
           ErrorCode.LOG_REFUSED, "refusing to write to the log of shard " + shard + ": " + refusal);
     }
-    if (shutBecause != null) {
-      throw unavailable(shutBecause);
+    if (stalled || shutBecause != null) {
+      throw unavailable(stalled ? STALLED : shutBecause);
     }
     if (recordsInFlight >= MAX_RECORDS_IN_FLIGHT || bytesInFlight + bytes > maxBytesInFlight) {
       throw unavailable(
@@ -115,6 +120,7 @@ final class ShardGate {
       return false;
     }
     known = Math.max(known, offset);
+    stalled &= handOver.knownBefore < 0;
     return true;
   }
 
@@ -141,6 +147,7 @@ final class ShardGate {
     seenEpoch = Math.max(seenEpoch, epoch);
     refusedBecause = null;
     shutBecause = null;
+    stalled = false;
     shutIfUnanswered(nowNanos);
   }
 
@@ -177,7 +184,7 @@ final class ShardGate {
   synchronized Optional<String> shutReason(long nowNanos) {
     shutIfUnanswered(nowNanos);
     String refusal = lostBecause != null ? lostBecause : refusedBecause;
-    return Optional.ofNullable(refusal != null ? refusal : shutBecause);
+    return Optional.ofNullable(refusal != null ? refusal : stalled ? STALLED : shutBecause);
   }
 
   /** Whether the last look found less than was known before: others are to be asked. */
@@ -188,7 +195,7 @@ final class ShardGate {
   private void shutIfUnanswered(long nowNanos) {
     HandOver oldest = inFlight.peekFirst();
     if (oldest != null && nowNanos - oldest.sinceNanos > PATIENCE_NANOS) {
-      shutBecause = "an earlier record has been waiting more than 2 s for Kafka's acknowledgement";
+      stalled = true;
     }
   }
 

@@ -41,6 +41,27 @@ class ShardGateTest {
   }
 
   @Test
+  void lateAcknowledgementsOpenItWithoutAProbe() {
+    gate.seenOurs(10, 1, -1, 0);
+    ShardGate.HandOver first = gate.enter(1, 0);
+    ShardGate.HandOver second = gate.enter(1, 0);
+    assertEquals(ErrorCode.LOG_UNAVAILABLE, refusal(5 * SECOND));
+    gate.acknowledged(first, 10);
+    assertEquals(ErrorCode.LOG_UNAVAILABLE, refusal(5 * SECOND), "the second still waits");
+    gate.acknowledged(second, 11);
+    assertFalse(gate.shut(5 * SECOND));
+  }
+
+  @Test
+  void aLateAcknowledgementOfAnEmptyShardDoesNotOpenItBecauseANewTopicWouldGiveTheSame() {
+    gate.seenOurs(0, 1, -1, 0);
+    ShardGate.HandOver first = gate.enter(1, 0);
+    assertTrue(gate.shut(5 * SECOND));
+    gate.acknowledged(first, 0);
+    assertTrue(gate.shut(5 * SECOND));
+  }
+
+  @Test
   void itIsBoundedInRecordsAndBytes() {
     gate.seenOurs(0, 1, gate.known(), 0);
     for (int i = 0; i < ShardGate.MAX_RECORDS_IN_FLIGHT; i++) {

@@ -61,13 +61,13 @@ public final class Dispatcher {
     return security.failed(address, CallFailure.of(cause, sent));
   }
 
-  /** Whether it failed a moment ago, or was silent and has not accepted a new connection yet. */
+  /** Whether it failed a moment ago, or a call would wait for a new connection to it. */
   boolean isAvoided() {
     long failed = failedAt;
     if (failed == NEVER) {
       return false;
     }
-    return (silent && isConnecting()) || nanoTime.getAsLong() - failed < AVOIDED_NANOS;
+    return isConnecting() || nanoTime.getAsLong() - failed < AVOIDED_NANOS;
   }
 
   private boolean isConnecting() {

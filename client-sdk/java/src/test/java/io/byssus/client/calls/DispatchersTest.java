@@ -21,6 +21,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 @Tag("integration")
 final class DispatchersTest {
@@ -74,21 +76,18 @@ final class DispatchersTest {
       assertSame(all.get(1), dispatchers.pick(all.get(1)));
     }
     nanos.addAndGet(1_000_000_000L);
-    Set<Dispatcher> picked = new HashSet<>();
-    for (int i = 0; i < 3; i++) {
-      picked.add(dispatchers.pick(null));
-    }
-    assertEquals(3, picked.size());
+    await().until(() -> all.stream().noneMatch(Dispatcher::isAvoided));
   }
 
-  @Test
-  void aSilentOneIsAvoidedUntilItsNewConnectionIsReady() throws Exception {
+  @ParameterizedTest
+  @EnumSource(names = {"DEADLINE_EXCEEDED", "UNAVAILABLE"})
+  void oneThatFailedIsAvoidedUntilItsNewConnectionIsReady(Status.Code code) throws Exception {
     InetAddress loopback = InetAddress.getLoopbackAddress();
     Server live = NettyServerBuilder.forAddress(new InetSocketAddress(loopback, 0)).build().start();
     try (ServerSocket mute = new ServerSocket(0, 1, loopback)) {
       Dispatchers two = to("127.0.0.1:" + mute.getLocalPort(), "127.0.0.1:" + live.getPort());
-      CallFailure timeout = CallFailure.of(Status.DEADLINE_EXCEEDED.asRuntimeException(), true);
-      two.all().forEach(dispatcher -> dispatcher.failed(timeout));
+      CallFailure failure = CallFailure.of(code.toStatus().asRuntimeException(), true);
+      two.all().forEach(dispatcher -> dispatcher.failed(failure));
       nanos.addAndGet(60_000_000_000L);
       await().until(() -> !two.all().get(1).isAvoided());
       for (int i = 0; i < 4; i++) {

@@ -35,7 +35,7 @@ final class SeveralHostsTest {
   private static final String INHERITED_PROPERTIES = "test\\.class-data|byssus\\..*";
 
   @Test
-  @Tag("faults")
+  @Tag("slow")
   void everyFunctionResumesAfterAPowerLoss() throws Exception {
     run(new Plan(List.of(Fault.POWER), 0, false));
   }

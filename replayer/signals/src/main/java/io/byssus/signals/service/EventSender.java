@@ -6,6 +6,7 @@ import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.runtime.kafka.Topics;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -98,10 +99,10 @@ final class EventSender implements AutoCloseable {
       known.add(topic);
     }
     if (producer == null) {
-      int maxBytes = SignalService.MOST_EVENT_BYTES + 1_024;
-      producer =
-          kafka.producer(
-              "byssus-events", TIMEOUT, Map.of("linger.ms", 5, "max.request.size", maxBytes));
+      Map<String, Object> settings = new HashMap<>(KafkaClients.FAST_FAILOVER);
+      settings.put("linger.ms", 5);
+      settings.put("max.request.size", SignalService.MOST_EVENT_BYTES + 1_024);
+      producer = kafka.producer("byssus-events", TIMEOUT, settings);
     }
     return producer;
   }
