@@ -266,7 +266,7 @@ final class DispatcherAssembly implements NodeRuntime.Assembly {
     blocking.addAll(
         List.of(
             admin,
-            new StatusService(leader, admin, definitions),
+            new StatusService(leader, admin, definitions, isolation),
             tails,
             () -> Rpcs.of(BackupServiceGrpc.getServiceDescriptor()).forwardRest(leader),
             () -> Rpcs.of(MemberServiceGrpc.getServiceDescriptor()).forwardRest(leader),

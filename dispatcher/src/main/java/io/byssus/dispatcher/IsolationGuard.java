@@ -87,12 +87,19 @@ final class IsolationGuard implements ServerInterceptor {
         .anyMatch(replica -> replica.serves() && replica.ageMs() <= MAX_REPLICA_AGE_MILLIS);
   }
 
+  /** Throws during an isolation, so that the caller tries another dispatcher. */
+  void requireConnected() {
+    Optional<String> why = reason;
+    if (why.isPresent()) {
+      throw refusal(why.get());
+    }
+  }
+
   @Override
   public <Q, R> ServerCall.Listener<Q> interceptCall(
       ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
-    Optional<String> why = reason;
-    if (why.isPresent() && headers.containsKey(CallHeaders.FAILOVER)) {
-      throw refusal(why.get());
+    if (reason.isPresent() && headers.containsKey(CallHeaders.FAILOVER)) {
+      requireConnected();
     }
     return next.startCall(call, headers);
   }

@@ -26,8 +26,14 @@ final class StatusService implements BindableService {
   private final LeaderCalls leader;
   private final AdminService admin;
   private final DefinitionService definitions;
+  private final IsolationGuard isolation;
 
-  StatusService(LeaderCalls leader, AdminService admin, DefinitionService definitions) {
+  StatusService(
+      LeaderCalls leader,
+      AdminService admin,
+      DefinitionService definitions,
+      IsolationGuard isolation) {
+    this.isolation = isolation;
     this.leader = leader;
     this.admin = admin;
     this.definitions = definitions;
@@ -41,12 +47,16 @@ final class StatusService implements BindableService {
   }
 
   private CheckHealthResponse checkHealth() {
-    return ClusterHealth.check(
-        this::call,
-        () -> admin.allTopics(CheckTopicsRequest.getDefaultInstance(), timeout()),
-        topic -> Caller.current().may(AdminService.toDescribeTopic(topic)),
-        this::backups,
-        definitions::allWithHiddenNames);
+    CheckHealthResponse health =
+        ClusterHealth.check(
+            this::call,
+            () -> admin.allTopics(CheckTopicsRequest.getDefaultInstance(), timeout()),
+            topic -> Caller.current().may(AdminService.toDescribeTopic(topic)),
+            this::backups,
+            () -> definitions.allWithHiddenNames(this::timeout));
+    // If an isolation began during the check, the findings are incomplete and could say "healthy".
+    isolation.requireConnected();
+    return health;
   }
 
   private <Q, R> R call(MethodDescriptor<Q, R> method, Q request) {

@@ -2,10 +2,12 @@ package io.byssus.dispatcher;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.clustermap.ClusterImage;
 import io.byssus.clustermap.replicas.ReplicaBoard;
+import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.proto.admin.v1.NodeRole;
 import io.byssus.proto.admin.v1.ReplicaState;
@@ -68,7 +70,11 @@ final class IsolationGuardTest {
     assertFalse(isolatedAt(4, false, 3, 0, 0));
     assertTrue(isolatedAt(5, false, 3, 0, 0));
     assertTrue(isolatedAt(6, false, 3, 0, 0));
+    assertEquals(
+        ErrorCode.SHUTTING_DOWN,
+        assertThrows(ByssusException.class, guard::requireConnected).code());
     assertFalse(isolatedAt(7, true, 3, 0, 0));
+    guard.requireConnected();
     assertEquals(List.of(ErrorCode.SHUTTING_DOWN), ended);
   }
 }

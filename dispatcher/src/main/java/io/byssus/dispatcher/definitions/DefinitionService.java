@@ -25,6 +25,7 @@ import io.byssus.runtime.Rpcs;
 import io.byssus.runtime.access.Caller;
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
@@ -54,8 +55,8 @@ public final class DefinitionService implements BindableService {
   }
 
   /** All definitions, for a health check. Those that the caller may not describe have no name. */
-  public List<Definition> allWithHiddenNames() {
-    List<StoredDefinition> all = stored.all("");
+  public List<Definition> allWithHiddenNames(Supplier<Duration> pageTimeout) {
+    List<StoredDefinition> all = stored.all(pageTimeout);
     Set<StoredDefinition> visible = Set.copyOf(access().visible(all));
     return all.stream()
         .map(each -> visible.contains(each) ? each : each.toBuilder().clearName().build())

@@ -19,8 +19,10 @@ import io.byssus.proto.internal.v1.RevertDefinitionRequest;
 import io.byssus.proto.internal.v1.StoreDefinitionsRequest;
 import io.byssus.proto.internal.v1.StoredDefinition;
 import io.byssus.runtime.config.ConfigException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** The definitions as the control plane's leader keeps them. */
 final class StoredDefinitions {
@@ -45,6 +47,15 @@ final class StoredDefinitions {
 
   ListStoredDefinitionsResponse page(ListStoredDefinitionsRequest request) {
     return leader.call(DefinitionStoreServiceGrpc.getListStoredDefinitionsMethod(), request);
+  }
+
+  /** All definitions, with a timeout for each page. */
+  List<StoredDefinition> all(Supplier<Duration> timeout) {
+    var method = DefinitionStoreServiceGrpc.getListStoredDefinitionsMethod();
+    return Pages.items(
+        ListStoredDefinitionsRequest.getDefaultInstance(),
+        request -> leader.call(method, request, timeout.get()),
+        ListStoredDefinitionsResponse::getDefinitionsList);
   }
 
   /** All of a kind; of an empty one: all. */

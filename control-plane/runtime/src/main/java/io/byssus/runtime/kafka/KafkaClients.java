@@ -106,6 +106,14 @@ public record KafkaClients(
     return failureMillis() / 2;
   }
 
+  /**
+   * The request timeout of an admin client that a group's leader uses during a rebalance. The
+   * client may notice the timeout only after twice this time, which must be less than a session.
+   */
+  public int assignorTimeoutMillis() {
+    return failureMillis() / 3;
+  }
+
   /** The settings of a member of a group, which decide how soon others take over its work. */
   public Map<String, Object> memberSettings() {
     return Map.of(

@@ -15,6 +15,7 @@ import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
 import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.LogTruncationException;
+import org.apache.kafka.clients.consumer.NoOffsetForPartitionException;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.clients.producer.Producer;
@@ -23,7 +24,7 @@ import org.apache.kafka.streams.KafkaClientSupplier;
 
 /**
  * Supplies Kafka Streams with clients that keep an {@link OffsetBackup} of its group. Streams has
- * no hook for commits or assignments, so three methods of its clients are intercepted. The topology
+ * no hook for commits or assignments, so some methods of its clients are intercepted. The topology
  * is not affected.
  */
 public final class BackupClients implements KafkaClientSupplier {
@@ -64,6 +65,9 @@ public final class BackupClients implements KafkaClientSupplier {
           if (method.getName().equals("poll")) {
             return poll(consumer, (Duration) args[0]);
           }
+          if (method.getName().equals("position") && args.length == 1) {
+            return position(consumer, (TopicPartition) args[0]);
+          }
           if (method.getName().equals("subscribe")) {
             args[1] = restoringFirst(consumer, (ConsumerRebalanceListener) args[1]);
           }
@@ -93,6 +97,19 @@ public final class BackupClients implements KafkaClientSupplier {
           .beginningOffsets(positions.keySet())
           .forEach((at, earliest) -> backup.checkRetained(group, at, positions.get(at), earliest));
       throw e;
+    }
+  }
+
+  /**
+   * Streams resets partitions without an offset only after a poll. If it commits between their
+   * assignment and that poll, the exception would end its thread and cause another rebalance.
+   */
+  private static long position(Consumer<byte[], byte[]> consumer, TopicPartition partition) {
+    try {
+      return consumer.position(partition);
+    } catch (NoOffsetForPartitionException e) {
+      consumer.seekToBeginning(e.partitions());
+      return consumer.position(partition);
     }
   }
 

@@ -15,6 +15,7 @@ import io.byssus.runtime.kafka.Topics;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
@@ -126,6 +127,19 @@ final class StreamsLoopTest {
     for (String part :
         new String[] {"has stalled", "[0_0]", "RUNNING", "{input-0=1}", "StreamThread.runLoop"}) {
       assertTrue(warning.contains(part), warning);
+    }
+  }
+
+  @Test
+  void aPartitionWithoutAnOffsetHasAPositionBeforeTheFirstPoll() throws Exception {
+    send();
+    var clients =
+        new BackupClients(kafka, new OffsetBackup(kafka, "test", NAME), new RecordGate(Map.of()));
+    try (var consumer =
+        clients.getConsumer(
+            Map.of("client.id", NAME, "group.id", NAME, "auto.offset.reset", "none"))) {
+      consumer.assign(List.of(INPUT));
+      assertEquals(0, consumer.position(INPUT));
     }
   }
 
