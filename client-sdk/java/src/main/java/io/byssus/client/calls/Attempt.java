@@ -236,7 +236,7 @@ public final class Attempt<Q, R> {
       // Silence speaks against a dispatcher only where it had time to answer.
       if (!stopped
           && failure.ofThisDispatcher()
-          && (status.getCode() != Status.Code.DEADLINE_EXCEEDED || allowedNanos >= SILENCE_NANOS)) {
+          && (!failure.timedOut() || allowedNanos >= SILENCE_NANOS)) {
         dispatcher.failed(failure);
       }
       listener.ended(failure);

@@ -8,6 +8,7 @@ import com.nimbusds.jose.jwk.KeyUse;
 import com.nimbusds.jose.jwk.RSAKey;
 import io.byssus.proto.access.v1.OidcProvider;
 import io.byssus.runtime.certs.TrustedCertificates;
+import io.byssus.runtime.net.HttpCalls;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -24,8 +25,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 
@@ -60,12 +59,13 @@ final class OidcKeyReader {
   private static String fetch(HttpClient http, URI url, Duration timeout) throws IOException {
     ByteArrayOutputStream body = new ByteArrayOutputStream();
     CompletableFuture<HttpResponse<Void>> call =
-        http.sendAsync(
+        HttpCalls.send(
+            http,
             HttpRequest.newBuilder(url).build(),
-            BodyHandlers.ofByteArrayConsumer(chunk -> chunk.ifPresent(part -> append(body, part))));
+            BodyHandlers.ofByteArrayConsumer(chunk -> chunk.ifPresent(part -> append(body, part))),
+            timeout);
     try {
-      // A request's own timeout would not cover a slow body.
-      int status = call.get(timeout.toMillis(), TimeUnit.MILLISECONDS).statusCode();
+      int status = call.get().statusCode();
       if (status != 200) {
         throw new IOException(
             "the server returned the HTTP status "
@@ -75,13 +75,9 @@ final class OidcKeyReader {
       return body.toString(StandardCharsets.UTF_8);
     } catch (ExecutionException e) {
       throw new IOException(reason(e.getCause(), url), e);
-    } catch (TimeoutException e) {
-      throw new IOException("the server did not respond within " + timeout.toMillis() + " ms", e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IOException("this member is stopping", e);
-    } finally {
-      call.cancel(true);
     }
   }
 

@@ -1,5 +1,7 @@
 package io.byssus.changes.binlog;
 
+import static io.byssus.changes.database.ChangeStream.RECONNECT_PAUSE;
+
 import io.byssus.tables.mysql.DatabaseConnection;
 import io.debezium.config.Configuration;
 import io.debezium.connector.mariadb.MariaDbConnectorConfig;
@@ -23,7 +25,6 @@ final class ServerConnections {
   /** For each session that reads rows, because the server's default may allow dirty reads. */
   static final String READ_COMMITTED = "SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED";
 
-  private static final Duration RECONNECT_INTERVAL = Duration.ofSeconds(1);
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(30);
 
   private static final Logger log = LoggerFactory.getLogger(ServerConnections.class);
@@ -107,7 +108,7 @@ final class ServerConnections {
    * @param lost whether the binlog connection has ended
    */
   void check(boolean lost) {
-    if (System.nanoTime() - checkedAt > (lost ? RECONNECT_INTERVAL : CHECK_INTERVAL).toNanos()) {
+    if (System.nanoTime() - checkedAt > (lost ? RECONNECT_PAUSE : CHECK_INTERVAL).toNanos()) {
       boolean reachable = isReachable();
       checkedAt = System.nanoTime();
       if (lost && reachable) {

@@ -2,6 +2,7 @@ package io.byssus.changes.database;
 
 import io.byssus.tables.ChangeTopics;
 import io.byssus.tables.TableName;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -29,6 +30,9 @@ public interface ChangeStream {
    * from such an offset.
    */
   String SNAPSHOT = "snapshot";
+
+  /** The pause between attempts to reach a database that is unreachable. */
+  Duration RECONNECT_PAUSE = Duration.ofSeconds(1);
 
   /** The source partition of a stream's records and of its stored offset. */
   static Map<String, String> partition(Map<String, String> config) {

@@ -26,7 +26,6 @@ import org.apache.kafka.connect.source.SourceTaskContext;
  */
 final class PostgresStream implements ChangeStream {
   private static final Duration IDLE_PAUSE = Duration.ofMillis(10);
-  private static final Duration RECONNECT_PAUSE = Duration.ofSeconds(1);
 
   private final PostgresSettings settings;
   private final Set<TableName> expected;

@@ -21,7 +21,6 @@ import io.byssus.tables.ControlRecords;
 import io.byssus.tables.TableName;
 import io.debezium.DebeziumException;
 import java.time.Clock;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -52,7 +51,6 @@ import org.slf4j.LoggerFactory;
 public final class ChangeSourceTask extends SourceTask {
   private static final Logger log = LoggerFactory.getLogger(ChangeSourceTask.class);
   private static final String NEXT_REQUEST = "next_request";
-  private static final Duration RECONNECT_PAUSE = Duration.ofSeconds(1);
 
   /** In the offset of an earlier release's task that had not yet ended its first snapshot. */
   private static final String OWED_ENDS = "byssus_owed_ends";
@@ -205,7 +203,7 @@ public final class ChangeSourceTask extends SourceTask {
   @Override
   public List<SourceRecord> poll() throws InterruptedException {
     if (postponed != null) {
-      Await.pause(RECONNECT_PAUSE);
+      Await.pause(ChangeStream.RECONNECT_PAUSE);
       capture(postponed);
       return null;
     }
