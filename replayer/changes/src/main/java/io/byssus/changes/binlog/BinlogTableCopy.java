@@ -62,8 +62,8 @@ final class BinlogTableCopy extends ChunkedCopy {
   private KeyOrder order;
   private RowFormat format;
 
-  /** How many queued records precede the position; negative until the stream has passed it. */
-  private int before = -1;
+  /** Null until it is needed for the current position. */
+  private BinlogBarrier barrier;
 
   BinlogTableCopy(
       CopyRequest request,
@@ -231,7 +231,7 @@ final class BinlogTableCopy extends ChunkedCopy {
 
   @Override
   protected LogPosition mark() throws SQLException {
-    before = -1;
+    barrier = null;
     return new ServerState(jdbc()).binlogEnd();
   }
 
@@ -252,13 +252,10 @@ final class BinlogTableCopy extends ChunkedCopy {
 
   @Override
   public boolean isReached(int taken) {
-    if (before > 0) {
-      before = Math.max(0, before - taken);
-    } else if (before < 0 && progress.isPast((BinlogPosition) position())) {
-      before = queue.totalCapacity() - queue.remainingCapacity();
+    if (barrier == null) {
+      barrier = new BinlogBarrier((BinlogPosition) position(), progress, queue);
     }
-    // After a reset, the queue discards the changes that it was about to return.
-    return before == 0 && !progress.isCutOff();
+    return barrier.isReached(taken);
   }
 
   @Override
