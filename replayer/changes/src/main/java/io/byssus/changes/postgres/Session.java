@@ -35,11 +35,18 @@ final class Session implements AutoCloseable {
   /** Planning the query of the catalog takes longer than executing it. */
   private static final String GENERIC_PLANS = "SET plan_cache_mode = force_generic_plan";
 
+  private static final int QUICK_TIMEOUT_MILLIS = 10_000;
+
   private final Connection connection;
 
   /** Converts the current row of a result. */
   interface Mapper<T> {
     T map(ResultSet row) throws SQLException;
+  }
+
+  /** Runs statements of this session. */
+  interface Queries<T> {
+    T run() throws SQLException;
   }
 
   private Session(Connection connection) {
@@ -70,6 +77,22 @@ final class Session implements AutoCloseable {
       log.info("The server's operating system cannot detect a lost client: {}", e.getMessage());
     }
     connection.setNetworkTimeout(Runnable::run, 0);
+  }
+
+  /**
+   * Runs queries whose time does not depend on the data, with a short read timeout. This detects a
+   * frozen server, or a lost one behind a proxy, where TCP probes are still acknowledged.
+   */
+  <T> T quickly(Queries<T> queries) throws SQLException {
+    int usual = connection.getNetworkTimeout();
+    connection.setNetworkTimeout(Runnable::run, QUICK_TIMEOUT_MILLIS);
+    try {
+      return queries.run();
+    } finally {
+      if (!connection.isClosed()) {
+        connection.setNetworkTimeout(Runnable::run, usual);
+      }
+    }
   }
 
   void execute(String sql) throws SQLException {

@@ -153,7 +153,8 @@ final class WalFollower implements AutoCloseable {
 
   private boolean areVisible(List<Event> events) throws SQLException {
     // The text is xmin:xmax:running,running. The WAL has the lower 32 bits of these IDs.
-    String[] snapshot = session.text("SELECT pg_current_snapshot()").split("[:,]", 0);
+    String[] snapshot =
+        session.quickly(() -> session.text("SELECT pg_current_snapshot()")).split("[:,]", 0);
     int next = (int) Long.parseLong(snapshot[1]);
     var running = new HashSet<Integer>();
     for (int i = 2; i < snapshot.length; i++) {
@@ -248,7 +249,8 @@ final class WalFollower implements AutoCloseable {
 
   /** Fails unless a session has reached the server that sends the changes. */
   private void verify(Session other) throws SQLException {
-    int sender = slot.state(other).map(ReplicationSlot.State::reader).orElse(0);
+    int sender =
+        other.quickly(() -> slot.state(other)).map(ReplicationSlot.State::reader).orElse(0);
     if (sender != reader.process() || !slot.history(other).equals(offset.history())) {
       throw new SQLException(
           "the replication connection was closed, or the server or the publication was replaced",

@@ -21,6 +21,7 @@ import io.byssus.tables.postgres.PostgresOrigin;
 import io.byssus.testkit.Program;
 import io.byssus.testkit.TestCertificate;
 import io.byssus.testkit.proxy.FaultProxy;
+import io.byssus.testkit.proxy.Passage;
 import io.byssus.testkit.proxy.ProxyLoop;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.net.InetAddress;
@@ -153,9 +154,13 @@ class PostgresServerTest {
                     Mirrors.origin(link.port()), List.of(TABLE), List.of(), List.of(), 2))) {
       remote.awaitReady();
       String name = "the database at 127.0.0.1:" + link.port();
-      link.cut();
+      // The proxy still acknowledges packets. The usual read timeout is 60 seconds.
+      link.set(Passage.DROP);
+      long start = System.nanoTime();
       remote.untilEquals(
           name + " is not responding; capture resumes when it does", () -> remote.error("capture"));
+      assertTrue(System.nanoTime() - start < Duration.ofSeconds(40).toNanos(), "detected late");
+      link.cut();
       remote.capture.stopTask();
       remote.poll();
       assertTrue(remote.error("capture").startsWith(name + " cannot be queried"));
