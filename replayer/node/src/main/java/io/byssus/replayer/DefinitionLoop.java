@@ -32,6 +32,8 @@ final class DefinitionLoop implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(DefinitionLoop.class);
   private static final Duration ROUND = Duration.ofMillis(500);
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(30);
+
+  /** While the cluster may be a clone, the leader returns this revision, so nothing is listed. */
   private static final long NEVER = -1;
 
   private final Dependencies parts;
@@ -44,7 +46,7 @@ final class DefinitionLoop implements AutoCloseable {
 
   private volatile DefinitionReader.Listing listing =
       new DefinitionReader.Listing(List.of(), NEVER, Map.of());
-  private String failure = "";
+  private String failure = "a new leader first checks that the cluster is not a clone";
   private Optional<ByssusClient> used = Optional.empty();
   private volatile long followed = NEVER;
 

@@ -115,6 +115,11 @@ public final class BackupTask implements LeaderTask {
     return StoreWork.isReady(state) && work.filter(each -> each.fence().holds(state)).isPresent();
   }
 
+  /** Whether this leader may be about to find that the cluster is a clone. */
+  public boolean mayBeClone(ControlPlaneState state) {
+    return work.filter(each -> each.fence().mayBeClone(state)).isPresent();
+  }
+
   /** Why the cluster is fenced; empty if it is not. */
   Optional<String> fenced(ControlPlaneState state) {
     return work.flatMap(each -> each.fence().reason(state));

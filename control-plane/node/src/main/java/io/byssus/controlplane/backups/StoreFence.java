@@ -33,6 +33,9 @@ final class StoreFence implements StoreGuard {
   /** A cluster that has made no claim for this many periods counts as stopped. */
   static final int WATCHED_PERIODS = 6;
 
+  /** A clone is fenced within this many periods, even if it was recovered from one member. */
+  private static final int FENCING_PERIODS = 3;
+
   /** A take-over or recovery skips so many sequences that no late write reaches its claim. */
   static final long SKIPPED_SEQUENCES = 1_000_000;
 
@@ -47,6 +50,7 @@ final class StoreFence implements StoreGuard {
   private final long startNanos;
   private volatile Name confirmed = NONE;
   private volatile boolean rivalBeforeUpgrade;
+  private volatile boolean listedWithoutRival;
   private volatile Optional<String> obstacle = Optional.empty();
   private long confirmedNanos;
   private Name watched = NONE;
@@ -69,6 +73,18 @@ final class StoreFence implements StoreGuard {
   /** Whether this leader may upload, delete and trim. */
   boolean holds(ControlPlaneState state) {
     return !confirmed.equals(NONE) && reason(state).isEmpty();
+  }
+
+  /**
+   * Whether this leader may be about to fence the cluster. This ends after a fixed time, so that an
+   * outage of the store stops no definitions.
+   */
+  boolean mayBeClone(ControlPlaneState state) {
+    return !listedWithoutRival
+        && StoreWork.isReady(state)
+        && state.format() >= Formats.CLAIMS
+        && reason(state).isEmpty()
+        && !hasPassed(period.multipliedBy(FENCING_PERIODS), startNanos);
   }
 
   /** Why this leader makes no first claim, and the next step; empty if no check has failed. */
@@ -135,7 +151,10 @@ final class StoreFence implements StoreGuard {
     NavigableSet<Name> listed = claims.list();
     if (hasRival(listed, name)) {
       fence(claims);
-    } else if (own.getSequence() > 0 && !listed.contains(name)) {
+      return;
+    }
+    listedWithoutRival = true;
+    if (own.getSequence() > 0 && !listed.contains(name)) {
       claims.put(own);
     } else if (own.getToken() == token) {
       confirm(name);

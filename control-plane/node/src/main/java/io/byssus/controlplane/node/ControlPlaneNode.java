@@ -214,7 +214,10 @@ public final class ControlPlaneNode implements AutoCloseable {
                 new MaintenanceTask(term, leadership, config.lease()),
                 new ShardPlacement(
                     term.leases(), config.replaceAfter(), config.balanceAfter(), nanos),
-                new ReplayerWork(term, config.generationGrace()),
+                new ReplayerWork(
+                    term,
+                    config.generationGrace(),
+                    now -> term.task(BackupTask.class).mayBeClone(now)),
                 new QuotaTask(term, config.lease()),
                 new TrafficHistory(clock, config.lease()),
                 new LogProvisioning(term, kafka, examiner),

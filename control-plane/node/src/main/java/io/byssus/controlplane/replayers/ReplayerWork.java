@@ -25,17 +25,29 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /** Advances generations and operations by what replayers and servers report in heartbeats. */
 public final class ReplayerWork implements LeaderTask {
+  /** The revision that a replayer reports until it has listed the definitions. */
+  private static final long NOT_LISTED = -1;
+
   private final LeaderTerm term;
+  private final Predicate<ControlPlaneState> mayBeClone;
   private final GenerationPlanner generations;
   private final StopDetector stops = new StopDetector();
   private final ProblemDetector problems = new ProblemDetector();
 
-  /** Creates the task, which keeps a generation that no longer serves for {@code keep}. */
-  public ReplayerWork(LeaderTerm term, Duration keep) {
+  /**
+   * Creates the task.
+   *
+   * @param keep how long a generation that no longer serves is kept
+   * @param mayBeClone whether new replayers must wait, because the cluster may be about to be
+   *     fenced
+   */
+  public ReplayerWork(LeaderTerm term, Duration keep, Predicate<ControlPlaneState> mayBeClone) {
     this.term = term;
+    this.mayBeClone = mayBeClone;
     this.generations = new GenerationPlanner(keep);
   }
 
@@ -70,7 +82,11 @@ public final class ReplayerWork implements LeaderTask {
   public void heartbeat(Heartbeat beat) {
     beat.response().addAllOperations(beat.state().operations().runningOn(beat.node().getNodeId()));
     if (beat.node().getRole() == NodeRole.REPLAYER) {
-      beat.response().setDefinitionsRevision(beat.state().definitions().revision());
+      // A replayer lists the definitions only if the revision differs from its own.
+      boolean waits =
+          beat.request().getDefinitionsRevision() == NOT_LISTED && mayBeClone.test(beat.state());
+      beat.response()
+          .setDefinitionsRevision(waits ? NOT_LISTED : beat.state().definitions().revision());
     }
   }
 

@@ -8,13 +8,19 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.byssus.controlplane.leader.LeaderTask;
+import io.byssus.controlplane.replayers.ReplayerWork;
 import io.byssus.controlplane.state.ChangeHistory;
 import io.byssus.controlplane.state.ControlPlaneState;
 import io.byssus.controlplane.state.RecoveredState;
+import io.byssus.proto.admin.v1.NodeRole;
 import io.byssus.proto.internal.v1.ChangeBackupCommand;
 import io.byssus.proto.internal.v1.ControlCommand;
 import io.byssus.proto.internal.v1.ControlSnapshot;
 import io.byssus.proto.internal.v1.GroupMember;
+import io.byssus.proto.internal.v1.HeartbeatRequest;
+import io.byssus.proto.internal.v1.HeartbeatResponse;
+import io.byssus.proto.internal.v1.Node;
 import io.byssus.proto.internal.v1.RaiseFormatCommand;
 import io.byssus.proto.internal.v1.StoreClaim;
 import io.byssus.proto.operations.v1.OperationState;
@@ -32,10 +38,13 @@ import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Copies of one cluster on one store. */
 class StoreFenceTest {
   private static final Duration A_WHILE = Duration.ofSeconds(20);
+  private static final long NOT_LISTED = -1;
 
   @TempDir Path directory;
   private TestLeader original;
@@ -133,6 +142,50 @@ class StoreFenceTest {
 
     assertTrue(original.holds());
     assertTrue(clone.lineage().fenced());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void theReplayersOfACloneStartOnlyAfterItIsFenced(boolean recovered) throws IOException {
+    run(A_WHILE, original);
+    TestLeader clone = original.copy();
+    run(A_WHILE, original);
+    if (recovered) {
+      recover(clone);
+    }
+
+    for (int second = 0; second < A_WHILE.toSeconds(); second++) {
+      assertEquals(clone.lineage().fenced(), namesDefinitions(clone, NOT_LISTED));
+      run(Duration.ofSeconds(1), clone, original);
+    }
+    assertTrue(clone.lineage().fenced());
+  }
+
+  @Test
+  void aNewLeaderDelaysOnlyNewReplayersAndNotForAWholeOutageOfTheStore() throws IOException {
+    run(A_WHILE, original);
+    original.newTerm();
+    assertTrue(namesDefinitions(original, 0));
+    assertFalse(namesDefinitions(original, NOT_LISTED));
+    run(Duration.ofSeconds(1), original);
+    assertTrue(namesDefinitions(original, NOT_LISTED));
+
+    original.newTerm();
+    original.advance(Duration.ofSeconds(15));
+    assertTrue(namesDefinitions(original, NOT_LISTED));
+  }
+
+  /** Whether a replayer that has a revision of the definitions receives the cluster's. */
+  private static boolean namesDefinitions(TestLeader cluster, long revision) {
+    var response = HeartbeatResponse.newBuilder();
+    new ReplayerWork(cluster.leader, Duration.ofDays(1), cluster.fence::mayBeClone)
+        .heartbeat(
+            new LeaderTask.Heartbeat(
+                cluster.state,
+                Node.newBuilder().setNodeId("r").setRole(NodeRole.REPLAYER).build(),
+                HeartbeatRequest.newBuilder().setDefinitionsRevision(revision).build(),
+                response));
+    return response.getDefinitionsRevision() == cluster.state.definitions().revision();
   }
 
   @Test
