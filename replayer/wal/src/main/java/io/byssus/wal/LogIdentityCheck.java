@@ -36,14 +36,13 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
  * @param <C> what the asker knew when it asked
  */
 final class LogIdentityCheck<C> implements AutoCloseable {
-  private static final int CALL_TIMEOUT_MILLIS = 3_000;
-
   /** The lowest version of its metadata that a release of Kafka 4.1 names as its highest. */
   private static final int KAFKA_4_1 = 26;
 
   /** How long a look waits for the other shards' leaders once the first has answered. */
   private static final long STRAGGLERS_MILLIS = 300;
 
+  private final int callTimeoutMillis;
   private final Supplier<Admin> newAdmin;
   private final LogIdentity expected;
   private final int shardCount;
@@ -66,12 +65,10 @@ final class LogIdentityCheck<C> implements AutoCloseable {
       LogIdentity expected,
       int shardCount,
       AclOperation right) {
+    this.callTimeoutMillis = Math.toIntExact(config.failureTimeout().toMillis() / 2);
     Map<String, Integer> timeouts =
         Map.of(
-            "request.timeout.ms",
-            CALL_TIMEOUT_MILLIS,
-            "default.api.timeout.ms",
-            CALL_TIMEOUT_MILLIS);
+            "request.timeout.ms", callTimeoutMillis, "default.api.timeout.ms", callTimeoutMillis);
     this.newAdmin = () -> config.admin(clientId, timeouts);
     this.expected = expected;
     this.shardCount = shardCount;
@@ -104,9 +101,9 @@ final class LogIdentityCheck<C> implements AutoCloseable {
     try {
       String clusterId =
           admin
-              .describeCluster(new DescribeClusterOptions().timeoutMs(CALL_TIMEOUT_MILLIS))
+              .describeCluster(new DescribeClusterOptions().timeoutMs(callTimeoutMillis))
               .clusterId()
-              .get(CALL_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+              .get(callTimeoutMillis, TimeUnit.MILLISECONDS);
       if (!expected.getKafkaClusterId().equals(clusterId)) {
         return Verdict.notOurs(otherCluster(clusterId, expected.getKafkaClusterId()));
       }
@@ -115,11 +112,11 @@ final class LogIdentityCheck<C> implements AutoCloseable {
               .describeTopics(
                   List.of(expected.getTopic()),
                   new DescribeTopicsOptions()
-                      .timeoutMs(CALL_TIMEOUT_MILLIS)
+                      .timeoutMs(callTimeoutMillis)
                       .includeAuthorizedOperations(true))
               .topicNameValues()
               .get(expected.getTopic())
-              .get(CALL_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+              .get(callTimeoutMillis, TimeUnit.MILLISECONDS);
       if (!expected.getTopicId().equals(topic.topicId().toString())) {
         return Verdict.notOurs(
             "topic "
@@ -158,7 +155,7 @@ final class LogIdentityCheck<C> implements AutoCloseable {
       }
       return Verdict.unknown(String.valueOf(e.getCause().getMessage()));
     } catch (TimeoutException e) {
-      return Verdict.unknown("no response from Kafka within " + CALL_TIMEOUT_MILLIS + " ms");
+      return Verdict.unknown("no response from Kafka within " + callTimeoutMillis + " ms");
     }
   }
 
@@ -170,9 +167,9 @@ final class LogIdentityCheck<C> implements AutoCloseable {
     try {
       SupportedVersionRange range =
           admin
-              .describeFeatures(new DescribeFeaturesOptions().timeoutMs(CALL_TIMEOUT_MILLIS))
+              .describeFeatures(new DescribeFeaturesOptions().timeoutMs(callTimeoutMillis))
               .featureMetadata()
-              .get(CALL_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
+              .get(callTimeoutMillis, TimeUnit.MILLISECONDS)
               .supportedFeatures()
               .get("metadata.version");
       return range != null && range.maxVersion() < KAFKA_4_1;
@@ -207,8 +204,7 @@ final class LogIdentityCheck<C> implements AutoCloseable {
     for (int shard = 0; shard < shardCount; shard++) {
       question.put(new TopicPartition(expected.getTopic(), shard), OffsetSpec.latest());
     }
-    var answer =
-        admin.listOffsets(question, new ListOffsetsOptions().timeoutMs(CALL_TIMEOUT_MILLIS));
+    var answer = admin.listOffsets(question, new ListOffsetsOptions().timeoutMs(callTimeoutMillis));
     Map<Integer, CompletableFuture<Answer>> answers = new HashMap<>();
     for (TopicPartition partition : question.keySet()) {
       answers.put(
@@ -219,7 +215,7 @@ final class LogIdentityCheck<C> implements AutoCloseable {
               .thenApply(end -> new Answer(end.offset(), end.leaderEpoch().orElse(-1)))
               .toCompletableFuture());
     }
-    Map<Integer, End<C>> heard = ends.await(asked, answers, CALL_TIMEOUT_MILLIS, STRAGGLERS_MILLIS);
+    Map<Integer, End<C>> heard = ends.await(asked, answers, callTimeoutMillis, STRAGGLERS_MILLIS);
     heardDeposed =
         heard.entrySet().removeIf(end -> !epochs.heard(end.getKey(), end.getValue().epoch()));
     return heard;

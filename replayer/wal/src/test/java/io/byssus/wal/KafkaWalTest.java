@@ -12,10 +12,14 @@ import io.byssus.proto.internal.v1.LogIdentity;
 import io.byssus.runtime.kafka.KafkaClients;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.TopicPartition;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -24,6 +28,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("integration")
 class KafkaWalTest {
@@ -74,6 +80,47 @@ class KafkaWalTest {
   @Test
   void theLargestRecordGoesThrough() throws Exception {
     assertEquals(0, handOver(wal, 0, Records.large(5 << 20)).get(30, TimeUnit.SECONDS));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {13_001, 30_000})
+  void clientsAndBrokersAcceptARaisedFailureTimeout(int millis) throws Exception {
+    var clients = new KafkaClients(kafka.bootstrapServers(), Map.of(), Duration.ofMillis(millis));
+    wal.close();
+    wal = new KafkaWal(clients, identity, SHARDS);
+    awaitOpen();
+    assertEquals(0, handOver(wal, 0, Records.small(1)).get(30, TimeUnit.SECONDS));
+
+    Map<String, Object> member = new HashMap<>(clients.memberSettings());
+    member.put("group.id", topic);
+    Map<String, Object> transactional =
+        Map.of(
+            "transactional.id",
+            topic,
+            "transaction.timeout.ms",
+            clients.transactionTimeoutMillis());
+    // A call's own timeout may be shorter than the setting.
+    try (var admin = clients.admin("test", Duration.ofSeconds(10));
+        var producer = clients.producer("test", Duration.ofSeconds(29), transactional);
+        var consumer = clients.consumer("test", member)) {
+      assertEquals(identity.getKafkaClusterId(), admin.describeCluster().clusterId().get());
+      producer.initTransactions();
+      consumer.subscribe(List.of(topic));
+      assertEquals(1, consumer.poll(Duration.ofMinutes(1)).count());
+    }
+  }
+
+  /** A larger response could not arrive within the request timeout over a slow link. */
+  @Test
+  void aConsumerFetchesAtMostFourMebibytesByDefault() throws Exception {
+    for (int i = 0; i < 3; i++) {
+      handOver(wal, 0, Records.large(3 << 19)).get(30, TimeUnit.SECONDS);
+    }
+    Map<String, Object> settings = Map.of("max.partition.fetch.bytes", 50 << 20);
+    try (var consumer = new KafkaClients(kafka.bootstrapServers()).consumer("test", settings)) {
+      consumer.assign(List.of(new TopicPartition(topic, 0)));
+      assertEquals(2, consumer.poll(Duration.ofMinutes(1)).count());
+    }
   }
 
   @Test

@@ -45,8 +45,9 @@ final class LogRecovery {
   private static final Logger log = LoggerFactory.getLogger(LogRecovery.class);
 
   /**
-   * A write that a broker appended before the seal can be acknowledged until its request times out
-   * after 10 seconds, and appears in the log's end offset only then.
+   * A write that a broker appended before the seal can be acknowledged until its request times out,
+   * and appears in the log's end offset only then. This is that timeout with the highest {@code
+   * kafka.failure-timeout}.
    */
   private static final Duration REPLICATION_WAIT = Duration.ofSeconds(15);
 

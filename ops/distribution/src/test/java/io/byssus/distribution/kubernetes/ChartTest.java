@@ -13,9 +13,11 @@ import io.byssus.dispatcher.DispatcherConfig;
 import io.byssus.replayer.ReplayerConfig;
 import io.byssus.runtime.config.ConfigReader;
 import io.byssus.runtime.config.Section;
+import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.server.ServerConfig;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -104,11 +106,28 @@ final class ChartTest {
             "shop-dispatcher", DispatcherConfig::read,
             "shop-replayer", ReplayerConfig::read);
     for (var role : readers.entrySet()) {
-      String text = find(objects, "ConfigMap", role.getKey()).at("/data/byssus.yaml").asText();
-      String file =
-          workspace.write("byssus.yaml", text.replace("${env:POD_NAME}", role.getKey() + "-0"));
-      ConfigReader.read(Path.of(file), role.getValue());
+      read(objects, role.getKey(), role.getValue());
     }
+  }
+
+  @Test
+  void theFailureTimeoutReachesEveryRoleThatAcceptsIt() throws Exception {
+    List<JsonNode> objects = workspace.render("kafka: {failureTimeout: 30s}");
+    for (KafkaClients kafka :
+        List.of(
+            read(objects, "shop-server", ServerConfig::read).kafka(),
+            read(objects, "shop-dispatcher", DispatcherConfig::read).kafka(),
+            read(objects, "shop-replayer", ReplayerConfig::read).kafka())) {
+      assertEquals(Duration.ofSeconds(30), kafka.failureTimeout());
+    }
+    read(objects, "shop-control-plane", ControlPlaneConfig::read);
+  }
+
+  private <T> T read(List<JsonNode> objects, String role, Function<Section, T> reader)
+      throws Exception {
+    String text = find(objects, "ConfigMap", role).at("/data/byssus.yaml").asText();
+    String file = workspace.write("byssus.yaml", text.replace("${env:POD_NAME}", role + "-0"));
+    return ConfigReader.read(Path.of(file), reader);
   }
 
   @ParameterizedTest
@@ -119,6 +138,8 @@ final class ChartTest {
           image: ""                                | set image to
           kafka: {bootstrap: ""}                   | set kafka.bootstrap
           kafka: {bootstrap: kafka}                | /kafka/bootstrap
+          kafka: {failureTimeout: 5s}              | /kafka/failureTimeout
+          kafka: {failureTimeout: 31s}             | /kafka/failureTimeout
           kafka: {properties: {acks: 1}}           | acks
           servers: {replicas: 3}                   | servers
           server: {replica: 3}                     | replica

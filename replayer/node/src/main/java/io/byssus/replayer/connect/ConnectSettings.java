@@ -3,6 +3,7 @@ package io.byssus.replayer.connect;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.runtime.kafka.Replication;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +24,11 @@ public record ConnectSettings(
     KafkaClients kafka,
     Optional<Path> plugins,
     Optional<Path> secrets) {
+  private static final String OVERRIDE = "consumer.override.";
+
+  /** Kafka can refuse our session together with a connector's own value for one of these. */
+  private static final List<String> SESSION_SETTINGS =
+      List.of("session.timeout.ms", "heartbeat.interval.ms", "group.protocol");
 
   /** The group of the workers. */
   String group() {
@@ -32,6 +38,16 @@ public record ConnectSettings(
   /** The name of the group's config, offset or status topic. */
   String topic(String purpose) {
     return group() + "." + purpose;
+  }
+
+  /** Gives a sink connector's consumers the replayers' session, unless it configures its own. */
+  Map<String, String> withSinkSession(Map<String, String> connector) {
+    Map<String, String> all = new HashMap<>(connector);
+    if ((all.containsKey("topics") || all.containsKey("topics.regex"))
+        && SESSION_SETTINGS.stream().noneMatch(name -> all.containsKey(OVERRIDE + name))) {
+      kafka.memberSettings().forEach((name, value) -> all.put(OVERRIDE + name, value.toString()));
+    }
+    return all;
   }
 
   /** The worker's configuration, in Kafka Connect's words. */

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.connect.connector.policy.AllConnectorClientConfigOverridePolicy;
@@ -90,7 +91,10 @@ final class ConnectWorker implements AutoCloseable {
           new KafkaConfigBackingStore(
               worker.getInternalValueConverter(),
               config,
-              refusing(frozen, worker, connectorTopics.addingDefaults(worker)),
+              transformer(
+                  worker,
+                  frozen,
+                  declared -> settings.withSinkSession(connectorTopics.withDefaults(declared))),
               topics,
               clients);
       WorkerHerder herder =
@@ -109,10 +113,12 @@ final class ConnectWorker implements AutoCloseable {
   }
 
   /**
-   * Connect transforms the configuration at each start of a connector or task, which then fails.
+   * Connect transforms the configuration at each start of a connector or task, which fails here if
+   * it is frozen. Defaults are added here too. The stored configuration stays as it was declared,
+   * because replayers of every release compare it with the definition.
    */
-  private static WorkerConfigTransformer refusing(
-      Predicate<String> frozen, Worker worker, WorkerConfigTransformer next) {
+  private static WorkerConfigTransformer transformer(
+      Worker worker, Predicate<String> frozen, UnaryOperator<Map<String, String>> defaults) {
     return new WorkerConfigTransformer(worker, Map.of()) {
       @Override
       public Map<String, String> transform(String connector, Map<String, String> config) {
@@ -120,7 +126,10 @@ final class ConnectWorker implements AutoCloseable {
           throw new ConnectException(
               "connector " + connector + " was not started, because its generation is frozen");
         }
-        return next.transform(connector, config);
+        Map<String, String> resolved = worker.configTransformer().transform(connector, config);
+        return resolved == null || resolved.containsKey("task.class")
+            ? resolved
+            : defaults.apply(resolved);
       }
     };
   }

@@ -6,8 +6,6 @@ import io.byssus.runtime.kafka.Topics;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
-import org.apache.kafka.connect.runtime.Worker;
-import org.apache.kafka.connect.runtime.WorkerConfigTransformer;
 
 /**
  * Gives the topics of connectors the replication of the log: those that a source writes, and the
@@ -35,24 +33,8 @@ final class ConnectorTopics {
     return replication;
   }
 
-  /**
-   * A transformer that adds the replication whenever Connect reads a connector's configuration. The
-   * stored configuration stays as it was declared, because replayers of every release compare it
-   * with the definition.
-   */
-  WorkerConfigTransformer addingDefaults(Worker worker) {
-    return new WorkerConfigTransformer(worker, Map.of()) {
-      @Override
-      public Map<String, String> transform(String connector, Map<String, String> config) {
-        Map<String, String> resolved = worker.configTransformer().transform(connector, config);
-        return resolved == null || resolved.containsKey("task.class")
-            ? resolved
-            : withDefaults(resolved);
-      }
-    };
-  }
-
-  private Map<String, String> withDefaults(Map<String, String> config) {
+  /** Returns a connector's configuration with the replication of its topics. */
+  Map<String, String> withDefaults(Map<String, String> config) {
     Map<String, String> all = new HashMap<>(config);
     for (String prefix : new String[] {SOURCE_TOPICS, DEAD_LETTER_TOPIC}) {
       if (!setsFactor(config, prefix)) {

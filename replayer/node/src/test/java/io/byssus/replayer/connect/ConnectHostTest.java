@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.kafka.EmbeddedKafka;
 import io.byssus.runtime.kafka.KafkaClients;
+import io.byssus.runtime.kafka.Topics;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,13 +18,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.consumer.ConsumerInterceptor;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.AfterAll;
@@ -109,8 +114,9 @@ class ConnectHostTest {
         () -> {
           throw new IllegalStateException("wrong password");
         };
-    try (var replayer =
-        new TestReplayer("errors", "one", kafka.bootstrapServers(), folder.resolve("secrets"))) {
+    // Also shows that a worker accepts a failure timeout between the minimum and the maximum.
+    var clients = new KafkaClients(kafka.bootstrapServers(), Map.of(), Duration.ofSeconds(13));
+    try (var replayer = new TestReplayer("errors", "one", clients, folder.resolve("secrets"))) {
       replayer.want(connectors, Set.of(), 9);
       awaitStates(replayer, connectors, s -> s.error().contains("wrong password"));
       NumberSource.onStart =
@@ -129,6 +135,65 @@ class ConnectHostTest {
       NumberSource.onStart = () -> {};
       proceed.complete(null);
     }
+  }
+
+  /** Records the settings of each connector's consumer once it has received records. */
+  public static final class Receivers implements ConsumerInterceptor<byte[], byte[]> {
+    static final Map<String, Map<String, ?>> SETTINGS = new ConcurrentHashMap<>();
+
+    private Map<String, ?> settings = Map.of();
+
+    @Override
+    public void configure(Map<String, ?> given) {
+      settings = given;
+    }
+
+    @Override
+    public ConsumerRecords<byte[], byte[]> onConsume(ConsumerRecords<byte[], byte[]> records) {
+      SETTINGS.put(String.valueOf(settings.get("test.owner")), settings);
+      return records;
+    }
+
+    @Override
+    public void onCommit(Map<TopicPartition, OffsetAndMetadata> offsets) {}
+
+    @Override
+    public void close() {}
+  }
+
+  @Test
+  void sinksGetTheSessionOfTheFailureTimeoutUnlessTheyConfigureTheirOwn() throws IOException {
+    String name = "session";
+    var clients =
+        new KafkaClients(kafka.bootstrapServers(), Map.of(), KafkaClients.MAX_FAILURE_TIMEOUT);
+    Map<String, Map<String, Map<String, String>>> connectors = new HashMap<>();
+    connectors.put("40", Map.of("numbers", numbers(name)));
+    Map.of(
+            "default", Map.entry("max.poll.records", "100"),
+            "session", Map.entry("session.timeout.ms", "7000"),
+            "heartbeat", Map.entry("heartbeat.interval.ms", "30000"),
+            "protocol", Map.entry("group.protocol", "consumer"))
+        .forEach(
+            (owner, own) -> {
+              Map<String, String> sink = new HashMap<>(collect(name));
+              sink.put("consumer.override." + own.getKey(), own.getValue());
+              sink.put("consumer.override.interceptor.classes", Receivers.class.getName());
+              sink.put("consumer.override.test.owner", owner);
+              connectors.put(owner, Map.of(name, sink));
+            });
+    // A sink that starts before its topic exists would wait for a metadata refresh.
+    try (Topics topics = clients.topics(name)) {
+      topics.create(name, 1, Map.of());
+    }
+    try (var replayer = new TestReplayer(name, "one", clients, folder.resolve("secrets"))) {
+      replayer.want(connectors, Set.of(), 40);
+      awaitStates(replayer, connectors, ConnectorState::running);
+      await().atMost(LIMIT).until(() -> Receivers.SETTINGS.size() == 4);
+    } finally {
+      CollectingSink.VALUES.clear();
+    }
+    assertEquals("30000", Receivers.SETTINGS.get("default").get("session.timeout.ms"));
+    assertEquals("7000", Receivers.SETTINGS.get("session").get("session.timeout.ms"));
   }
 
   /** A leader is fenced if it was paused for so long that another worker led meanwhile. */

@@ -33,9 +33,11 @@ final class TestReplayer implements AutoCloseable {
   }
 
   TestReplayer(String cluster, String nodeId, String bootstrap, Path secrets) throws IOException {
-    settings =
-        new ConnectSettings(
-            cluster, nodeId, new KafkaClients(bootstrap), Optional.empty(), Optional.of(secrets));
+    this(cluster, nodeId, new KafkaClients(bootstrap), secrets);
+  }
+
+  TestReplayer(String cluster, String nodeId, KafkaClients kafka, Path secrets) throws IOException {
+    settings = new ConnectSettings(cluster, nodeId, kafka, Optional.empty(), Optional.of(secrets));
     listener =
         GrpcListener.on(new HostPort("127.0.0.1", 0), new Readiness(), metrics)
             .service(new WorkerCallService(connect))
