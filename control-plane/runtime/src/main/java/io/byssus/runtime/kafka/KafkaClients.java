@@ -90,7 +90,7 @@ public record KafkaClients(
     // A response must arrive whole within that timeout, and a retry asks for the same size.
     all.put("fetch.max.bytes", 4 << 20);
     // Doubles with each failed attempt, so a slow handshake succeeds later.
-    all.put("socket.connection.setup.timeout.ms", failureMillis() / 6);
+    all.put("socket.connection.setup.timeout.ms", failureMillis() / 12);
     all.put("socket.connection.setup.timeout.max.ms", failureMillis());
     all.put("reconnect.backoff.ms", 50);
     all.put("reconnect.backoff.max.ms", 1_000);
