@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * A host vanishes without a word and another takes its address: no reset ends the connections, only
- * silence tells. All in one test, as each has to wait for the same silence.
+ * silence tells.
  */
 @Tag("integration")
 final class VanishedHostTest {
@@ -75,6 +75,26 @@ final class VanishedHostTest {
               .thenAccept(found -> assertTrue(found.isPresent()));
       CompletableFuture.allOf(firstRead, read, administration)
           .get(NOTICED.toSeconds(), TimeUnit.SECONDS);
+    }
+  }
+
+  @Test
+  void aClientThatOnlyWritesReplacesTheConnectionToASilentDispatcher() throws Exception {
+    FaultProxy silent = proxy();
+    FaultProxy live = proxy();
+    try (ByssusClient client =
+        ByssusClient.builder()
+            .endpoints(address(silent), address(live))
+            .retryPolicy(RetryPolicy.defaults().withAttemptTimeout(Duration.ofSeconds(1)))
+            .connectionOptions(ConnectionOptions.defaults().withKeepAlive(PATIENCE))
+            .build()) {
+      Namespace places = client.namespace("places");
+      Awaitility.await()
+          .until(() -> places.put(KEY, "blue").tookEffect() && silent.connections() > 0);
+      silent.set(Passage.DROP);
+      Awaitility.await()
+          .atMost(NOTICED)
+          .until(() -> places.put(KEY, "red").tookEffect() && silent.connections() > 1);
     }
   }
 

@@ -27,7 +27,9 @@ import org.slf4j.LoggerFactory;
 public final class Replayer implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Replayer.class);
   private static final Duration LOOK_PERIOD = Duration.ofMillis(300);
-  private static final long SIGHT_NANOS = 5_000_000_000L;
+
+  /** Longer than one look that waits for a lost broker. */
+  private final long sightNanos;
 
   private final LogIdentityCheck<Long> check;
   private final ScheduledExecutorService lanes;
@@ -55,6 +57,7 @@ public final class Replayer implements AutoCloseable {
    * @param threads how many shards are applied at once
    */
   public Replayer(KafkaClients config, LogIdentity identity, int shardCount, int threads) {
+    this.sightNanos = config.failureTimeout().toNanos() * 5 / 6;
     this.check =
         new LogIdentityCheck<>(
             config, "byssus-replay-probe", identity, shardCount, AclOperation.READ);
@@ -125,7 +128,7 @@ public final class Replayer implements AutoCloseable {
   private boolean logIsOurs() {
     return ours
         && meetings.get() == meetingsBeforeSeenOurs
-        && ElapsedClock.OF_PROCESS.getAsLong() - seenOursNanos < SIGHT_NANOS;
+        && ElapsedClock.OF_PROCESS.getAsLong() - seenOursNanos < sightNanos;
   }
 
   private void metForeign(String clusterId) {

@@ -13,7 +13,7 @@ import java.util.Optional;
  * of "perhaps" much later, and so that a partition without a leader cannot fill the buffer that all
  * shards share; and it is shut while the log is another one or may not be written. A probe opens it
  * again. So does the late acknowledgement, if its offset shows that the log still holds the earlier
- * records: after a broker is lost, a probe can wait seconds for that broker.
+ * records: after a broker is lost, a probe can wait seconds for that broker. A probe still follows.
  *
  * <p>It shuts for good once the log has lost what it had acknowledged: that needs an operator. Two
  * things prove it: an acknowledgement with an offset that the log was known to hold before, and a
@@ -38,6 +38,10 @@ final class ShardGate {
   private String shutBecause =
       "this process has not yet verified that the log topic belongs to this cluster";
   private boolean stalled;
+
+  /** Whether it has stalled since the last probe, even if it has opened again. */
+  private boolean probeOwed;
+
   private String refusedBecause;
   private String lostBecause;
   private long known = -1;
@@ -148,6 +152,7 @@ final class ShardGate {
     refusedBecause = null;
     shutBecause = null;
     stalled = false;
+    probeOwed = false;
     shutIfUnanswered(nowNanos);
   }
 
@@ -175,16 +180,16 @@ final class ShardGate {
     shutBecause = why;
   }
 
-  /** Whether records may not go in: a probe has to look at the log before. */
+  /** Whether records are refused, or have been since the last probe. */
   synchronized boolean shut(long nowNanos) {
     return shutReason(nowNanos).isPresent();
   }
 
-  /** Why records are refused; empty if the gate is open. */
+  /** The reason for {@link #shut}; empty if there is none. */
   synchronized Optional<String> shutReason(long nowNanos) {
     shutIfUnanswered(nowNanos);
     String refusal = lostBecause != null ? lostBecause : refusedBecause;
-    return Optional.ofNullable(refusal != null ? refusal : stalled ? STALLED : shutBecause);
+    return Optional.ofNullable(refusal != null ? refusal : probeOwed ? STALLED : shutBecause);
   }
 
   /** Whether the last look found less than was known before: others are to be asked. */
@@ -196,6 +201,7 @@ final class ShardGate {
     HandOver oldest = inFlight.peekFirst();
     if (oldest != null && nowNanos - oldest.sinceNanos > PATIENCE_NANOS) {
       stalled = true;
+      probeOwed = true;
     }
   }
 

@@ -49,6 +49,9 @@ class ShardGateTest {
     gate.acknowledged(first, 10);
     assertEquals(ErrorCode.LOG_UNAVAILABLE, refusal(5 * SECOND), "the second still waits");
     gate.acknowledged(second, 11);
+    gate.acknowledged(gate.enter(1, 5 * SECOND), 12);
+    assertTrue(gate.shut(5 * SECOND), "a probe is still due");
+    gate.seenOurs(13, 1, 12, 5 * SECOND);
     assertFalse(gate.shut(5 * SECOND));
   }
 
@@ -58,7 +61,7 @@ class ShardGateTest {
     ShardGate.HandOver first = gate.enter(1, 0);
     assertTrue(gate.shut(5 * SECOND));
     gate.acknowledged(first, 0);
-    assertTrue(gate.shut(5 * SECOND));
+    assertEquals(ErrorCode.LOG_UNAVAILABLE, refusal(5 * SECOND));
   }
 
   @Test

@@ -182,6 +182,13 @@ public final class Attempt<Q, R> {
     return sent;
   }
 
+  /** Reports that the dispatcher has not answered the opening of a stream within a time. */
+  public void unanswered(long waitedNanos) {
+    if (waitedNanos >= SILENCE_NANOS) {
+      dispatcher.failed(dispatcher.failure(Status.DEADLINE_EXCEEDED.asRuntimeException(), sent));
+    }
+  }
+
   /** Whether it was stopped before it ended by itself. */
   private synchronized boolean end() {
     boolean stopped = state == State.STOPPED;

@@ -77,6 +77,7 @@ final class DispatchersTest {
     }
     nanos.addAndGet(1_000_000_000L);
     await().until(() -> all.stream().noneMatch(Dispatcher::isAvoided));
+    allAreUsedInTurn();
   }
 
   @ParameterizedTest

@@ -107,10 +107,10 @@ public record KafkaClients(
   }
 
   /**
-   * The request timeout of an admin client that a group's leader uses during a rebalance. The
-   * client may notice the timeout only after twice this time, which must be less than a session.
+   * The request timeout of an admin client that is used during rebalances. The client may notice
+   * the timeout only after twice this time, which must be less than a session.
    */
-  public int assignorTimeoutMillis() {
+  public int rebalanceRequestTimeoutMillis() {
     return failureMillis() / 3;
   }
 

@@ -73,6 +73,7 @@ final class ConnectWorker implements AutoCloseable {
       Map<String, Object> admin = new HashMap<>(config.originals());
       // Asked before anything is open that would have to be closed.
       admin.put("client.id", clients + config.kafkaClusterId() + "-admin");
+      admin.put("request.timeout.ms", settings.kafka().rebalanceRequestTimeoutMillis());
       SharedTopicAdmin topics = new SharedTopicAdmin(admin);
       KafkaOffsetBackingStore offsets =
           new KafkaOffsetBackingStore(

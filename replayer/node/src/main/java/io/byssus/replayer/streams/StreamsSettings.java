@@ -56,7 +56,7 @@ public final class StreamsSettings {
     // The group's leader calls Kafka while it assigns tasks, and loses its session if that is slow.
     ours.put(
         StreamsConfig.adminClientPrefix(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG),
-        context.kafka().assignorTimeoutMillis());
+        context.kafka().rebalanceRequestTimeoutMillis());
     ours.put(StreamsConfig.mainConsumerPrefix(ConsumerConfig.AUTO_OFFSET_RESET_CONFIG), "earliest");
     ours.put(
         StreamsConfig.producerPrefix(ProducerConfig.MAX_REQUEST_SIZE_CONFIG), MOST_RECORD_BYTES);

@@ -144,6 +144,11 @@ final class WriteMessages {
     call.taken();
   }
 
+  /** See {@link Attempt#unanswered}. */
+  void unanswered(long waitedNanos) {
+    call.unanswered(waitedNanos);
+  }
+
   void cancel() {
     call.stop();
   }

@@ -257,9 +257,13 @@ final class WriteStreamCall implements Attempt.Listener<WriteStreamResponse> {
     long dueAt = heardAt + (isIdle() ? idleNanos : attemptNanos);
     if (dueAt - loop.now() > 0) {
       loop.sweepAt(dueAt);
-    } else {
-      broken(NO_RESPONSE);
+      return;
     }
+    // An open stream can also be silent because Kafka is, which says nothing about the dispatcher.
+    if (opened == null) {
+      messages.unanswered(attemptNanos);
+    }
+    broken(NO_RESPONSE);
   }
 
   /** Ends the attempts of all writes of this stream; {@code cause} is null after a normal end. */
