@@ -211,6 +211,17 @@ public final class OffsetBackup {
     }
   }
 
+  /** The copies of a group's offsets. Afterwards, {@link #records} accepts these partitions. */
+  public Map<TopicPartition, Saved> saved(String group, Collection<TopicPartition> partitions) {
+    try (Topics topics = kafka.topics(clusterName)) {
+      identify(topics, partitions);
+      Map<String, Saved> all = read(topics);
+      return partitions.stream()
+          .filter(partition -> all.containsKey(key(group, partition)))
+          .collect(Collectors.toMap(p -> p, p -> all.get(key(group, p))));
+    }
+  }
+
   /** The copies whose keys end with {@code suffix} and have another topic id. */
   private static Stream<Saved> ofDeletedTopics(
       Map<String, Saved> saved, String group, String topic, Uuid id, String suffix) {

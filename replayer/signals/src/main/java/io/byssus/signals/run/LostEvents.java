@@ -2,8 +2,10 @@ package io.byssus.signals.run;
 
 import io.byssus.client.definitions.DefinitionDescription;
 import io.byssus.client.definitions.GenerationDescription;
+import io.byssus.definitions.DefinitionKind;
 import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.family.ReplayerContext;
+import io.byssus.definitions.yaml.DefinitionKinds;
 import io.byssus.definitions.yaml.Definitions;
 import io.byssus.replayer.OffsetBackup;
 import io.byssus.replayer.PartitionScan;
@@ -13,11 +15,12 @@ import io.byssus.signals.spec.EventSpec;
 import io.byssus.signals.spec.SignalSpec;
 import java.time.Clock;
 import java.time.Duration;
-import java.util.HashMap;
+import java.time.temporal.ChronoUnit;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.TopicConfig;
@@ -34,6 +37,8 @@ final class LostEvents {
   private final SignalNames servingNames;
   private final Map<DefinitionName, Integer> inputs;
   private final long appliedMs;
+  private final DefinitionKind<?> kind;
+  private final NeededOffsets needed;
 
   /**
    * Compares the definition's new generation with the serving one.
@@ -57,6 +62,8 @@ final class LostEvents {
             new DefinitionName(definition.kind(), definition.name()),
             serving.number());
     this.inputs = inputs;
+    this.kind = DefinitionKinds.byName().get(definition.kind());
+    this.needed = new NeededOffsets(topics, context.kafka(), servingNames);
     this.appliedMs =
         definition.current().map(wanted -> wanted.applied().toEpochMilli()).orElse(Long.MAX_VALUE);
   }
@@ -65,7 +72,7 @@ final class LostEvents {
   Optional<String> refusal(EventSpec spec) {
     return spec.sources().stream()
         .filter(source -> !source.partial())
-        .flatMap(source -> unsuppliedLoss(source, spec.lifetime(source)).stream())
+        .flatMap(source -> unsuppliedLoss(spec, source).stream())
         .findFirst()
         .map(
             loss ->
@@ -78,11 +85,11 @@ final class LostEvents {
   }
 
   /** History files count as complete, unless the serving generation needed more than the same. */
-  private Optional<String> unsuppliedLoss(EventSource source, Optional<Duration> lifetime) {
+  private Optional<String> unsuppliedLoss(EventSpec spec, EventSource source) {
     if (source.history().isEmpty()) {
-      return loss(source, lifetime);
+      return loss(spec, source);
     }
-    return inheritedLoss(source, lifetime)
+    return inheritedLoss(source, spec.lifetime(source))
         .filter(
             loss ->
                 Definitions.readStored(serving.yaml(), SignalSpec.KIND).sources().stream()
@@ -91,13 +98,12 @@ final class LostEvents {
 
   /** Which events are lost, regardless of {@code partial} and {@code history}; empty if none. */
   Optional<String> loss(EventSpec spec) {
-    return spec.sources().stream()
-        .flatMap(source -> loss(source, spec.lifetime(source)).stream())
-        .findFirst();
+    return spec.sources().stream().flatMap(source -> loss(spec, source).stream()).findFirst();
   }
 
-  private Optional<String> loss(EventSource source, Optional<Duration> lifetime) {
-    return topicLoss(source, lifetime)
+  private Optional<String> loss(EventSpec spec, EventSource source) {
+    Optional<Duration> lifetime = spec.lifetime(source);
+    return topicLoss(spec, source)
         .or(() -> inheritedLoss(source, lifetime))
         .or(() -> source.input().flatMap(input -> inputLoss(input, lifetime)));
   }
@@ -147,9 +153,15 @@ final class LostEvents {
     return lifetime.map(age -> clock.millis() - age.toMillis()).orElse(Long.MIN_VALUE);
   }
 
-  private Optional<String> topicLoss(EventSource source, Optional<Duration> lifetime) {
+  private Optional<String> topicLoss(EventSpec spec, EventSource source) {
     String topic = servingNames.events(source, inputs);
-    if (isLost(topic, lifetime)) {
+    EventSpec served = (EventSpec) Definitions.readStored(serving.yaml(), kind);
+    if (isAdded(source, spec, served)) {
+      return Optional.empty();
+    }
+    long keptMs = keptMs(sharedLifetime(source, spec, served));
+    boolean hasTopics = topics.describe(servingNames.results()).isPresent();
+    if (needed.areDeleted(topic, keptMs, hasTopics)) {
       return Optional.of("the topic " + topic + " has lost its oldest events");
     }
     if (source.input().isPresent()) {
@@ -160,8 +172,7 @@ final class LostEvents {
               input ->
                   "the signal " + input.name() + " keeps only the newest results of each user");
     }
-    long keptMs = keptMs(lifetime);
-    if (topics.describe(servingNames.results()).isEmpty()) {
+    if (!hasTopics) {
       // Kafka was replaced before the new generation was applied, so no lost event is newer.
       return appliedMs > keptMs
           ? Optional.of(
@@ -181,6 +192,34 @@ final class LostEvents {
   }
 
   /**
+   * Whether a source is read in addition to those of the served results. One that replaces another
+   * may be its copy, and a new join drops the results that find no match.
+   */
+  static boolean isAdded(EventSource source, EventSpec spec, EventSpec served) {
+    return spec.events().contains(source)
+        && served.sources().stream().noneMatch(old -> isSame(old, source))
+        && served.sources().stream()
+            .allMatch(old -> spec.sources().stream().anyMatch(kept -> isSame(old, kept)));
+  }
+
+  /** How long an event has a part both in a served result and in a new one; empty: forever. */
+  static Optional<Duration> sharedLifetime(EventSource source, EventSpec spec, EventSpec served) {
+    Comparator<Optional<Duration>> shortestFirst =
+        Comparator.comparing(lifetime -> lifetime.orElse(ChronoUnit.FOREVER.getDuration()));
+    Optional<Duration> before =
+        served.sources().stream()
+            .filter(old -> isSame(old, source))
+            .map(served::lifetime)
+            .max(shortestFirst)
+            .orElse(Optional.empty());
+    return Collections.min(List.of(before, spec.lifetime(source)), shortestFirst);
+  }
+
+  private static boolean isSame(EventSource one, EventSource other) {
+    return one.topic().equals(other.topic()) && one.signal().equals(other.signal());
+  }
+
+  /**
    * Whether a compacted topic lacks an offset before a record that is newer than {@code keptMs}.
    * Compaction does not move a partition's first offset. Transaction markers count as gaps, too.
    */
@@ -191,6 +230,7 @@ final class LostEvents {
     }
     List<TopicPartition> partitions = topics.partitions(topic);
     Map<TopicPartition, Long> next = topics.offsets(partitions, OffsetSpec.earliest());
+    needed.read(partitions, keptMs).forEach((at, first) -> next.merge(at, first, Math::max));
     Map<TopicPartition, Long> ends = topics.ends(partitions);
     try (var reader =
         context.kafka().consumer(topic + ".gaps", Map.of("isolation.level", "read_uncommitted"))) {
@@ -217,29 +257,7 @@ final class LostEvents {
 
   /** Whether Kafka has removed what was deleted: some at the beginning is missing. */
   private boolean isCompacted(String topic) {
-    return offsets(topics.partitions(topic), OffsetSpec.forTimestamp(0)).values().stream()
-        .anyMatch(first -> first.offset() > 0);
-  }
-
-  /** Whether events are gone whose results would still be kept. */
-  private boolean isLost(String topic, Optional<Duration> lifetime) {
-    List<TopicPartition> partitions = topics.partitions(topic);
-    boolean any =
-        offsets(partitions, OffsetSpec.earliest()).values().stream()
-            .anyMatch(first -> first.offset() > 0);
-    if (!any || lifetime.isEmpty()) {
-      return any;
-    }
-    long kept = clock.millis() - lifetime.get().toMillis();
-    // Of a partition without records nobody knows how old they were.
-    return offsets(partitions, OffsetSpec.forTimestamp(0)).values().stream()
-        .anyMatch(first -> first.timestamp() < 0 || first.timestamp() > kept);
-  }
-
-  private Map<TopicPartition, ListOffsetsResultInfo> offsets(
-      List<TopicPartition> partitions, OffsetSpec spec) {
-    Map<TopicPartition, OffsetSpec> question = new HashMap<>();
-    partitions.forEach(partition -> question.put(partition, spec));
-    return Topics.get(topics.admin().listOffsets(question).all(), "read offsets of " + partitions);
+    return topics.offsets(topics.partitions(topic), OffsetSpec.forTimestamp(0)).values().stream()
+        .anyMatch(first -> first > 0);
   }
 }

@@ -187,6 +187,10 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
     var setup = new SignalSetup(names, plan, context, opened);
     setup.checkSources();
     inheritance = new InheritanceDecider(opened, context, CLOCK).decide(names, plan.spec(), inputs);
+    var needed = new NeededOffsets(opened, context.kafka(), names);
+    if (!inheritance.inherits()) {
+      setup.recordStart(needed);
+    }
     results = setup.prepareTopics();
     try {
       if (inheritance.inherits()) {
@@ -201,7 +205,7 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
       progress = "";
     }
     topics = opened;
-    sources = new SourceWatcher(opened, plan.events());
+    sources = new SourceWatcher(opened, plan, needed, CLOCK);
     markedComplete = false;
     clock = Optional.empty();
     environment.update(opened);

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.TopicPartition;
@@ -40,6 +41,21 @@ record SignalSetup(SignalNames names, SignalPlan plan, ReplayerContext context, 
         throw new UnknownTopicOrPartitionException(
             "there is no topic " + source + "; processing starts once it exists");
       }
+    }
+  }
+
+  /**
+   * Records what the source topics had lost before the generation started. Call it before {@link
+   * #prepareTopics}, and only if the generation inherits nothing.
+   */
+  void recordStart(NeededOffsets needed) {
+    BooleanSupplier unstarted = () -> topics.describe(names.results()).isEmpty();
+    if (unstarted.getAsBoolean()) {
+      plan.events().stream()
+          .distinct()
+          .filter(topic -> !plan.histories().containsKey(topic))
+          .forEach(
+              topic -> needed.recordStart(topic, () -> unstarted.getAsBoolean() && !isBuilt()));
     }
   }
 
