@@ -260,7 +260,8 @@ final class DispatcherAssembly implements NodeRuntime.Assembly {
     AdminService admin =
         new AdminService(leader, new NamespaceIds(map::current), sizer, eventTopics);
     TailService tails = new TailService(reads, System::nanoTime);
-    DefinitionService definitions = new DefinitionService(leader, context::clusterName);
+    DefinitionService definitions =
+        new DefinitionService(leader, context::clusterName, () -> map.current().format());
     List<BindableService> blocking = new ArrayList<>();
     families.forEach(family -> blocking.addAll(family.dispatcherServices(context)));
     blocking.addAll(

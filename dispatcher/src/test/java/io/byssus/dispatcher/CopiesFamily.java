@@ -29,6 +29,12 @@ public final class CopiesFamily implements Family {
       return new Needs().topic(source.table());
     }
 
+    /** The test's cluster has format 1. */
+    @Override
+    public Map<String, Integer> settingFormats(Source source) {
+      return Map.of("partitions", source.partitions() > 100 ? 4 : 1);
+    }
+
     @Override
     public Source read(Section spec) {
       return new Source(

@@ -108,6 +108,15 @@ class DefinitionTest {
   }
 
   @Test
+  void aSettingOfALaterClusterFormatIsRefused() {
+    ByssusException early = refused(source("wide", "  partitions: 200\n"));
+    assertEquals(ErrorCode.FORMAT_NOT_RAISED, early.code());
+    assertTrue(
+        early.getMessage().startsWith("'partitions' in Source wide needs cluster format 4"),
+        early::toString);
+  }
+
+  @Test
   void everyProblemIsNamedWithItsPlace() {
     apply(source("sakila", ""));
     assertEquals(

@@ -5,6 +5,8 @@ import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.ReadsTopics;
 import io.byssus.definitions.yaml.CheckedDefinition;
 import io.byssus.definitions.yaml.Definitions;
+import io.byssus.model.ByssusException;
+import io.byssus.model.ErrorCode;
 import io.byssus.proto.definitions.v1.AppliedDefinition;
 import io.byssus.proto.definitions.v1.DefinitionChange;
 import io.byssus.proto.definitions.v1.Generation;
@@ -40,7 +42,7 @@ final class DefinitionApplier {
   /**
    * Reads the text, and checks the caller's permissions before anything is looked up.
    *
-   * @throws io.byssus.model.ByssusException INVALID_REQUEST with every problem; PERMISSION_DENIED
+   * @throws ByssusException INVALID_REQUEST with every problem; PERMISSION_DENIED
    */
   DefinitionApplier(StoredDefinitions stored, DefinitionAccess access, String yaml) {
     this.stored = stored;
@@ -79,6 +81,24 @@ final class DefinitionApplier {
     }
     if (!problems.isEmpty()) {
       throw DefinitionProblems.refusal(problems);
+    }
+  }
+
+  /** Throws FORMAT_NOT_RAISED if a process that cannot read one of the settings may still run. */
+  void refuseNewerSettings(int clusterFormat) {
+    for (CheckedDefinition definition : definitions) {
+      DefinitionAccess.kindOf(definition.name())
+          .settingFormats(definition.spec())
+          .forEach(
+              (setting, format) -> {
+                if (format > clusterFormat) {
+                  throw new ByssusException(
+                      ErrorCode.FORMAT_NOT_RAISED,
+                      ("'%s' in %s needs cluster format %d; upgrade all processes, then run"
+                              + " 'byssus admin finish-upgrade'")
+                          .formatted(setting, definition.name(), format));
+                }
+              });
     }
   }
 

@@ -29,16 +29,20 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 /** The definitions API. */
 public final class DefinitionService implements BindableService {
   private final StoredDefinitions stored;
   private final Supplier<String> clusterName;
+  private final IntSupplier clusterFormat;
   private final DefinitionEndpoints endpoints = new DefinitionEndpoints();
 
   /** A service that stores nothing itself. */
-  public DefinitionService(LeaderCalls leader, Supplier<String> clusterName) {
+  public DefinitionService(
+      LeaderCalls leader, Supplier<String> clusterName, IntSupplier clusterFormat) {
+    this.clusterFormat = clusterFormat;
     this.clusterName = clusterName;
     stored = new StoredDefinitions(leader);
   }
@@ -67,6 +71,7 @@ public final class DefinitionService implements BindableService {
   private ApplyDefinitionsResponse applyDefinitions(ApplyDefinitionsRequest request) {
     DefinitionApplier text = new DefinitionApplier(stored, access(), request.getYaml());
     text.refuseUnsafeSettings(clusterName.get());
+    text.refuseNewerSettings(clusterFormat.getAsInt());
     return ApplyDefinitionsResponse.newBuilder()
         .addAllApplied(text.apply(request.getValidateOnly()))
         .build();

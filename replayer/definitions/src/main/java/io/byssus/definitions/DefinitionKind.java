@@ -41,6 +41,14 @@ public interface DefinitionKind<T> {
     return List.of();
   }
 
+  /**
+   * The settings of a spec that an earlier release cannot read, each with the cluster format from
+   * which it may be applied.
+   */
+  default Map<String, Integer> settingFormats(T spec) {
+    return Map.of();
+  }
+
   /** What a definition reads, besides the definitions that it references. */
   default List<Endpoint> reads(T spec) {
     return spec instanceof ReadsTopics reader

@@ -186,7 +186,7 @@ final class ResultEraser implements AutoCloseable {
     return at.isEmpty()
         || (plan.spec() instanceof SessionSpec session
             && session.windows().isPresent()
-            && SignalKey.timeMs(at) + session.windows().get().size().toMillis() > untilMs);
+            && SignalKey.timeMs(at) >= session.windows().get().current(untilMs).startMs());
   }
 
   @Override

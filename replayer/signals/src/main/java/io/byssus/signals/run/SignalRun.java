@@ -306,6 +306,7 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
             .setRecords(counts.all())
             .setLagRecords(lag)
             .addAllWarnings(backup.warnings());
+    events.addAllWarnings(plan.spec().warnings());
     eraser.warning().ifPresent(events::addWarnings);
     inheritance.warning(CLOCK.millis()).ifPresent(events::addWarnings);
     if (counts.deadLetters() > 0) {

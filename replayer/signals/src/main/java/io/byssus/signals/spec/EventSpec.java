@@ -23,6 +23,11 @@ public sealed interface EventSpec extends ReadsTopics permits SignalSpec, Segmen
    */
   Optional<Duration> lifetime(EventSource source);
 
+  /** The settings that may not do what their author expects; a sentence each. */
+  default List<String> warnings() {
+    return List.of();
+  }
+
   /** Whether the state of a user's events is stored under that user, and not under join keys. */
   default boolean isKeyedByUser() {
     return true;

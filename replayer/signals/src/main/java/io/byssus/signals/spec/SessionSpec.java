@@ -1,20 +1,24 @@
 package io.byssus.signals.spec;
 
 import io.byssus.definitions.DefinitionKind;
+import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.Needs;
 import io.byssus.runtime.config.Section;
 import java.time.Duration;
+import java.time.ZoneOffset;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Events of a user that belong together, and what they come to.
  *
  * @param events their sources
  * @param gap a session ends when nothing has happened for so long; empty where there are windows
- * @param windows windows of a fixed size instead
+ * @param windows the windows of 'windows' or 'calendar' instead
  * @param values what is computed, beside the number of events
  * @param age how long after its end a session is kept; empty: forever
  * @param partitions of the topic of results; fixed for a generation
@@ -33,51 +37,50 @@ public record SessionSpec(
   /** Its kind. */
   public static final DefinitionKind<SessionSpec> KIND = new Kind();
 
-  private static final Duration SHORTEST = Duration.ofMillis(1);
-  private static final Duration LONGEST = Duration.ofDays(366);
-  private static final int MOST_WINDOWS = 100;
+  static final Duration SHORTEST = Duration.ofMillis(1);
+  static final Duration LONGEST = Duration.ofDays(366);
   private static final int MOST_VALUES = 20;
+  private static final int CALENDAR_FORMAT = 4;
 
   public SessionSpec {
     values = List.copyOf(values);
   }
 
-  /**
-   * Windows of a fixed size, each beginning a step after the last.
-   *
-   * @param size how long each is
-   * @param step how long after one the next begins
-   */
-  public record Windows(Duration size, Duration step) {
-    private static Windows read(Section r) {
-      r.about(
-          "groups events into time windows of a fixed size, as an alternative to sessions that end"
-              + " after a 'gap' of inactivity");
-      Duration size =
-          r.duration("size", SHORTEST, LONGEST).about("how long each window is").required();
-      var windows =
-          new Windows(
-              size,
-              r.duration("step", SHORTEST, LONGEST)
-                  .about("the interval between the starts of two windows; by default the size")
-                  .orElse(size));
-      long overlapping = windows.size().toMillis() / Math.max(1, windows.step().toMillis());
-      if (windows.step().compareTo(size) > 0) {
-        r.problem("step", "must not be longer than size, or events would fall between windows");
-      } else if (overlapping > MOST_WINDOWS) {
-        r.problem(
-            "step",
-            "puts an event into "
-                + overlapping
-                + " windows; the limit is 100, so use a longer step or a shorter size");
-      }
-      return windows;
+  /** Checks the size and the step of windows, which have the same unit. */
+  static void checkStep(Section r, long size, long step) {
+    long overlapping = size / Math.max(1, step);
+    if (step > size) {
+      r.problem("step", "must not be longer than size, or events would fall between windows");
+    } else if (overlapping > Windows.MAX_OVERLAP) {
+      r.problem(
+          "step",
+          "puts an event into "
+              + overlapping
+              + " windows; the limit is 100, so use a longer step or a shorter size");
     }
   }
 
   @Override
+  public List<String> warnings() {
+    if (!(windows.orElse(null) instanceof FixedWindows)) {
+      return List.of();
+    }
+    return events.stream()
+        .flatMap(source -> source.time().format().zone().stream())
+        .filter(zone -> !zone.normalized().equals(ZoneOffset.UTC))
+        .limit(1)
+        .map(
+            zone ->
+                "'windows' are aligned to UTC; 'timeZone' applies only to event times without a UTC"
+                    + " offset. For the days, weeks or months of "
+                    + zone
+                    + ", replace 'windows' with 'calendar'")
+        .toList();
+  }
+
+  @Override
   public Optional<Duration> lifetime(EventSource source) {
-    return age.map(kept -> kept.plus(gap.orElseGet(() -> windows.orElseThrow().size())));
+    return age.map(kept -> kept.plus(gap.orElseGet(() -> windows.orElseThrow().maxSize())));
   }
 
   private static final class Kind implements DefinitionKind<SessionSpec> {
@@ -92,22 +95,39 @@ public record SessionSpec(
     }
 
     @Override
+    public Map<String, Integer> settingFormats(SessionSpec spec) {
+      return spec.windows().orElse(null) instanceof CalendarWindows
+          ? Map.of("calendar", CALENDAR_FORMAT)
+          : Map.of();
+    }
+
+    @Override
+    public List<String> warnings(SessionSpec spec, Map<DefinitionName, Object> inputs) {
+      return spec.warnings();
+    }
+
+    @Override
     public SessionSpec read(Section spec) {
       spec.about("groups each user's events into sessions and computes aggregates");
+      List<EventSource> events = EventSource.readAll(spec);
+      Optional<Duration> gap =
+          spec.duration("gap", SHORTEST, LONGEST)
+              .about("the period of inactivity that ends a session")
+              .optional();
+      Optional<Windows> fixed = spec.optionalSection("windows", FixedWindows::read);
+      Optional<Windows> calendar = spec.optionalSection("calendar", CalendarWindows::read);
       var session =
           new SessionSpec(
-              EventSource.readAll(spec),
-              spec.duration("gap", SHORTEST, LONGEST)
-                  .about("the period of inactivity that ends a session")
-                  .optional(),
-              spec.optionalSection("windows", Windows::read),
+              events,
+              gap,
+              fixed.or(() -> calendar),
               spec.sections("values", SessionValue::read)
                   .about("the aggregates to compute, in addition to the number of events")
                   .orElse(List.of()),
               SignalSpec.keepFor(spec, "how long a session is kept after it ends"),
               SignalSpec.partitions(spec));
-      if (session.gap().isPresent() == session.windows().isPresent()) {
-        spec.problem("gap", "exactly one of 'gap' and 'windows' must be set");
+      if (Stream.of(gap, fixed, calendar).filter(Optional::isPresent).count() != 1) {
+        spec.problem("gap", "exactly one of 'gap', 'windows' and 'calendar' must be set");
       }
       if (session.values().size() > MOST_VALUES) {
         spec.problem("values", "has " + session.values().size() + " entries; the limit is 20");

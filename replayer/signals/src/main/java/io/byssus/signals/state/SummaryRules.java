@@ -128,7 +128,8 @@ abstract class SummaryRules extends Rules {
         break;
       }
       if (closesMs(summary) > fromMs) {
-        if (step.mustYield()) {
+        // Two calendar windows can end together, and a later step would skip the second.
+        if (closesMs(summary) > state.reachedMs && step.mustYield()) {
           return false;
         }
         state.reachedMs = closesMs(summary);

@@ -1,35 +1,29 @@
 package io.byssus.signals.state;
 
 import io.byssus.signals.spec.SessionSpec;
+import io.byssus.signals.spec.Windows;
 import io.byssus.signals.state.Section.Entry;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Windows of a fixed size, each beginning one step after the previous one. */
+/** A summary for each of the {@link Windows} that has an event. */
 final class WindowRules extends SummaryRules {
-  private final long sizeMs;
-  private final long stepMs;
+  private final Windows layout;
 
   WindowRules(SessionSpec spec) {
-    this(spec, spec.windows().orElseThrow());
-  }
-
-  private WindowRules(SessionSpec spec, SessionSpec.Windows windows) {
-    super(spec, 0, windows.size().toMillis());
-    this.sizeMs = windows.size().toMillis();
-    this.stepMs = windows.step().toMillis();
+    super(spec, 0, spec.windows().orElseThrow().maxSize().toMillis());
+    this.layout = spec.windows().orElseThrow();
   }
 
   @Override
   List<Summary> summariesAt(KeyState state, long timeMs, boolean create, Step step) {
     List<Summary> windows = new ArrayList<>();
-    long lastStartMs = Math.floorDiv(timeMs, stepMs) * stepMs;
-    for (long startMs = lastStartMs; startMs + sizeMs > timeMs; startMs -= stepMs) {
-      Summary window = get(state, Keys.of(startMs));
+    for (Windows.Window span : layout.containing(timeMs)) {
+      Summary window = get(state, Keys.of(span.startMs()));
       if (window != null) {
         windows.add(window);
       } else if (create) {
-        windows.add(create(state, startMs, startMs + sizeMs));
+        windows.add(create(state, span.startMs(), span.endMs()));
       }
     }
     return windows;
@@ -37,7 +31,8 @@ final class WindowRules extends SummaryRules {
 
   @Override
   void withdraw(KeyState state, long forgottenMs, Step step) {
-    for (Entry entry : state.section(SUMMARIES).range(Keys.of(forgottenMs - sizeMs), Keys.LAST)) {
+    long firstMs = layout.current(forgottenMs).startMs();
+    for (Entry entry : state.section(SUMMARIES).range(Keys.of(firstMs), Keys.LAST)) {
       step.delete(row(state, read(state, entry)));
     }
   }
