@@ -38,7 +38,8 @@ export async function readResults(sources, user, { from = -Infinity, to }, signa
       const found = (own?.results ?? []).map((result) => entry(source, result));
       const oldest = found.at(-1);
       if (own?.more && oldest && oldest.start >= from) cut = Math.max(cut, oldest.start);
-      entries.push(...found);
+      const showsPresent = source.kind === 'Session' && to === undefined;
+      entries.push(...(showsPresent ? await untilCurrent(found, user, signal) : found));
     }
   }
   const first = Math.max(from, cut);
@@ -48,6 +49,21 @@ export async function readResults(sources, user, { from = -Infinity, to }, signa
       .sort((a, b) => b.start - a.start),
     cut: Number.isFinite(cut) ? cut : undefined,
   };
+}
+
+/**
+ * Omits the sliding windows that start after the current one, because they hold only a part of its events.
+ * @param {Entry[]} sessions of one definition, newest first
+ * @param {string} user
+ * @param {AbortSignal} signal
+ */
+async function untilCurrent(sessions, user, signal) {
+  const [newest, next] = sessions;
+  if (!newest || !next || (next.end ?? 0) <= newest.start) return sessions;
+  const request = { name: newest.name, users: [user] };
+  const { results } = await call('byssus.signals.v1.SignalService/GetCurrent', request, signal);
+  const current = results[0]?.results[0];
+  return current ? sessions.filter(({ start }) => start <= Number(current.timeMs)) : sessions;
 }
 
 /**

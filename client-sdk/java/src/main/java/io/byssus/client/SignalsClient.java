@@ -7,6 +7,7 @@ import io.byssus.client.signals.Signal;
 import io.byssus.client.signals.SignalQuery;
 import io.byssus.client.signals.UserSignals;
 import io.byssus.proto.signals.v1.ForgetUsersRequest;
+import io.byssus.proto.signals.v1.GetCurrentRequest;
 import io.byssus.proto.signals.v1.ListMembersRequest;
 import io.byssus.proto.signals.v1.ListMembersResponse;
 import io.byssus.proto.signals.v1.QueryRequest;
@@ -14,6 +15,7 @@ import io.byssus.proto.signals.v1.Result;
 import io.byssus.proto.signals.v1.SendEventsRequest;
 import io.byssus.proto.signals.v1.SignalServiceGrpc;
 import io.byssus.proto.signals.v1.UserResults;
+import io.grpc.Status;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
@@ -63,9 +65,28 @@ public final class SignalsClient {
     return query(SignalQuery.of(name, user).latest(count)).get(0).signals();
   }
 
-  /** The latest session of a user, which may still grow; empty: there is none. */
+  /**
+   * The latest session of a user, which may still grow; empty if there is none. If the definition
+   * has windows, it is the window that includes the present time and ends first, and empty if the
+   * user has no event in that window.
+   */
   public Optional<Signal> session(String name, String user) {
-    return latest(name, user, 1).stream().findFirst();
+    GetCurrentRequest request = GetCurrentRequest.newBuilder().setName(name).addUsers(user).build();
+    try {
+      return client
+          .call(client.defaults().readDeadline(), SignalServiceGrpc.getGetCurrentMethod(), request)
+          .getResults(0)
+          .getResultsList()
+          .stream()
+          .findFirst()
+          .map(SignalsClient::signal);
+    } catch (RefusedException e) {
+      if (Status.fromThrowable(e).getCode() != Status.Code.UNIMPLEMENTED) {
+        throw e;
+      }
+      // A dispatcher of an earlier release can only return the result that starts last.
+      return latest(name, user, 1).stream().findFirst();
+    }
   }
 
   /** Whether a user is a member of a segment now. */

@@ -3,6 +3,8 @@ package io.byssus.cli;
 import com.google.protobuf.ByteString;
 import io.byssus.proto.signals.v1.ListMembersRequest;
 import io.byssus.proto.signals.v1.ListMembersResponse;
+import io.byssus.proto.signals.v1.QueryRequest;
+import io.byssus.proto.signals.v1.QueryResponse;
 import io.byssus.proto.signals.v1.SendEventsRequest;
 import io.byssus.proto.signals.v1.SendEventsResponse;
 import io.byssus.proto.signals.v1.SignalServiceGrpc.SignalServiceImplBase;
@@ -28,6 +30,15 @@ final class FakeSignals extends SignalServiceImplBase {
     }
     events.addAll(request.getEventsList());
     caller.onNext(SendEventsResponse.getDefaultInstance());
+    caller.onCompleted();
+  }
+
+  /** GetCurrent is not implemented, as in a dispatcher of an earlier release. */
+  @Override
+  public void query(QueryRequest request, StreamObserver<QueryResponse> caller) {
+    QueryResponse.Builder response = QueryResponse.newBuilder();
+    response.addResultsBuilder().addResultsBuilder().setValue("{\"count\":1}");
+    caller.onNext(response.build());
     caller.onCompleted();
   }
 

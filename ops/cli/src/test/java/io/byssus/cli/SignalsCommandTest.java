@@ -78,6 +78,12 @@ class SignalsCommandTest {
   }
 
   @Test
+  void aSessionIsReadFromADispatcherOfAnEarlierRelease() {
+    expect(ExitCodes.OK, "signals", "session", "visits", "ada");
+    assertEquals("{\"start\":\"1970-01-01T00:00:00Z\",\"count\":1}", command.text().strip());
+  }
+
+  @Test
   void currentMembersAreNotListedForAnEarlierTime() {
     expect(ExitCodes.USAGE, "signals", "members", "fans", "--at", "30d");
     assertError("--at needs a USER");

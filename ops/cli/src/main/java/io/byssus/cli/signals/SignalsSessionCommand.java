@@ -8,10 +8,13 @@ import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** {@code byssus signals session}: the latest session of a user. */
+/** {@code byssus signals session}: the latest session or the current window of a user. */
 @Command(
     name = "session",
-    description = "Prints the latest session of a user as JSON. The session may still be open.",
+    description = {
+      "Prints the latest session of a user as JSON. The session may still be open.",
+      "If the Session has windows, prints the window that includes the present time and ends first."
+    },
     footer = {"", "Example:", "  byssus signals session visits visitor-7"})
 final class SignalsSessionCommand extends ClientCommand {
 
@@ -29,7 +32,7 @@ final class SignalsSessionCommand extends ClientCommand {
             streams
                 .out()
                 .println("{\"start\":\"" + found.time() + "\"," + found.value().substring(1)),
-        () -> streams.err().println(user + " had no session"));
+        () -> streams.err().println(user + " had no session, or no event in the current window"));
     return session.isPresent() ? ExitCodes.OK : ExitCodes.NOT_FOUND;
   }
 }

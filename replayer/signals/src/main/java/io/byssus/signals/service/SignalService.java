@@ -3,6 +3,7 @@ package io.byssus.signals.service;
 import io.byssus.clustermap.ClusterImage;
 import io.byssus.clustermap.ControlPlaneClient;
 import io.byssus.definitions.family.StoreReads;
+import io.byssus.definitions.family.StoredGenerations;
 import io.byssus.expressions.CelExpression;
 import io.byssus.expressions.JsonValues;
 import io.byssus.model.ByssusException;
@@ -13,6 +14,8 @@ import io.byssus.model.Limits;
 import io.byssus.model.NamespaceNames;
 import io.byssus.proto.signals.v1.ForgetUsersRequest;
 import io.byssus.proto.signals.v1.ForgetUsersResponse;
+import io.byssus.proto.signals.v1.GetCurrentRequest;
+import io.byssus.proto.signals.v1.GetCurrentResponse;
 import io.byssus.proto.signals.v1.ListMembersRequest;
 import io.byssus.proto.signals.v1.ListMembersResponse;
 import io.byssus.proto.signals.v1.QueryRequest;
@@ -26,6 +29,7 @@ import io.byssus.signals.forget.ForgetRequestWriter;
 import io.byssus.signals.spec.SignalKey;
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
+import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -43,6 +47,7 @@ public final class SignalService implements BindableService, AutoCloseable {
 
   private final StoreReads reads;
   private final Supplier<ClusterImage> map;
+  private final CurrentResults current;
   private final EventSender sender;
   private final ForgetRequestWriter forgetRequests;
 
@@ -57,6 +62,9 @@ public final class SignalService implements BindableService, AutoCloseable {
     this.forgetRequests = forgetRequests;
     this.reads = reads;
     this.map = map;
+    this.current =
+        new CurrentResults(
+            reads, map, page -> StoredGenerations.page(controlPlane, page), Clock.systemUTC());
     this.sender = new EventSender(kafka, clusterName, new EventTopics(controlPlane));
   }
 
@@ -64,6 +72,7 @@ public final class SignalService implements BindableService, AutoCloseable {
   public ServerServiceDefinition bindService() {
     return Rpcs.of(SignalServiceGrpc.getServiceDescriptor())
         .async(SignalServiceGrpc.getQueryMethod(), this::query, SignalService::readable)
+        .async(SignalServiceGrpc.getGetCurrentMethod(), this::getCurrent, SignalService::readable)
         .async(SignalServiceGrpc.getListMembersMethod(), this::listMembers, SignalService::readable)
         .unary(SignalServiceGrpc.getSendEventsMethod(), this::sendEvents)
         .unary(SignalServiceGrpc.getForgetUsersMethod(), this::forgetUsers)
@@ -73,6 +82,14 @@ public final class SignalService implements BindableService, AutoCloseable {
   CompletableFuture<QueryResponse> query(QueryRequest request) {
     Optional<CelExpression> filter = check(request);
     return new ResultQuery(reads, request, filter).run();
+  }
+
+  private CompletableFuture<GetCurrentResponse> getCurrent(GetCurrentRequest request) {
+    FieldChecks fields = new FieldChecks();
+    NamespaceNames.problem(request.getName()).ifPresent(p -> fields.problem("name", p));
+    users(fields, request.getUsersList());
+    fields.finish();
+    return current.get(request);
   }
 
   CompletableFuture<ListMembersResponse> listMembers(ListMembersRequest request) {
@@ -135,7 +152,7 @@ public final class SignalService implements BindableService, AutoCloseable {
   private static Optional<CelExpression> check(QueryRequest request) {
     FieldChecks fields = new FieldChecks();
     count(fields, "names", request.getNamesCount(), MOST_NAMES);
-    count(fields, "users", request.getUsersCount(), MOST_USERS);
+    users(fields, request.getUsersList());
     fields.atMost(
         "names times users",
         (long) request.getNamesCount() * request.getUsersCount(),
@@ -144,11 +161,6 @@ public final class SignalService implements BindableService, AutoCloseable {
     for (int i = 0; i < request.getNamesCount(); i++) {
       String field = "names[" + i + "]";
       NamespaceNames.problem(request.getNames(i)).ifPresent(p -> fields.problem(field, p));
-    }
-    for (int i = 0; i < request.getUsersCount(); i++) {
-      if (request.getUsers(i).isEmpty()) {
-        fields.problem("users[" + i + "]", "is empty");
-      }
     }
     fields.atMost(
         "latest",
@@ -169,6 +181,15 @@ public final class SignalService implements BindableService, AutoCloseable {
     }
     fields.finish();
     return filter;
+  }
+
+  private static void users(FieldChecks fields, List<String> users) {
+    count(fields, "users", users.size(), MOST_USERS);
+    for (int i = 0; i < users.size(); i++) {
+      if (users.get(i).isEmpty()) {
+        fields.problem("users[" + i + "]", "is empty");
+      }
+    }
   }
 
   private static void count(FieldChecks fields, String field, int count, int most) {

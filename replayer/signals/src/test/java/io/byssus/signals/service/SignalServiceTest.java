@@ -1,6 +1,7 @@
 package io.byssus.signals.service;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -12,6 +13,8 @@ import io.byssus.clustermap.PeerCredentials;
 import io.byssus.definitions.family.StoreReads;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
+import io.byssus.proto.internal.v1.ClusterMap;
+import io.byssus.proto.internal.v1.ListStoredDefinitionsResponse;
 import io.byssus.proto.kv.v1.Key;
 import io.byssus.proto.kv.v1.MultiScanRequest;
 import io.byssus.proto.kv.v1.MultiScanResponse;
@@ -24,6 +27,7 @@ import io.byssus.proto.kv.v1.ScanResult;
 import io.byssus.proto.kv.v1.ScanShardRequest;
 import io.byssus.proto.kv.v1.ScanShardResponse;
 import io.byssus.proto.signals.v1.ForgetUsersRequest;
+import io.byssus.proto.signals.v1.GetCurrentRequest;
 import io.byssus.proto.signals.v1.ListMembersRequest;
 import io.byssus.proto.signals.v1.ListMembersResponse;
 import io.byssus.proto.signals.v1.QueryRequest;
@@ -34,6 +38,8 @@ import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.signals.forget.ForgetRequestWriter;
 import io.byssus.signals.spec.SignalKey;
 import java.time.Clock;
+import java.time.Instant;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -46,6 +52,7 @@ import org.junit.jupiter.api.Test;
 
 final class SignalServiceTest {
   private static final int SHARDS = 3;
+  private static final long DAY_MS = 86_400_000;
 
   /** Answers in pages of three records: less than the store does. */
   private static final class FakeReads implements StoreReads {
@@ -167,6 +174,43 @@ final class SignalServiceTest {
     }
     assertEquals(List.of("1", "7", "8", "9", "10", "11", "12"), query(QueryRequest.newBuilder()));
     assertEquals(List.of("12", "11"), query(QueryRequest.newBuilder().setLatest(2)));
+  }
+
+  /** The start of ada's current result in a Session with these settings, as a day of 1970. */
+  private List<Long> current(String settings, int today) {
+    String yaml = "{metadata: {name: month}, spec: {topic: orders, %s}}".formatted(settings);
+    var stored = ListStoredDefinitionsResponse.newBuilder();
+    stored.addDefinitionsBuilder().addGenerationsBuilder().setNumber(7).setYaml(yaml);
+    var map = ClusterMap.newBuilder();
+    map.addNamespacesBuilder()
+        .setServedAs("month")
+        .getRulesBuilder()
+        .setNamespaceId(1)
+        .setName("_session-month-7");
+    Clock noon = Clock.fixed(Instant.ofEpochMilli(today * DAY_MS + DAY_MS / 2), ZoneOffset.UTC);
+    UserResults found =
+        new CurrentResults(reads, () -> ClusterImage.of(map.build()), page -> stored.build(), noon)
+            .get(GetCurrentRequest.newBuilder().setName("month").addUsers("ada").build())
+            .join()
+            .getResults(0);
+    assertFalse(found.getMore());
+    return found.getResultsList().stream().map(result -> result.getTimeMs() / DAY_MS).toList();
+  }
+
+  @Test
+  void theCurrentWindowEndsNextAndAnIdleUserHasNone() {
+    // The windows of one event on day 100.
+    for (int day = 71; day <= 100; day++) {
+      reads.records.put("ada " + SignalKey.time(day * DAY_MS), "{}");
+    }
+    String sliding = "windows: {size: 30d, step: 1d}";
+    assertEquals(List.of(71L), current(sliding, 100));
+    assertEquals(List.of(100L), current(sliding, 129));
+    assertEquals(List.of(), current(sliding, 130));
+    assertEquals(List.of(), current(sliding, 99));
+    assertEquals(List.of(90L), current("calendar: {unit: month, timeZone: UTC}", 100));
+    assertEquals(List.of(), current("windows: {size: 1d}", 101));
+    assertEquals(List.of(100L), current("gap: 1h", 200));
   }
 
   @Test

@@ -1,0 +1,124 @@
+package io.byssus.signals.service;
+
+import io.byssus.clustermap.ClusterImage;
+import io.byssus.definitions.family.StoreReads;
+import io.byssus.definitions.yaml.Definitions;
+import io.byssus.model.ByssusException;
+import io.byssus.model.ErrorCode;
+import io.byssus.proto.internal.v1.ListStoredDefinitionsRequest;
+import io.byssus.proto.internal.v1.ListStoredDefinitionsResponse;
+import io.byssus.proto.signals.v1.GetCurrentRequest;
+import io.byssus.proto.signals.v1.GetCurrentResponse;
+import io.byssus.proto.signals.v1.QueryRequest;
+import io.byssus.proto.signals.v1.QueryResponse;
+import io.byssus.proto.signals.v1.UserResults;
+import io.byssus.signals.spec.SessionSpec;
+import io.byssus.signals.spec.Windows;
+import io.grpc.Context;
+import java.time.Clock;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ForkJoinPool;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Reads the current result of users. An event belongs to sliding windows that end far in the
+ * future, so the latest result is not the current one; the definition determines which is.
+ */
+final class CurrentResults {
+  /** The namespace of a generation of a Session, with the name and the number. */
+  private static final Pattern SESSION = Pattern.compile("_session-(.+)-(\\d+)");
+
+  private final StoreReads reads;
+  private final Supplier<ClusterImage> map;
+  private final Function<ListStoredDefinitionsRequest, ListStoredDefinitionsResponse> definitions;
+  private final Clock clock;
+
+  /** By the Session's name. A generation never changes, so only a switch replaces an entry. */
+  private final Map<String, Known> known = new ConcurrentHashMap<>();
+
+  private record Known(int generation, Optional<Windows> windows) {}
+
+  CurrentResults(
+      StoreReads reads,
+      Supplier<ClusterImage> map,
+      Function<ListStoredDefinitionsRequest, ListStoredDefinitionsResponse> definitions,
+      Clock clock) {
+    this.reads = reads;
+    this.map = map;
+    this.definitions = definitions;
+    this.clock = clock;
+  }
+
+  /** Blocks for a call to the control plane, once for each generation of a Session. */
+  CompletableFuture<GetCurrentResponse> get(GetCurrentRequest request) {
+    String namespace = namespace(request.getName());
+    QueryRequest.Builder query =
+        QueryRequest.newBuilder()
+            .addNames(request.getName())
+            .addAllUsers(request.getUsersList())
+            .setOptions(request.getOptions())
+            .setLatest(1);
+    windows(namespace)
+        .map(windows -> windows.current(clock.millis()).startMs())
+        .ifPresent(startMs -> query.setFromMs(startMs).setToMs(startMs + 1));
+    Executor mayBlock = Context.current().fixedContextExecutor(ForkJoinPool.commonPool());
+    return new ResultQuery(reads, query.build(), Optional.empty())
+        .run()
+        .thenCompose(
+            found ->
+                // After a switch, the results may be of a generation with other windows.
+                namespace.equals(namespace(request.getName()))
+                    ? CompletableFuture.completedFuture(response(found))
+                    : CompletableFuture.completedFuture(request)
+                        .thenComposeAsync(this::get, mayBlock));
+  }
+
+  private String namespace(String name) {
+    return map.get().namespace(name).map(entry -> entry.getRules().getName()).orElse("");
+  }
+
+  private Optional<Windows> windows(String namespace) {
+    Matcher session = SESSION.matcher(namespace);
+    if (!session.matches()) {
+      return Optional.empty();
+    }
+    String name = session.group(1);
+    int generation = Integer.parseUnsignedInt(session.group(2));
+    Known last = known.get(name);
+    if (last == null || last.generation() != generation) {
+      last = new Known(generation, spec(name, generation).windows());
+      known.put(name, last);
+    }
+    return last.windows();
+  }
+
+  private SessionSpec spec(String name, int number) {
+    var request = ListStoredDefinitionsRequest.newBuilder().setKind(SessionSpec.NAME).setName(name);
+    return definitions.apply(request.build()).getDefinitionsList().stream()
+        .flatMap(definition -> definition.getGenerationsList().stream())
+        .filter(generation -> generation.getNumber() == number)
+        .findFirst()
+        .map(generation -> Definitions.readStored(generation.getYaml(), SessionSpec.KIND))
+        .orElseThrow(
+            () ->
+                new ByssusException(
+                    ErrorCode.NAMESPACE_NOT_FOUND,
+                    "generation %s of Session %s was deleted"
+                        .formatted(Integer.toUnsignedString(number), name)));
+  }
+
+  private static GetCurrentResponse response(QueryResponse found) {
+    GetCurrentResponse.Builder response = GetCurrentResponse.newBuilder();
+    for (UserResults user : found.getResultsList()) {
+      response.addResults(user.toBuilder().setMore(user.getMore() && user.getResultsCount() == 0));
+    }
+    return response.build();
+  }
+}
