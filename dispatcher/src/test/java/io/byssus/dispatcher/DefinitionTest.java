@@ -1,6 +1,7 @@
 package io.byssus.dispatcher;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.model.ByssusException;
@@ -16,6 +17,7 @@ import io.byssus.proto.definitions.v1.GenerationState;
 import io.byssus.proto.definitions.v1.GetDefinitionRequest;
 import io.byssus.proto.definitions.v1.ListDefinitionsRequest;
 import io.byssus.proto.definitions.v1.RollbackDefinitionRequest;
+import io.grpc.StatusRuntimeException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
@@ -105,6 +107,15 @@ class DefinitionTest {
                 RollbackDefinitionRequest.newBuilder().setKind("Source").setName("stock").build())
             .getDefinition();
     assertEquals(GenerationState.SERVING, back.getGenerations(1).getState());
+  }
+
+  @Test
+  void aListOfAMisspeltKindIsRefused() {
+    var request = ListDefinitionsRequest.newBuilder().setKind("source").build();
+    var refused =
+        assertThrows(StatusRuntimeException.class, () -> definitions().listDefinitions(request));
+    assertTrue(
+        refused.getMessage().contains("'source' is not a definition kind"), refused::toString);
   }
 
   @Test

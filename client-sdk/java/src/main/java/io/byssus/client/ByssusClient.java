@@ -25,10 +25,12 @@ import io.byssus.clustermap.replicas.EventLoops;
 import io.grpc.MethodDescriptor;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
@@ -64,6 +66,7 @@ public final class ByssusClient implements AutoCloseable {
   private final OperationsClient operations;
   private final Duration adminDeadline;
   private final long closeNanos;
+  private final Consumer<String> warnings;
   private final ConcurrentHashMap<String, Namespace> namespaces = new ConcurrentHashMap<>();
   private volatile boolean closed;
 
@@ -120,6 +123,7 @@ public final class ByssusClient implements AutoCloseable {
     this.definitions = new DefinitionsClient(this, adminDeadline);
     this.operations = new OperationsClient(this, adminDeadline);
     this.closeNanos = Durations.nanos(settings.closeTimeout);
+    this.warnings = settings.warnings;
   }
 
   private static Dispatchers dispatchers(
@@ -294,6 +298,10 @@ public final class ByssusClient implements AutoCloseable {
   ReadPath reads() {
     requireOpen();
     return reads;
+  }
+
+  void warn(List<String> received) {
+    received.forEach(warnings);
   }
 
   CallDefaults defaults() {

@@ -4,6 +4,7 @@ import io.byssus.client.calls.Calls;
 import io.byssus.client.calls.ClientSecurity;
 import io.byssus.client.calls.Durations;
 import io.byssus.client.internal.RequestIds;
+import io.byssus.client.internal.WarningLog;
 import io.byssus.clustermap.tls.TokenFile;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -32,6 +34,7 @@ public final class ByssusClientBuilder {
   String userAgent = "";
   Supplier<String> requestIds = RequestIds.random();
   Executor callbackExecutor = Calls.commonPool();
+  Consumer<String> warnings = new WarningLog();
   boolean directReads;
   int maxOpenWrites = 10_000;
   long maxOpenWriteBytes = 64L * 1024 * 1024;
@@ -190,6 +193,16 @@ public final class ByssusClientBuilder {
    */
   public ByssusClientBuilder callbackExecutor(Executor executor) {
     this.callbackExecutor = Objects.requireNonNull(executor);
+    return this;
+  }
+
+  /**
+   * Receives the cluster's warnings about valid requests, such as a subscription to a table that is
+   * not captured. It runs on the thread that makes the call or reads the subscription. Default: the
+   * warnings are logged.
+   */
+  public ByssusClientBuilder onWarning(Consumer<String> listener) {
+    this.warnings = Objects.requireNonNull(listener);
     return this;
   }
 

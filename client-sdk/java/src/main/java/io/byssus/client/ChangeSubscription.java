@@ -32,6 +32,7 @@ import java.util.function.Function;
  */
 public final class ChangeSubscription
     implements Iterator<ChangeBatch>, Iterable<ChangeBatch>, AutoCloseable {
+  private final ByssusClient client;
   private final ResumedStream<?, SubscribeResponse> responses;
   private volatile boolean closed;
 
@@ -49,6 +50,7 @@ public final class ChangeSubscription
       MethodDescriptor<Q, SubscribeResponse> method,
       Function<String, Q> question,
       ChangeOptions options) {
+    this.client = client;
     this.cursor = options.cursor().orElse("");
     this.responses =
         new ResumedStream<>(
@@ -110,6 +112,7 @@ public final class ChangeSubscription
   }
 
   private void take(SubscribeResponse response) {
+    client.warn(response.getWarningsList());
     if (response.getChangesCount() > 0) {
       next = ChangesCodec.batch(response);
     } else {

@@ -5,6 +5,7 @@ import io.byssus.proto.changes.v1.ChangeServiceGrpc;
 import io.byssus.proto.changes.v1.SubscribeRequest;
 import io.byssus.proto.changes.v1.SubscriptionStart;
 import io.byssus.proto.changes.v1.TakeSnapshotRequest;
+import io.byssus.proto.changes.v1.TakeSnapshotResponse;
 import java.util.List;
 
 /** What one change source captures. From {@link ByssusClient#changes}. */
@@ -63,7 +64,9 @@ public final class Changes {
             .addAllPartitionKeys(List.of(partitionKeys))
             .build();
     // A repeat has the same rows read once more, which is harmless.
-    client.call(
-        client.defaults().writeDeadline(), ChangeServiceGrpc.getTakeSnapshotMethod(), request);
+    TakeSnapshotResponse response =
+        client.call(
+            client.defaults().writeDeadline(), ChangeServiceGrpc.getTakeSnapshotMethod(), request);
+    client.warn(response.getWarningsList());
   }
 }

@@ -11,6 +11,7 @@ import io.byssus.proto.signals.v1.GetCurrentRequest;
 import io.byssus.proto.signals.v1.ListMembersRequest;
 import io.byssus.proto.signals.v1.ListMembersResponse;
 import io.byssus.proto.signals.v1.QueryRequest;
+import io.byssus.proto.signals.v1.QueryResponse;
 import io.byssus.proto.signals.v1.Result;
 import io.byssus.proto.signals.v1.SendEventsRequest;
 import io.byssus.proto.signals.v1.SignalServiceGrpc;
@@ -52,12 +53,11 @@ public final class SignalsClient {
             .setFilter(query.filter());
     query.from().map(Instant::toEpochMilli).ifPresent(request::setFromMs);
     query.to().map(Instant::toEpochMilli).ifPresent(request::setToMs);
-    return client
-        .call(client.defaults().readDeadline(), SignalServiceGrpc.getQueryMethod(), request.build())
-        .getResultsList()
-        .stream()
-        .map(SignalsClient::results)
-        .toList();
+    QueryResponse response =
+        client.call(
+            client.defaults().readDeadline(), SignalServiceGrpc.getQueryMethod(), request.build());
+    client.warn(response.getWarningsList());
+    return response.getResultsList().stream().map(SignalsClient::results).toList();
   }
 
   /** The latest results of a user, the newest first. */

@@ -1,6 +1,7 @@
 package io.byssus.dispatcher.definitions;
 
 import io.byssus.definitions.DefinitionName;
+import io.byssus.definitions.yaml.DefinitionKinds;
 import io.byssus.dispatcher.calls.LeaderCalls;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
@@ -98,6 +99,9 @@ public final class DefinitionService implements BindableService {
       // Full pages skip hidden definitions with the fewest calls.
       next.setPageToken(page.getNextPageToken()).clearPageSize();
     } while (visible.isEmpty() && !next.getPageToken().isEmpty());
+    if (visible.isEmpty() && !request.getKind().isEmpty()) {
+      requireKnownKind(request.getKind());
+    }
     boolean cut = request.getPageSize() > 0 && visible.size() > request.getPageSize();
     List<StoredDefinition> listed = cut ? visible.subList(0, request.getPageSize()) : visible;
     ListDefinitionsResponse.Builder response = ListDefinitionsResponse.newBuilder();
@@ -117,6 +121,16 @@ public final class DefinitionService implements BindableService {
       response.setNextPageToken(last.getKind() + "/" + last.getName());
     }
     return response.build();
+  }
+
+  private static void requireKnownKind(String kind) {
+    Set<String> kinds = DefinitionKinds.byName().keySet();
+    if (!kinds.contains(kind)) {
+      throw ByssusException.invalid(
+          "kind",
+          "'%s' is not a definition kind; the kinds are %s"
+              .formatted(kind, String.join(", ", kinds)));
+    }
   }
 
   private DeleteDefinitionResponse deleteDefinition(DeleteDefinitionRequest request) {

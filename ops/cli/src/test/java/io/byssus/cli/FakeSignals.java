@@ -38,6 +38,9 @@ final class FakeSignals extends SignalServiceImplBase {
   public void query(QueryRequest request, StreamObserver<QueryResponse> caller) {
     QueryResponse.Builder response = QueryResponse.newBuilder();
     response.addResultsBuilder().addResultsBuilder().setValue("{\"count\":1}");
+    if (!request.getFilter().isEmpty()) {
+      response.addWarnings("the filter failed");
+    }
     caller.onNext(response.build());
     caller.onCompleted();
   }

@@ -67,6 +67,7 @@ final class ScriptedDispatcher implements AutoCloseable {
             .addService(definitions)
             .addService(operations)
             .addService(signals)
+            .addService(new FakeChanges())
             .addService(backups)
             .build()
             .start();

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.byssus.changes.verify.VerificationSpec;
 import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.yaml.CheckedDefinition;
 import io.byssus.definitions.yaml.DefinitionKinds;
@@ -17,6 +18,7 @@ import io.byssus.tables.TableName;
 import io.byssus.tables.mysql.DatabaseConnection;
 import io.byssus.tables.origin.Tls;
 import io.byssus.tables.postgres.PostgresOrigin;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -214,6 +216,17 @@ class DefinitionsTest {
         List.of("ChangeSource sakila does not capture sakila.actor"),
         SinkSpec.KIND.warnings(
             (SinkSpec) read.get(1).spec(), Map.of(read.get(0).name(), read.get(0).spec())));
+  }
+
+  @Test
+  void aVerificationWarnsOfATableThatItsSinkDoesNotCopy() {
+    CheckedDefinition sink = Definitions.read(SINK + "  tables: [sakila.film]\n").get(0);
+    var verification =
+        new VerificationSpec(
+            "films", List.of("sakila.film", "sakila.actor"), Duration.ofDays(1), false);
+    assertEquals(
+        List.of("Sink films does not copy sakila.actor"),
+        VerificationSpec.KIND.warnings(verification, Map.of(sink.name(), sink.spec())));
   }
 
   @Test

@@ -7,6 +7,7 @@ import io.byssus.runtime.kafka.Topics;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.InterruptException;
@@ -32,14 +33,34 @@ public final class SnapshotRequests {
    * @throws ByssusException LOG_UNAVAILABLE
    */
   public long add(ChangeTopics topics, List<SnapshotRequest> added) throws InterruptedException {
+    return connected(
+        topics,
+        all -> {
+          // A producer would let the broker create the topic, with the broker's settings.
+          if (all.describe(topics.requests()).isEmpty()) {
+            throw new ByssusException(
+                ErrorCode.LOG_UNAVAILABLE,
+                "the change source has not started yet; 'byssus describe' shows its status");
+          }
+          return write(topics.requests(), added);
+        });
+  }
+
+  /**
+   * The tables that have a topic.
+   *
+   * @throws ByssusException LOG_UNAVAILABLE
+   */
+  public List<TableName> tables(ChangeTopics topics) throws InterruptedException {
+    return connected(
+        topics,
+        all -> all.names().stream().flatMap(topic -> topics.table(topic).stream()).toList());
+  }
+
+  private <T> T connected(ChangeTopics topics, Function<Topics, T> work)
+      throws InterruptedException {
     try (Topics all = kafka.topics(topics.cluster(), TIMEOUT)) {
-      // A producer would let the broker create the topic, with the broker's settings.
-      if (all.describe(topics.requests()).isEmpty()) {
-        throw new ByssusException(
-            ErrorCode.LOG_UNAVAILABLE,
-            "the change source has not started yet; 'byssus describe' shows its status");
-      }
-      return write(topics.requests(), added);
+      return work.apply(all);
     } catch (InterruptException e) {
       Thread.interrupted();
       throw (InterruptedException) new InterruptedException(e.getMessage()).initCause(e);

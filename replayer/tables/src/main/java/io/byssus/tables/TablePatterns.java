@@ -1,5 +1,7 @@
 package io.byssus.tables;
 
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Matcher;
@@ -9,6 +11,8 @@ import java.util.regex.Pattern;
 public final class TablePatterns {
   /** During a migration, pgroll keeps a copy of a column under the column's name with a prefix. */
   private static final Pattern PGROLL_PREFIX = Pattern.compile("^(_pgroll_(new|dup|del)_)+");
+
+  private static final int MAX_WARNINGS = 20;
 
   private final List<String> patterns;
 
@@ -21,6 +25,42 @@ public final class TablePatterns {
   public boolean match(TableName table) {
     return patterns.isEmpty()
         || patterns.stream().anyMatch(pattern -> matches(pattern, table.toString()));
+  }
+
+  /** Whether a table could match. Every table's name has a dot. */
+  public boolean canMatch() {
+    return patterns.isEmpty()
+        || patterns.stream()
+            .anyMatch(entry -> entry.contains(".") || TablePattern.isPattern(entry));
+  }
+
+  /**
+   * A warning for each pattern that matches none of the tables.
+   *
+   * @param owner the definition that has the tables
+   */
+  public List<String> unmatched(Collection<TableName> tables, String owner) {
+    return patterns.stream()
+        .distinct()
+        .filter(entry -> tables.stream().noneMatch(table -> matches(entry, table.toString())))
+        .limit(MAX_WARNINGS)
+        .map(entry -> noSuchTable(entry, tables, owner))
+        .toList();
+  }
+
+  /** Says that a definition has no table of a name, and suggests one of its tables. */
+  public static String noSuchTable(String entry, Collection<TableName> tables, String owner) {
+    var similar = new TablePatterns(List.of(entry, "*." + entry.substring(entry.indexOf('.') + 1)));
+    return "'%s' matches no table of %s so far; %s"
+        .formatted(
+            entry,
+            owner,
+            tables.stream()
+                .map(TableName::toString)
+                .filter(similar::matchIgnoringCase)
+                .min(Comparator.naturalOrder())
+                .map(table -> "did you mean " + table + "?")
+                .orElse("tables are named DATABASE.TABLE, and 'byssus describe' lists them"));
   }
 
   /**

@@ -113,6 +113,7 @@ public abstract class ClusterOptions {
         .writeDeadline(timeout)
         .adminDeadline(timeout)
         .userAgent("byssus-cli")
+        .onWarning(warning -> spec.commandLine().getErr().println("warning: " + warning))
         .build();
   }
 

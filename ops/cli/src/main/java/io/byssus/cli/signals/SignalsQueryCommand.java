@@ -66,8 +66,8 @@ final class SignalsQueryCommand extends ClientCommand {
       paramLabel = "CEL",
       defaultValue = "",
       description =
-          "Only results that match this expression. It can use event (the fields of the"
-              + " value), user, time and id.")
+          "Only results that match this expression. Its variable is event, with the fields of the"
+              + " value and with user, time and id.")
   private String filter;
 
   @Parameters(

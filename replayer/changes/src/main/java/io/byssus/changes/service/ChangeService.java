@@ -22,6 +22,7 @@ import io.byssus.tables.ChangeTopics;
 import io.byssus.tables.SnapshotRequest;
 import io.byssus.tables.SnapshotRequests;
 import io.byssus.tables.TableName;
+import io.byssus.tables.TablePatterns;
 import io.byssus.tables.subscriptions.SubscriptionHost;
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
@@ -79,23 +80,40 @@ public final class ChangeService implements BindableService {
 
   private void subscribe(SubscribeRequest request, StreamObserver<SubscribeResponse> caller) {
     requireSource(request.getSource());
+    var wanted = new TablePatterns(request.getTablesList());
+    if (!wanted.canMatch()) {
+      throw ByssusException.invalid(
+          "tables",
+          "can never match a table; write '%s' as DATABASE.TABLE, or as '*.%1$s' for any database"
+              .formatted(request.getTables(0)));
+    }
     subscriptions.subscribe(
         request,
         caller,
         generations,
-        generation -> ChangeTopics.of(cluster.get(), request.getSource(), generation));
+        generation -> ChangeTopics.of(cluster.get(), request.getSource(), generation),
+        tables -> wanted.unmatched(tables, owner(request.getSource())));
   }
 
   private TakeSnapshotResponse takeSnapshot(TakeSnapshotRequest request) {
     SnapshotRequest wanted = wanted(request);
     int generation = generations.running(request.getSource());
+    ChangeTopics topics = ChangeTopics.of(cluster.get(), request.getSource(), generation);
+    var requests = new SnapshotRequests(kafka);
+    TakeSnapshotResponse.Builder response = TakeSnapshotResponse.newBuilder();
     try {
-      new SnapshotRequests(kafka)
-          .add(ChangeTopics.of(cluster.get(), request.getSource(), generation), List.of(wanted));
+      if (wanted.table().isPresent()) {
+        List<TableName> tables = requests.tables(topics);
+        if (!tables.contains(wanted.table().get())) {
+          response.addWarnings(
+              TablePatterns.noSuchTable(request.getTable(), tables, owner(request.getSource())));
+        }
+      }
+      requests.add(topics, List.of(wanted));
     } catch (InterruptedException e) {
       throw interrupted(e);
     }
-    return TakeSnapshotResponse.getDefaultInstance();
+    return response.build();
   }
 
   private ListDeadLettersResponse listDeadLetters(ListDeadLettersRequest request) {
@@ -144,6 +162,10 @@ public final class ChangeService implements BindableService {
     } catch (IllegalArgumentException e) {
       throw ByssusException.invalid("table", "or partition_keys is invalid: " + e.getMessage());
     }
+  }
+
+  private static String owner(String source) {
+    return ChangeSourceSpec.KIND.name() + " " + source;
   }
 
   private static void requireSource(String source) {

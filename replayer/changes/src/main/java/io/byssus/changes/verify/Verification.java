@@ -139,6 +139,9 @@ public final class Verification {
               ? "the sink has no tables yet; 'byssus describe' shows its status"
               : "no table of this sink matches '" + wanted + "'; name tables as DATABASE.TABLE");
     }
+    patterns
+        .unmatched(tables, sink.definition().toString())
+        .forEach(warning -> lines.add("warning: " + warning));
     return tables;
   }
 

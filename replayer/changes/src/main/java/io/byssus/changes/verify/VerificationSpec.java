@@ -1,14 +1,17 @@
 package io.byssus.changes.verify;
 
 import io.byssus.definitions.DefinitionKind;
+import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.Needs;
 import io.byssus.model.Permission;
 import io.byssus.proto.access.v1.Level;
 import io.byssus.runtime.config.Section;
 import io.byssus.sinks.SinkSpec;
+import io.byssus.tables.TableName;
 import io.byssus.tables.TablePattern;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Has a sink's mirrors compared with their tables again and again.
@@ -59,6 +62,18 @@ public record VerificationSpec(String sink, List<String> tables, Duration every,
               .about(
                   "whether to repair rows that differ, by capturing them from the database again")
               .orElse(false));
+    }
+
+    @Override
+    public List<String> warnings(VerificationSpec spec, Map<DefinitionName, Object> inputs) {
+      var name = new DefinitionName(/* kind= */ SinkSpec.KIND.name(), /* name= */ spec.sink());
+      return inputs.get(name) instanceof SinkSpec sink
+          ? spec.tables().stream()
+              .filter(table -> !TablePattern.isPattern(table))
+              .filter(table -> !sink.carries(TableName.parse(table)))
+              .map(table -> name + " does not copy " + table)
+              .toList()
+          : List.of();
     }
 
     /** Replayers start the operations that only a manager of the sink can start. */

@@ -52,6 +52,8 @@ import org.junit.jupiter.api.io.TempDir;
 class ChangeServiceTest {
   private static final TableName ORDERS = new TableName("shop", "orders");
   private static final int PARTITIONS = 2;
+  private static final String NO_TABLE =
+      "' matches no table of ChangeSource shop so far; did you mean shop.orders?";
 
   @TempDir static Path directory;
   private static EmbeddedKafka kafka;
@@ -251,7 +253,7 @@ class ChangeServiceTest {
     String requests = ChangeTopics.of("test", "shop", serving).requests();
     try (Admin admin = Admin.create(Map.of("bootstrap.servers", kafka.bootstrapServers()))) {
       new Topics(admin, "test").create(requests, 1, Map.of());
-      stub().takeSnapshot(request);
+      assertEquals(List.of(), stub().takeSnapshot(request).getWarningsList());
       assertEquals(
           1,
           admin
@@ -259,7 +261,34 @@ class ChangeServiceTest {
               .partitionResult(new TopicPartition(requests, 0))
               .get()
               .offset());
+      assertEquals(
+          List.of("'crm.orders" + NO_TABLE),
+          stub()
+              .takeSnapshot(request.toBuilder().setTable("crm.orders").build())
+              .getWarningsList());
     }
+  }
+
+  @Test
+  void tablesThatCanNeverMatchAreRefused() {
+    StatusRuntimeException refused =
+        assertThrows(
+            StatusRuntimeException.class,
+            () -> stub().subscribe(request().addTables("orders").build()).next());
+
+    assertEquals(Status.Code.INVALID_ARGUMENT, refused.getStatus().getCode());
+    assertTrue(refused.getMessage().contains("'*.orders'"), refused.getMessage());
+  }
+
+  @Test
+  void anEntryThatMatchesNoTableYetIsNamedAndTheOthersWork() throws Exception {
+    insert(1, "a");
+    var request = request().addAllTables(List.of("orders", "Shop.*", "shop.ord*"));
+
+    assertEquals(
+        List.of("'orders" + NO_TABLE, "'Shop.*" + NO_TABLE),
+        stub().subscribe(request.build()).next().getWarningsList());
+    assertEquals("shop.orders", read(request, 1).changes().get(0).getTable());
   }
 
   @Test

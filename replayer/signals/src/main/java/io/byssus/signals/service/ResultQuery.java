@@ -52,6 +52,11 @@ final class ResultQuery {
     if (number == users.size()) {
       QueryResponse.Builder answer = QueryResponse.newBuilder();
       users.forEach(all -> all.forEach(user -> answer.addResults(user.results())));
+      users.forEach(all -> UserQuery.warning(all).ifPresent(answer::addWarnings));
+      if (request.hasFromMs() && request.hasToMs() && request.getFromMs() >= request.getToMs()) {
+        answer.addWarnings(
+            "the time range is empty: 'from' must be before 'to', which is exclusive");
+      }
       return CompletableFuture.completedFuture(answer.build());
     }
     List<UserQuery> open = users.get(number).stream().filter(user -> !user.isComplete()).toList();

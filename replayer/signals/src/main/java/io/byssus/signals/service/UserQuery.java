@@ -45,6 +45,8 @@ final class UserQuery {
   private int ties;
   private ByteString next = ByteString.EMPTY;
   private boolean complete;
+  private boolean evaluated;
+  private Optional<String> failure = Optional.empty();
 
   UserQuery(QueryRequest request, String name, String user, Optional<CelExpression> filter) {
     this.user = user;
@@ -123,6 +125,20 @@ final class UserQuery {
     return complete ? answer.build() : answer.setMore(true).build();
   }
 
+  /** A warning if the filter failed on every result that these queries of one definition read. */
+  static Optional<String> warning(List<UserQuery> queries) {
+    if (queries.stream().anyMatch(query -> query.evaluated)) {
+      return Optional.empty();
+    }
+    return queries.stream()
+        .flatMap(query -> query.failure.stream())
+        .findFirst()
+        .map(
+            why ->
+                "the filter failed on every result of '%s' that was read, so none matches: %s"
+                    .formatted(queries.get(0).answer.getName(), why));
+  }
+
   private static Result.Builder result(ScanRecord record) {
     String at = record.getSortKey().toStringUtf8();
     return Result.newBuilder()
@@ -148,10 +164,13 @@ final class UserQuery {
     event.put("id", result.getId());
     budget.refill(FILTER_STEPS_PER_RESULT);
     try {
-      return wanted.holds(Map.of(CelExpression.EVENT, event), budget);
+      boolean holds = wanted.holds(Map.of(CelExpression.EVENT, event), budget);
+      evaluated = true;
+      return holds;
     } catch (CostLimitException e) {
       throw ByssusException.invalid("filter", e.getMessage());
     } catch (IllegalArgumentException e) {
+      failure = Optional.of(e.getMessage());
       return false;
     }
   }

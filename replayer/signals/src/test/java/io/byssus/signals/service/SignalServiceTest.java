@@ -166,6 +166,24 @@ final class SignalServiceTest {
     assertEquals(List.of(), query(QueryRequest.newBuilder().setFilter("event.missing == 1")));
   }
 
+  private List<String> warnings(QueryRequest.Builder request) {
+    return service
+        .query(request.addNames("pages").addUsers("ada").addUsers("bob").build())
+        .join()
+        .getWarningsList();
+  }
+
+  @Test
+  void aQueryThatCanMatchNothingWarns() {
+    add("ada", 1, 2);
+    reads.records.put("bob " + SignalKey.at(1, "1"), "{\"url\":\"/\"}");
+    assertEquals(List.of(), warnings(QueryRequest.newBuilder().setFilter("event.url == '/tea'")));
+    String misspelt = warnings(QueryRequest.newBuilder().setFilter("event.uri == '/'")).get(0);
+    assertTrue(misspelt.matches("the filter failed on every result of 'pages'.*uri.*"), misspelt);
+    String empty = warnings(QueryRequest.newBuilder().setFromMs(5).setToMs(5)).get(0);
+    assertTrue(empty.startsWith("the time range is empty"), empty);
+  }
+
   @Test
   void resultsOfOneTimeAreOrderedByTheNumbersOfTheirIds() {
     add("ada", 1);

@@ -51,12 +51,16 @@ final class SubscribedTables implements AutoCloseable {
    * Finds tables that were added.
    *
    * @param atEnd whether those that the place does not know are read from their ends on
+   * @return all tables of the generation, including those that are not wanted
    */
-  void look(boolean atEnd) {
+  Set<TableName> look(boolean atEnd) {
+    Set<TableName> all = new HashSet<>();
     List<TopicPartition> added = new ArrayList<>();
     for (Map.Entry<String, List<PartitionInfo>> topic :
         consumer.listTopics(KAFKA_LIMIT).entrySet()) {
-      Optional<TableName> table = topics.table(topic.getKey()).filter(wanted::match);
+      Optional<TableName> found = topics.table(topic.getKey());
+      found.ifPresent(all::add);
+      Optional<TableName> table = found.filter(wanted::match);
       for (PartitionInfo partition :
           table.isPresent() ? topic.getValue() : List.<PartitionInfo>of()) {
         var number = new TopicPartition(topic.getKey(), partition.partition());
@@ -69,6 +73,7 @@ final class SubscribedTables implements AutoCloseable {
       consumer.assign(assigned.keySet());
       begin(added, atEnd);
     }
+    return all;
   }
 
   private void begin(List<TopicPartition> added, boolean atEnd) {

@@ -14,9 +14,12 @@ import io.byssus.tables.TableName;
 import io.byssus.tables.TablePatterns;
 import io.byssus.tables.subscriptions.ChangeReader.ReadChange;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.common.KafkaException;
@@ -43,6 +46,7 @@ final class Subscription {
   private final Subscriber subscriber;
   private final ServedGenerations generations;
   private final BiFunction<SubscriptionPlace, TablePatterns, SubscribedTables> opener;
+  private final Function<Set<TableName>, List<String>> warnings;
   private final TablePatterns wanted;
   private SubscriptionPlace place;
   private SubscribeResponse.Builder response = SubscribeResponse.newBuilder();
@@ -65,12 +69,15 @@ final class Subscription {
    * A subscription that is to be run.
    *
    * @param opener opens the topics of the place's generation
+   * @param warnings what the subscriber is warned of, given the tables of a generation
    */
   Subscription(
       SubscribeRequest request,
       Subscriber subscriber,
       ServedGenerations generations,
-      BiFunction<SubscriptionPlace, TablePatterns, SubscribedTables> opener) {
+      BiFunction<SubscriptionPlace, TablePatterns, SubscribedTables> opener,
+      Function<Set<TableName>, List<String>> warnings) {
+    this.warnings = warnings;
     this.request = request;
     this.subscriber = subscriber;
     this.generations = generations;
@@ -112,7 +119,7 @@ final class Subscription {
   /** Returns false when the subscriber is gone, true when another generation is to be read. */
   private boolean follow(boolean atEnd) throws InterruptedException {
     try (SubscribedTables tables = opener.apply(place, wanted)) {
-      tables.look(atEnd);
+      response.addAllWarnings(warnings.apply(tables.look(atEnd)));
       // So that a subscriber who begins at the ends and hears nothing can go on from there.
       flush();
       long lookAt = System.nanoTime() + LOOK_NANOS;

@@ -11,12 +11,14 @@ import io.byssus.proto.changes.v1.SubscribeRequest;
 import io.byssus.proto.changes.v1.SubscribeResponse;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.tables.ChangeTopics;
+import io.byssus.tables.TableName;
 import io.byssus.tables.TablePatterns;
 import io.byssus.tables.subscriptions.Subscription.Subscriber;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.micrometer.core.instrument.Gauge;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -24,6 +26,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.IntFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -82,13 +85,28 @@ public final class SubscriptionHost implements StreamHost, AutoCloseable {
       StreamObserver<SubscribeResponse> caller,
       ServedGenerations served,
       IntFunction<ChangeTopics> topics) {
+    subscribe(request, caller, served, topics, tables -> List.of());
+  }
+
+  /**
+   * Streams a definition's topics to a caller who has chosen among its tables.
+   *
+   * @param warnings what the caller is warned of, given the tables of a generation
+   */
+  public void subscribe(
+      SubscribeRequest request,
+      StreamObserver<SubscribeResponse> caller,
+      ServedGenerations served,
+      IntFunction<ChangeTopics> topics,
+      Function<Set<TableName>, List<String>> warnings) {
     var subscriber = new OpenSubscription((ServerCallStreamObserver<SubscribeResponse>) caller);
     var subscription =
         new Subscription(
             request,
             subscriber,
             served,
-            (place, wanted) -> open(topics.apply(place.generation()), place, wanted));
+            (place, wanted) -> open(topics.apply(place.generation()), place, wanted),
+            warnings);
     try {
       threads.execute(() -> run(subscription, subscriber));
     } catch (RejectedExecutionException e) {
