@@ -49,6 +49,7 @@ final class DefinitionsUpgradeTest {
           "orders",
           "clicks",
           "visits",
+          "chained",
           "fans",
           "fans-members");
 
@@ -124,6 +125,7 @@ final class DefinitionsUpgradeTest {
     awaitRecords("orders", "10/.*Zoë", "20/.*Max", "30/.*Max");
     awaitRecords("clicks", "ann/.*/e1", "ann/.*/e2", "bob/.*/e3", "eve/.*/e4");
     awaitRecords("visits", openSession("ann", 2), openSession("bob", 1), openSession("eve", 1));
+    awaitRecords("chained", openSession("ann", 2), openSession("bob", 1), openSession("eve", 1));
     awaitRecords("fans", "bob/", "eve/");
     awaitRecords("fans-members", "bob/", "eve/");
 
@@ -204,6 +206,13 @@ final class DefinitionsUpgradeTest {
     awaitRecords("orders", "10/.*Renée", "30/.*Max", "40/.*Max");
     awaitRecords("clicks", "ann/.*/e2", "ann/.*/e5", "bob/.*/e3", "bob/.*/e6", "eve/.*/e4");
     awaitRecords("visits", openSession("ann", 3), openSession("bob", 2), openSession("eve", 1));
+    awaitRecords("chained", openSession("ann", 3), openSession("bob", 2), openSession("eve", 1));
+    await(
+        "a rebuild is recommended for the definition that reads a signal",
+        () -> {
+          String chained = client.definitions().get("Session", "chained").toString();
+          assertTrue(chained.contains("started before the cluster had format 4"), chained);
+        });
     awaitRecords("fans", "ann/", "bob/", "eve/");
     awaitRecords("fans-members", "ann/", "eve/");
     await("the connector continues", () -> assertTrue(workload.copiedLines().contains("three")));

@@ -76,6 +76,11 @@ final class Workload implements AutoCloseable {
       spec: {topic: events, id: event.id, gap: 6h}
       ---
       apiVersion: byssus/v1
+      kind: Session
+      metadata: {name: chained}
+      spec: {signal: clicks, gap: 6h, partitions: 1}
+      ---
+      apiVersion: byssus/v1
       kind: Segment
       metadata: {name: fans}
       spec:

@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
@@ -136,6 +137,65 @@ final class EventSourcesTest {
     await().until(() -> !client.signals().isMember("searchers", "1"));
     assertTrue(client.signals().isMember("searchers", "2"));
     client.definitions().delete("Segment", "searchers");
+  }
+
+  @Test
+  void aLatePaymentCorrectsTheDefinitionsThatReadItsJoin() {
+    try (Topics topics = kafka.topics("local")) {
+      List.of("carts", "payments", "returns").forEach(name -> topics.create(name, 1, Map.of()));
+      apply(
+          "Signal",
+          "carts",
+          "{topic: carts, id: event.id, partitions: 2, value: \"{'paid': size(joined) > 0}\", join:"
+              + " {topic: payments, by: event.cart, to: event.id, within: 1h, unmatched: true}}");
+      apply(
+          "Segment",
+          "abandoners",
+          "{sources: [{signal: carts}, {topic: returns}], enter: '!event.paid', lasts: 7d,"
+              + " partitions: 2}");
+      apply("Session", "unpaid", "{signal: carts, where: '!event.paid', gap: 1d, partitions: 1}");
+      // A payment changes the join key of its cart, and not the key of the result.
+      apply(
+          "Signal",
+          "states",
+          "{signal: carts, partitions: 2, value: event.paid, join: {topic: returns, by: event.paid,"
+              + " to: event.paid, latest: true, unmatched: true}}");
+      long timeMs = System.currentTimeMillis() - 60_000;
+      String cart = "{\"user\":\"%s\",\"id\":\"%1$s\",\"time\":%d}";
+      client
+          .signals()
+          .send("carts", List.of(cart.formatted("ada", timeMs), cart.formatted("bob", timeMs)));
+      awaitCart("ada", false);
+
+      client.signals().send("payments", List.of("{\"cart\":\"ada\",\"time\":" + timeMs + "}"));
+      awaitCart("ada", true);
+      awaitCart("bob", false);
+
+      // More partitions than the signal has, which the segment's stores must not depend on.
+      var three = Map.of("returns", NewPartitions.increaseTo(3));
+      Topics.get(topics.admin().createPartitions(three).all(), "add partitions");
+      byte[] event =
+          "{\"user\":\"eve\",\"paid\":false,\"time\":%d}".formatted(timeMs).getBytes(UTF_8);
+      try (var producer = kafka.producer("test", Map.of("enable.idempotence", false))) {
+        Topics.get(producer.send(new ProducerRecord<>("returns", 2, null, event)), "send");
+      }
+      await().until(() -> client.signals().isMember("abandoners", "eve"));
+
+      client.definitions().delete("Signal", "states");
+      client.definitions().delete("Session", "unpaid");
+      client.definitions().delete("Segment", "abandoners");
+      client.definitions().delete("Signal", "carts");
+    }
+  }
+
+  private static void awaitCart(String user, boolean paid) {
+    await()
+        .untilAsserted(
+            () -> {
+              assertEquals(List.of("{\"value\":" + paid + "}"), values("states", user));
+              assertEquals(!paid, client.signals().isMember("abandoners", user));
+              assertEquals(paid ? 0 : 1, values("unpaid", user).size());
+            });
   }
 
   @Test

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class SignalsManualTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
-  /** Has no state, and reads another definition's results. */
+  /** Reads another definition's results. */
   private static final String DERIVED =
       """
       apiVersion: byssus/v1

@@ -1,17 +1,10 @@
 package io.byssus.signals.run;
 
-import io.byssus.expressions.JsonValues;
-import io.byssus.replayer.PartitionScan;
-import io.byssus.replayer.streams.StreamsSettings;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.runtime.kafka.Topics;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.TopicPartition;
 
 /**
  * Whether a generation starts with the results of the one that it replaces, because their events
@@ -28,9 +21,6 @@ record Inheritance(int from, String notice, long decidedMs) {
   static final Inheritance NONE = new Inheritance(0, "", 0);
 
   private static final Duration WARNING_LIFETIME = Duration.ofDays(7);
-
-  /** Closing a consumer waits for its last fetch, which finds no records. */
-  private static final Map<String, Integer> SCAN_SETTINGS = Map.of("fetch.max.wait.ms", 10);
 
   boolean inherits() {
     return from != 0;
@@ -49,25 +39,13 @@ record Inheritance(int from, String notice, long decidedMs) {
 
   /** Like {@link #of}, for a topic that is known to exist. */
   static Inheritance read(SignalNames names, Topics topics, KafkaClients kafka) {
-    var partition = new TopicPartition(names.inheritance(), 0);
-    long end = topics.ends(List.of(partition)).get(partition);
-    List<Inheritance> first = new ArrayList<>();
-    try (var reader = kafka.consumer(names.inheritance() + ".decision", SCAN_SETTINGS)) {
-      PartitionScan.scan(
-          reader,
-          partition,
-          0,
-          end,
-          record -> {
-            first.add(parse(record.value()));
-            return false;
-          });
-    }
-    return first.isEmpty() ? NONE : first.get(0);
+    return new DecisionTopic(names.inheritance(), topics, kafka)
+        .read()
+        .map(Inheritance::parse)
+        .orElse(NONE);
   }
 
-  private static Inheritance parse(byte[] json) {
-    Map<String, Object> fields = JsonValues.readObject(json);
+  private static Inheritance parse(Map<String, Object> fields) {
     return new Inheritance(
         ((Number) fields.get("from")).intValue(),
         (String) fields.get("notice"),
@@ -76,13 +54,8 @@ record Inheritance(int from, String notice, long decidedMs) {
 
   /** Appends this decision, and returns the first one, which may be another replayer's. */
   Inheritance propose(SignalNames names, Topics topics, KafkaClients kafka) {
-    String topic = names.inheritance();
-    topics.create(topic, 1, StreamsSettings.KEPT);
-    byte[] json =
-        JsonValues.write(Map.of("from", (long) from, "notice", notice, "decided_ms", decidedMs));
-    try (var producer = kafka.producer(topic + ".decision", Map.of())) {
-      Topics.get(producer.send(new ProducerRecord<>(topic, json)), "write to " + topic);
-    }
+    new DecisionTopic(names.inheritance(), topics, kafka)
+        .propose(Map.of("from", (long) from, "notice", notice, "decided_ms", decidedMs));
     return read(names, topics, kafka);
   }
 }

@@ -25,8 +25,8 @@ import org.apache.kafka.common.TopicPartition;
 
 /**
  * Reads the results of an earlier generation, one shard at a time, as the records that their events
- * would produce in a new one. They go to its result topic, or with {@code keepLast} to the
- * repartition topic, so that the state counts them.
+ * would produce in a new one. They go to its result topic, or if it has state to the repartition
+ * topic, so that the state counts them.
  *
  * <p>An interrupted shard is read again from its start, because results expire in between and a
  * count would skip others. A repeated result only replaces itself.
@@ -72,7 +72,7 @@ final class InheritedResults implements SharedCopy.Source {
             .mapToObj(String::valueOf)
             .sorted()
             .toList();
-    this.hasState = SignalTopology.keepsEvents(plan.spec());
+    this.hasState = SignalTopology.keepsEvents(plan.spec(), plan.retraction());
     this.maxAheadMs =
         plan.spec().sources().stream()
             .mapToLong(source -> source.time().maxAhead().toMillis())

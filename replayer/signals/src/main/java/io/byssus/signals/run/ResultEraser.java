@@ -12,6 +12,7 @@ import io.byssus.signals.forget.ForgottenUsers.Request;
 import io.byssus.signals.spec.SessionSpec;
 import io.byssus.signals.spec.SignalKey;
 import io.byssus.signals.state.KeptEvent;
+import io.byssus.signals.topology.Retraction;
 import io.byssus.signals.topology.SignalPlan;
 import io.byssus.signals.topology.SignalTopology;
 import io.byssus.tables.ControlRecords;
@@ -56,6 +57,8 @@ final class ResultEraser implements AutoCloseable {
   /** The requests before this offset are done. */
   private volatile long done;
 
+  private volatile Retraction retraction = Retraction.NONE;
+
   ResultEraser(
       SignalNames names, SignalPlan plan, ReplayerContext context, ForgottenUsers forgotten) {
     this.names = names;
@@ -68,6 +71,11 @@ final class ResultEraser implements AutoCloseable {
             .interval(Duration.ofSeconds(1))
             .backoff(Duration.ofSeconds(1), Duration.ofSeconds(30))
             .build(this::erase);
+  }
+
+  /** Sets the generation's retraction. Call it before {@link #reached}. */
+  void use(Retraction decided) {
+    retraction = decided;
   }
 
   /** Reports the application's time. The thread starts only if a user was ever forgotten. */
@@ -124,17 +132,19 @@ final class ResultEraser implements AutoCloseable {
   }
 
   private void notifyTasks(List<Request> due, Producer<byte[], byte[]> producer) {
-    if (!SignalTopology.keepsEvents(plan.spec())) {
+    if (!SignalTopology.keepsEvents(plan.spec(), retraction)) {
       return;
     }
     byte[] forget = KeptEvent.FORGET.toBytes();
     Batch batch = new Batch(producer);
-    if (plan.spec().isKeyedByUser()) {
+    boolean keyedByUser = plan.spec().isKeyedByUser();
+    if (keyedByUser || SignalTopology.mergesResults(plan.spec(), retraction)) {
+      String topic = keyedByUser ? names.byUser() : names.byResult();
       // The producer and Kafka Streams choose the same partition for a key.
       due.forEach(
-          one ->
-              batch.send(new ProducerRecord<>(names.byUser(), one.user().getBytes(UTF_8), forget)));
-    } else {
+          one -> batch.send(new ProducerRecord<>(topic, one.user().getBytes(UTF_8), forget)));
+    }
+    if (!keyedByUser) {
       for (int partition = 0; partition < plan.spec().partitions(); partition++) {
         batch.send(new ProducerRecord<>(names.byUser(), partition, new byte[0], forget));
       }

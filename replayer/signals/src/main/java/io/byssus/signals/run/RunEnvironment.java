@@ -6,6 +6,7 @@ import io.byssus.runtime.kafka.Topics;
 import io.byssus.signals.forget.ForgottenUsers;
 import io.byssus.signals.state.Environment;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.IntToLongFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -73,5 +74,10 @@ final class RunEnvironment implements Environment {
   @Override
   public long forgottenMs(String user) {
     return forgotten.untilMs(user);
+  }
+
+  @Override
+  public List<ForgottenUsers.Request> forgottenFrom(long offset) {
+    return forgotten.end() > offset ? forgotten.from(offset) : List.of();
   }
 }

@@ -59,6 +59,11 @@ record SignalNames(String cluster, DefinitionName definition, int generation) {
     return application() + ".inheritance";
   }
 
+  /** The topic of the {@link RetractionDecider}. */
+  String retraction() {
+    return application() + ".retraction";
+  }
+
   /** The tables of the results; the first is named like the definition. */
   List<TableName> tables() {
     TableName results = new TableName("results", definition.name());
@@ -124,6 +129,11 @@ record SignalNames(String cluster, DefinitionName definition, int generation) {
   /** The repartition topic, if the generation keeps events. */
   String byUser() {
     return application() + "-" + SignalTopology.BY_USER;
+  }
+
+  /** The second repartition topic, if the generation merges the results of a join. */
+  String byResult() {
+    return application() + "-" + SignalTopology.BY_RESULT;
   }
 
   /** The events that could not be read, and the results that the store could not take. */

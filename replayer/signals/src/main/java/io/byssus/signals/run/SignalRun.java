@@ -18,6 +18,7 @@ import io.byssus.signals.events.EventPlugins;
 import io.byssus.signals.forget.ForgottenUsers;
 import io.byssus.signals.spec.EventSpec;
 import io.byssus.signals.topology.EventCounts;
+import io.byssus.signals.topology.Retraction;
 import io.byssus.signals.topology.SignalPlan;
 import io.byssus.signals.topology.SignalTopology;
 import io.byssus.sinks.ResultSink;
@@ -47,7 +48,6 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
   private static final long RECHECK_NANOS = TimeUnit.SECONDS.toNanos(3);
 
   private final SignalNames names;
-  private final SignalPlan plan;
   private final Map<DefinitionName, Integer> inputs;
   private final ReplayerContext context;
   private final EventCounts counts = new EventCounts();
@@ -61,6 +61,11 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
   private final StreamsLoop loop;
   private final Meters meters;
   private volatile long lag;
+
+  /** Has the generation's retraction once that is decided. */
+  private volatile SignalPlan plan;
+
+  private volatile Optional<String> retractionWarning = Optional.empty();
 
   /** The last time up to which all events were processed; initially the start of this run. */
   private volatile long reachedMs = CLOCK.millis();
@@ -138,7 +143,7 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
         names.application(),
         groups,
         names.namespaces().values(),
-        SignalTopology.internalTopics());
+        SignalTopology.internalTopics((EventSpec) generation.spec()));
   }
 
   private static SignalNames names(RunnableGeneration generation, ReplayerContext context) {
@@ -184,6 +189,11 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
 
   @Override
   public KafkaStreams prepare(Topics opened, Properties settings) throws InterruptedException {
+    Retraction retraction =
+        new RetractionDecider(opened, context).decide(names, plan.spec(), inputs);
+    plan = plan.with(retraction);
+    eraser.use(retraction);
+    retractionWarning = RetractionDecider.warning(plan.spec(), retraction);
     var setup = new SignalSetup(names, plan, context, opened);
     setup.checkSources();
     inheritance = new InheritanceDecider(opened, context, CLOCK).decide(names, plan.spec(), inputs);
@@ -230,8 +240,8 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
       environment.update(topics);
       if (clock.isEmpty()) {
         clock =
-            new TopicFlow(topics, context.client().definitions())
-                .stages(names, plan.spec(), inputs)
+            new TopicFlow(topics, context)
+                .stages(names, plan, inputs)
                 .map(stages -> new TopicClock(topics, context.kafka(), CLOCK, stages));
       }
       if (clock.isPresent() && step(clock.get()) && !markedComplete && !sink.ready()) {
@@ -309,6 +319,7 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
     events.addAllWarnings(plan.spec().warnings());
     eraser.warning().ifPresent(events::addWarnings);
     inheritance.warning(CLOCK.millis()).ifPresent(events::addWarnings);
+    retractionWarning.ifPresent(events::addWarnings);
     if (counts.deadLetters() > 0) {
       events.addWarnings(
           counts.deadLetters()

@@ -142,7 +142,7 @@ record SignalSetup(SignalNames names, SignalPlan plan, ReplayerContext context, 
     if (SharedCopy.isDone(topics, work) || !backup.isEmpty(names.application()) || isBuilt()) {
       return;
     }
-    if (SignalTopology.keepsEvents(plan.spec())) {
+    if (SignalTopology.keepsEvents(plan.spec(), plan.retraction())) {
       Map<String, String> settings = new HashMap<>(StreamsSettings.KEPT);
       settings.putAll(REPARTITION_SETTINGS);
       topics.create(names.byUser(), plan.spec().partitions(), settings);

@@ -5,11 +5,14 @@ import io.byssus.client.DefinitionsClient;
 import io.byssus.client.definitions.GenerationDescription;
 import io.byssus.client.definitions.GenerationState;
 import io.byssus.definitions.DefinitionName;
+import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.yaml.Definitions;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.signals.spec.EventSource;
 import io.byssus.signals.spec.EventSpec;
 import io.byssus.signals.spec.SignalSpec;
+import io.byssus.signals.topology.Retraction;
+import io.byssus.signals.topology.SignalPlan;
 import io.byssus.signals.topology.SignalTopology;
 import io.byssus.tables.TopicClock.Stage;
 import java.util.ArrayList;
@@ -28,10 +31,12 @@ import org.apache.kafka.common.TopicPartition;
 final class TopicFlow {
   private final Topics topics;
   private final DefinitionsClient definitions;
+  private final RetractionDecider retractions;
 
-  TopicFlow(Topics topics, DefinitionsClient definitions) {
+  TopicFlow(Topics topics, ReplayerContext context) {
     this.topics = topics;
-    this.definitions = definitions;
+    this.definitions = context.client().definitions();
+    this.retractions = new RetractionDecider(topics, context);
   }
 
   /**
@@ -41,13 +46,19 @@ final class TopicFlow {
    * @return empty while one of them is being built, or cannot be looked up
    */
   Optional<List<Stage>> stages(
-      SignalNames names, EventSpec spec, Map<DefinitionName, Integer> inputs) {
+      SignalNames names, SignalPlan plan, Map<DefinitionName, Integer> inputs) {
     List<Stage> stages = new ArrayList<>();
-    return add(stages, names, spec, inputs) ? Optional.of(stages) : Optional.empty();
+    return add(stages, names, plan.spec(), plan.retraction(), inputs)
+        ? Optional.of(stages)
+        : Optional.empty();
   }
 
   private boolean add(
-      List<Stage> stages, SignalNames names, EventSpec spec, Map<DefinitionName, Integer> inputs) {
+      List<Stage> stages,
+      SignalNames names,
+      EventSpec spec,
+      Retraction retraction,
+      Map<DefinitionName, Integer> inputs) {
     Set<TopicPartition> partitions = new LinkedHashSet<>();
     for (EventSource source : spec.sources()) {
       if (source.input().isPresent() && !addInput(stages, names, source.input().get(), inputs)) {
@@ -59,9 +70,13 @@ final class TopicFlow {
       partitions.addAll(topics.partitions(history));
     }
     stages.add(new Stage(names.application(), List.copyOf(partitions)));
-    if (SignalTopology.keepsEvents(spec)) {
+    if (SignalTopology.keepsEvents(spec, retraction)) {
       stages.add(
           new Stage(names.application(), Topics.partitions(names.byUser(), spec.partitions())));
+    }
+    if (SignalTopology.mergesResults(spec, retraction)) {
+      stages.add(
+          new Stage(names.application(), Topics.partitions(names.byResult(), spec.partitions())));
     }
     return true;
   }
@@ -111,10 +126,8 @@ final class TopicFlow {
     if (from.isEmpty()) {
       return false;
     }
-    return add(
-        stages,
-        new SignalNames(reader.cluster(), input, number),
-        Definitions.readStored(from.get().yaml(), SignalSpec.KIND),
-        inputs(from.get()));
+    var names = new SignalNames(reader.cluster(), input, number);
+    SignalSpec spec = Definitions.readStored(from.get().yaml(), SignalSpec.KIND);
+    return add(stages, names, spec, retractions.stored(names, spec), inputs(from.get()));
   }
 }

@@ -33,6 +33,13 @@ abstract class Aggregate {
   /** Adds the input of the event at a position. {@code replaced} is its earlier input, or null. */
   abstract void add(byte[] position, String input, String replaced);
 
+  /**
+   * Removes the input of the event at a position.
+   *
+   * @return null, or a position: the newest input before it must then be added
+   */
+  abstract byte[] remove(byte[] position, String input);
+
   /** Adds another session's aggregate, except for its counts; see {@link Counted#count}. */
   void merge(Aggregate other) {}
 
@@ -55,6 +62,12 @@ abstract class Aggregate {
     void add(byte[] position, String input, String replaced) {
       sum = sum.add(new BigDecimal(input));
       sum = replaced == null ? sum : sum.subtract(new BigDecimal(replaced));
+    }
+
+    @Override
+    byte[] remove(byte[] position, String input) {
+      sum = sum.subtract(new BigDecimal(input));
+      return null;
     }
 
     @Override
@@ -92,6 +105,12 @@ abstract class Aggregate {
       if (newest.size() > size) {
         newest.pollLastEntry();
       }
+    }
+
+    @Override
+    byte[] remove(byte[] position, String input) {
+      byte[] oldest = newest.size() == size ? newest.lastKey() : null;
+      return newest.remove(position) == null ? null : oldest;
     }
 
     @Override
@@ -134,6 +153,12 @@ abstract class Aggregate {
       if (replaced != null) {
         count(replaced, -1);
       }
+    }
+
+    @Override
+    final byte[] remove(byte[] position, String input) {
+      count(input, -1);
+      return null;
     }
 
     /** Changes a count. It can be negative until the counts of a merged session are added. */
@@ -187,7 +212,7 @@ abstract class Aggregate {
   }
 
   /**
-   * The list stays exact while counts grow. If a repeated event lowers a listed count, an unlisted
+   * The list stays exact while counts grow. If a changed event lowers a listed count, an unlisted
    * input may overtake it, and the counts are scanned again.
    */
   private static final class Top extends Counted {

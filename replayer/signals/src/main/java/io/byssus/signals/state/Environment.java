@@ -1,5 +1,8 @@
 package io.byssus.signals.state;
 
+import io.byssus.signals.forget.ForgottenUsers.Request;
+import java.util.List;
+
 /** What a topology needs from the process that runs it. Thread-safe. */
 public interface Environment {
   /**
@@ -19,4 +22,7 @@ public interface Environment {
 
   /** Up to which time a user's events must not count; {@link Long#MIN_VALUE} if all count. */
   long forgottenMs(String user);
+
+  /** The requests to forget a user from an offset on, in the order of their offsets. */
+  List<Request> forgottenFrom(long offset);
 }

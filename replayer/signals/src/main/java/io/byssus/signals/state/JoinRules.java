@@ -75,6 +75,10 @@ public final class JoinRules extends Rules {
       return Keys.concat(event.position(), user.getBytes(UTF_8));
     }
 
+    Row row() {
+      return new Row(0, SignalKey.of(user, event.timeMs(), event.id()));
+    }
+
     byte[] toBytes(long newOutcome) {
       Encoder out = new Encoder().putText(user).putLong(knownMs).putLong(newOutcome);
       return event.write(out).toBytes();
@@ -119,7 +123,7 @@ public final class JoinRules extends Rules {
   @Override
   void add(KeyState state, KeptEvent event, Step step) {
     if (event.kind() == JOINED) {
-      addJoined(state, event, step);
+      setJoined(state, event, event.value().getBytes(UTF_8), step);
       return;
     }
     Map<String, Object> parsed = parse(event);
@@ -143,17 +147,38 @@ public final class JoinRules extends Rules {
     retention.schedule(event.timeMs(), step);
   }
 
-  private void addJoined(KeyState state, KeptEvent event, Step step) {
+  @Override
+  void retract(KeyState state, KeptEvent event, Step step) {
+    if (event.kind() == JOINED) {
+      setJoined(state, event, null, step);
+      return;
+    }
+    Section events = state.section(EVENT);
+    byte[] key = new Stored(userInRow(event), 0, NO_RESULT, event).key();
+    byte[] earlier = events.get(key);
+    if (earlier != null) {
+      events.delete(key);
+      events.tightenBounds();
+      Stored stored = Stored.read(earlier);
+      deleteResult(stored, stored.outcome(), step);
+    }
+  }
+
+  /** Stores a joined event, or deletes it if {@code json} is null. */
+  private void setJoined(KeyState state, KeptEvent event, byte[] json, Step step) {
     Section joined = state.section(JOINED);
     byte[] position = event.position();
-    byte[] json = event.value().getBytes(UTF_8);
     if (Arrays.equals(json, joined.get(position))) {
       return;
     }
     long timeMs = event.timeMs();
     long endMs = timeMs + withinMs + 1;
     Entry next = join.latest() ? joined.ceiling(Keys.after(position)) : null;
-    joined.put(position, json);
+    if (json == null) {
+      joined.delete(position);
+    } else {
+      joined.put(position, json);
+    }
     outdated(state, step)
         .add(
             Keys.of(join.latest() ? timeMs : timeMs - withinMs),
@@ -189,7 +214,6 @@ public final class JoinRules extends Rules {
   private long compute(
       KeyState state, Stored stored, Map<String, Object> parsed, long sent, Step step) {
     KeptEvent event = stored.event();
-    Row row = new Row(0, SignalKey.of(stored.user(), event.timeMs(), event.id()));
     long outcome = NO_RESULT;
     try {
       Object fields = parsed.get(CelExpression.EVENT);
@@ -202,7 +226,7 @@ public final class JoinRules extends Rules {
             toJson.apply(joined == null ? step.scan.value(step) : value.of(fields, joined, step));
         long hash = XxHash64.hash(json.getBytes(UTF_8), 0) | Long.MIN_VALUE;
         if (hash != sent) {
-          step.put(row, new Result(json, event.timeMs()));
+          step.put(stored.row(), new Result(json, event.timeMs()));
           step.raiseTimestamp(stored.knownMs());
         }
         return hash;
@@ -217,10 +241,15 @@ public final class JoinRules extends Rules {
         step.report(state.key, event, why);
       }
     }
-    if (sent != NO_RESULT && sent != FAILED) {
-      step.delete(row);
-    }
+    deleteResult(stored, sent, step);
     return outcome;
+  }
+
+  private static void deleteResult(Stored stored, long sent, Step step) {
+    if (sent != NO_RESULT && sent != FAILED) {
+      step.delete(stored.row());
+      step.raiseTimestamp(stored.knownMs());
+    }
   }
 
   /** The entries that are joined to an event; null if they are too many for one step. */

@@ -8,8 +8,8 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.apache.kafka.streams.state.KeyValueIterator;
 import org.apache.kafka.streams.state.KeyValueStore;
@@ -39,7 +39,7 @@ public final class PartitionState {
   private final int partition;
   private final KeyValueStore<byte[], byte[]> store;
   private final Timers timers;
-  private final Consumer<Step> output;
+  private final BiConsumer<String, Step> output;
   private final Map<String, JoinedValue.Scan> scans = new HashMap<>();
 
   /** False once all rows are converted and no more are written. */
@@ -65,14 +65,14 @@ public final class PartitionState {
   /**
    * Opens the state.
    *
-   * @param output receives each step after its state is written
+   * @param output receives each step with its key, after its state is written
    */
   public PartitionState(
       Settings settings,
       int partition,
       KeyValueStore<byte[], byte[]> store,
       KeyValueStore<byte[], byte[]> timers,
-      Consumer<Step> output) {
+      BiConsumer<String, Step> output) {
     this.settings = settings;
     this.rules = settings.rules();
     this.environment = settings.environment();
@@ -94,23 +94,49 @@ public final class PartitionState {
       forget(key, timestampMs);
       return;
     }
-    if (Math.min(event.timeMs(), timestampMs) <= forgottenMs(key)) {
-      return;
-    }
-    Update update = new Update(key, timestampMs);
-    try {
-      check(update.state, event);
-      rules.add(update.state, event, update.step);
-    } catch (IllegalArgumentException e) {
-      Step refusal = new Step(0, timestampMs);
-      refusal.report(update.state.key, event, String.valueOf(e.getMessage()));
-      output.accept(refusal);
+    Update update = apply(key, event, timestampMs, null);
+    if (update == null) {
       return;
     }
     if (update.row != null) {
       rules.toRow(event).ifPresent(kept -> update.row.add(kept, rules));
     }
     update.commit();
+  }
+
+  /** Applies a claim, as {@link #add} applies an event. */
+  public void claim(byte[] key, Claim claim, long timestampMs) {
+    environment.refreshForgotten();
+    Update update = apply(key, claim.event(), timestampMs, claim);
+    if (update != null) {
+      update.commitOrDelete();
+    }
+  }
+
+  /**
+   * Returns the update to commit; null if the event is forgotten or refused.
+   *
+   * @param claim null if the event has none
+   */
+  private Update apply(byte[] key, KeptEvent event, long timestampMs, Claim claim) {
+    if (Math.min(event.timeMs(), timestampMs) <= forgottenMs(key)) {
+      return null;
+    }
+    Update update = new Update(key, timestampMs);
+    try {
+      check(update.state, event);
+      if (claim == null) {
+        rules.add(update.state, event, update.step);
+      } else {
+        rules.claim(update.state, claim, update.step);
+      }
+      return update;
+    } catch (IllegalArgumentException e) {
+      Step refusal = new Step(0, timestampMs);
+      refusal.report(update.state.key, event, String.valueOf(e.getMessage()));
+      output.accept(update.state.key, refusal);
+      return null;
+    }
   }
 
   private void check(KeyState state, KeptEvent event) {
@@ -314,7 +340,7 @@ public final class PartitionState {
         }
       }
       state.commit();
-      output.accept(step);
+      output.accept(state.key, step);
     }
 
     /** Like {@link #commit}, but leaves nothing of a key that has no entries. */
@@ -324,7 +350,7 @@ public final class PartitionState {
       } else {
         timers.move(key, state.timerMs, Step.NEVER);
         state.commitEmpty();
-        output.accept(step);
+        output.accept(state.key, step);
       }
     }
   }

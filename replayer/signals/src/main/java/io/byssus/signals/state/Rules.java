@@ -23,6 +23,21 @@ public abstract class Rules {
    */
   abstract void add(KeyState state, KeptEvent event, Step step);
 
+  /** Like {@link #add}, but nothing remains of an earlier copy of the event. */
+  void correct(KeyState state, KeptEvent event, Step step) {
+    add(state, event, step);
+  }
+
+  /** Removes an event if the state has it, as if it had never been added. */
+  void retract(KeyState state, KeptEvent event, Step step) {
+    throw new UnsupportedOperationException(getClass().getSimpleName() + " cannot retract events");
+  }
+
+  /** Applies a claim; only {@link ClaimRules} can. */
+  void claim(KeyState state, Claim claim, Step step) {
+    throw new UnsupportedOperationException(getClass().getSimpleName() + " cannot apply claims");
+  }
+
   /**
    * Does what is due at a time, continues pending work, and reports when it is due again.
    *

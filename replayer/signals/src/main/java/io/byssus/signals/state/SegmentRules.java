@@ -7,6 +7,7 @@ import io.byssus.signals.state.Step.Result;
 import io.byssus.signals.state.Step.Row;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -78,13 +79,39 @@ public final class SegmentRules extends Rules {
     }
     byte[] next = key(events.ceiling(position));
     events.put(position, NO_VALUE);
+    relink(state, previous, Arrays.asList(position, next), null, step);
+    retention.schedule(event.timeMs() + lastsMs, step);
+  }
+
+  @Override
+  void retract(KeyState state, KeptEvent event, Step step) {
+    Section events = state.section(EVENTS);
+    byte[] position = event.position();
+    if (events.get(position) != null) {
+      events.delete(position);
+      List<byte[]> next = Collections.singletonList(key(events.ceiling(position)));
+      Interval own = enters(position) ? containing(state, position) : null;
+      relink(state, key(events.floor(position)), next, own, step);
+    }
+  }
+
+  /**
+   * Computes the intervals of consecutive events again.
+   *
+   * @param previous the event before the change, or null
+   * @param changed the added event if there is one, and then the event after the change, or null
+   * @param retracted the interval of the retracted event, or null
+   */
+  private void relink(
+      KeyState state, byte[] previous, List<byte[]> changed, Interval retracted, Step step) {
+    byte[] next = changed.get(changed.size() - 1);
 
     Interval left = enters(previous) ? containing(state, previous) : null;
     Interval right = enters(next) ? containing(state, next) : null;
     List<Interval> intervals = new ArrayList<>();
     byte[] first = left == null ? null : left.first();
     byte[] last = previous;
-    for (byte[] following : Arrays.asList(position, next)) {
+    for (byte[] following : changed) {
       long expiresMs = first == null ? Long.MIN_VALUE : Keys.number(last) + lastsMs;
       boolean inTime = following != null && Keys.number(following) < expiresMs;
       if (!inTime || !enters(following)) {
@@ -98,8 +125,7 @@ public final class SegmentRules extends Rules {
     if (right != null) {
       intervals.add(new Interval(first, right.endMs()));
     }
-    replace(state, Arrays.asList(left, right), intervals, step);
-    retention.schedule(event.timeMs() + lastsMs, step);
+    replace(state, Arrays.asList(left, retracted, right), intervals, step);
   }
 
   private void replace(KeyState state, List<Interval> old, List<Interval> intervals, Step step) {

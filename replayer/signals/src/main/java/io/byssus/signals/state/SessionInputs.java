@@ -30,6 +30,10 @@ public final class SessionInputs {
     return new SessionInputs(Arrays.asList(text.split(SEPARATOR, -1)));
   }
 
+  static SessionInputs read(byte[] stored) {
+    return parse(new String(stored, UTF_8));
+  }
+
   /** The line of an input. Equal numbers have equal lines, whatever their types. */
   public static String line(Object input) {
     return new String(JsonValues.write(JsonNumbers.canonical(input)), UTF_8);

@@ -50,6 +50,31 @@ final class SessionRules extends SummaryRules {
     }
     session.startMs = Math.min(session.startMs, timeMs);
     session.endMs = Math.max(session.endMs, timeMs);
+    boolean mergedUncounted =
+        near.size() > 1 && near.stream().anyMatch(one -> one.uncounted != null);
+    return List.of(mergedUncounted ? recount(state, session, step) : session);
+  }
+
+  @Override
+  List<Summary> shrink(KeyState state, Summary session, byte[] position, Step step) {
+    Section events = state.section(EVENTS);
+    Entry previous = events.floor(position);
+    Entry next = events.ceiling(position);
+    // The session's key must stay within it.
+    remove(state, session);
+    if (previous == null || previous.timeMs() < session.startMs) {
+      if (next.timeMs() > session.startMs) {
+        step.delete(row(state, session));
+      }
+      session.startMs = next.timeMs();
+    } else if (next == null || next.timeMs() > session.endMs) {
+      session.endMs = previous.timeMs();
+    } else if (next.timeMs() - previous.timeMs() > gapMs) {
+      Summary later = uncounted(state, next.timeMs(), session.endMs);
+      session.endMs = previous.timeMs();
+      return List.of(recount(state, session, step), later);
+    }
+    session.key = Keys.of(session.startMs);
     return List.of(session);
   }
 }

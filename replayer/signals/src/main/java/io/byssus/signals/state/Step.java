@@ -32,6 +32,7 @@ public final class Step {
   boolean mayScan;
 
   private final Map<Row, Result> results = new LinkedHashMap<>();
+  private final List<Row> evictions = new ArrayList<>();
   private final List<Problem> problems = new ArrayList<>();
   private final int capacity;
   private long timestampMs;
@@ -70,6 +71,11 @@ public final class Step {
     return results;
   }
 
+  /** The results to delete after {@link #results}, without retracting them from their readers. */
+  public List<Row> evictions() {
+    return evictions;
+  }
+
   /** The dead letters. */
   public List<Problem> problems() {
     return problems;
@@ -86,6 +92,10 @@ public final class Step {
 
   void delete(Row row) {
     results.put(row, null);
+  }
+
+  void evict(Row row) {
+    evictions.add(row);
   }
 
   /** Outputs the difference between the results that were sent and those that are right now. */

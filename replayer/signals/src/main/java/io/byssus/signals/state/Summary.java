@@ -5,16 +5,20 @@ import io.byssus.signals.spec.SignalKey;
 import io.byssus.signals.state.Section.Entry;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 /** The aggregates of one session or window. Its size does not depend on the number of events. */
 final class Summary {
   /** Its key: a time within it that stays the same while it grows in either direction. */
-  final byte[] key;
+  byte[] key;
 
   long startMs;
   long endMs;
   long count;
+
+  /** While its events are counted again, the position at which that continues; otherwise null. */
+  byte[] uncounted;
 
   private final List<SessionValue> values;
   private final Section counts;
@@ -46,7 +50,12 @@ final class Summary {
     summary.count = in.getLong();
     summary.aggregates.forEach(aggregate -> aggregate.read(in));
     while (in.hasRemaining()) {
-      summary.unmerged.add(Encoder.getBytes(in));
+      byte[] next = Encoder.getBytes(in);
+      if (next == null) {
+        summary.uncounted = Encoder.getBytes(in);
+      } else {
+        summary.unmerged.add(next);
+      }
     }
     return summary;
   }
@@ -55,6 +64,10 @@ final class Summary {
     Encoder out = new Encoder().putLong(id).putLong(startMs).putLong(endMs).putLong(count);
     aggregates.forEach(aggregate -> aggregate.write(out));
     unmerged.forEach(out::putBytes);
+    if (uncounted != null) {
+      // Only after a retraction, and so only in cluster format 4.
+      out.putBytes(null).putBytes(uncounted);
+    }
     return out.toBytes();
   }
 
@@ -64,6 +77,9 @@ final class Summary {
    * @param replaced the inputs of an earlier copy of the event, or null
    */
   void add(byte[] position, SessionInputs inputs, SessionInputs replaced) {
+    if (!isCounted(position)) {
+      return;
+    }
     count += replaced == null ? 1 : 0;
     for (int i = 0; i < aggregates.size(); i++) {
       String input = inputs.get(i);
@@ -72,6 +88,72 @@ final class Summary {
         aggregates.get(i).add(position, input, before);
       }
     }
+  }
+
+  /**
+   * Removes an event, or those of its inputs that its correction lacks.
+   *
+   * @param correction null to remove the event
+   * @param events the inputs of all events, by position
+   * @return false if that exceeded the step's budget; the summary must then be counted again
+   */
+  boolean remove(
+      byte[] position, SessionInputs inputs, SessionInputs correction, Section events, Step step) {
+    if (!isCounted(position)) {
+      return true;
+    }
+    count -= correction == null ? 1 : 0;
+    for (int i = 0; i < aggregates.size(); i++) {
+      if (inputs.get(i) != null && (correction == null || correction.get(i) == null)) {
+        byte[] before = aggregates.get(i).remove(position, inputs.get(i));
+        if (before != null && !addNewestBefore(before, i, events, step)) {
+          return false;
+        }
+      }
+    }
+    return true;
+  }
+
+  private boolean addNewestBefore(byte[] position, int value, Section events, Step step) {
+    byte[] next = position;
+    while (!step.mustYield()) {
+      // No position is a prefix of another, so this key directly precedes it.
+      Entry event = events.floor(Arrays.copyOf(next, next.length - 1));
+      if (event == null || event.timeMs() < startMs) {
+        return true;
+      }
+      step.spend(event.value().length);
+      String input = SessionInputs.read(event.value()).get(value);
+      if (input != null) {
+        aggregates.get(value).add(event.key(), input, null);
+        return true;
+      }
+      next = event.key();
+    }
+    return false;
+  }
+
+  /** Continues to count its events, which end before a time; returns whether all are counted. */
+  boolean countEvents(Section events, long limitMs, Step step) {
+    if (uncounted == null) {
+      return true;
+    }
+    // A retraction may have moved the start past the position.
+    byte[] from = Keys.less(uncounted, Keys.of(startMs)) ? Keys.of(startMs) : uncounted;
+    uncounted = null;
+    for (Entry event : events.range(from, Keys.of(limitMs))) {
+      if (step.mustYield()) {
+        uncounted = event.key();
+        return false;
+      }
+      add(event.key(), SessionInputs.read(event.value()), null);
+      step.spend(event.value().length);
+    }
+    return true;
+  }
+
+  private boolean isCounted(byte[] position) {
+    return uncounted == null || Keys.less(position, uncounted);
   }
 
   /** Absorbs another session. {@link #settle} then moves its counts. */

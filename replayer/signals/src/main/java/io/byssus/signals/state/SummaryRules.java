@@ -18,7 +18,7 @@ import java.util.stream.IntStream;
  */
 abstract class SummaryRules extends Rules {
   /** From the position of an event to its {@link SessionInputs}; identifies repeated events. */
-  private static final int EVENTS = 0;
+  static final int EVENTS = 0;
 
   /** The summaries, in the order of both their starts and their ends. */
   static final int SUMMARIES = 1;
@@ -54,6 +54,15 @@ abstract class SummaryRules extends Rules {
 
   @Override
   final void add(KeyState state, KeptEvent event, Step step) {
+    put(state, event, true, step);
+  }
+
+  @Override
+  final void correct(KeyState state, KeptEvent event, Step step) {
+    put(state, event, false, step);
+  }
+
+  private void put(KeyState state, KeptEvent event, boolean keepsEarlierInputs, Step step) {
     Section events = state.section(EVENTS);
     byte[] position = event.position();
     byte[] stored = events.get(position);
@@ -61,8 +70,8 @@ abstract class SummaryRules extends Rules {
     List<String> problems = inputs.problems();
     SessionInputs replaced = null;
     if (stored != null) {
-      replaced = SessionInputs.parse(new String(stored, UTF_8));
-      inputs = inputs.orElse(replaced);
+      replaced = SessionInputs.read(stored);
+      inputs = keepsEarlierInputs ? inputs.orElse(replaced) : inputs;
       if (inputs.text().equals(replaced.text())) {
         return;
       }
@@ -77,12 +86,59 @@ abstract class SummaryRules extends Rules {
     events.put(position, inputs.text().getBytes(UTF_8));
     for (Summary summary : summariesAt(state, event.timeMs(), stored == null, step)) {
       summary.add(position, inputs, replaced);
-      save(state, summary, step);
+      boolean exact = replaced == null || summary.remove(position, replaced, inputs, events, step);
+      save(state, exact ? summary : recount(state, summary, step), step);
     }
   }
 
+  @Override
+  final void retract(KeyState state, KeptEvent event, Step step) {
+    Section events = state.section(EVENTS);
+    byte[] position = event.position();
+    byte[] stored = events.get(position);
+    if (stored == null) {
+      return;
+    }
+    events.delete(position);
+    for (Summary summary : summariesAt(state, event.timeMs(), false, step)) {
+      Entry first = events.ceiling(Keys.of(summary.startMs));
+      if (first == null || first.timeMs() >= closesMs(summary)) {
+        discard(state, summary, step);
+        step.delete(row(state, summary));
+      } else {
+        boolean exact = summary.remove(position, SessionInputs.read(stored), null, events, step);
+        shrink(state, exact ? summary : recount(state, summary, step), position, step)
+            .forEach(part -> save(state, part, step));
+      }
+    }
+  }
+
+  /** What becomes of a summary that has lost the event at a position, and has other events. */
+  List<Summary> shrink(KeyState state, Summary summary, byte[] position, Step step) {
+    return List.of(summary);
+  }
+
+  /** Replaces a summary by one that has the same times, and has yet to count its events. */
+  final Summary recount(KeyState state, Summary summary, Step step) {
+    discard(state, summary, step);
+    return uncounted(state, summary.startMs, summary.endMs);
+  }
+
+  final Summary uncounted(KeyState state, long startMs, long endMs) {
+    Summary summary = create(state, startMs, endMs);
+    summary.uncounted = Keys.of(startMs);
+    return summary;
+  }
+
+  private static void discard(KeyState state, Summary summary, Step step) {
+    remove(state, summary);
+    summary.discard(state);
+    step.continueLater();
+  }
+
   private void save(KeyState state, Summary summary, Step step) {
-    if (summary.settle(step)) {
+    if (summary.countEvents(state.section(EVENTS), closesMs(summary), step)
+        && summary.settle(step)) {
       state.section(UNSETTLED).delete(summary.key);
     } else {
       state.section(UNSETTLED).put(summary.key, new byte[0]);
@@ -93,7 +149,9 @@ abstract class SummaryRules extends Rules {
 
   private void send(KeyState state, Summary summary, Step step) {
     boolean open = closesMs(summary) > state.reachedMs;
-    step.put(row(state, summary), new Result(summary.json(open), summary.endMs));
+    if (summary.uncounted == null) {
+      step.put(row(state, summary), new Result(summary.json(open), summary.endMs));
+    }
     if (open) {
       step.dueAt(closesMs(summary));
     }

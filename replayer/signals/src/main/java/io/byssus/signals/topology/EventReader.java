@@ -189,7 +189,7 @@ final class EventReader {
         : Optional.empty();
   }
 
-  /** Another signal's result, with its user, time and id. What it does not keep any more counts. */
+  /** Another signal's result, with its user, time and id; {@link TrackStep} handles deletions. */
   private static Optional<Map<String, Object>> result(byte[] key, byte[] value) {
     if (ControlRecords.isKey(key)
         || !(TableRecordReader.read(key, value) instanceof TableRecord.Written written)) {

@@ -43,9 +43,20 @@ abstract class ReadStep implements Processor<byte[], byte[], byte[], Outgoing> {
   abstract Optional<Record<byte[], Outgoing>> next(ReadEvent event, Record<byte[], byte[]> record)
       throws BadEventException;
 
+  /** Called when the task starts, and again after an aborted transaction. */
+  void open(ProcessorContext<byte[], Outgoing> opened) {}
+
+  /**
+   * Called after {@link #next} was called for all events of a record.
+   *
+   * @param readable false if the record is a dead letter, so that none of its events counts
+   */
+  void finish(Record<byte[], byte[]> record, boolean readable) {}
+
   @Override
   public final void init(ProcessorContext<byte[], Outgoing> opened) {
     context = opened;
+    open(opened);
   }
 
   @Override
@@ -58,6 +69,7 @@ abstract class ReadStep implements Processor<byte[], byte[], byte[], Outgoing> {
         read.withTimestamp(
             old ? context.currentSystemTimeMs() : Math.min(read.timestamp(), CLOCK.millis()));
     List<Record<byte[], Outgoing>> next = new ArrayList<>();
+    boolean readable = true;
     try {
       for (ReadEvent event : reader.read(read, place, old)) {
         next(event, record).ifPresent(next::add);
@@ -70,8 +82,10 @@ abstract class ReadStep implements Processor<byte[], byte[], byte[], Outgoing> {
       String why = BadEventException.why(e);
       counts.bad(why);
       next = List.of(deadLetter(record, place, why));
+      readable = false;
     }
     next.forEach(context::forward);
+    finish(record, readable);
   }
 
   private Record<byte[], Outgoing> deadLetter(

@@ -14,6 +14,7 @@ import java.util.Map;
  * @param tables the topics of its results
  * @param deadLetters the topic of events that cannot be read
  * @param plugins what the definition names of others
+ * @param retraction whether it follows corrections of the signals that it reads
  */
 public record SignalPlan(
     EventSpec spec,
@@ -21,10 +22,27 @@ public record SignalPlan(
     Map<String, String> histories,
     List<String> tables,
     String deadLetters,
-    EventPlugins plugins) {
+    EventPlugins plugins,
+    Retraction retraction) {
   public SignalPlan {
     events = List.copyOf(events);
     histories = Map.copyOf(histories);
     tables = List.copyOf(tables);
+  }
+
+  /** A plan with {@link Retraction#NONE}. */
+  public SignalPlan(
+      EventSpec spec,
+      List<String> events,
+      Map<String, String> histories,
+      List<String> tables,
+      String deadLetters,
+      EventPlugins plugins) {
+    this(spec, events, histories, tables, deadLetters, plugins, Retraction.NONE);
+  }
+
+  /** This plan with another retraction. */
+  public SignalPlan with(Retraction other) {
+    return new SignalPlan(spec, events, histories, tables, deadLetters, plugins, other);
   }
 }

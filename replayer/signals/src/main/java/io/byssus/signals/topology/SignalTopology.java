@@ -3,9 +3,12 @@ package io.byssus.signals.topology;
 import io.byssus.signals.spec.EventSource;
 import io.byssus.signals.spec.EventSpec;
 import io.byssus.signals.spec.SignalSpec;
+import io.byssus.signals.state.ClaimRules;
 import io.byssus.signals.state.Environment;
 import io.byssus.signals.state.PartitionState;
 import io.byssus.signals.state.Rules;
+import io.byssus.signals.state.SignalRules;
+import io.byssus.signals.topology.UserStep.Role;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -13,8 +16,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.streams.AutoOffsetReset;
@@ -25,16 +31,23 @@ import org.apache.kafka.streams.kstream.KStream;
 import org.apache.kafka.streams.kstream.Named;
 import org.apache.kafka.streams.kstream.Produced;
 import org.apache.kafka.streams.kstream.Repartitioned;
+import org.apache.kafka.streams.processor.api.ProcessorSupplier;
 import org.apache.kafka.streams.state.KeyValueBytesStoreSupplier;
 import org.apache.kafka.streams.state.Stores;
 
 /**
  * Makes the topology of a definition: events in, results and dead letters out. Where the events of
  * a user are kept, they go through the topic {@link #BY_USER}, so that one task has all of them.
+ *
+ * <p>With {@link Retraction}, the results of other signals reach that topic as claims, through a
+ * {@link TrackStep}.
  */
 public final class SignalTopology {
   /** The topic's name, behind that of the application and a hyphen. */
   public static final String BY_USER = "by-user-repartition";
+
+  /** The topic through which the results of a join go if a correction can change a join key. */
+  public static final String BY_RESULT = "by-result-repartition";
 
   private static final Serde<byte[]> BYTES = Serdes.ByteArray();
 
@@ -44,21 +57,33 @@ public final class SignalTopology {
    * What differs between a replayer and a {@link TopologyTrial}.
    *
    * @param stores the supplier of the store with a name
-   * @param created receives each stateful step
+   * @param created receives, for each stateful step, whether it has pending work (none if Kafka
+   *     Streams created it only for a check)
    */
   record Options(
       int stepBudget,
       Function<String, KeyValueBytesStoreSupplier> stores,
-      Consumer<UserStep> created) {}
+      Consumer<BooleanSupplier> created) {}
 
   /** The topics that Kafka Streams may create, named as {@link #BY_USER} is. */
-  public static String[] internalTopics() {
-    return new String[] {BY_USER, UserStep.USERS + "-changelog", UserStep.TIMERS + "-changelog"};
+  public static String[] internalTopics(EventSpec spec) {
+    Stream<String> stores =
+        Stream.concat(
+            Stream.of(Role.ONLY, Role.MERGE)
+                .flatMap(role -> Stream.of(role.name(UserStep.USERS), role.name(UserStep.TIMERS))),
+            IntStream.range(0, spec.sources().size()).mapToObj(TrackStep::store));
+    return Stream.concat(Stream.of(BY_USER, BY_RESULT), stores.map(store -> store + "-changelog"))
+        .toArray(String[]::new);
   }
 
   /** Whether events go through {@link #BY_USER}. */
-  public static boolean keepsEvents(EventSpec spec) {
-    return UserComputation.of(spec, user -> Long.MIN_VALUE).isPresent();
+  public static boolean keepsEvents(EventSpec spec, Retraction retraction) {
+    return UserComputation.of(spec, retraction, user -> Long.MIN_VALUE).isPresent();
+  }
+
+  /** Whether results go through {@link #BY_RESULT}. */
+  public static boolean mergesResults(EventSpec spec, Retraction retraction) {
+    return !spec.isKeyedByUser() && spec.events().stream().anyMatch(retraction::tracks);
   }
 
   /**
@@ -76,14 +101,23 @@ public final class SignalTopology {
       SignalPlan plan, Environment environment, EventCounts counts, Options options) {
     var builder = new StreamsBuilder();
     Optional<UserComputation> computation =
-        UserComputation.of(plan.spec(), environment::forgottenMs);
+        UserComputation.of(plan.spec(), plan.retraction(), environment::forgottenMs);
     if (computation.isEmpty()) {
       send(signals(builder, plan, environment, counts), "results");
     } else {
-      KStream<byte[], Outgoing> read = read(builder, plan, computation.get(), counts);
-      send(read.filter((key, value) -> !value.topic().equals(KeepStep.ONWARD)), "dead-letters");
+      KStream<byte[], Outgoing> read =
+          read(builder, plan, computation.get(), environment, counts, options);
+      boolean merges = mergesResults(plan.spec(), plan.retraction());
       var settings = settings(plan.spec(), computation.get().rules(), environment, options);
-      send(keep(builder, read, plan, settings, counts, options), "results");
+      KStream<byte[], Outgoing> results =
+          keep(builder, read, merges ? Role.JOIN : Role.ONLY, plan, settings, counts, options);
+      if (merges) {
+        var signals = new SignalRules((SignalSpec) plan.spec());
+        var rules = new ClaimRules(signals, plan.spec(), environment::forgottenMs);
+        settings = settings(plan.spec(), rules, environment, options);
+        results = keep(builder, results, Role.MERGE, plan, settings, counts, options);
+      }
+      send(results, "results");
     }
     return builder.build();
   }
@@ -101,25 +135,65 @@ public final class SignalTopology {
               .process(
                   () -> new SignalStep(spec, source, plan, environment, counts),
                   Named.as(i == 0 ? "read" : "read-" + i));
-      all = all == null ? read : all.merge(read);
+      all = merge(all, read);
     }
     return all;
   }
 
   private static KStream<byte[], Outgoing> read(
-      StreamsBuilder builder, SignalPlan plan, UserComputation computation, EventCounts counts) {
+      StreamsBuilder builder,
+      SignalPlan plan,
+      UserComputation computation,
+      Environment environment,
+      EventCounts counts,
+      Options options) {
     // A topology takes each topic once, however often it is read.
     Map<String, KStream<byte[], byte[]>> sources = new HashMap<>();
-    KStream<byte[], Outgoing> all = null;
+    KStream<byte[], Outgoing> events = null;
+    KStream<byte[], Outgoing> claims = null;
     for (int i = 0; i < computation.inputs().size(); i++) {
+      int index = i;
       UserComputation.Input input = computation.inputs().get(i);
-      KStream<byte[], Outgoing> read =
-          sources
-              .computeIfAbsent(plan.events().get(i), topic -> source(builder, plan, topic))
-              .process(() -> new KeepStep(input, plan, counts), Named.as("read-" + i));
-      all = all == null ? read : all.merge(read);
+      KStream<byte[], byte[]> source =
+          sources.computeIfAbsent(plan.events().get(i), topic -> source(builder, plan, topic));
+      Named name = Named.as("read-" + i);
+      if (plan.retraction().tracks(input.source())) {
+        ProcessorSupplier<byte[], byte[], byte[], Outgoing> steps =
+            () -> {
+              TrackStep step = new TrackStep(index, input, plan, environment, counts);
+              options.created().accept(step::isBehind);
+              return step;
+            };
+        String store = addStore(builder, TrackStep.store(i), options);
+        claims = merge(claims, source.process(steps, name, store));
+      } else {
+        events = merge(events, source.process(() -> new KeepStep(input, plan, counts), name));
+      }
     }
-    return all;
+    if (events != null && claims != null) {
+      // Merged, the streams would share a task. Its stores would then have the partitions of a
+      // source topic, and Kafka Streams would fail once partitions are added to that topic.
+      onward(claims, "dead-results").to(BY_USER, Produced.with(BYTES, BYTES).withName("claims"));
+    }
+    return events == null ? claims : events;
+  }
+
+  private static KStream<byte[], Outgoing> merge(
+      KStream<byte[], Outgoing> earlier, KStream<byte[], Outgoing> next) {
+    return earlier == null ? next : earlier.merge(next);
+  }
+
+  private static String addStore(StreamsBuilder builder, String name, Options options) {
+    builder.addStateStore(Stores.keyValueStoreBuilder(options.stores().apply(name), BYTES, BYTES));
+    return name;
+  }
+
+  /** Sends the dead letters of a stream to a sink with a name, and returns the other records. */
+  private static KStream<byte[], byte[]> onward(KStream<byte[], Outgoing> stream, String sink) {
+    send(stream.filter((key, value) -> !value.topic().equals(KeepStep.ONWARD)), sink);
+    return stream
+        .filter((key, value) -> value.topic().equals(KeepStep.ONWARD))
+        .mapValues(Outgoing::value);
   }
 
   private static PartitionState.Settings settings(
@@ -137,29 +211,25 @@ public final class SignalTopology {
   private static KStream<byte[], Outgoing> keep(
       StreamsBuilder builder,
       KStream<byte[], Outgoing> read,
+      Role role,
       SignalPlan plan,
       PartitionState.Settings settings,
       EventCounts counts,
       Options options) {
-    for (String store : new String[] {UserStep.USERS, UserStep.TIMERS}) {
-      builder.addStateStore(
-          Stores.keyValueStoreBuilder(options.stores().apply(store), BYTES, BYTES));
-    }
-    return read.filter((key, value) -> value.topic().equals(KeepStep.ONWARD))
-        .mapValues(Outgoing::value)
+    return onward(read, role.name("dead-letters"))
         .repartition(
             Repartitioned.with(BYTES, BYTES)
-                .withName("by-user")
+                .withName(role == Role.MERGE ? "by-result" : "by-user")
                 .withNumberOfPartitions(plan.spec().partitions()))
         .process(
             () -> {
-              UserStep step = new UserStep(settings, plan, counts);
-              options.created().accept(step);
+              UserStep step = new UserStep(role, settings, plan, counts);
+              options.created().accept(step::isBehind);
               return step;
             },
-            Named.as("keep"),
-            UserStep.USERS,
-            UserStep.TIMERS);
+            Named.as(role.name("keep")),
+            addStore(builder, role.name(UserStep.USERS), options),
+            addStore(builder, role.name(UserStep.TIMERS), options));
   }
 
   private static KStream<byte[], byte[]> source(

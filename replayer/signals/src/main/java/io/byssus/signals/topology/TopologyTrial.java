@@ -1,5 +1,6 @@
 package io.byssus.signals.topology;
 
+import io.byssus.signals.forget.ForgottenUsers.Request;
 import io.byssus.signals.state.Environment;
 import io.byssus.signals.state.KeptEvent;
 import io.byssus.signals.state.PartitionState;
@@ -14,7 +15,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
+import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.streams.StreamsConfig;
@@ -37,10 +40,10 @@ public final class TopologyTrial implements AutoCloseable {
   private long nowMs = Long.MIN_VALUE;
   private long wallMs;
   private boolean keepsRows;
-  private final Map<String, Long> forgotten = new HashMap<>();
+  private final List<Request> forgotten = new ArrayList<>();
 
-  /** Null if the topology has no state. */
-  private UserStep stateful;
+  /** For each stateful step, whether it has pending work. */
+  private final List<BooleanSupplier> stateful = new ArrayList<>();
 
   /**
    * One change of the results.
@@ -48,9 +51,10 @@ public final class TopologyTrial implements AutoCloseable {
    * @param record what became of a row
    * @param key of its record in the topic
    * @param value of its record in the topic; null: it is deleted
+   * @param headers of its record in the topic
    */
   @SuppressWarnings("ArrayRecordComponent") // Kafka's own form; it is only passed on.
-  public record Change(TableRecord record, byte[] key, byte[] value) {}
+  public record Change(TableRecord record, byte[] key, byte[] value, Headers headers) {}
 
   /**
    * Starts it.
@@ -73,7 +77,7 @@ public final class TopologyTrial implements AutoCloseable {
                 plan,
                 new TrialEnvironment(),
                 new EventCounts(),
-                new SignalTopology.Options(stepBudget, TrialStores::of, step -> stateful = step)),
+                new SignalTopology.Options(stepBudget, TrialStores::of, stateful::add)),
             settings,
             Instant.EPOCH);
     var out = new ByteArraySerializer();
@@ -91,6 +95,11 @@ public final class TopologyTrial implements AutoCloseable {
     events.get(topic).pipeInput(key, value);
   }
 
+  /** Processes a change of another definition's results. */
+  public void add(String topic, Change change) {
+    add(topic, new TestRecord<>(change.key(), change.value(), change.headers()));
+  }
+
   /** Processes an event as it stands in a topic, with its headers and timestamp. */
   void add(String topic, TestRecord<byte[], byte[]> event) {
     events.get(topic).pipeInput(event);
@@ -105,7 +114,7 @@ public final class TopologyTrial implements AutoCloseable {
 
   /** Whether work is pending that needs neither an event nor a later time. */
   boolean isBehind() {
-    return stateful != null && stateful.isBehind();
+    return stateful.stream().anyMatch(BooleanSupplier::getAsBoolean);
   }
 
   /** Like {@link #reach}, but may leave work pending. */
@@ -127,13 +136,20 @@ public final class TopologyTrial implements AutoCloseable {
 
   /** Forgets a user's events up to a time, and notifies the state as a replayer does. */
   void forget(String user, long untilMs) {
-    forgotten.put(user, untilMs);
-    if (stateful != null) {
-      var bytes = new ByteArraySerializer();
-      driver
-          .createInputTopic(APPLICATION + "-" + SignalTopology.BY_USER, bytes, bytes)
-          .pipeInput(user.getBytes(StandardCharsets.UTF_8), KeptEvent.FORGET.toBytes());
+    forgotten.add(new Request(user, untilMs, forgotten.size()));
+    if (SignalTopology.keepsEvents(plan.spec(), plan.retraction())) {
+      announceForgotten(SignalTopology.BY_USER, user);
     }
+    if (SignalTopology.mergesResults(plan.spec(), plan.retraction())) {
+      announceForgotten(SignalTopology.BY_RESULT, user);
+    }
+  }
+
+  private void announceForgotten(String topic, String user) {
+    var bytes = new ByteArraySerializer();
+    driver
+        .createInputTopic(APPLICATION + "-" + topic, bytes, bytes)
+        .pipeInput(user.getBytes(StandardCharsets.UTF_8), KeptEvent.FORGET.toBytes());
   }
 
   /** One of the topology's stores; null if it has no state. */
@@ -149,7 +165,10 @@ public final class TopologyTrial implements AutoCloseable {
       TestRecord<byte[], byte[]> record = topic.readRecord();
       changes.add(
           new Change(
-              TableRecordReader.read(record.key(), record.value()), record.key(), record.value()));
+              TableRecordReader.read(record.key(), record.value()),
+              record.key(),
+              record.value(),
+              record.headers()));
     }
     return changes;
   }
@@ -197,7 +216,16 @@ public final class TopologyTrial implements AutoCloseable {
 
     @Override
     public long forgottenMs(String user) {
-      return forgotten.getOrDefault(user, Long.MIN_VALUE);
+      return forgotten.stream()
+          .filter(request -> request.user().equals(user))
+          .mapToLong(Request::untilMs)
+          .max()
+          .orElse(Long.MIN_VALUE);
+    }
+
+    @Override
+    public List<Request> forgottenFrom(long offset) {
+      return forgotten.subList((int) offset, forgotten.size());
     }
   }
 }

@@ -15,7 +15,7 @@ import org.apache.kafka.streams.state.internals.RocksDBStore;
 record TrialStores(String name) implements KeyValueBytesStoreSupplier {
   /** Timers are small and rarely scanned, so they are not worth opening a database. */
   static KeyValueBytesStoreSupplier of(String name) {
-    return name.equals(UserStep.TIMERS)
+    return name.endsWith(UserStep.TIMERS)
         ? Stores.inMemoryKeyValueStore(name)
         : new TrialStores(name);
   }

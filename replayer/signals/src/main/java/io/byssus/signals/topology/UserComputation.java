@@ -8,11 +8,13 @@ import io.byssus.signals.spec.SegmentSpec;
 import io.byssus.signals.spec.SessionSpec;
 import io.byssus.signals.spec.SignalJoin;
 import io.byssus.signals.spec.SignalSpec;
+import io.byssus.signals.state.ClaimRules;
 import io.byssus.signals.state.JoinRules;
 import io.byssus.signals.state.KeptEvent;
 import io.byssus.signals.state.NewestRules;
 import io.byssus.signals.state.Rules;
 import io.byssus.signals.state.SegmentRules;
+import io.byssus.signals.state.SignalRules;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.ToLongFunction;
@@ -38,7 +40,21 @@ record UserComputation(List<Input> inputs, Rules rules) {
   record Input(EventSource source, Keeper keeper) {}
 
   /** The computation of a definition; empty where each event stands for itself. */
-  static Optional<UserComputation> of(EventSpec spec, ToLongFunction<String> forgottenMs) {
+  static Optional<UserComputation> of(
+      EventSpec spec, Retraction retraction, ToLongFunction<String> forgottenMs) {
+    if (!retraction.enabled()) {
+      return of(spec, forgottenMs);
+    }
+    UserComputation computation =
+        spec instanceof SignalSpec signal && signal.join().isEmpty()
+            ? signals(signal, new SignalRules(signal))
+            : of(spec, forgottenMs).orElseThrow();
+    return Optional.of(
+        new UserComputation(
+            computation.inputs(), new ClaimRules(computation.rules(), spec, forgottenMs)));
+  }
+
+  private static Optional<UserComputation> of(EventSpec spec, ToLongFunction<String> forgottenMs) {
     if (spec instanceof SessionSpec session) {
       return Optional.of(session(session));
     }
@@ -49,7 +65,9 @@ record UserComputation(List<Input> inputs, Rules rules) {
     if (signal.join().isPresent()) {
       return Optional.of(join(signal, signal.join().get(), forgottenMs));
     }
-    return signal.count() > 0 ? Optional.of(newest(signal)) : Optional.empty();
+    return signal.count() > 0
+        ? Optional.of(signals(signal, new NewestRules(signal)))
+        : Optional.empty();
   }
 
   private static UserComputation session(SessionSpec spec) {
@@ -83,9 +101,9 @@ record UserComputation(List<Input> inputs, Rules rules) {
     }
   }
 
-  private static UserComputation newest(SignalSpec spec) {
+  private static UserComputation signals(SignalSpec spec, Rules rules) {
     SignalValue value = new SignalValue(spec);
-    return of(spec, event -> kept(event, 0, value.json(event.variables())), new NewestRules(spec));
+    return of(spec, event -> kept(event, 0, value.json(event.variables())), rules);
   }
 
   private static UserComputation join(

@@ -2,7 +2,9 @@ package io.byssus.signals.topology;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.protobuf.ByteString;
 import io.byssus.signals.spec.SignalKey;
+import io.byssus.signals.state.Claim;
 import io.byssus.signals.state.KeptEvent;
 import io.byssus.signals.state.PartitionState;
 import io.byssus.signals.state.Step;
@@ -27,6 +29,9 @@ final class UserStep implements Processor<byte[], byte[], byte[], Outgoing> {
   private static final long BEHIND_WAKE_MILLIS = 20;
   private static final long MIN_WAKE_MILLIS = 500;
 
+  private static final byte[] NO_VALUE = {};
+
+  private final Role role;
   private final PartitionState.Settings settings;
   private final SignalPlan plan;
   private final ResultFormat results;
@@ -36,7 +41,29 @@ final class UserStep implements Processor<byte[], byte[], byte[], Outgoing> {
   private Cancellable wake;
   private long wakeMs = Step.NEVER;
 
-  UserStep(PartitionState.Settings settings, SignalPlan plan, EventCounts counts) {
+  /** The place of a step in its topology. */
+  enum Role {
+    /** Computes the results. */
+    ONLY(""),
+    /** Computes the results of a join, and sends them to {@link #MERGE} as claims. */
+    JOIN(""),
+    /** Chooses among the results that different join keys have for one event. */
+    MERGE("merged-");
+
+    private final String prefix;
+
+    Role(String prefix) {
+      this.prefix = prefix;
+    }
+
+    /** The name of one of the step's stores or nodes. */
+    String name(String base) {
+      return prefix + base;
+    }
+  }
+
+  UserStep(Role role, PartitionState.Settings settings, SignalPlan plan, EventCounts counts) {
+    this.role = role;
     this.settings = settings;
     this.plan = plan;
     this.results = new ResultFormat(plan);
@@ -50,8 +77,8 @@ final class UserStep implements Processor<byte[], byte[], byte[], Outgoing> {
         new PartitionState(
             settings,
             context.taskId().partition(),
-            context.getStateStore(USERS),
-            context.getStateStore(TIMERS),
+            context.getStateStore(role.name(USERS)),
+            context.getStateStore(role.name(TIMERS)),
             this::send);
     // After an aborted transaction, Streams initializes the same instance again.
     wakeMs = Step.NEVER;
@@ -60,21 +87,52 @@ final class UserStep implements Processor<byte[], byte[], byte[], Outgoing> {
 
   @Override
   public void process(Record<byte[], byte[]> record) {
-    state.add(record.key(), KeptEvent.read(ByteBuffer.wrap(record.value())), record.timestamp());
+    ByteBuffer value = ByteBuffer.wrap(record.value());
+    KeptEvent event = KeptEvent.read(value);
+    if (value.hasRemaining()) {
+      state.claim(record.key(), Claim.read(event, value), record.timestamp());
+    } else {
+      state.add(record.key(), event, record.timestamp());
+    }
     scheduleWork(MIN_WAKE_MILLIS);
   }
 
-  private void send(Step step) {
+  private void send(String key, Step step) {
+    long timestampMs = step.timestampMs();
     step.results()
         .forEach(
-            (row, result) -> {
-              Outgoing value =
-                  result == null
-                      ? results.deleted(row.table(), row.key())
-                      : results.row(row.table(), row.key(), result.json(), result.anchorMs());
-              context.forward(new Record<>(row.key().toJson(), value, step.timestampMs()));
-            });
-    step.problems().forEach(problem -> deadLetter(problem, step.timestampMs()));
+            (row, result) ->
+                context.forward(
+                    role == Role.JOIN
+                        ? claim(key, row.key(), result, timestampMs)
+                        : record(row, result, timestampMs)));
+    step.evictions().forEach(row -> context.forward(tombstone(row, timestampMs)));
+    step.problems().forEach(problem -> deadLetter(problem, timestampMs));
+  }
+
+  private Record<byte[], Outgoing> record(Step.Row row, Step.Result result, long timestampMs) {
+    if (result != null) {
+      Outgoing value = results.row(row.table(), row.key(), result.json(), result.anchorMs());
+      return new Record<>(row.key().toJson(), value, timestampMs);
+    }
+    Record<byte[], Outgoing> deletion = tombstone(row, timestampMs);
+    if (plan.retraction().enabled()) {
+      deletion.headers().add(Retraction.HEADER, NO_VALUE);
+    }
+    return deletion;
+  }
+
+  private Record<byte[], Outgoing> tombstone(Step.Row row, long timestampMs) {
+    return new Record<>(row.key().toJson(), results.deleted(row.table(), row.key()), timestampMs);
+  }
+
+  private static Record<byte[], Outgoing> claim(
+      String joinKey, SignalKey key, Step.Result result, long timestampMs) {
+    String json = result == null ? "" : result.json();
+    var event = new KeptEvent(SignalKey.timeMs(key.at()), SignalKey.id(key.at()), 0, json);
+    var claim = new Claim(event, "", ByteString.copyFromUtf8(joinKey), result == null);
+    var value = new Outgoing(KeepStep.ONWARD, key.user(), claim.toBytes());
+    return new Record<>(key.user().getBytes(UTF_8), value, timestampMs);
   }
 
   private void deadLetter(Step.Problem problem, long timestampMs) {
@@ -117,6 +175,6 @@ final class UserStep implements Processor<byte[], byte[], byte[], Outgoing> {
 
   /** Whether work is left that needs neither events nor a later time. */
   boolean isBehind() {
-    return state.isBehind();
+    return state != null && state.isBehind();
   }
 }

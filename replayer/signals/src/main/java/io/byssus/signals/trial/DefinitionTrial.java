@@ -6,6 +6,8 @@ import io.byssus.signals.spec.EventSource;
 import io.byssus.signals.spec.EventSpec;
 import io.byssus.signals.spec.IdOrder;
 import io.byssus.signals.spec.SignalKey;
+import io.byssus.signals.spec.SignalSpec;
+import io.byssus.signals.topology.Retraction;
 import io.byssus.signals.topology.SignalPlan;
 import io.byssus.signals.topology.TopologyTrial;
 import io.byssus.signals.topology.TopologyTrial.Change;
@@ -17,9 +19,11 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BiConsumer;
 
 /** Runs definitions by the topologies that replayers run, each on what those before it came to. */
@@ -37,6 +41,9 @@ public final class DefinitionTrial {
 
   /** What each definition has sent, by the name of its topic. */
   private final Map<String, List<Change>> sent = new HashMap<>();
+
+  /** The names of the signals that have run and that set keepLast. */
+  private final Set<String> evicting = new HashSet<>();
 
   /**
    * A trial.
@@ -75,7 +82,11 @@ public final class DefinitionTrial {
     spec.sources().stream()
         .filter(source -> source.signal().isEmpty())
         .forEach(source -> samples.put(source.topic(), source.topic() + ".samples"));
-    var plan = new SignalPlan(spec, sources, samples, tables, "dead-letters", plugins);
+    Retraction retraction = Retraction.of(spec, evicting::contains);
+    var plan = new SignalPlan(spec, sources, samples, tables, "dead-letters", plugins, retraction);
+    if (spec instanceof SignalSpec signal && signal.count() > 0) {
+      evicting.add(name);
+    }
     try (var trial = new TopologyTrial(plan, state.resolve(definition.name().toString()))) {
       // Joined events come first, so that no value fails only because they are still missing.
       List<String> joinedFirst = new ArrayList<>(sources);
@@ -87,8 +98,7 @@ public final class DefinitionTrial {
           byte[] place = String.valueOf(line).getBytes(StandardCharsets.UTF_8);
           trial.add(samples.get(source), place, event);
         }
-        sent.getOrDefault(source, List.of())
-            .forEach(change -> trial.add(source, change.key(), change.value()));
+        sent.getOrDefault(source, List.of()).forEach(change -> trial.add(source, change));
       }
       trial.reach(nowMs);
       trial.problems().forEach(why -> problems.accept(name, why));

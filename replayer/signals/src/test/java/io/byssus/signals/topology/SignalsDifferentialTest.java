@@ -25,6 +25,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.function.IntFunction;
 import java.util.stream.Stream;
 import org.apache.kafka.streams.state.KeyValueStore;
 import org.junit.jupiter.api.Tag;
@@ -65,14 +66,8 @@ final class SignalsDifferentialTest {
         random.nextInt(3) == 0 ? random.nextInt(Math.min(300, scenario.arrivals.size())) : -1;
     try (var trial = new TopologyTrial(plan, state, budget, upgradeAt >= 0)) {
       long nowMs = play(scenario, trial, upgradeAt, random);
-      Map<String, Object> expected = new TreeMap<>();
-      for (SqlResults.Row row : sql.of(scenario, nowMs)) {
-        boolean expires = scenario.keepMs > 0 && row.anchorMs() != null;
-        long expiresMs = expires ? row.anchorMs() + scenario.keepMs : Long.MAX_VALUE;
-        String key = TABLES.get(row.table()) + " " + row.user() + " " + row.at();
-        put(expected, key, row.json().getBytes(UTF_8), expiresMs, nowMs);
-      }
-      assertSame(expected, rows(trial, nowMs), scenario, trial);
+      Map<String, Object> expected = rows(sql.of(scenario, nowMs), scenario.keepMs, nowMs);
+      assertSame(expected, rows(trial::changes, nowMs), scenario.yaml(), trial);
     }
   }
 
@@ -121,10 +116,23 @@ final class SignalsDifferentialTest {
             + scenario.keepMs;
   }
 
-  private static Map<String, Object> rows(TopologyTrial trial, long nowMs) {
+  /** The results of SQL that have not expired. */
+  static Map<String, Object> rows(List<SqlResults.Row> results, long keepMs, long nowMs) {
+    Map<String, Object> rows = new TreeMap<>();
+    for (SqlResults.Row row : results) {
+      boolean expires = keepMs > 0 && row.anchorMs() != null;
+      long expiresMs = expires ? row.anchorMs() + keepMs : Long.MAX_VALUE;
+      String key = TABLES.get(row.table()) + " " + row.user() + " " + row.at();
+      put(rows, key, row.json().getBytes(UTF_8), expiresMs, nowMs);
+    }
+    return rows;
+  }
+
+  /** The results that remain after the changes of each table, and have not expired. */
+  static Map<String, Object> rows(IntFunction<List<TopologyTrial.Change>> changes, long nowMs) {
     Map<String, Object> rows = new TreeMap<>();
     for (int table = 0; table < TABLES.size(); table++) {
-      for (TopologyTrial.Change change : trial.changes(table)) {
+      for (TopologyTrial.Change change : changes.apply(table)) {
         Map<String, Object> columns = JsonValues.readObject(change.key());
         String key = TABLES.get(table) + " " + columns.get("user") + " " + columns.get("at");
         rows.remove(key);
@@ -157,11 +165,8 @@ final class SignalsDifferentialTest {
     return json instanceof Number number ? (Object) number.doubleValue() : json;
   }
 
-  private static void assertSame(
-      Map<String, Object> expected,
-      Map<String, Object> found,
-      Scenario scenario,
-      TopologyTrial trial) {
+  static void assertSame(
+      Map<String, Object> expected, Map<String, Object> found, String yaml, TopologyTrial trial) {
     List<String> wrong =
         Stream.concat(expected.keySet().stream(), found.keySet().stream())
             .distinct()
@@ -178,7 +183,7 @@ final class SignalsDifferentialTest {
                   found.get(key),
                   expected.get(key),
                   trial.problems().stream().distinct().limit(10).toList(),
-                  scenario.yaml())
+                  yaml)
               .replaceAll("x{20,}", "…"));
     }
   }

@@ -45,7 +45,7 @@ final class SqlResults implements AutoCloseable {
         FROM parsed GROUP BY ALL)
       """;
 
-  private static final String SESSIONS =
+  static final String SESSIONS =
       """
       , marked AS (
         SELECT *, CASE WHEN t - lag(t) OVER w <= $SPAN THEN NULL ELSE t END AS begins
@@ -54,7 +54,7 @@ final class SqlResults implements AutoCloseable {
       bounds AS (SELECT usr, s, max(t) AS e, $NOW - max(t) <= $SPAN AS open FROM grouped GROUP BY ALL)
       """;
 
-  private static final String WINDOWS =
+  static final String WINDOWS =
       """
       , grouped AS (
         SELECT * FROM (SELECT *, (t // $STEP - back) * $STEP AS s FROM events, range(21) r(back))
@@ -62,7 +62,7 @@ final class SqlResults implements AutoCloseable {
       bounds AS (SELECT DISTINCT usr, s, s + $SPAN AS e, s + $SPAN > $NOW AS open FROM grouped)
       """;
 
-  private static final String AGGREGATES =
+  static final String AGGREGATES =
       """
       , tops AS (
         SELECT usr, s, list({value: page, count: c} ORDER BY c DESC, page)[:$MOST] AS top
@@ -79,7 +79,7 @@ final class SqlResults implements AutoCloseable {
       FROM bounds JOIN totals USING (usr, s) LEFT JOIN tops USING (usr, s)
       """;
 
-  private static final String SEGMENTS =
+  static final String SEGMENTS =
       """
       , moves AS (
         SELECT usr, t, tie, what = 'search' AS enters FROM events
@@ -153,17 +153,26 @@ final class SqlResults implements AutoCloseable {
 
   /** All results at a time, including those that keepFor has ended. */
   List<Row> of(Scenario scenario, long nowMs) throws SQLException {
+    load(scenario.arrivals);
+    return rows(query(scenario, nowMs));
+  }
+
+  /** Fills the table {@code arrivals}. */
+  void load(List<Arrival> arrivals) throws SQLException {
     execute("CREATE OR REPLACE TABLE arrivals (n BIGINT, topic VARCHAR, j VARCHAR)");
     try (DuckDBAppender rows = database.createAppender("main", "arrivals")) {
       long number = 0;
-      for (Arrival event : scenario.arrivals) {
+      for (Arrival event : arrivals) {
         String json = event.json().replace(Scenario.UNUSED_FIELD, "");
         rows.beginRow().append(number++).append(event.topic()).append(json).endRow();
       }
     }
+  }
+
+  List<Row> rows(String query) throws SQLException {
     List<Row> results = new ArrayList<>();
     try (Statement statement = database.createStatement();
-        ResultSet rows = statement.executeQuery(query(scenario, nowMs))) {
+        ResultSet rows = statement.executeQuery(query)) {
       while (rows.next()) {
         results.add(
             new Row(
@@ -211,7 +220,7 @@ final class SqlResults implements AutoCloseable {
         .replace("$UNMATCHED", "" + scenario.unmatched);
   }
 
-  private void execute(String sql) throws SQLException {
+  void execute(String sql) throws SQLException {
     try (Statement statement = database.createStatement()) {
       statement.execute(sql);
     }

@@ -1,6 +1,7 @@
 package io.byssus.signals.trial;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import io.byssus.definitions.yaml.Definitions;
 import io.byssus.signals.events.EventPlugins;
@@ -90,5 +91,46 @@ final class DefinitionTrialTest {
             .strip(),
         String.join("\n", results));
     assertEquals(List.of("pages"), problems);
+  }
+
+  @Test
+  void correctionsReachTheReadersOfASignalButEvictionsDoNot() {
+    String definitions =
+        """
+        {apiVersion: byssus/v1, kind: Signal, metadata: {name: carts},
+         spec: {topic: carts, id: event.id}}
+        ---
+        {apiVersion: byssus/v1, kind: Signal, metadata: {name: newest},
+         spec: {signal: carts, where: '!event.paid', value: event.total, keepLast: 1}}
+        ---
+        {apiVersion: byssus/v1, kind: Session, metadata: {name: unpaid},
+         spec: {signal: newest, gap: 1h, values: [{name: sum, compute: sum, of: event.value}]}}
+        """;
+    List<byte[]> carts =
+        """
+        {"user":"ada","time":"2026-11-22T10:01:00Z","id":1,"paid":false,"total":1}
+        {"user":"ada","time":"2026-11-22T10:02:00Z","id":2,"paid":false,"total":20}
+        {"user":"ada","time":"2026-11-22T10:03:00Z","id":3,"paid":false,"total":300}
+        {"user":"ada","time":"2026-11-22T10:03:00Z","id":3,"paid":true,"total":300}
+        """
+            .lines()
+            .map(line -> line.getBytes(StandardCharsets.UTF_8))
+            .toList();
+    var trial =
+        new DefinitionTrial(
+            Map.of("carts", carts),
+            Instant.parse("2026-11-22T10:30:00Z").toEpochMilli(),
+            state,
+            new EventPlugins(Optional.empty()),
+            (name, why) -> fail(name + ": " + why));
+    assertEquals(
+        List.of(
+            "{\"value\":20}",
+            "{\"end\":\"2026-11-22T10:02:00.000Z\",\"open\":true,\"count\":2,\"sum\":21}"),
+        Definitions.read(definitions).stream()
+            .flatMap(definition -> trial.run(definition).stream())
+            .filter(result -> !result.name().equals("carts"))
+            .map(TrialResult::value)
+            .toList());
   }
 }

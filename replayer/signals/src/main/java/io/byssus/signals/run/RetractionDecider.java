@@ -1,0 +1,97 @@
+package io.byssus.signals.run;
+
+import io.byssus.definitions.DefinitionName;
+import io.byssus.definitions.family.ReplayerContext;
+import io.byssus.definitions.yaml.Definitions;
+import io.byssus.runtime.kafka.Topics;
+import io.byssus.signals.spec.EventSpec;
+import io.byssus.signals.spec.SignalSpec;
+import io.byssus.signals.topology.Retraction;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Decides the {@link Retraction} of a generation before it first runs. See decision 0069. */
+record RetractionDecider(Topics topics, ReplayerContext context) {
+  /** Replayers of earlier formats would run another topology in the same group. */
+  private static final int FORMAT = 4;
+
+  /**
+   * Returns the generation's decision, and makes it if there is none. Call it before the result
+   * topics are created: a generation that has them and no decision began under an earlier release.
+   *
+   * @param inputs the generations that it reads from
+   */
+  Retraction decide(SignalNames names, EventSpec spec, Map<DefinitionName, Integer> inputs) {
+    if (!Retraction.appliesTo(spec)) {
+      return Retraction.NONE;
+    }
+    // One request, because brokers can differ in which new topics they report.
+    Set<String> existing = topics.names();
+    if (existing.contains(names.results())) {
+      return existing.contains(names.retraction()) ? read(names) : Retraction.NONE;
+    }
+    // Both outcomes are stored, because the format can be raised between two replayers' starts.
+    Retraction proposal =
+        context.client().admin().describeCluster().format() >= FORMAT
+            ? Retraction.of(spec, name -> input(name, inputs).count() > 0)
+            : Retraction.NONE;
+    topic(names)
+        .propose(
+            Map.of("enabled", proposal.enabled(), "evicting", List.copyOf(proposal.evicting())));
+    return read(names);
+  }
+
+  /** The decision of a generation that has started. */
+  Retraction stored(SignalNames names, EventSpec spec) {
+    return Retraction.appliesTo(spec) && topics.describe(names.retraction()).isPresent()
+        ? read(names)
+        : Retraction.NONE;
+  }
+
+  /** Recommends a rebuild of a generation that reads signals and does not retract. */
+  static Optional<String> warning(EventSpec spec, Retraction decision) {
+    return decision.enabled() || !Retraction.appliesTo(spec)
+        ? Optional.empty()
+        : Optional.of(
+            ("this generation started before the cluster had format %d, so it keeps an event even"
+                    + " if the signal that it reads corrects or deletes the result. To rebuild it,"
+                    + " run 'byssus admin finish-upgrade' if the upgrade is not finished, and then"
+                    + " apply a changed definition, for example with another number of"
+                    + " 'partitions'")
+                .formatted(FORMAT));
+  }
+
+  private SignalSpec input(String name, Map<DefinitionName, Integer> inputs) {
+    var signal = new DefinitionName(SignalSpec.NAME, name);
+    return Definitions.readStored(
+        TopicFlow.generation(context.client().definitions(), signal, inputs.get(signal)).yaml(),
+        SignalSpec.KIND);
+  }
+
+  private Retraction read(SignalNames names) {
+    return topic(names)
+        .read()
+        .map(RetractionDecider::parse)
+        .orElseThrow(
+            () ->
+                new IllegalStateException(
+                    "the topic "
+                        + names.retraction()
+                        + " has lost its record; apply a changed definition to build a new"
+                        + " generation"));
+  }
+
+  private static Retraction parse(Map<String, Object> fields) {
+    List<?> evicting = (List<?>) fields.get("evicting");
+    return new Retraction(
+        (Boolean) fields.get("enabled"),
+        evicting.stream().map(String.class::cast).collect(Collectors.toSet()));
+  }
+
+  private DecisionTopic topic(SignalNames names) {
+    return new DecisionTopic(names.retraction(), topics, context.kafka());
+  }
+}

@@ -1,0 +1,49 @@
+package io.byssus.signals.topology;
+
+import io.byssus.signals.spec.EventSource;
+import io.byssus.signals.spec.EventSpec;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * Whether a generation follows the corrections and deletions of the signals that it reads. This
+ * determines its topology, and so never changes. See decision 0069.
+ *
+ * @param enabled false if it reads only topics, or began before cluster format 4
+ * @param evicting the signals that it reads and that set {@code keepLast}
+ */
+public record Retraction(boolean enabled, Set<String> evicting) {
+  /** Each result that is read is an event for good. */
+  public static final Retraction NONE = new Retraction(false, Set.of());
+
+  /** Distinguishes a deletion from an eviction, in the results of a signal with keepLast. */
+  static final String HEADER = "retracted";
+
+  public Retraction {
+    evicting = Set.copyOf(evicting);
+  }
+
+  /**
+   * The retraction of a new generation.
+   *
+   * @param setsKeepLast tests the name of a signal that it reads
+   */
+  public static Retraction of(EventSpec spec, Predicate<String> setsKeepLast) {
+    return new Retraction(
+        appliesTo(spec),
+        spec.sources().stream()
+            .flatMap(source -> source.signal().stream())
+            .filter(setsKeepLast)
+            .collect(Collectors.toSet()));
+  }
+
+  /** Whether a definition reads a signal. */
+  public static boolean appliesTo(EventSpec spec) {
+    return spec.sources().stream().anyMatch(source -> source.signal().isPresent());
+  }
+
+  boolean tracks(EventSource source) {
+    return enabled && source.signal().isPresent();
+  }
+}

@@ -1,0 +1,161 @@
+package io.byssus.signals.topology;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.byssus.expressions.JsonValues;
+import io.byssus.signals.spec.EventSpec;
+import io.byssus.signals.spec.SignalKey;
+import io.byssus.signals.state.Claim;
+import io.byssus.signals.state.Environment;
+import io.byssus.signals.state.ResultTracker;
+import io.byssus.signals.state.ResultTracker.KeyedClaim;
+import io.byssus.tables.ControlRecords;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.streams.processor.Cancellable;
+import org.apache.kafka.streams.processor.PunctuationType;
+import org.apache.kafka.streams.processor.api.ProcessorContext;
+import org.apache.kafka.streams.processor.api.Record;
+
+/** Reads the results of another signal, and connects a {@link ResultTracker} to Kafka Streams. */
+final class TrackStep extends ReadStep {
+  /** For each partition of each input; all may share one transaction, which must not time out. */
+  private static final long MAX_WORK_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+
+  /** With keys of this length, the tracker's entry for a result still fits into one record. */
+  private static final int MAX_KEY_LENGTH = 512 << 10;
+
+  private static final Duration BEHIND_WAKE = Duration.ofMillis(20);
+
+  /** No record announces a request to forget a user, so the list of requests is polled. */
+  private static final Duration WAKE = Duration.ofSeconds(5);
+
+  private final UserComputation.Input input;
+  private final String store;
+  private final Environment environment;
+  private final EventSpec spec;
+  private final boolean evicts;
+  private final boolean hasOwner;
+
+  /** The events of the current record. */
+  private final List<Event> events = new ArrayList<>();
+
+  private ProcessorContext<byte[], Outgoing> context;
+  private ResultTracker tracker;
+  private Cancellable wake;
+  private long keyLength;
+
+  private record Event(UserComputation.Kept kept, String owner) {}
+
+  /** The step of the source with an index. */
+  TrackStep(
+      int index,
+      UserComputation.Input input,
+      SignalPlan plan,
+      Environment environment,
+      EventCounts counts) {
+    super(input.source(), plan, counts);
+    this.input = input;
+    this.store = store(index);
+    this.environment = environment;
+    this.spec = plan.spec();
+    this.evicts = plan.retraction().evicting().contains(input.source().name());
+    this.hasOwner = !plan.spec().isKeyedByUser() && index < plan.spec().events().size();
+  }
+
+  /** The name of the store of the source with an index. */
+  static String store(int index) {
+    return "tracked-" + index;
+  }
+
+  @Override
+  void open(ProcessorContext<byte[], Outgoing> opened) {
+    context = opened;
+    tracker =
+        new ResultTracker(
+            context.getStateStore(store), environment, spec, input.source(), this::send);
+    scheduleWork();
+  }
+
+  @Override
+  Optional<Record<byte[], Outgoing>> next(ReadEvent event, Record<byte[], byte[]> record)
+      throws BadEventException {
+    String owner = hasOwner ? event.user() : "";
+    Optional<UserComputation.Kept> kept = input.keeper().keep(event);
+    if (kept.isPresent()) {
+      events.add(new Event(kept.get(), owner));
+      keyLength += kept.get().by().length() + event.id().length() + owner.length();
+      keyLength += record.key().length;
+    }
+    if (keyLength > MAX_KEY_LENGTH) {
+      throw new BadEventException(
+          ("the users, ids and join keys of its events have more than %d characters in all; use"
+                  + " shorter ones, or make 'class' return fewer events")
+              .formatted(MAX_KEY_LENGTH));
+    }
+    return Optional.empty();
+  }
+
+  @Override
+  void finish(Record<byte[], byte[]> record, boolean readable) {
+    List<Event> read = readable ? List.copyOf(events) : List.of();
+    events.clear();
+    keyLength = 0;
+    boolean evicted =
+        evicts && record.value() == null && record.headers().lastHeader(Retraction.HEADER) == null;
+    if (!evicted) {
+      result(record.key()).ifPresent(result -> track(result, read, record.timestamp()));
+    }
+  }
+
+  private void track(SignalKey result, List<Event> read, long timestampMs) {
+    List<KeyedClaim> claims = new ArrayList<>();
+    for (Event event : read) {
+      var claim =
+          new Claim(event.kept().event(), event.owner(), ResultTracker.origin(result), false);
+      claims.add(new KeyedClaim(event.kept().by(), claim));
+    }
+    tracker.update(result, claims, timestampMs);
+  }
+
+  private static Optional<SignalKey> result(byte[] key) {
+    if (key == null || ControlRecords.isKey(key)) {
+      return Optional.empty();
+    }
+    try {
+      Map<String, Object> columns = JsonValues.readObject(key);
+      return Optional.of(
+          new SignalKey(String.valueOf(columns.get("user")), String.valueOf(columns.get("at"))));
+    } catch (IllegalArgumentException e) {
+      // No signal wrote this record, and it is in the dead letters.
+      return Optional.empty();
+    }
+  }
+
+  private void send(KeyedClaim claim, long timestampMs) {
+    var value = new Outgoing(KeepStep.ONWARD, claim.key(), claim.claim().toBytes());
+    context.forward(new Record<>(claim.key().getBytes(UTF_8), value, timestampMs));
+  }
+
+  private void scheduleWork() {
+    wake =
+        context.schedule(
+            tracker.isBehind() ? BEHIND_WAKE : WAKE, PunctuationType.WALL_CLOCK_TIME, this::work);
+  }
+
+  private void work(long systemTimeMs) {
+    wake.cancel();
+    long end = System.nanoTime() + MAX_WORK_NANOS;
+    tracker.work(systemTimeMs, () -> System.nanoTime() - end < 0);
+    scheduleWork();
+  }
+
+  /** Whether work is left that needs neither records nor a later time. */
+  boolean isBehind() {
+    return tracker != null && tracker.isBehind();
+  }
+}
