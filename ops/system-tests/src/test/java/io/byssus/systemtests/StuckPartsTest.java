@@ -41,14 +41,16 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** What stands still costs the others no memory, and whoever needs it is told so in time. */
 @Tag("slow")
-@Order(TestClusterExtension.SHARED)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class StuckPartsTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final Duration DEADLINE = Duration.ofSeconds(2);
@@ -69,16 +71,14 @@ final class StuckPartsTest {
   private static final int VALUES = 640;
   private static final int WRITES = 6_000;
 
-  @RegisterExtension static final TestClusterExtension SHARED = TestClusterExtension.shared();
-
-  /** For the tests of the faults tier. */
   @RegisterExtension
-  static final TestClusterExtension OWN =
-      new TestClusterExtension("stuck", 2, config -> config.withNodes(1, 2, 1));
+  static final TestClusterExtension EXTENSION =
+      new TestClusterExtension(
+          "stuck", 4, config -> config.withNodes(1, 2, 1).withEmbedded(NodeRole.CONTROL_PLANE));
 
   @Test
   void readersThatNeverReadCostNoMemoryAndDelayNobody() throws Exception {
-    TestCluster cluster = SHARED.cluster();
+    TestCluster cluster = EXTENSION.cluster();
     cluster.createNamespace("readers");
     ManagedChannel channel =
         ManagedChannelBuilder.forTarget("dns:///" + cluster.processes().address("dispatcher-1"))
@@ -116,7 +116,7 @@ final class StuckPartsTest {
 
   @Test
   void aReplicaThatStandsStillIsWorkedAroundAndWritesToItsShardsCostNoMemory() throws Exception {
-    TestCluster cluster = SHARED.cluster();
+    TestCluster cluster = EXTENSION.cluster();
     cluster.createNamespace("replica");
     try (ByssusClient client = cluster.clientOf("dispatcher-1")) {
       Namespace namespace = client.namespace("replica");
@@ -145,10 +145,12 @@ final class StuckPartsTest {
     }
   }
 
+  /** Runs last, because it waits for the recovery of only one shard. */
   @Test
+  @Order(Integer.MAX_VALUE)
   void withALogThatStandsStillWritesAndLinearizableReadsEndByNameInTimeAndCostNoMemory()
       throws Exception {
-    TestCluster cluster = OWN.cluster();
+    TestCluster cluster = EXTENSION.cluster();
     cluster.createNamespace("log");
     try (ByssusClient client = cluster.clientOf("dispatcher-1")) {
       Namespace namespace = client.namespace("log");
