@@ -83,7 +83,9 @@ final class PoolsTest {
     }
   }
 
-  private void runWithGreen(Path store, Executable body) throws Throwable {
+  @Test
+  void cutOversFailNoCallAWrongRecordIsFoundAndThePoolsSurviveARecovery(@TempDir Path store)
+      throws Throwable {
     run(
         config ->
             config
@@ -98,28 +100,10 @@ final class PoolsTest {
               .createNamespace(
                   NamespaceSettings.of("load").withChangeRetention(Duration.ofSeconds(1)));
           startGreen();
-          body.execute();
-        });
-  }
-
-  @Test
-  void cutOversUnderLoadFailNoCall(@TempDir Path store) throws Throwable {
-    runWithGreen(
-        store,
-        () -> {
           try (CheckedCalls calls = new CheckedCalls(cluster, "dispatcher-1", "load")) {
             addGreenFromSnapshots(calls);
             cutOverAndBack(calls);
           }
-        });
-  }
-
-  @Test
-  void aWrongRecordIsFoundAndThePoolsSurviveARecovery(@TempDir Path store) throws Throwable {
-    runWithGreen(
-        store,
-        () -> {
-          pools.admin("pools add green", 0);
           awaitBothPoolsReady();
           findAndRebuildAWrongRecord();
           recoverTheLogAndRetire();
