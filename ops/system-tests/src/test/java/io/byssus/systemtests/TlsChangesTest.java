@@ -51,9 +51,9 @@ final class TlsChangesTest {
   }
 
   @Test
-  void rollingRestartsTakeAClusterFromPlaintextToEnforceWithoutLosingAWrite() throws Exception {
+  void noCallFailsOnTheWayToEnforceOrWhenCertificatesAndTheAuthorityAreReplaced() throws Exception {
     TestCluster.with(
-        "tls-modes",
+        "tls-changes",
         2,
         config -> config.withNodes(3, 2, 2).withEmbedded(NodeRole.KAFKA),
         cluster -> {
@@ -82,52 +82,41 @@ final class TlsChangesTest {
 
           assertEquals(
               Status.Code.UNAVAILABLE, callOnNewConnection(cluster, PeerCredentials.PLAINTEXT));
-          assertIntact(cluster, plaintext, secure);
+          assertIntact(cluster, "enforced", plaintext, secure);
+
+          replaceCertificatesAndThenTheAuthority(cluster);
         });
   }
 
-  @Test
-  void certificatesAndThenTheAuthorityAreReplacedWithoutAFailedCall() throws Exception {
-    TestCluster.with(
-        "tls-rotation",
-        2,
-        config ->
-            config
-                .withNodes(3, 2, 1)
-                .withEmbedded(NodeRole.KAFKA)
-                .withSecurity(SecurityMode.ENFORCE),
-        cluster -> {
-          createNamespace(cluster, NAMESPACE);
-          CertificateTree tree = cluster.processes().security().certificates();
-          SteadyLoad load = new SteadyLoad(patient(cluster.client()), NAMESPACE, "admin");
-          try (load) {
-            distribute(
-                cluster,
-                load,
-                () -> {
-                  for (CertificateTree.Holder holder : tree.holders()) {
-                    tree.renew(holder, Optional.of(DAY));
-                  }
-                });
-            distribute(cluster, load, tree::trustNextAuthority);
-            Path leftBehind = cluster.directory().resolve("left-behind");
-            tree.authority().issue(leftBehind, CertificateRole.ADMIN, "old", List.of(), DAY);
-            distribute(cluster, load, () -> tree.switchAuthority(Optional.of(DAY)));
-            try (TlsFiles old = TlsFiles.open(leftBehind, files -> {})) {
-              PeerChannel open = connect(cluster, old.credentials());
-              try {
-                assertEquals(Status.Code.OK, call(open));
-                distribute(cluster, load, tree::dropPreviousAuthority);
-                assertEquals(Status.Code.UNAUTHENTICATED, call(open));
-              } finally {
-                open.shutdownNow();
-              }
-              assertEquals(
-                  Status.Code.UNAVAILABLE, callOnNewConnection(cluster, old.credentials()));
+  private static void replaceCertificatesAndThenTheAuthority(TestCluster cluster) throws Exception {
+    CertificateTree tree = cluster.processes().security().certificates();
+    SteadyLoad load = new SteadyLoad(patient(cluster.client()), NAMESPACE, "admin");
+    try (load) {
+      distribute(
+          cluster,
+          load,
+          () -> {
+            for (CertificateTree.Holder holder : tree.holders()) {
+              tree.renew(holder, Optional.of(DAY));
             }
-          }
-          assertIntact(cluster, load);
-        });
+          });
+      distribute(cluster, load, tree::trustNextAuthority);
+      Path leftBehind = cluster.directory().resolve("left-behind");
+      tree.authority().issue(leftBehind, CertificateRole.ADMIN, "old", List.of(), DAY);
+      distribute(cluster, load, () -> tree.switchAuthority(Optional.of(DAY)));
+      try (TlsFiles old = TlsFiles.open(leftBehind, files -> {})) {
+        PeerChannel open = connect(cluster, old.credentials());
+        try {
+          assertEquals(Status.Code.OK, call(open));
+          distribute(cluster, load, tree::dropPreviousAuthority);
+          assertEquals(Status.Code.UNAUTHENTICATED, call(open));
+        } finally {
+          open.shutdownNow();
+        }
+        assertEquals(Status.Code.UNAVAILABLE, callOnNewConnection(cluster, old.credentials()));
+      }
+    }
+    assertIntact(cluster, "replaced", load);
   }
 
   private static void restartAll(TestCluster cluster, SecurityMode mode, SteadyLoad load)
@@ -169,8 +158,9 @@ final class TlsChangesTest {
   }
 
   /** All acknowledged writes are there, Raft commits, and every node and member is up. */
-  private static void assertIntact(TestCluster cluster, SteadyLoad... loads) throws Exception {
-    createNamespace(cluster, "afterwards");
+  private static void assertIntact(TestCluster cluster, String newNamespace, SteadyLoad... loads)
+      throws Exception {
+    createNamespace(cluster, newNamespace);
     try (ByssusClient admin = patient(cluster.client()).build()) {
       for (SteadyLoad load : loads) {
         load.assertStored(admin);
