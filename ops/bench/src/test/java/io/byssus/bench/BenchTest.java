@@ -73,9 +73,11 @@ class BenchTest {
   void theTlsCasesCompareTwoClustersOfTheirOwn() throws Exception {
     List<CaseResult> rows = new ArrayList<>();
     String main = ByssusMain.class.getName();
+    // Each cluster warms up at full load for the length of 75 rounds.
+    Rounds rounds = new Rounds(1, 1, Duration.ofMillis(40), SHORT.loads());
     BenchConfig config =
         new BenchConfig(
-            main, directory, List.of("tls"), Optional.empty(), SHORT, 1_000, Extent.USUAL);
+            main, directory, List.of("tls"), Optional.empty(), rounds, 1_000, Extent.USUAL);
 
     new Bench(config, line -> {}).run(rows::add);
 
