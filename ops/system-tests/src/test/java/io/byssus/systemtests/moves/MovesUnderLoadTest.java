@@ -14,7 +14,6 @@ import io.byssus.systemtests.TestCluster;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -23,7 +22,6 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 final class MovesUnderLoadTest {
   private static final int SHARDS = 16;
-  private static final Duration BEFORE = Duration.ofSeconds(20);
   private static final Duration LIMIT = Duration.ofMinutes(3);
 
   @Test
@@ -40,7 +38,7 @@ final class MovesUnderLoadTest {
           cluster.createNamespace("moving");
           try (ByssusClient client = cluster.client().build();
               SteadyCalls calls = new SteadyCalls(client, "moving")) {
-            TimeUnit.NANOSECONDS.sleep(BEFORE.toNanos());
+            Awaitility.await("every key is written").atMost(LIMIT).until(calls::wroteEveryKey);
             SteadyCalls.Times before = calls.times();
             int moves = moveEveryShard(client);
             assertEquals(

@@ -18,6 +18,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Callers that write a number under a key of their own and read it back, again and again, with the
@@ -34,6 +35,7 @@ final class SteadyCalls implements AutoCloseable {
   private final ConcurrentLinkedQueue<String> failed = new ConcurrentLinkedQueue<>();
   private final ConcurrentLinkedQueue<String> lost = new ConcurrentLinkedQueue<>();
   private volatile ConcurrentLinkedQueue<Long> nanos = new ConcurrentLinkedQueue<>();
+  private final AtomicInteger callersPastEveryKey = new AtomicInteger();
   private volatile boolean enough;
 
   SteadyCalls(ByssusClient client, String name) {
@@ -47,6 +49,9 @@ final class SteadyCalls implements AutoCloseable {
   private void call(String id) {
     long[] last = new long[KEYS];
     for (int i = 0; !enough; i++) {
+      if (i == KEYS) {
+        callersPastEveryKey.incrementAndGet();
+      }
       int slot = i % KEYS;
       Key key = Key.of(id + "-" + slot);
       long number = i + 1;
@@ -101,6 +106,10 @@ final class SteadyCalls implements AutoCloseable {
         ? new Times(0, 0, 0)
         : new Times(
             all.size(), all.get(all.size() * 99 / 100) / 1e6, all.get(all.size() - 1) / 1e6);
+  }
+
+  boolean wroteEveryKey() {
+    return callersPastEveryKey.get() == CALLERS;
   }
 
   List<String> failed() {
