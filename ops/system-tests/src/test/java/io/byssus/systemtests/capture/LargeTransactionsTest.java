@@ -86,7 +86,7 @@ final class LargeTransactionsTest {
     long committed = System.nanoTime();
     Awaitility.await(sql)
         .atMost(LIMIT)
-        .pollInterval(Duration.ofMillis(50))
+        .pollInterval(Duration.ofMillis(500))
         .ignoreExceptions()
         .until(
             () -> {
