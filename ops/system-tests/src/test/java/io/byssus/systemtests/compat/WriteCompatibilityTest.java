@@ -52,18 +52,11 @@ final class WriteCompatibilityTest {
 
   private static void write(TestCluster cluster, String classPath, String name) throws Exception {
     Path output = cluster.directory().resolve(name + ".log");
-    String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
     String endpoint = cluster.processes().address(DISPATCHER);
+    List<String> command = TestJvm.command(256);
+    command.addAll(List.of("-cp", classPath, PROGRAM.toString(), endpoint, name));
     Process program =
-        new ProcessBuilder(
-                java,
-                "-Xmx256m",
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                classPath,
-                PROGRAM.toString(),
-                endpoint,
-                name)
+        new ProcessBuilder(command)
             .redirectErrorStream(true)
             .redirectOutput(output.toFile())
             .start();
