@@ -23,6 +23,8 @@ public final class TestJvm {
       List.of(
           "-XX:+UseSerialGC",
           "-XX:TieredStopAtLevel=1",
+          // That compiler's default of 48 MB is too small for Spark or a whole cluster.
+          "-XX:ReservedCodeCacheSize=128m",
           "-XX:-UsePerfData",
           "-XX:+UnlockDiagnosticVMOptions",
           "-XX:-BytecodeVerificationRemote");
