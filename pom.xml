@@ -1098,6 +1098,7 @@
         <skipTests>true</skipTests>
         <failsafe.rerunFailingTestsCount>1</failsafe.rerunFailingTestsCount>
         <!-- The default tier runs these. -->
+        <enforcer.skip>true</enforcer.skip>
         <spotless.check.skip>true</spotless.check.skip>
         <maven.javadoc.skip>true</maven.javadoc.skip>
       </properties>
