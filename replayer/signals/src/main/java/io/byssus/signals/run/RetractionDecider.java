@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Decides the {@link Retraction} of a generation before it first runs. See decision 0069. */
+/** Decides the {@link Retraction} of a generation before it first runs. See decision 0068. */
 record RetractionDecider(Topics topics, ReplayerContext context) {
   /** Replayers of earlier formats would run another topology in the same group. */
   private static final int FORMAT = 4;

@@ -8,7 +8,7 @@ import java.util.stream.Collectors;
 
 /**
  * Whether a generation follows the corrections and deletions of the signals that it reads. This
- * determines its topology, and so never changes. See decision 0069.
+ * determines its topology, and so never changes. See decision 0068.
  *
  * @param enabled false if it reads only topics, or began before cluster format 4
  * @param evicting the signals that it reads and that set {@code keepLast}
