@@ -131,6 +131,13 @@ final class RegisterSearch {
 
   private void answer(Move move) {
     int slot = slotOf(move);
+    states = statesAfter(slot);
+    free(slot);
+    freeWhatAllHave();
+  }
+
+  /** Returns the states in which the operation in a slot has taken effect, without its bit. */
+  private Map<State, Integer> statesAfter(int slot) {
     long bit = 1L << slot;
     Map<State, Integer> next = new HashMap<>();
     Map<State, Integer> seen = new HashMap<>(states);
@@ -147,7 +154,7 @@ final class RegisterSearch {
         Move possible = underWay[other];
         if (possible.changes()
             && possible.needs().met(state.value)
-            && (possible.certain() || helps(possible.after(), state.effective))) {
+            && (possible.certain() || other == slot || helps(possible.after(), state.effective))) {
           reach(settle(possible.after(), state.effective | 1L << other), used, seen, open);
         }
       }
@@ -158,12 +165,11 @@ final class RegisterSearch {
         reach(settle(UNSEEN, state.effective), used, seen, open);
       }
       if (seen.size() > MOST_STATES) {
-        throw new IllegalStateException("too much under way to decide at " + move.operation());
+        throw new IllegalStateException(
+            "too much under way to decide at " + underWay[slot].operation());
       }
     }
-    free(slot);
-    states = next;
-    freeWhatAllHave();
+    return next;
   }
 
   private static void reach(State to, int used, Map<State, Integer> seen, Deque<State> open) {
@@ -197,18 +203,29 @@ final class RegisterSearch {
     return new State(value, settled);
   }
 
+  /** The write may have taken effect although nothing has observed it yet. */
   private void timeOver(Move move) {
     if (move.after() == UNSEEN) {
       return;
     }
     if (move.removesAnything()) {
+      Map<State, Integer> removed = new HashMap<>();
+      states.forEach(
+          (state, used) -> {
+            if (used < spareRemovals) {
+              removed.merge(settle(0, state.effective), used + 1, Math::min);
+            }
+          });
+      removed.forEach((state, used) -> states.merge(state, used, Math::min));
       spareRemovals--;
       states.replaceAll((state, used) -> Math.max(0, used - 1));
       return;
     }
     int slot = slotOf(move);
     if (slot < MOST_UNDER_WAY) {
+      Map<State, Integer> taken = statesAfter(slot);
       forget(1L << slot);
+      taken.forEach((state, used) -> states.merge(state, used, Math::min));
       free(slot);
     }
   }

@@ -116,6 +116,18 @@ final class HistoryCheckTest {
   }
 
   @Test
+  void aWriteOfUnknownOutcomeMayFirstBeSeenAfterItsTime() {
+    put(1);
+    begin(2, Intent.put(2)).unknown();
+    now += 2 * LIFETIME.toNanos();
+    read(1, Level.LINEARIZABLE, 2);
+    begin(2, Intent.remove()).unknown();
+    now += 2 * LIFETIME.toNanos();
+    begin(1, Intent.read(Level.LINEARIZABLE)).foundNothing();
+    none();
+  }
+
+  @Test
   void aRefusedWriteMustNotBeSeenAtAnyLevel() {
     begin(1, Intent.put(1)).refused();
     assertFound(Violation.NOT_WRITTEN_BUT_SEEN, () -> read(2, Level.EVENTUAL, 1));
