@@ -85,7 +85,8 @@ public record KafkaClients(
     Map<String, Object> all = new HashMap<>();
     all.put("metadata.max.age.ms", METADATA_AGE_MILLIS);
     all.put("metadata.recovery.strategy", "rebootstrap");
-    all.put("metadata.recovery.rebootstrap.trigger.ms", 15_000);
+    // A client whose only connection led to the lost broker may get no metadata before this.
+    all.put("metadata.recovery.rebootstrap.trigger.ms", failureMillis());
     all.put("request.timeout.ms", failureMillis());
     // A response must arrive whole within that timeout, and a retry asks for the same size.
     all.put("fetch.max.bytes", 4 << 20);
