@@ -118,7 +118,8 @@ final class DefinitionApplier {
           .limit(1)
           .anyMatch(g -> g.getFrozen() && g.getState() != GenerationState.REMOVING)) {
         warnings.add(
-            "this definition is frozen, and does not run until 'byssus admin rebuild-definitions'");
+            "this definition is frozen, and does not run until 'byssus admin rebuild-definitions'"
+                + " (in a restore drill, with --drill)");
       }
       readers.getOrDefault(definition.name(), List.of()).stream()
           .distinct()

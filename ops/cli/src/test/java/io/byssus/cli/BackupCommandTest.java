@@ -219,7 +219,7 @@ class BackupCommandTest {
         dispatcher.last(RestoreClusterRequest.class).toBuilder().clearRequestId().build());
     assertTrue(command.text().endsWith(" is restored, id new-id\n"), command.text());
     assertTrue(command.errors().contains("50 %, 1.0 MiB of 2.0 MiB, copying"), command.errors());
-    assertTrue(command.errors().contains("admin rebuild-definitions"), command.errors());
+    assertTrue(command.errors().contains("rebuild-definitions --drill"), command.errors());
     assertFalse(command.errors().contains("changed nothing"), command.errors());
 
     run(

@@ -4,6 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.byssus.proto.admin.v1.GetBackupStatusResponse;
+import io.byssus.proto.admin.v1.RebuildDefinitionsResponse;
+import io.byssus.proto.definitions.v1.GenerationProblemKind;
 import io.byssus.proto.definitions.v1.PartStatus;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -169,12 +172,63 @@ class DefinitionCommandTest {
   }
 
   @Test
+  void aFailingDefinitionIsMarked() throws IOException {
+    run(0, "apply --wait -f " + shop);
+    dispatcher.definitions.report("Sink orders", GenerationProblemKind.FAILING, "redis: refused");
+    dispatcher.definitions.report("ChangeSource shop", GenerationProblemKind.LAGGING, "12 s");
+    run(0, "get");
+    assertTrue(
+        command.text().matches("(?s).*shop +1  SERVING  .*orders +2  SERVING \\(failing\\).*"),
+        command::text);
+    run(0, "describe --json sink orders");
+    assertEquals("SERVING", command.json().at("/generations/0/state").asText());
+    assertEquals("redis: refused", command.json().at("/generations/0/failing").asText());
+
+    Files.writeString(shop, ORDERS + "  tables: [shop.orders]\n");
+    run(0, "apply -f " + shop);
+    run(0, "get sink");
+    assertTrue(command.text().contains("BUILDING, failing generation 2 serves"), command::text);
+  }
+
+  @Test
+  void aDrillRefusesANamedPostgresSourceAndARebuildBeforeATakeOverWarnsOfItsSlot()
+      throws IOException {
+    String postgres = SHOP.replace("mariadb: {", "postgresql: {database: works, ");
+    Files.writeString(shop, postgres.replace("name: shop", "name: pg") + "---\n" + SHOP);
+    run(0, "apply --wait -f " + shop);
+    dispatcher.definitions.freeze();
+    var source =
+        RebuildDefinitionsResponse.newBuilder().addDefinitions("ChangeSource/shop").build();
+    var both = source.toBuilder().addDefinitions("ChangeSource/pg").build();
+    var status = GetBackupStatusResponse.newBuilder();
+
+    run(6, "admin rebuild-definitions --drill cs/pg");
+    assertTrue(command.errors().contains("ChangeSource pg stays frozen"), command::errors);
+    dispatcher.backups.responses.addAll(List.of(source, source));
+    run(6, "admin rebuild-definitions --no-wait --drill cs/pg cs/shop");
+    run(0, "admin rebuild-definitions --no-wait --drill");
+
+    dispatcher.backups.responses.addAll(List.of(status.build(), both));
+    run(0, "admin rebuild-definitions --no-wait");
+    assertEquals("", command.errors());
+    status.addFindingsBuilder().setKind("not-taken-over");
+    dispatcher.backups.responses.addAll(List.of(status.build(), source, status.build(), both));
+    run(0, "admin rebuild-definitions --no-wait cs/shop");
+    assertEquals("", command.errors());
+    run(0, "admin rebuild-definitions --no-wait");
+    assertEquals(1, command.errors().lines().count(), command::errors);
+    assertTrue(command.errors().contains("in the database db:3306/works"), command::errors);
+    assertTrue(command.errors().contains("'byssus delete ChangeSource pg'"), command::errors);
+  }
+
+  @Test
   void aFrozenDefinitionIsMarkedAndNotWaitedFor() throws IOException {
     run(0, "apply --wait -f " + shop);
     dispatcher.definitions.freeze();
     run(0, "get");
     assertTrue(command.text().contains("SERVING (frozen)"), command::text);
     assertTrue(command.errors().contains("'byssus admin rebuild-definitions'"), command::errors);
+    assertTrue(command.errors().contains("with --drill"), command::errors);
     run(0, "describe sink orders");
     assertTrue(command.text().endsWith("to build a new generation.\n"), command::text);
     run(0, "describe --json sink orders");

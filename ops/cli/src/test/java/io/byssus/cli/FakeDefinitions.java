@@ -15,6 +15,7 @@ import io.byssus.proto.definitions.v1.DefinitionServiceGrpc.DefinitionServiceImp
 import io.byssus.proto.definitions.v1.DeleteDefinitionRequest;
 import io.byssus.proto.definitions.v1.DeleteDefinitionResponse;
 import io.byssus.proto.definitions.v1.Generation;
+import io.byssus.proto.definitions.v1.GenerationProblemKind;
 import io.byssus.proto.definitions.v1.GenerationState;
 import io.byssus.proto.definitions.v1.GenerationStatus;
 import io.byssus.proto.definitions.v1.GetDefinitionRequest;
@@ -183,6 +184,13 @@ final class FakeDefinitions extends DefinitionServiceImplBase {
         .addPartsBuilder()
         .setPart("stopped")
         .setError(reason);
+    definitions.put(key, changed.build());
+  }
+
+  /** Marks a definition as the control plane does if it has a lasting problem. */
+  synchronized void report(String key, GenerationProblemKind kind, String detail) {
+    Definition.Builder changed = definitions.get(key).toBuilder();
+    changed.getGenerationsBuilder(0).addProblemsBuilder().setKind(kind).setDetail(detail);
     definitions.put(key, changed.build());
   }
 

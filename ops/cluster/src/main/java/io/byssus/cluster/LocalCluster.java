@@ -53,6 +53,7 @@ public final class LocalCluster implements AutoCloseable {
   private final ClusterSecurity security;
   private String endpoint;
   private Optional<String> httpUrl = Optional.empty();
+  private Optional<String> restoreReport = Optional.empty();
 
   private LocalCluster(
       LocalClusterConfig config, Consumer<String> progress, Consumer<Throwable> onFault) {
@@ -121,6 +122,11 @@ public final class LocalCluster implements AutoCloseable {
     return List.copyOf(halted);
   }
 
+  /** What this start restored from a backup and what is lost; empty if it restored nothing. */
+  public Optional<String> restoreReport() {
+    return restoreReport;
+  }
+
   /** The distinct reasons of {@link #halted()}, as the servers report them. */
   public List<String> haltReasons() {
     return List.copyOf(haltReasons);
@@ -180,6 +186,7 @@ public final class LocalCluster implements AutoCloseable {
     try (ControlPlaneClient client = connectToControlPlane()) {
       if (restore.isPresent()) {
         restore.get().run(directory, client, settings, progress);
+        restoreReport = restore.map(LocalRestore::report);
       } else {
         progress.accept(
             "the log's Kafka topic to be created with " + shape.shards() + " partitions");

@@ -142,6 +142,13 @@ record LocalRestore(String requestId, String url, int shards) {
     }
   }
 
+  /** What is restored and what is lost. The embedded Kafka broker is new, so it has no old log. */
+  String report() {
+    return ("backup %s is restored. Writes and administrative changes since that backup are not"
+            + " restored.")
+        .formatted(url);
+  }
+
   /** In steps of 10 %, because each change is printed on a line of its own. */
   private static String describe(OperationProgress progress) {
     long tenths = progress.getTotal() == 0 ? 0 : 10 * progress.getDone() / progress.getTotal();

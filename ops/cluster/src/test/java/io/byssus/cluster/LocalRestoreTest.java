@@ -49,6 +49,11 @@ class LocalRestoreTest {
     LocalRestore first = LocalRestore.settle(directory, from(store.url())).orElseThrow();
     assertEquals(backups.url(2), first.url());
     assertEquals(1, first.shards());
+    assertEquals(
+        "backup "
+            + backups.url(2)
+            + " is restored. Writes and administrative changes since that backup are not restored.",
+        first.report());
     write(3);
 
     assertEquals(Optional.of(first), LocalRestore.settle(directory, from(store.url() + "/")));

@@ -21,8 +21,8 @@ public record DefinitionName(String kind, String name) {
     return new ByssusException(
         ErrorCode.DEFINITION_FROZEN,
         this
-            + " is frozen after a log recovery or restore; run 'byssus admin rebuild-definitions',"
-            + " and try again once it has finished");
+            + " is frozen after a log recovery or restore; run 'byssus admin rebuild-definitions'"
+            + " (in a restore drill, with --drill), and try again once it has finished");
   }
 
   @Override

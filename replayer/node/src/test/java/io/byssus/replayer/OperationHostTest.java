@@ -162,7 +162,8 @@ class OperationHostTest {
     host.follow(List.of(operation(2, "count")));
     assertEquals(
         "Sink films is frozen after a log recovery or restore; run 'byssus admin"
-            + " rebuild-definitions', and try again once it has finished",
+            + " rebuild-definitions' (in a restore drill, with --drill), and try again once it has"
+            + " finished",
         awaitEnd().getError());
   }
 

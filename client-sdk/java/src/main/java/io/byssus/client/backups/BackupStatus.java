@@ -34,8 +34,8 @@ public record BackupStatus(
    *
    * @param kind one of {@code no-store}, {@code upgrade-not-finished}, {@code store-unavailable},
    *     {@code snapshot-failed}, {@code object-damaged}, {@code backup-overdue}, {@code
-   *     floor-held}, {@code trim-failed}, {@code definitions-frozen}, {@code fenced} and {@code
-   *     backup-unrestorable}; later releases may add kinds
+   *     floor-held}, {@code trim-failed}, {@code definitions-frozen}, {@code not-taken-over},
+   *     {@code fenced} and {@code backup-unrestorable}; later releases may add kinds
    * @param message the affected shards, the cause and the next step
    * @param needsAction whether an operator must act; otherwise the state is configured or temporary
    */

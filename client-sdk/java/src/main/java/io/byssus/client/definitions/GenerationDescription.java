@@ -21,6 +21,8 @@ import java.util.Optional;
  * @param frozen whether it never runs again, because the log was replaced or the cluster was
  *     restored from a backup. If it is {@code SERVING}, its results can still be read
  * @param author the principal that applied its text; empty if that happened without credentials
+ * @param failure the error that has kept one of its parts from running for 30 seconds; empty if
+ *     there is none, or if it has a {@link #stopReason}
  */
 public record GenerationDescription(
     int number,
@@ -32,7 +34,8 @@ public record GenerationDescription(
     Map<String, String> namespaces,
     List<PartDescription> parts,
     boolean frozen,
-    Optional<String> author) {
+    Optional<String> author,
+    Optional<String> failure) {
   /** Copies the collections. */
   public GenerationDescription {
     inputs = List.copyOf(inputs);
@@ -50,6 +53,32 @@ public record GenerationDescription(
             part -> part.nodeId().isEmpty() && part.part().equals(DefinitionHealth.STOPPED_PART))
         .map(PartDescription::error)
         .findFirst();
+  }
+
+  /** A generation that is not failing. */
+  public GenerationDescription(
+      int number,
+      GenerationState state,
+      String yaml,
+      Instant applied,
+      Optional<Instant> keptUntil,
+      List<GenerationInput> inputs,
+      Map<String, String> namespaces,
+      List<PartDescription> parts,
+      boolean frozen,
+      Optional<String> author) {
+    this(
+        number,
+        state,
+        yaml,
+        applied,
+        keptUntil,
+        inputs,
+        namespaces,
+        parts,
+        frozen,
+        author,
+        Optional.empty());
   }
 
   /** A generation that is not frozen and has no author. */

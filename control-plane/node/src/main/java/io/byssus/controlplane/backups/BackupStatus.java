@@ -1,5 +1,6 @@
 package io.byssus.controlplane.backups;
 
+import io.byssus.clustermap.Lineage;
 import io.byssus.controlplane.state.ControlPlaneState;
 import io.byssus.controlplane.state.DefinitionRecovery;
 import io.byssus.controlplane.state.FloorPlanner.Hold;
@@ -141,10 +142,31 @@ final class BackupStatus {
     if (frozen > 0) {
       add(
           "definitions-frozen",
-          "%d definition(s) are frozen, so their results are not updated; run 'byssus admin rebuild-definitions'"
-              .formatted(frozen),
+          "%d definition(s) are frozen, so their results are not updated; %s"
+              .formatted(frozen, rebuildAdvice(state)),
           true);
+      if (isBeforeTakeOver(state)) {
+        add(
+            "not-taken-over",
+            "this restored cluster has not taken over the original, so a rebuild without --drill"
+                + " can create replication slots in the original's databases; unless this is a"
+                + " drill, stop the original for good, and run 'byssus admin take-over'",
+            false);
+      }
     }
+  }
+
+  /** The next step for frozen definitions. */
+  static String rebuildAdvice(ControlPlaneState state) {
+    return isBeforeTakeOver(state)
+        ? "run 'byssus admin rebuild-definitions --drill' in a drill, which skips those that write"
+            + " outside the cluster. Otherwise take over first, and omit --drill"
+        : "run 'byssus admin rebuild-definitions'";
+  }
+
+  private static boolean isBeforeTakeOver(ControlPlaneState state) {
+    Lineage lineage = Lineage.of(state.image());
+    return !lineage.ancestors().isEmpty() && !lineage.takenOver();
   }
 
   private void addOverdue(Optional<StoredBackup> last, long nowMs) {

@@ -59,10 +59,12 @@ final class EarlierBackups {
   Operation delete(String url) {
     String found = access(url, BackupStore::url);
     if (!Lineage.of(term.state().image()).takenOver()) {
-      throw ByssusException.invalid(
-          "url",
-          "must not be a backup of the original cluster until this one has taken over; stop the"
-              + " original for good, and run 'byssus admin take-over'");
+      throw new ByssusException(
+          ErrorCode.INVALID_REQUEST,
+          ("backup %s belongs to the original cluster, which this cluster has not taken over;"
+                  + " unless this is a drill, stop the original for good, and run 'byssus admin"
+                  + " take-over'")
+              .formatted(found));
     }
     return start(OperationKind.DELETE_BACKUP.with(Map.of("url", found)));
   }

@@ -288,7 +288,7 @@ final class LogRecovery {
       String next =
           DefinitionRecovery.frozen(state).isEmpty()
               ? ""
-              : " Definitions are frozen until you run 'byssus admin rebuild-definitions'.";
+              : " Definitions are frozen; " + BackupStatus.rebuildAdvice(state) + ".";
       term.endOperation(
           operation,
           true,

@@ -100,10 +100,12 @@ final class StoreFence implements StoreGuard {
     return Optional.of(
         ("the cluster is fenced, because another cluster has claimed %s. Either one of them was"
                 + " started from a copy of the other's data, or the other has taken over. This one"
-                + " takes no backups, deletes nothing in the store and does not trim the log; stop"
-                + " it, or stop the other cluster for good and run %s'byssus admin take-over'")
+                + " %stakes no backups, deletes nothing in the store and does not trim the log;"
+                + " stop it, or stop the other cluster for good and run %s'byssus admin take-over'")
             .formatted(
                 claims(state).folderUrl(),
+                // Replayers follow only a fence that is in the cluster map.
+                Lineage.of(state.image()).fenced() ? "has stopped all its definitions, " : "",
                 state.format() < Formats.CLAIMS ? "'byssus admin finish-upgrade' and " : ""));
   }
 

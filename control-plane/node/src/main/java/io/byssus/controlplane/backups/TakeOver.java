@@ -134,7 +134,7 @@ final class TakeOver {
       lineage.ancestors().forEach(each -> open.add(each.getStoreUrl() + "/" + each.getClusterId()));
     }
     if (open.isEmpty() && !lineage.takenOver()) {
-      requireConfirmed(gone, "the cluster is not fenced, and has no record of an original");
+      refuseWithoutOriginal(gone, state);
     }
     List<Folder> folders = new ArrayList<>();
     List<String> unreachable = new ArrayList<>();
@@ -179,8 +179,20 @@ final class TakeOver {
       throw new Refusal(
           "the store does not show whether the original cluster is running: "
               + cause
-              + ". Stop all its processes for good, and run 'byssus admin take-over"
+              + ". Stop all processes of the original for good, and run 'byssus admin take-over"
               + " --original-is-gone'");
+    }
+  }
+
+  private static void refuseWithoutOriginal(boolean gone, ControlPlaneState state) throws Refusal {
+    if (!gone) {
+      throw new Refusal(
+          ("cluster %s (id %s) is not fenced and has no record of a restore, so there may be"
+                  + " nothing to take over; check that --endpoint names the restored cluster. Only"
+                  + " if an earlier release restored this cluster, stop the cluster that made the"
+                  + " backup for good, and run 'byssus admin take-over --original-is-gone'")
+              .formatted(
+                  state.image().cluster().orElseThrow().getName(), state.image().clusterId()));
     }
   }
 

@@ -1,6 +1,7 @@
 package io.byssus.controlplane.replayers;
 
 import io.byssus.clustermap.ClusterImage;
+import io.byssus.clustermap.Lineage;
 import io.byssus.controlplane.leader.LeaderTask;
 import io.byssus.controlplane.leader.LeaderTerm;
 import io.byssus.controlplane.leader.Leadership;
@@ -93,7 +94,8 @@ public final class ReplayerWork implements LeaderTask {
   /** What can be moved on: commands without their times. */
   public List<ControlCommand> plan(ControlPlaneState state, long nowMs) {
     GenerationReports reports = generations(state);
-    stops.update(state.definitions().all(), reports, term.nanos());
+    stops.update(
+        state.definitions().all(), reports, Lineage.of(state.image()).fenced(), term.nanos());
     problems.update(state.definitions().all(), reports, term.nanos());
     List<ControlCommand> plan = new ArrayList<>(generations.plan(state, nowMs, reports));
     plan.addAll(OperationPlanner.plan(state, nowMs, operations(state.image())));

@@ -29,9 +29,16 @@ final class StopDetector {
 
   private volatile Map<Integer, StopReason> stopped = Map.of();
 
-  /** Evaluates the latest reports. */
+  /**
+   * Evaluates the latest reports.
+   *
+   * @param fenced whether the cluster is fenced, which stops every generation at once
+   */
   synchronized void update(
-      Collection<StoredDefinition> definitions, GenerationReports reports, long nowNanos) {
+      Collection<StoredDefinition> definitions,
+      GenerationReports reports,
+      boolean fenced,
+      long nowNanos) {
     long renewed = nowNanos + TIMEOUT.toNanos();
     Map<Integer, Long> next = new HashMap<>();
     Map<Integer, StopReason> found = new HashMap<>();
@@ -41,6 +48,10 @@ final class StopDetector {
           continue;
         }
         int number = generation.getNumber();
+        if (fenced) {
+          found.put(number, StopReason.FENCED);
+          continue;
+        }
         long deadline =
             deadlines == null
                 ? nowNanos + TIMEOUT_AFTER_ELECTION.toNanos()

@@ -22,6 +22,9 @@ record StopReason(Cause cause, String detail) {
     ERROR
   }
 
+  static final StopReason FENCED =
+      new StopReason(Cause.ERROR, "the cluster is fenced; see 'byssus admin status'");
+
   /** If a generation has one of these parts, that part decides whether the generation runs. */
   private static final Set<String> MAIN_PARTS =
       Set.of("capture", "connector", "documents", "events", "queue", "schedule");

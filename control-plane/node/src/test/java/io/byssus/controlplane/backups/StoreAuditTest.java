@@ -143,26 +143,8 @@ class StoreAuditTest {
     assertTrue(newest.getNeedsAction());
   }
 
-  /** The status uses neither Kafka nor the parts that are null here. */
   private Optional<BackupFinding> unrestorable() {
-    var trimmer = new LogTrimmer(cluster.leader, CONFIG, null, cluster.health);
-    var work =
-        new StoreWork(
-            cluster.tasks,
-            cluster.health,
-            cluster.scheduler,
-            cluster.audit,
-            null,
-            null,
-            null,
-            cluster.fence,
-            cluster.takeOver,
-            cluster.earlier,
-            null);
-    return new BackupStatus(cluster.state, CONFIG, trimmer)
-        .withStore(cluster.store, work, trimmer, cluster.leader.millis()).getFindingsList().stream()
-            .filter(finding -> finding.getKind().equals("backup-unrestorable"))
-            .findAny();
+    return Optional.ofNullable(cluster.findings().get("backup-unrestorable"));
   }
 
   private String problem(long number) {

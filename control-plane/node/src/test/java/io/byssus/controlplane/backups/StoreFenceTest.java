@@ -111,6 +111,7 @@ class StoreFenceTest {
     assertFalse(clone.holds());
     assertFalse(clone.lineage().owns(CLUSTER));
     assertContains("byssus admin take-over", clone.fence.reason(clone.state).orElseThrow());
+    assertContains("stopped all its definitions", clone.fence.reason(clone.state).orElseThrow());
   }
 
   @Test
@@ -252,6 +253,7 @@ class StoreFenceTest {
     assertTrue(original.holds());
     assertFalse(clone.holds());
     assertContains("finish-upgrade", clone.fence.reason(clone.state).orElseThrow());
+    assertContains("This one takes no backups", clone.fence.reason(clone.state).orElseThrow());
   }
 
   @Test

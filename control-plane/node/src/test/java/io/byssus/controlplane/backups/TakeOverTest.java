@@ -13,6 +13,9 @@ import io.byssus.model.ErrorCode;
 import io.byssus.proto.admin.v1.Backup;
 import io.byssus.proto.admin.v1.ListBackupsResponse;
 import io.byssus.proto.admin.v1.RestoreEarlierNamespaceRequest;
+import io.byssus.proto.internal.v1.ControlCommand;
+import io.byssus.proto.internal.v1.DefinitionText;
+import io.byssus.proto.internal.v1.StoreDefinitionsCommand;
 import io.byssus.proto.operations.v1.Operation;
 import io.byssus.proto.operations.v1.OperationState;
 import io.byssus.snapshots.BackupVerification;
@@ -97,6 +100,36 @@ class TakeOverTest {
   }
 
   @Test
+  void aClusterThatWasNeverRestoredIsNamedAndHasNothingToTakeOver() throws IOException {
+    run(A_WHILE, original);
+
+    String error = original.takeOver(false).getError();
+
+    assertContains("cluster places (id " + CLUSTER + ")", error);
+    assertContains("nothing to take over; check that --endpoint", error);
+  }
+
+  @Test
+  void theAdviceForFrozenDefinitionsNamesTheDrillUntilTheTakeOver() throws IOException {
+    var source = DefinitionText.newBuilder().setKind("Source").setName("db").setYaml("a");
+    original.leader.submit(
+        ControlCommand.newBuilder()
+            .setStoreDefinitions(StoreDefinitionsCommand.newBuilder().addDefinitions(source)));
+    original.requestBackup();
+    original.round("shared", "third");
+    TestLeader drill = restore(original, SECOND);
+
+    String advice = drill.findings().get("definitions-frozen").getMessage();
+    assertContains("; run 'byssus admin rebuild-definitions --drill' in a drill", advice);
+    assertFalse(drill.findings().get("not-taken-over").getNeedsAction());
+
+    drill.takeOver(true);
+    advice = drill.findings().get("definitions-frozen").getMessage();
+    assertContains("; run 'byssus admin rebuild-definitions'", advice);
+    assertFalse(drill.findings().containsKey("not-taken-over"));
+  }
+
+  @Test
   void aCopyOfTheStoreDoesNotHideARunningOriginal() throws IOException {
     run(A_WHILE, original);
     TestLeader mirror = new TestLeader(directory.resolve("mirror"));
@@ -164,7 +197,9 @@ class TakeOverTest {
   void earlierBackupsAreDeletedOnlyAfterATakeOverAndKeepSharedObjects() throws IOException {
     Map<String, Long> before = original.store.list(CLUSTER + "/");
     run(A_WHILE, restored);
-    assertRefused(ErrorCode.INVALID_REQUEST, () -> restored.earlier.delete(url(1)));
+    assertContains(
+        "backup " + url(1) + " belongs to the original cluster",
+        assertRefused(ErrorCode.INVALID_REQUEST, () -> restored.earlier.delete(url(1))));
     assertEquals(before, original.store.list(CLUSTER + "/"));
     restored.takeOver(true);
 
@@ -249,7 +284,10 @@ class TakeOverTest {
     return original.files().url(number);
   }
 
-  private static void assertRefused(ErrorCode code, Runnable call) {
-    assertEquals(code, assertThrows(ByssusException.class, call::run).code());
+  /** Returns the error's message. */
+  private static String assertRefused(ErrorCode code, Runnable call) {
+    ByssusException refusal = assertThrows(ByssusException.class, call::run);
+    assertEquals(code, refusal.code());
+    return refusal.getMessage();
   }
 }

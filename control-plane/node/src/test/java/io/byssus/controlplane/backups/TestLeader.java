@@ -2,6 +2,7 @@ package io.byssus.controlplane.backups;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.collect.Maps;
 import com.google.common.collect.ObjectArrays;
 import io.byssus.clustermap.Lineage;
 import io.byssus.controlplane.leader.LeaderTerm;
@@ -13,6 +14,7 @@ import io.byssus.controlplane.state.OperationKind;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.model.Formats;
+import io.byssus.proto.admin.v1.BackupFinding;
 import io.byssus.proto.admin.v1.NamespaceSpec;
 import io.byssus.proto.admin.v1.NodeRole;
 import io.byssus.proto.admin.v1.ReplicaState;
@@ -253,6 +255,16 @@ final class TestLeader implements LeaderTerm.Group {
     copy.nowMs = nowMs;
     copy.newTerm();
     return copy;
+  }
+
+  /** The findings of the backup status by kind. They need neither Kafka nor the null parts. */
+  Map<String, BackupFinding> findings() {
+    var trimmer = new LogTrimmer(leader, CONFIG, null, health);
+    var work =
+        new StoreWork(
+            tasks, health, scheduler, audit, null, null, null, fence, takeOver, earlier, null);
+    var status = new BackupStatus(state, CONFIG, trimmer).withStore(store, work, trimmer, nowMs);
+    return Maps.uniqueIndex(status.getFindingsList(), BackupFinding::getKind);
   }
 
   boolean holds() {

@@ -21,6 +21,7 @@ final class StopDetectorTest {
   private final StopDetector detector = new StopDetector();
   private final Generation.Builder generation =
       Generation.newBuilder().setNumber(1).setState(GenerationState.SERVING);
+  private boolean fenced;
 
   /**
    * Returns the cause of the stop at a time, or "runs".
@@ -46,6 +47,7 @@ final class StopDetectorTest {
     detector.update(
         List.of(StoredDefinition.newBuilder().setKind(kind).addGenerations(generation).build()),
         new GenerationReports(byNode, true),
+        fenced,
         Duration.ofSeconds(seconds).toNanos());
     StopReason reason = detector.stopped().get(1);
     return reason == null ? "runs" : reason.cause().name();
@@ -92,6 +94,15 @@ final class StopDetectorTest {
     assertEquals("ERROR", at(200, "View", "documents!no topic"));
     assertEquals("documents on r0 reports: no topic", detector.stopped().get(1).detail());
     assertEquals("runs", at(201, "View", "documents"));
+  }
+
+  @Test
+  void aFenceIsAStopAtOnce() {
+    fenced = true;
+    assertEquals("ERROR", at(0, "View", "documents"));
+    assertEquals(StopReason.FENCED, detector.stopped().get(1));
+    fenced = false;
+    assertEquals("runs", at(500, "View", null));
   }
 
   @Test

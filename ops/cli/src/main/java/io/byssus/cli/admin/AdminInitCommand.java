@@ -6,6 +6,7 @@ import io.byssus.cli.core.ExitCodes;
 import io.byssus.cli.core.Output;
 import io.byssus.cli.core.StoreUrlText;
 import io.byssus.cli.core.Subcommand;
+import io.byssus.cli.definitions.FrozenText;
 import io.byssus.cli.operations.OperationProgressLine;
 import io.byssus.client.AdminClient;
 import io.byssus.client.ByssusClient;
@@ -199,12 +200,7 @@ final class AdminInitCommand extends Subcommand {
             .err()
             .println("note: an earlier command restored the cluster; this one changed nothing.");
       }
-      streams
-          .err()
-          .println(
-              "note: if the backup has definitions, they are frozen until you run 'byssus admin"
-                  + " rebuild-definitions'. Unless this is a drill, run 'byssus admin take-over'"
-                  + " first.");
+      streams.err().println("note: " + FrozenText.AFTER_RESTORE);
       warnOfFewCopies(cluster.logReplicationFactor());
     }
     return ExitCodes.OK;

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
@@ -71,25 +72,63 @@ final class AdminRebuildDefinitionsCommand extends ClientCommand {
       names = "--drill",
       description =
           "Write to nothing outside the cluster. Redis, Memcached and OpenSearch sinks, connectors,"
-              + " merge queues, PostgreSQL sources and their readers stay frozen.")
+              + " merge queues, PostgreSQL sources and their readers stay frozen. Exit code 6 if"
+              + " you name one of them.")
   private boolean drill;
 
   @Override
   protected int run(ByssusClient client) throws InterruptedException {
-    List<String> names = drill ? namesForDrill(names(), client) : names();
-    if (drill && names.isEmpty()) {
-      if (output.json()) {
-        Output.printAll(
-            streams, List.<DefinitionDescription>of(), AdminRebuildDefinitionsCommand::json);
-      } else {
-        streams.out().println("no definition can be rebuilt in a drill");
-      }
-      return ExitCodes.OK;
+    List<String> named = names();
+    if (!drill) {
+      return rebuild(client, named, databasesOfOriginal(client));
     }
+    List<String> allowed = namesForDrill(named, client);
+    int exit = ExitCodes.OK;
+    if (!allowed.isEmpty()) {
+      exit = rebuild(client, allowed, Map.of());
+    } else if (output.json()) {
+      Output.printAll(
+          streams, List.<DefinitionDescription>of(), AdminRebuildDefinitionsCommand::json);
+    } else {
+      streams
+          .out()
+          .println((named.isEmpty() ? "no" : "no named") + " definition can be rebuilt in a drill");
+    }
+    return exit == ExitCodes.OK && !allowed.containsAll(named) ? ExitCodes.CONFLICT : exit;
+  }
+
+  /** The databases in which frozen sources would create objects; none after a take-over. */
+  private static Map<String, String> databasesOfOriginal(ByssusClient client) {
+    Map<String, String> databases = new DrillPlanner(client.definitions().list()).sourceDatabases();
+    return !databases.isEmpty()
+            && client.backups().status().findings().stream()
+                .anyMatch(finding -> finding.kind().equals("not-taken-over"))
+        ? databases
+        : Map.of();
+  }
+
+  private void warnOfSlot(String path, String database) {
+    streams
+        .err()
+        .println(
+            ("warning: this cluster has not taken over the original, and %1$s now creates a"
+                    + " replication slot of its own in the database %2$s, and a publication unless"
+                    + " it names an existing one. In a drill, run 'byssus delete %1$s' and check"
+                    + " that the slot is gone before you discard the cluster. Otherwise the slot"
+                    + " retains WAL until the database's disk is full.")
+                .formatted(path.replace('/', ' '), database));
+  }
+
+  /** Rebuilds the named definitions, or all if there are no names. Returns the exit code. */
+  private int rebuild(ByssusClient client, List<String> names, Map<String, String> databases)
+      throws InterruptedException {
     List<String> started =
         names.isEmpty()
             ? client.backups().rebuildDefinitions()
             : client.backups().rebuildDefinitions(names);
+    started.stream()
+        .filter(databases::containsKey)
+        .forEach(path -> warnOfSlot(path, databases.get(path)));
     List<DefinitionDescription> rebuilt =
         client.definitions().list().stream()
             .filter(definition -> definition.current().isPresent())

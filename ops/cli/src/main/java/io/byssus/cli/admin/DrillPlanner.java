@@ -13,6 +13,9 @@ import java.util.Optional;
 
 /** Decides which frozen definitions a restore drill leaves frozen. Pure. */
 final class DrillPlanner {
+  private static final String SOURCE = "ChangeSource";
+  private static final String OUTSIDE = "it would write outside the cluster";
+
   private final Map<String, DefinitionDescription> frozen = new HashMap<>();
   private final Map<String, Optional<String>> obstacles = new HashMap<>();
 
@@ -32,6 +35,26 @@ final class DrillPlanner {
     return obstacles.getOrDefault(path, Optional.empty());
   }
 
+  /**
+   * The frozen change sources whose rebuild creates objects in a database, by KIND/NAME, each with
+   * the database's address.
+   */
+  Map<String, String> sourceDatabases() {
+    Map<String, String> databases = new HashMap<>();
+    frozen.forEach(
+        (path, definition) -> {
+          if (definition.kind().equals(SOURCE) && obstacle(path).equals(Optional.of(OUTSIDE))) {
+            String yaml = definition.current().orElseThrow().yaml();
+            databases.put(path, database(DefinitionKinds.byName().get(SOURCE), yaml));
+          }
+        });
+    return databases;
+  }
+
+  private static <T> String database(DefinitionKind<T> kind, String yaml) {
+    return kind.reads(Definitions.readStored(yaml, kind)).get(0).getName();
+  }
+
   private Optional<String> examine(DefinitionDescription definition) {
     GenerationDescription current = definition.current().orElseThrow();
     DefinitionKind<?> kind = DefinitionKinds.byName().get(definition.kind());
@@ -40,7 +63,7 @@ final class DrillPlanner {
         return Optional.of("this command does not support its kind");
       }
       if (writesOutside(kind, current.yaml())) {
-        return Optional.of("it would write outside the cluster");
+        return Optional.of(OUTSIDE);
       }
     } catch (ConfigException e) {
       return Optional.of("this command cannot read its text: " + e.getMessage());

@@ -52,6 +52,7 @@ final class DefinitionJson {
     object.put("state", generation.state().name());
     object.put("frozen", generation.frozen());
     generation.stopReason().ifPresent(reason -> object.put("stopped", reason));
+    generation.failure().ifPresent(error -> object.put("failing", error));
     object.put("applied", generation.applied().toString());
     generation.author().ifPresent(author -> object.put("author", author));
     generation.keptUntil().ifPresent(until -> object.put("kept_until", until.toString()));

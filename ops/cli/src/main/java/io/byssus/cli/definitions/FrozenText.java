@@ -2,13 +2,20 @@ package io.byssus.cli.definitions;
 
 import io.byssus.client.definitions.DefinitionDescription;
 import io.byssus.client.definitions.GenerationDescription;
+import java.util.Optional;
 
-/** How the commands show that a definition is frozen. */
-final class FrozenText {
+/** How the commands show that a definition is frozen, stopped or failing. */
+public final class FrozenText {
+  /** The next step after a restore. */
+  public static final String AFTER_RESTORE =
+      "if the backup has definitions, they are frozen. In a drill, run 'byssus admin"
+          + " rebuild-definitions --drill'. To replace the original cluster, run 'byssus admin"
+          + " take-over' and then 'byssus admin rebuild-definitions'.";
+
   static final String NOTICE =
       "A frozen definition does not run, because the log was replaced or the cluster was restored"
           + " from a backup. Its results can be read, but are not updated. Run 'byssus admin"
-          + " rebuild-definitions' to build a new generation.";
+          + " rebuild-definitions' (in a restore drill, with --drill) to build a new generation.";
 
   private FrozenText() {}
 
@@ -22,6 +29,16 @@ final class FrozenText {
     if (generation.stopReason().isPresent()) {
       return "STOPPED";
     }
-    return generation.state().name() + (generation.frozen() ? " (frozen)" : "");
+    return generation.state().name() + mark(generation).map(word -> " (" + word + ")").orElse("");
+  }
+
+  /** The word for a generation whose results are not updated, or not all of them. */
+  static Optional<String> mark(GenerationDescription generation) {
+    if (generation.frozen()) {
+      return Optional.of("frozen");
+    }
+    return generation.stopReason().isPresent()
+        ? Optional.of("stopped")
+        : generation.failure().map(any -> "failing");
   }
 }

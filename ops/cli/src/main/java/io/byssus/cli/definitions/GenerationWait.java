@@ -86,7 +86,9 @@ public final class GenerationWait {
           waiting.remove(each);
         } else if (now.current().orElseThrow().frozen()) {
           err.println(
-              each + " is frozen, so it is not built until 'byssus admin rebuild-definitions'");
+              each
+                  + " is frozen, so it is not built until 'byssus admin rebuild-definitions'"
+                  + " (in a restore drill, with --drill)");
           waiting.remove(each);
           exit = ExitCodes.CONFLICT;
         } else if (takeOverReason(now).isPresent() && nanos.getAsLong() - begin > SILENCE_NANOS) {

@@ -102,9 +102,7 @@ public final class GetCommand extends ClientCommand {
         .map(
             serving ->
                 FrozenText.state(latest)
-                    + (serving.frozen()
-                        ? ", frozen"
-                        : serving.stopReason().isPresent() ? ", stopped" : ",")
+                    + FrozenText.mark(serving).map(word -> ", " + word).orElse(",")
                     + " generation "
                     + serving.number()
                     + " serves reads")

@@ -5,6 +5,7 @@ import io.byssus.cli.core.ContextFile;
 import io.byssus.cli.core.ExitCodes;
 import io.byssus.cli.core.Logging;
 import io.byssus.cli.core.Subcommand;
+import io.byssus.cli.definitions.FrozenText;
 import io.byssus.cluster.ClusterSecurity;
 import io.byssus.cluster.LocalBackupConfig;
 import io.byssus.cluster.LocalCluster;
@@ -142,10 +143,9 @@ public final class LocalCommand extends Subcommand {
       warnOfSecureContext();
     }
     reportHalted(cluster);
-    if (backupConfig.fromBackup().isPresent()) {
-      streams.report(
-          "the backup is restored. If it has definitions, they are frozen until you run"
-              + " 'byssus admin rebuild-definitions'. Omit --from-backup at the next start.");
+    if (cluster.restoreReport().isPresent()) {
+      streams.report(cluster.restoreReport().get() + " Omit --from-backup at the next start.");
+      streams.report(FrozenText.AFTER_RESTORE);
     }
     if (!noHttp) {
       // Scripts parse the single line on standard output.

@@ -120,6 +120,7 @@ final class RestoreDrillTest {
     Map<String, String> row = redis.hgetAll("rows:2");
     redis.set("cache:1", "cached");
 
+    assertContains("since that backup are not restored", clusters.get(2).output());
     String rehearsed = byssus(drill, 0, "admin rebuild-definitions --drill --wait 2m");
     assertContains("ChangeSource visits serves", rehearsed);
     for (String name : List.of("ChangeSource works", "Sink rows", "Sink cache")) {
@@ -129,6 +130,7 @@ final class RestoreDrillTest {
 
     byssus(drill, 0, "delete ChangeSource later");
     String rebuilt = byssus(drill, 6, "admin rebuild-definitions --wait 2m");
+    assertContains("ChangeSource works now creates a replication slot", rebuilt);
     assertContains("ChangeSource works serves", rebuilt);
     assertContains("Sink rows waits for a take-over: Redis at", rebuilt);
     assertContains("Sink cache waits for a take-over", rebuilt);

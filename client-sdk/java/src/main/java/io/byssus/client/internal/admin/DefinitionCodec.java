@@ -10,6 +10,8 @@ import io.byssus.client.definitions.PartDescription;
 import io.byssus.proto.definitions.v1.Definition;
 import io.byssus.proto.definitions.v1.Endpoint;
 import io.byssus.proto.definitions.v1.Generation;
+import io.byssus.proto.definitions.v1.GenerationProblem;
+import io.byssus.proto.definitions.v1.GenerationProblemKind;
 import io.byssus.proto.definitions.v1.GenerationStatus;
 import io.byssus.proto.definitions.v1.PartStatus;
 import java.time.Instant;
@@ -74,7 +76,11 @@ public final class DefinitionCodec {
         generation.getNamespacesMap(),
         generation.getStatusList().stream().flatMap(DefinitionCodec::parts).toList(),
         generation.getFrozen(),
-        Optional.of(generation.getAuthor()).filter(author -> !author.isEmpty()));
+        Optional.of(generation.getAuthor()).filter(author -> !author.isEmpty()),
+        generation.getProblemsList().stream()
+            .filter(problem -> problem.getKind() == GenerationProblemKind.FAILING)
+            .map(GenerationProblem::getDetail)
+            .findFirst());
   }
 
   private static GenerationState state(io.byssus.proto.definitions.v1.GenerationState state) {
