@@ -50,6 +50,9 @@ final class DefinitionLoop implements AutoCloseable {
   private Optional<ByssusClient> used = Optional.empty();
   private volatile long followed = NEVER;
 
+  /** The lineage that was read before the listing. */
+  private Lineage listedWith = Lineage.of(ClusterImage.empty());
+
   /** What it works with. */
   record Dependencies(
       ReplayerConfig config,
@@ -103,18 +106,25 @@ final class DefinitionLoop implements AutoCloseable {
       used = client;
       parts.generations().restart();
     }
-    if (revision.get() != listing.revision()) {
-      list();
+    Lineage lineage = Lineage.of(map);
+    if (revision.get() != listing.revision()
+        || (listing.revision() != NEVER && !lineage.equals(listedWith))) {
+      list(lineage);
     }
     if (listing.revision() == NEVER) {
       parts.readiness().waitingFor("the control plane to list the definitions: " + failure);
+      return;
+    }
+    Lineage current = Lineage.of(parts.map().get());
+    boolean fenced = current.fenced();
+    // A take-over can freeze definitions, and the map shows it before the heartbeat does.
+    if (!fenced && !current.equals(listedWith)) {
       return;
     }
     String name = cluster.get().getName();
     parts
         .generations()
         .follow(listing.generations(), generation -> context(name, client.get(), generation));
-    boolean fenced = Lineage.of(map).fenced();
     parts
         .operations()
         .knows(
@@ -129,9 +139,10 @@ final class DefinitionLoop implements AutoCloseable {
     parts.readiness().ready();
   }
 
-  private void list() {
+  private void list(Lineage lineage) {
     try {
       listing = parts.definitions().list();
+      listedWith = lineage;
       failure = "";
       log.info(
           "Loaded the definitions: revision={} generations={}",

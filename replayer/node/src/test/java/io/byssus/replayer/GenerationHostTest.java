@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 class GenerationHostTest {
   private final ScriptedFamily family = new ScriptedFamily();
   private final Set<String> connectorsLeft = ConcurrentHashMap.newKeySet();
-  private volatile Lineage lineage = new Lineage("id", List.of(), false, false);
+  private volatile Lineage lineage = new Lineage("id", List.of(), List.of(), false, false);
   private final GenerationHost host =
       new GenerationHost(
           owner -> !connectorsLeft.contains(owner),
@@ -121,7 +121,7 @@ class GenerationHostTest {
     assertEquals(Map.of(), host.connectors().running());
 
     family.needsTakeOver = false;
-    lineage = new Lineage("id", List.of(), true, false);
+    lineage = new Lineage("id", List.of(), List.of(), true, false);
     followUntil(() -> report(1).getRemoved() && report(2).getReady(), all);
     assertEquals(0, report(1).getPartsCount());
   }
@@ -130,7 +130,7 @@ class GenerationHostTest {
   void aFencedClusterRunsAndRemovesNothing() {
     ReadGeneration serving = generation(1, GenerationState.SERVING);
     followUntil(() -> family.running.contains(1), serving);
-    lineage = new Lineage("id", List.of(), false, true);
+    lineage = new Lineage("id", List.of(), List.of(), false, true);
     ReadGeneration[] all = {
       serving, generation(2, GenerationState.REMOVING), generation(3, GenerationState.BUILDING)
     };
@@ -139,7 +139,7 @@ class GenerationHostTest {
     assertEquals(Map.of(), family.removals);
     assertTrue(report(3).getParts(0).getError().contains("another cluster owns"));
 
-    lineage = new Lineage("id", List.of(), false, false);
+    lineage = new Lineage("id", List.of(), List.of(), false, false);
     followUntil(() -> family.running.equals(Set.of(1, 3)) && report(2).getRemoved(), all);
   }
 

@@ -140,7 +140,7 @@ final class RedisRows implements SinkTarget {
     this.restarts = restarts;
     Ownership now = ownership.get();
     sourceTag = now.tag(source);
-    // Listing them scans all keys, so it is only done after a restore or a log recovery.
+    // Listing them scans all keys, so it is only done while a generation is frozen.
     if (now.generations().values().stream().noneMatch(Ownership.Entry::frozen)) {
       abandoned = new ArrayList<>();
     }

@@ -106,6 +106,49 @@ class RedisOwnershipTest {
   }
 
   @Test
+  void aCloneReplacesTheRowsThatTheOriginalWroteAfterTheCopy() {
+    Ownership original = Clusters.tagging("original", 1);
+    write(original, 1, 1, "old");
+    write(original, 1, 2, "old");
+    write(Clusters.tagging("original", 4), 4, 3, "of a generation that the clone lacks");
+    var clone =
+        new Ownership(
+            original.lineage(),
+            "test",
+            Map.of(
+                1, new Ownership.Entry("original", true),
+                10_005, new Ownership.Entry("original", false)));
+
+    assertRebuildLeavesOnlyRowOne(clone, 10_005);
+  }
+
+  @Test
+  void aSecondRestoreReplacesTheRowsOfTheClusterThatItHasDisplaced() {
+    write(Clusters.tagging("original", 1), 1, 2, "old");
+    Ownership first = Clusters.successor("first", 10_002);
+    for (int id = 1; id <= 3; id++) {
+      write(first, 10_002, id, "first");
+    }
+    assertRefused(Clusters.successor("second", 20_003), 20_003);
+
+    assertRebuildLeavesOnlyRowOne(Clusters.successor("second", 20_003, "first"), 20_003);
+    assertRefused(first, 10_002);
+  }
+
+  private void assertRebuildLeavesOnlyRowOne(Ownership ownership, int source) {
+    write(ownership, source, 1, "new");
+    try (RedisRows rows = rows(ownership, source)) {
+      Awaitility.await("the rows that the rebuild did not write are deleted")
+          .until(
+              () ->
+                  rows.serve(Set.of(TABLE)).isEmpty()
+                      && !direct.hexists("2", "row")
+                      && !direct.hexists("3", "row"));
+    }
+    assertEquals("new", direct.hget("1", "row"));
+  }
+
+  @Test
   void aRestoredClusterMayUseAServerOfItsOwn() {
     Ownership drill = Clusters.restored(Map.entry(1, "original"), 10_002, false);
     write(drill, 10_002, 1, "first");

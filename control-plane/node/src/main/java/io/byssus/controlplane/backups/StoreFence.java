@@ -215,12 +215,15 @@ final class StoreFence implements StoreGuard {
   }
 
   private void claim(ClaimStore claims, long sequence) throws IOException {
+    ControlPlaneState state = term.state();
     StoreClaim next =
         StoreClaim.newBuilder()
             .setSequence(sequence)
             .setToken(token)
             .setMadeMs(term.millis())
             .setHolder(claims.folderUrl())
+            .setLastGeneration(state.definitions().lastGeneration())
+            .addAllPredecessors(Lineage.of(state.image()).predecessors())
             .build();
     if (submit(LineageCommand.newBuilder().setClaim(next)).catalog().claim().equals(next)) {
       claims.put(next);

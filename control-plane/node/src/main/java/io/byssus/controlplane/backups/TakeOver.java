@@ -59,6 +59,7 @@ final class TakeOver {
   /**
    * The watch of one operation.
    *
+   * @param claims the highest claim of each folder that was read, including this cluster's own
    * @param unreachable the failure of each folder that could not be read
    */
   private record Attempt(
@@ -66,6 +67,7 @@ final class TakeOver {
       boolean fenced,
       long startNanos,
       List<Folder> folders,
+      List<StoreClaim> claims,
       List<String> unreachable) {}
 
   /** Ends the operation with its message. */
@@ -137,6 +139,7 @@ final class TakeOver {
       refuseWithoutOriginal(gone, state);
     }
     List<Folder> folders = new ArrayList<>();
+    List<StoreClaim> claims = new ArrayList<>();
     List<String> unreachable = new ArrayList<>();
     Set<String> seen = new HashSet<>(open);
     while (!open.isEmpty() && folders.size() < MAX_FOLDERS) {
@@ -152,6 +155,7 @@ final class TakeOver {
         unreachable.add(e.getMessage());
         continue;
       }
+      claims.add(folder.claim);
       String holder = folder.claim.getHolder();
       String claimant = BackupUrl.parse(holder).clusterId().orElse(folder.clusterId);
       if (folder.claim.getSequence() == 0
@@ -171,7 +175,8 @@ final class TakeOver {
       // Claimants are fenced first, because a repeated take-over no longer finds them.
       folders.add(0, folder);
     }
-    return new Attempt(operation.getId(), lineage.fenced(), term.nanos(), folders, unreachable);
+    return new Attempt(
+        operation.getId(), lineage.fenced(), term.nanos(), folders, claims, unreachable);
   }
 
   private static void requireConfirmed(boolean gone, String cause) throws Refusal {
@@ -232,9 +237,13 @@ final class TakeOver {
     ControlPlaneState state = term.state();
     boolean gone = Boolean.parseBoolean(operation.getArgumentsOrThrow("original_is_gone"));
     List<String> unfenced = new ArrayList<>(current.unreachable);
-    CompletedTakeOver.Builder result = CompletedTakeOver.newBuilder();
+    Displacement displacement = Displacement.of(state, current.claims);
+    CompletedTakeOver.Builder result = displacement.toCommand();
     StoreClaim.Builder claim =
-        StoreClaim.newBuilder().setToken(new SecureRandom().nextLong()).setHolder(ownUrl(state));
+        displacement
+            .toClaim(state)
+            .setToken(new SecureRandom().nextLong())
+            .setHolder(ownUrl(state));
     for (Folder folder : current.folders) {
       boolean own = folder.url().equals(ownUrl(state));
       long last =
@@ -261,7 +270,7 @@ final class TakeOver {
     }
     term.submit(
         ControlCommand.newBuilder().setLineage(LineageCommand.newBuilder().setTakeOver(result)));
-    end(operation, true, outcome(state, current, unfenced));
+    end(operation, true, outcome(state, current, unfenced) + displacement.advice(term.state()));
   }
 
   /** Garbage collection would delete a backup that the catalog lacks. */

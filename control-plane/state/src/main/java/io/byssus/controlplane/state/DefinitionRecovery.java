@@ -14,7 +14,8 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * Freezes definitions when the log is replaced, and rebuilds them on request. Pure.
+ * Freezes definitions when the log is replaced or another cluster has run them, and rebuilds them
+ * on request. Pure.
  *
  * <p>A frozen generation keeps its state and its names, but never runs again: the versions of its
  * results are Kafka offsets, which may have restarted, and a restore drill must not write to real
@@ -22,17 +23,53 @@ import java.util.regex.Pattern;
  * its inputs, creates another frozen generation.
  */
 public final class DefinitionRecovery {
+  /**
+   * How many generation numbers a restore or take-over skips. The other cluster may have used more
+   * numbers than it recorded, and they remain in index names and in the versions of Redis rows.
+   */
+  public static final int SKIPPED_GENERATIONS = 10_000;
+
+  /**
+   * The kinds that depend only on the cluster's own Kafka and on each other. A take-over does not
+   * freeze them, because a rebuild cannot restore the results of all expired events.
+   */
+  private static final Set<String> SELF_CONTAINED = Set.of("Signal", "Session", "Segment");
+
   private static final Pattern PATH = Pattern.compile("[^/]{1,100}/[^/]{1,100}");
 
   private DefinitionRecovery() {}
 
   /** Freezes every generation. */
   static Changes freeze(ControlPlaneState state) {
+    return freeze(state, Set.of());
+  }
+
+  private static Changes freeze(ControlPlaneState state, Set<String> exceptKinds) {
     DefinitionDraft draft = new DefinitionDraft(state.definitions(), 0, 0);
     for (DefinitionKey key : state.definitions().entries().keySet()) {
-      draft.change(key, generation -> generation.setFrozen(true));
+      if (!exceptKinds.contains(key.kind())) {
+        draft.change(key, generation -> generation.setFrozen(true));
+      }
     }
     return new Changes(List.of(), draft.changes(), List.of());
+  }
+
+  /** Freezes what another cluster may have continued, and skips the numbers up to the given one. */
+  static Changes takeOver(ControlPlaneState state, int lastGeneration) {
+    return freeze(state, SELF_CONTAINED)
+        .and(new Changes(List.of(), Definitions.reserveUpTo(lastGeneration), List.of()));
+  }
+
+  /**
+   * Whether a cluster that has used the generation numbers up to the given one may have written
+   * outside versions that this cluster's generations cannot replace.
+   */
+  public static boolean isOvertaken(ControlPlaneState state, int otherLastGeneration) {
+    return otherLastGeneration >= Math.max(1, state.definitions().lastGeneration())
+        || state.definitions().all().stream()
+            .filter(definition -> !SELF_CONTAINED.contains(definition.getKind()))
+            .flatMap(definition -> definition.getGenerationsList().stream())
+            .anyMatch(each -> !each.getFrozen() && each.getNumber() <= otherLastGeneration);
   }
 
   /**

@@ -93,8 +93,8 @@ public final class Definitions {
     return revision;
   }
 
-  /** The number of the newest generation ever made; 0: there was none. */
-  int lastGeneration() {
+  /** The highest generation number that was used or skipped; 0 if there is none. */
+  public int lastGeneration() {
     return lastGeneration;
   }
 

@@ -13,7 +13,6 @@ import io.byssus.proto.operations.v1.Operation;
 import io.byssus.proto.operations.v1.OperationState;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.UnaryOperator;
 
 /** How a cluster's lineage and its claim to the store change. Pure. */
 final class LineageRules {
@@ -30,6 +29,7 @@ final class LineageRules {
     Cluster source = command.getState().getMap().getCluster();
     ClusterLineage.Builder lineage =
         ClusterLineage.newBuilder()
+            .addAllDisplaced(source.getLineage().getDisplacedList())
             .addAncestors(
                 Ancestor.newBuilder()
                     .setClusterId(source.getClusterId())
@@ -45,7 +45,7 @@ final class LineageRules {
     Cluster cluster = StoreOperations.requirePlaced(state);
     return switch (command.getChangeCase()) {
       case CLAIM -> claim(state, cluster, command.getClaim());
-      case FENCE -> change(cluster, lineage -> lineage.setFenced(true));
+      case FENCE -> change(cluster, cluster.getLineage().toBuilder().setFenced(true));
       case START -> start(state, command.getStart(), nowMs);
       case TAKE_OVER -> takeOver(state, cluster, command.getTakeOver(), nowMs);
       case RESTORE -> {
@@ -88,8 +88,16 @@ final class LineageRules {
 
   private static Changes takeOver(
       ControlPlaneState state, Cluster cluster, CompletedTakeOver takeOver, long nowMs) {
+    ClusterLineage.Builder next =
+        cluster.getLineage().toBuilder()
+            .clearDisplaced()
+            .addAllDisplaced(takeOver.getDisplacedList());
+    Changes frozen =
+        takeOver.getLastGeneration() == 0
+            ? Changes.NONE
+            : DefinitionRecovery.takeOver(state, takeOver.getLastGeneration());
     if (!takeOver.hasClaim()) {
-      return change(cluster, lineage -> lineage.setTakenOver(true));
+      return change(cluster, next.setTakenOver(true)).and(frozen);
     }
     Catalog catalog = RecoveredCatalog.takenOver(state, takeOver);
     List<Operation> orphans =
@@ -106,13 +114,14 @@ final class LineageRules {
                                 + " backup list' shows the backups")
                         .build())
             .toList();
-    return change(cluster, ClusterLineage.Builder::clearFenced)
+    return change(cluster, next.clearFenced())
+        .and(frozen)
         .and(Changes.ofOperations(orphans))
         .with(catalog);
   }
 
-  private static Changes change(Cluster cluster, UnaryOperator<ClusterLineage.Builder> change) {
-    ClusterLineage next = change.apply(cluster.getLineage().toBuilder()).build();
+  private static Changes change(Cluster cluster, ClusterLineage.Builder lineage) {
+    ClusterLineage next = lineage.build();
     return next.equals(cluster.getLineage())
         ? Changes.NONE
         : Changes.of(

@@ -23,12 +23,6 @@ import java.util.Optional;
  * began may lack records. Such a namespace is not served.
  */
 final class RestoredState {
-  /**
-   * How many generation numbers are skipped. The old cluster may have used more numbers after the
-   * backup, and they remain in OpenSearch index names and in the versions of Redis rows.
-   */
-  static final int SKIPPED_GENERATIONS = 10_000;
-
   private RestoredState() {}
 
   /**
@@ -46,7 +40,8 @@ final class RestoredState {
     }
     Collection<StoredDefinition> restored = draft.entries().values();
     List<StoredDefinition> definitions = new ArrayList<>(restored);
-    definitions.addAll(Definitions.reserveUpTo(stored.lastGeneration() + SKIPPED_GENERATIONS));
+    definitions.addAll(
+        Definitions.reserveUpTo(stored.lastGeneration() + DefinitionRecovery.SKIPPED_GENERATIONS));
     long revision = empty.image().revision() + 1;
     return new Changes(
         namespaces(

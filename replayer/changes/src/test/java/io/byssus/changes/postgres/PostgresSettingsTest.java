@@ -80,7 +80,7 @@ class PostgresSettingsTest {
     Ancestor original = Ancestor.newBuilder().setClusterId("original").setName("a").build();
     var ownership =
         new Ownership(
-            new Lineage("copy", List.of(original), takenOver, false),
+            new Lineage("copy", List.of(original), List.of(), takenOver, false),
             "b",
             Map.of(3, new Ownership.Entry("", true)));
     return slots.stream().filter(slot -> SlotMonitor.isOrphan(slot, "shop", ownership)).toList();

@@ -47,7 +47,8 @@ public record Ownership(Lineage lineage, String clusterName, Map<Integer, Entry>
 
   /** For a cluster that was never restored and has no stored generations. */
   public static Ownership of(String clusterId, String clusterName) {
-    return new Ownership(new Lineage(clusterId, List.of(), false, false), clusterName, Map.of());
+    return new Ownership(
+        new Lineage(clusterId, List.of(), List.of(), false, false), clusterName, Map.of());
   }
 
   /** The tag of a cluster id. */
@@ -68,9 +69,7 @@ public record Ownership(Lineage lineage, String clusterName, Map<Integer, Entry>
 
   /** The tags of the objects that this cluster may change. */
   public List<String> ownedTags() {
-    return Stream.concat(
-            Stream.of(lineage.clusterId()),
-            lineage.ancestors().stream().map(Ancestor::getClusterId))
+    return Stream.concat(Stream.of(lineage.clusterId()), lineage.predecessors().stream())
         .filter(lineage::owns)
         .map(Ownership::tagOf)
         .toList();
@@ -107,7 +106,7 @@ public record Ownership(Lineage lineage, String clusterName, Map<Integer, Entry>
     return entry.frozen() && lineage.ancestors().isEmpty() ? Owner.UNKNOWN : Owner.THIS_CLUSTER;
   }
 
-  /** Whether a log recovery or a restore has frozen a generation. */
+  /** Whether a log recovery, a restore or a take-over has frozen a generation. */
   public boolean isFrozen(int generation) {
     return entry(generation).frozen();
   }

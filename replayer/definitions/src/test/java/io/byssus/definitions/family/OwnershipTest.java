@@ -37,7 +37,7 @@ class OwnershipTest {
             : List.of();
     var ownership =
         new Ownership(
-            new Lineage("c", ancestors, role.equals("successor"), role.equals("fenced")),
+            new Lineage("c", ancestors, List.of(), role.equals("successor"), role.equals("fenced")),
             "name-c",
             Map.of(1, new Ownership.Entry(creator, frozen)));
     assertEquals(owner, ownership.owner(1));
