@@ -41,7 +41,9 @@ record Displacement(List<String> added, List<String> displaced, int lastGenerati
     lineage.predecessors().forEach(found::remove);
     // The claims of a displaced cluster may be unreachable, so its numbers are not relied on.
     boolean rebuild =
-        lineage.fenced() || !found.isEmpty() || DefinitionRecovery.isOvertaken(state, other);
+        lineage.fenced()
+            || !found.isEmpty()
+            || (other > 0 && DefinitionRecovery.isOvertaken(state, other));
     return new Displacement(
         List.copyOf(found),
         Stream.concat(found.stream(), lineage.displaced().stream()).limit(MAX_DISPLACED).toList(),

@@ -15,6 +15,7 @@ import io.byssus.proto.internal.v1.ControlSnapshot;
 import io.byssus.proto.internal.v1.DefinitionText;
 import io.byssus.proto.internal.v1.RebuildDefinitionsCommand;
 import io.byssus.proto.internal.v1.StoreDefinitionsCommand;
+import io.byssus.snapshots.BackupStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -140,7 +141,8 @@ class DisplacementTest {
   void aDrillOwnsNothingOfTheClustersThatItsOriginalHasDisplaced() throws IOException {
     successor(FIRST);
     TestLeader second = successor(SECOND);
-    second.round("b");
+    new BackupStore(second.store, SECOND)
+        .write(original.files().read(1).toBuilder().setState(second.state.toSnapshot()).build());
     TestLeader drill = restore(second, THIRD);
     assertFalse(drill.lineage().owns(FIRST));
 

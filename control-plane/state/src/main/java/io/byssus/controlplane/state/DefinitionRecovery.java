@@ -65,11 +65,13 @@ public final class DefinitionRecovery {
    * outside versions that this cluster's generations cannot replace.
    */
   public static boolean isOvertaken(ControlPlaneState state, int otherLastGeneration) {
-    return otherLastGeneration >= Math.max(1, state.definitions().lastGeneration())
+    // The other cluster may have used further numbers since it recorded that one.
+    int bound = otherLastGeneration + SKIPPED_GENERATIONS / 2;
+    return bound >= state.definitions().lastGeneration()
         || state.definitions().all().stream()
             .filter(definition -> !SELF_CONTAINED.contains(definition.getKind()))
             .flatMap(definition -> definition.getGenerationsList().stream())
-            .anyMatch(each -> !each.getFrozen() && each.getNumber() <= otherLastGeneration);
+            .anyMatch(each -> !each.getFrozen() && each.getNumber() <= bound);
   }
 
   /**
