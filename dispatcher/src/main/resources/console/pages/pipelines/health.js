@@ -144,7 +144,7 @@ function problemsOf(definition, generation) {
   if (generation.state === 'REMOVING') return [];
   if (generation.frozen) {
     const text =
-      'The log was replaced or the cluster was restored from a backup, so the results are no longer updated. ' +
+      'After a log recovery, a restore or a take-over, the results are no longer updated. ' +
       "Run 'byssus admin rebuild-definitions' (in a restore drill, with --drill) to build a new generation.";
     return [problem('bad', 'Frozen', text)];
   }

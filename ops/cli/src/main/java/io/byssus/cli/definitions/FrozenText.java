@@ -13,8 +13,8 @@ public final class FrozenText {
           + " take-over' and then 'byssus admin rebuild-definitions'.";
 
   static final String NOTICE =
-      "A frozen definition does not run, because the log was replaced or the cluster was restored"
-          + " from a backup. Its results can be read, but are not updated. Run 'byssus admin"
+      "A frozen definition does not run after a log recovery, a restore or a take-over. Its results"
+          + " can be read, but are not updated. Run 'byssus admin"
           + " rebuild-definitions' (in a restore drill, with --drill) to build a new generation.";
 
   private FrozenText() {}
