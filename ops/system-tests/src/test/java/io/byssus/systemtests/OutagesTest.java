@@ -24,6 +24,7 @@ import io.byssus.cluster.ClusterProcesses;
 import io.byssus.cluster.NodeRole;
 import io.byssus.cluster.ServerView;
 import io.byssus.model.ErrorCode;
+import io.byssus.proto.kv.v1.KvServiceGrpc;
 import io.byssus.proto.kv.v1.PutRequest;
 import io.byssus.proto.kv.v1.ResolveRequest;
 import io.byssus.proto.kv.v1.ResolveResponse;
@@ -65,7 +66,9 @@ final class OutagesTest {
       processes.process("kafka").suspend();
       PutRequest handedOver =
           put("kafka-away", key("unsure", ""), "perhaps", stamp(raw, "kafka-away"));
-      assertFails(ErrorCode.INDETERMINATE, () -> raw.put(handedOver, Duration.ofMillis(1_500)));
+      // Without a deadline, because the error would precede a deadline by only 50 ms.
+      var patient = KvServiceGrpc.newBlockingStub(raw.kv().getChannel());
+      assertFails(ErrorCode.INDETERMINATE, () -> patient.put(handedOver));
       // The first of these may be handed over too: the door shuts after two seconds.
       PutRequest knock = put("kafka-away", key("unsure", "1"), "perhaps too");
       Awaitility.await("the door is shut")
