@@ -24,8 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * A host vanishes without a word and another takes its address: no reset ends the connections, only
- * silence tells.
+ * A host is lost without closing its connections, so clients can detect the loss only by timeouts.
  */
 @Tag("integration")
 final class VanishedHostTest {

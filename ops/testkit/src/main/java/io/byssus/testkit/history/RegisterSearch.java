@@ -166,7 +166,7 @@ final class RegisterSearch {
       }
       if (seen.size() > MOST_STATES) {
         throw new IllegalStateException(
-            "too much under way to decide at " + underWay[slot].operation());
+            "too many concurrent operations to check at " + underWay[slot].operation());
       }
     }
     return next;

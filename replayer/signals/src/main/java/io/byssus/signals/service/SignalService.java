@@ -42,7 +42,7 @@ public final class SignalService implements BindableService, AutoCloseable {
   static final int MOST_EVENT_BYTES = 1 << 20;
 
   private static final int MOST_NAMES = 20;
-  private static final int MOST_USERS = 1_000;
+  private static final int MAX_USERS = 1_000;
   private static final int MOST_PAIRS = 1_000;
 
   private final StoreReads reads;
@@ -131,7 +131,7 @@ public final class SignalService implements BindableService, AutoCloseable {
 
   ForgetUsersResponse forgetUsers(ForgetUsersRequest request) {
     FieldChecks fields = new FieldChecks();
-    count(fields, "users", request.getUsersCount(), MOST_USERS);
+    count(fields, "users", request.getUsersCount(), MAX_USERS);
     for (int i = 0; i < request.getUsersCount(); i++) {
       String field = "users[" + i + "]";
       if (request.getUsers(i).isEmpty()) {
@@ -184,7 +184,7 @@ public final class SignalService implements BindableService, AutoCloseable {
   }
 
   private static void users(FieldChecks fields, List<String> users) {
-    count(fields, "users", users.size(), MOST_USERS);
+    count(fields, "users", users.size(), MAX_USERS);
     for (int i = 0; i < users.size(); i++) {
       if (users.get(i).isEmpty()) {
         fields.problem("users[" + i + "]", "is empty");
