@@ -26,6 +26,10 @@
     </dependency>
     <dependency>
       <groupId>io.byssus</groupId>
+      <artifactId>byssus-client</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.byssus</groupId>
       <artifactId>byssus-runtime</artifactId>
     </dependency>
     <dependency>

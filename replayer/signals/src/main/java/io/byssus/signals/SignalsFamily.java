@@ -2,25 +2,29 @@ package io.byssus.signals;
 
 import io.byssus.definitions.DefinitionKind;
 import io.byssus.definitions.family.DispatcherContext;
-import io.byssus.definitions.family.Family;
 import io.byssus.definitions.family.GenerationRun;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.RunnableGeneration;
+import io.byssus.runtime.kafka.Topics;
 import io.byssus.signals.forget.ForgetRequestWriter;
 import io.byssus.signals.forget.ForgottenUsers;
 import io.byssus.signals.run.SignalRun;
+import io.byssus.signals.run.SignalStages;
 import io.byssus.signals.service.EventTopics;
 import io.byssus.signals.service.SignalService;
 import io.byssus.signals.spec.SegmentSpec;
 import io.byssus.signals.spec.SessionSpec;
 import io.byssus.signals.spec.SignalSpec;
+import io.byssus.tables.TableFamily;
+import io.byssus.tables.TableGeneration;
+import io.byssus.tables.TopicClock.Stage;
 import io.grpc.BindableService;
 import java.time.Clock;
 import java.util.List;
 import java.util.Set;
 
 /** Registers signals, segments and sessions. */
-public final class SignalsFamily implements Family {
+public final class SignalsFamily implements TableFamily {
   /** Shared by the generations in a replayer. */
   private final ForgottenUsers forgotten = new ForgottenUsers();
 
@@ -57,6 +61,11 @@ public final class SignalsFamily implements Family {
   @Override
   public GenerationRun start(RunnableGeneration generation, ReplayerContext context) {
     return SignalRun.start(generation, context, forgotten);
+  }
+
+  @Override
+  public List<Stage> stages(TableGeneration generation, Topics topics, ReplayerContext context) {
+    return new SignalStages(topics, context).of(generation);
   }
 
   @Override

@@ -2,26 +2,18 @@ package io.byssus.sinks;
 
 import io.byssus.definitions.DefinitionKind;
 import io.byssus.definitions.DefinitionName;
-import io.byssus.definitions.Endpoints;
-import io.byssus.definitions.Needs;
-import io.byssus.model.NamespaceNames;
-import io.byssus.proto.definitions.v1.Endpoint;
 import io.byssus.runtime.config.HostPort;
 import io.byssus.runtime.config.Section;
-import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.KeyExpression;
+import io.byssus.tables.TableInput;
 import io.byssus.tables.TableName;
-import io.byssus.tables.TablePattern;
 import io.byssus.tables.TablePatterns;
 import io.byssus.tables.origin.SecretFile;
 import io.byssus.tables.origin.Tls;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /**
@@ -37,13 +29,11 @@ public record SinkSpec(DefinitionName from, List<String> tables, Target target) 
   public static final String VIEW = "View";
 
   /** Its kind. */
-  public static final DefinitionKind<SinkSpec> KIND = new Kind();
+  public static final DefinitionKind<SinkSpec> KIND = new SinkKind();
 
   private static final Duration LONGEST_FILL = Duration.ofMinutes(10);
   private static final Duration USUAL_FILL = Duration.ofSeconds(10);
   private static final Pattern NAME = Pattern.compile("(?:[a-z0-9-]|[{](?:table|database)[}])+");
-  private static final String SOURCE = ChangeSourceSpec.KIND.name();
-  private static final String OPEN_SEARCH = "openSearch";
   private static final String NAME_SHAPE =
       "a name made of a-z, 0-9, hyphens and the placeholders {table} and {database}";
 
@@ -54,6 +44,11 @@ public record SinkSpec(DefinitionName from, List<String> tables, Target target) 
   /** Whether a table of the change source is carried. */
   public boolean carries(TableName table) {
     return new TablePatterns(tables).match(table);
+  }
+
+  /** The results that it carries; empty if it carries captured tables. */
+  public Optional<TableInput> derived() {
+    return Optional.of(from).filter(TableInput::isDerived).map(TableInput::derived);
   }
 
   /** Whether it carries the documents of a view. */
@@ -96,7 +91,7 @@ public record SinkSpec(DefinitionName from, List<String> tables, Target target) 
    * @param name the name under which it is served
    */
   public record Namespaces(String name) implements Named {
-    private static Namespaces read(Section r) {
+    static Namespaces read(Section r) {
       r.about("copies each table into its own Byssus namespace, with the rows as JSON");
       return new Namespaces(
           r.matching("name", NAME, NAME_SHAPE)
@@ -127,7 +122,7 @@ public record SinkSpec(DefinitionName from, List<String> tables, Target target) 
     private static final Pattern URL = Pattern.compile("https?://[^/?#@\\s]+");
     private static final Duration USUAL_MEMORY = Duration.ofDays(7);
 
-    private static OpenSearch read(Section r) {
+    static OpenSearch read(Section r) {
       r.about("writes to OpenSearch, with one index for each table or for the view");
       Optional<String> user = r.string("user").about("the user name").optional();
       Optional<String> password = SecretFile.password(r).optional();
@@ -181,7 +176,7 @@ public record SinkSpec(DefinitionName from, List<String> tables, Target target) 
       Duration fillTime,
       Optional<Tls> tls)
       implements Target {
-    private static Redis read(Section r) {
+    static Redis read(Section r) {
       r.about("writes changed rows to Redis, or deletes their cached copies from Redis");
       return new Redis(
           r.address("address").about("the address of Redis").required(),
@@ -236,7 +231,7 @@ public record SinkSpec(DefinitionName from, List<String> tables, Target target) 
       addresses = List.copyOf(addresses);
     }
 
-    private static Memcached read(Section r) {
+    static Memcached read(Section r) {
       r.about("deletes the cached copies of changed rows from Memcached");
       return new Memcached(
           r.addresses("addresses")
@@ -254,133 +249,5 @@ public record SinkSpec(DefinitionName from, List<String> tables, Target target) 
     WRITE,
     /** Nothing: what others keep there of changed rows is deleted. */
     INVALIDATE
-  }
-
-  private static final class Kind implements DefinitionKind<SinkSpec> {
-    @Override
-    public String name() {
-      return "Sink";
-    }
-
-    @Override
-    public SinkSpec read(Section spec) {
-      spec.about(
-          "writes captured changes, or the documents of a view, to Byssus namespaces, OpenSearch,"
-              + " Redis or Memcached");
-      Optional<String> source = spec.reference("from", SOURCE).optional();
-      Optional<String> view = spec.reference("view", VIEW).optional();
-      if (source.isPresent() == view.isPresent()) {
-        spec.problem(
-            source.isPresent() ? "view" : "from",
-            source.isPresent()
-                ? "only one of 'from' and 'view' may be set"
-                : "missing: set 'from' to a change source, or 'view' to a view");
-      }
-      List<String> tables =
-          TablePattern.tables(spec, "tables")
-              .about("the tables to write, by default all; * matches any characters")
-              .orElse(List.of());
-      Map<String, Function<Section, Target>> targets =
-          Map.of(
-              "namespaces",
-              Namespaces::read,
-              "redis",
-              Redis::read,
-              "memcached",
-              Memcached::read,
-              OPEN_SEARCH,
-              OpenSearch::read);
-      Target target = spec.oneSection(targets, Map.of()).orElse(new Namespaces(""));
-      if (view.isPresent() && !tables.isEmpty()) {
-        spec.problem("tables", "is only allowed with 'from': a view is always written in full");
-      }
-      if (view.isPresent() && target instanceof Namespaces) {
-        spec.problem("view", "is already readable as a namespace; choose another target");
-      }
-      return new SinkSpec(
-          view.map(name -> new DefinitionName(VIEW, name))
-              .orElseGet(() -> new DefinitionName(SOURCE, source.orElse(""))),
-          tables,
-          target);
-    }
-
-    @Override
-    public Needs needs(String name, SinkSpec spec) {
-      return SinkNeeds.of(name, spec);
-    }
-
-    @Override
-    public List<Endpoint> reads(SinkSpec spec) {
-      List<String> tables = spec.tables().isEmpty() ? List.of("*.*") : spec.tables();
-      return spec.ofView() ? List.of() : Endpoints.tables(spec.from().name(), tables);
-    }
-
-    @Override
-    public List<Endpoint> writes(String name, SinkSpec spec) {
-      if (spec.target() instanceof OpenSearch search) {
-        return List.of(Endpoints.of("opensearch", search.url()));
-      } else if (spec.target() instanceof Redis redis) {
-        return List.of(Endpoints.of("redis", redis.address().toString()));
-      } else if (spec.target() instanceof Memcached cache) {
-        return cache.addresses().stream()
-            .map(at -> Endpoints.of("memcached", at.toString()))
-            .toList();
-      }
-      return List.of();
-    }
-
-    @Override
-    public boolean writesOutside(SinkSpec spec) {
-      return !(spec.target() instanceof Namespaces);
-    }
-
-    @Override
-    public void check(String name, SinkSpec value, Section spec) {
-      if (!(value.target() instanceof Named named) || value.ofView()) {
-        return;
-      }
-      String target = named instanceof OpenSearch ? OPEN_SEARCH : "namespaces";
-      List<String> tables =
-          value.tables().stream().filter(table -> !TablePattern.isPattern(table)).toList();
-      boolean several = tables.size() != 1 || value.tables().size() != 1;
-      if (several && !named.name().isEmpty() && !named.name().contains("{table}")) {
-        spec.problem(
-            target,
-            (named instanceof OpenSearch ? "index" : "name")
-                + " must contain {table}, so that each table has its own name");
-        return;
-      }
-      Map<String, String> served = new HashMap<>();
-      for (String table : tables) {
-        String own = value.served(name, TableName.parse(table));
-        String other = served.putIfAbsent(own, table);
-        if (other != null && !other.equals(table)) {
-          spec.problem(
-              target,
-              other
-                  + " and "
-                  + table
-                  + " would both be served as "
-                  + own
-                  + "; add {database} to the name so that the two differ");
-        }
-        NamespaceNames.problem(own)
-            .ifPresent(
-                problem ->
-                    spec.problem(
-                        target, "the name for " + table + " " + problem + "; set a shorter name"));
-      }
-    }
-
-    @Override
-    public List<String> warnings(SinkSpec spec, Map<DefinitionName, Object> inputs) {
-      return inputs.get(spec.from()) instanceof ChangeSourceSpec captured
-          ? spec.tables().stream()
-              .filter(table -> !TablePattern.isPattern(table))
-              .filter(table -> !captured.captures(TableName.parse(table)))
-              .map(table -> spec.from() + " does not capture " + table)
-              .toList()
-          : List.of();
-    }
   }
 }

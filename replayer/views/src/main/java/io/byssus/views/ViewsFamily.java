@@ -2,11 +2,14 @@ package io.byssus.views;
 
 import io.byssus.definitions.DefinitionKind;
 import io.byssus.definitions.family.DispatcherContext;
-import io.byssus.definitions.family.Family;
 import io.byssus.definitions.family.GenerationRun;
 import io.byssus.definitions.family.OperationTask;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.RunnableGeneration;
+import io.byssus.runtime.kafka.Topics;
+import io.byssus.tables.TableFamily;
+import io.byssus.tables.TableGeneration;
+import io.byssus.tables.TopicClock.Stage;
 import io.byssus.views.run.ViewExplanation;
 import io.byssus.views.run.ViewRun;
 import io.byssus.views.run.ViewVerification;
@@ -16,7 +19,7 @@ import io.grpc.BindableService;
 import java.util.List;
 
 /** Registers materialised views. */
-public final class ViewsFamily implements Family {
+public final class ViewsFamily implements TableFamily {
   @Override
   public List<DefinitionKind<?>> kinds() {
     return List.of(ViewSpec.KIND);
@@ -38,8 +41,13 @@ public final class ViewsFamily implements Family {
     return switch (task.kind()) {
       case ViewVerification.KIND -> ViewVerification.run(task, generation, context);
       case ViewExplanation.KIND -> ViewExplanation.run(task, generation, context);
-      default -> Family.super.operate(task, generation, context);
+      default -> TableFamily.super.operate(task, generation, context);
     };
+  }
+
+  @Override
+  public List<Stage> stages(TableGeneration generation, Topics topics, ReplayerContext context) {
+    return ViewRun.stages(generation, topics, context);
   }
 
   @Override

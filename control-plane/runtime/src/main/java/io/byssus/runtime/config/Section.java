@@ -61,19 +61,17 @@ public final class Section {
     return scalar(key, "", Shape.matching(form, shape), text -> matching(form, text));
   }
 
-  /**
-   * The name of something that is declared elsewhere. Where it stands is kept, so that its absence
-   * there can be reported with its line; see {@link #references}.
-   */
+  /** The name of something declared elsewhere. {@link #references} lists it with its line. */
   public Setting<String> reference(String key, String kind) {
     var name = string(key).about("the name of a " + kind);
-    name.optional()
-        .ifPresent(
-            text -> {
-              Place at = config.place(present.get(key).getValueNode());
-              config.references().add(new SettingReference(kind, text, at.line(), at.column()));
-            });
+    name.optional().ifPresent(text -> refer(key, kind, text));
     return name;
+  }
+
+  /** Records a {@link #reference} for a setting that is present. */
+  public void refer(String key, String kind, String name) {
+    Place at = config.place(present.get(key).getValueNode());
+    config.references().add(new SettingReference(kind, name, at.line(), at.column()));
   }
 
   /** What the settings that were read so far refer to, of the whole file. */

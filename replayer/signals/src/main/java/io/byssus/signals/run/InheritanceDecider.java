@@ -3,13 +3,13 @@ package io.byssus.signals.run;
 import io.byssus.client.DefinitionsClient;
 import io.byssus.client.definitions.DefinitionDescription;
 import io.byssus.client.definitions.GenerationDescription;
-import io.byssus.client.definitions.GenerationInput;
 import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.yaml.Definitions;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.signals.spec.EventSpec;
 import io.byssus.signals.spec.SignalSpec;
+import io.byssus.tables.TableGeneration;
 import java.time.Clock;
 import java.util.Map;
 import java.util.Optional;
@@ -100,8 +100,8 @@ record InheritanceDecider(Topics topics, ReplayerContext context, Clock clock) {
     if (oldNumber == newNumber) {
       return true;
     }
-    GenerationDescription older = TopicFlow.generation(definitions(), name, oldNumber);
-    GenerationDescription newer = TopicFlow.generation(definitions(), name, newNumber);
+    TableGeneration older = TableGeneration.fetch(definitions(), name, oldNumber);
+    TableGeneration newer = TableGeneration.fetch(definitions(), name, newNumber);
     SignalSpec before = Definitions.readStored(older.yaml(), SignalSpec.KIND);
     SignalSpec after = Definitions.readStored(newer.yaml(), SignalSpec.KIND);
     if (!before.events().equals(after.events())
@@ -109,14 +109,9 @@ record InheritanceDecider(Topics topics, ReplayerContext context, Clock clock) {
         || !before.value().equals(after.value())) {
       return false;
     }
-    Map<DefinitionName, Integer> oldInputs = TopicFlow.inputs(older);
-    for (GenerationInput input : newer.inputs()) {
-      var signal = new DefinitionName(input.kind(), input.name());
-      if (!computeSame(signal, oldInputs.get(signal), input.generation())) {
-        return false;
-      }
-    }
-    return true;
+    return newer.inputs().entrySet().stream()
+        .allMatch(
+            one -> computeSame(one.getKey(), older.inputs().get(one.getKey()), one.getValue()));
   }
 
   private DefinitionsClient definitions() {

@@ -13,6 +13,7 @@ import io.byssus.runtime.kafka.Topics;
 import io.byssus.signals.spec.EventSource;
 import io.byssus.signals.spec.EventSpec;
 import io.byssus.signals.spec.SignalSpec;
+import io.byssus.tables.TableGeneration;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -117,7 +118,10 @@ final class LostEvents {
 
   private Optional<String> inputLoss(DefinitionName input, Optional<Duration> lifetime) {
     int number = inputs.get(input);
-    return TopicFlow.inputs(serving).getOrDefault(input, number) == number
+    return TableGeneration.of(servingNames.definition(), serving)
+                .inputs()
+                .getOrDefault(input, number)
+            == number
         ? Optional.empty()
         : incompleteInheritance(input, number, lifetime);
   }
@@ -125,10 +129,9 @@ final class LostEvents {
   /** A signal cannot inherit what it had deleted, but its readers may still have results of it. */
   private Optional<String> incompleteInheritance(
       DefinitionName signal, int number, Optional<Duration> lifetime) {
-    GenerationDescription generation =
-        TopicFlow.generation(context.client().definitions(), signal, number);
+    var generation = TableGeneration.fetch(context.client().definitions(), signal, number);
     if (!inherits(new SignalNames(context.clusterName(), signal, number))) {
-      return TopicFlow.inputs(generation).entrySet().stream()
+      return generation.inputs().entrySet().stream()
           .flatMap(one -> incompleteInheritance(one.getKey(), one.getValue(), lifetime).stream())
           .findFirst();
     }
@@ -250,9 +253,8 @@ final class LostEvents {
 
   /** Whether a signal deletes results that others were made of. */
   private boolean keepsSome(DefinitionName input) {
-    return TopicFlow.built(context.client().definitions(), input, inputs.get(input))
-        .map(from -> Definitions.readStored(from.yaml(), SignalSpec.KIND).count() > 0)
-        .orElse(false);
+    var from = TableGeneration.fetch(context.client().definitions(), input, inputs.get(input));
+    return !from.building() && from.spec() instanceof SignalSpec signal && signal.count() > 0;
   }
 
   /** Whether Kafka has removed what was deleted: some at the beginning is missing. */

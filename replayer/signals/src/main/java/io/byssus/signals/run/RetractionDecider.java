@@ -7,6 +7,7 @@ import io.byssus.runtime.kafka.Topics;
 import io.byssus.signals.spec.EventSpec;
 import io.byssus.signals.spec.SignalSpec;
 import io.byssus.signals.topology.Retraction;
+import io.byssus.tables.TableGeneration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -67,7 +68,7 @@ record RetractionDecider(Topics topics, ReplayerContext context) {
   private SignalSpec input(String name, Map<DefinitionName, Integer> inputs) {
     var signal = new DefinitionName(SignalSpec.NAME, name);
     return Definitions.readStored(
-        TopicFlow.generation(context.client().definitions(), signal, inputs.get(signal)).yaml(),
+        TableGeneration.fetch(context.client().definitions(), signal, inputs.get(signal)).yaml(),
         SignalSpec.KIND);
   }
 

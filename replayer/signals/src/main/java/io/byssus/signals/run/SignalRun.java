@@ -240,8 +240,8 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
       environment.update(topics);
       if (clock.isEmpty()) {
         clock =
-            new TopicFlow(topics, context)
-                .stages(names, plan, inputs)
+            new SignalStages(topics, context)
+                .withInputs(names, plan.spec(), plan.retraction(), inputs)
                 .map(stages -> new TopicClock(topics, context.kafka(), CLOCK, stages));
       }
       if (clock.isPresent() && step(clock.get()) && !markedComplete && !sink.ready()) {

@@ -11,6 +11,7 @@ import io.byssus.signals.topology.SignalPlan;
 import io.byssus.signals.topology.SignalTopology;
 import io.byssus.sinks.ResultTopics;
 import io.byssus.tables.ControlRecords;
+import io.byssus.tables.TableGeneration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -155,7 +156,8 @@ record SignalSetup(SignalNames names, SignalPlan plan, ReplayerContext context, 
 
   /** A built generation has all of its history, and its files may have been deleted since. */
   private boolean isBuilt() {
-    return TopicFlow.built(context.client().definitions(), names.definition(), names.generation())
-        .isPresent();
+    return !TableGeneration.fetch(
+            context.client().definitions(), names.definition(), names.generation())
+        .building();
   }
 }

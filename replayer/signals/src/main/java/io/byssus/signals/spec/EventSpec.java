@@ -2,12 +2,14 @@ package io.byssus.signals.spec;
 
 import io.byssus.definitions.Needs;
 import io.byssus.definitions.ReadsTopics;
+import io.byssus.tables.DerivedTable;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
 /** What the definitions have in common that compute something from events. */
-public sealed interface EventSpec extends ReadsTopics permits SignalSpec, SegmentSpec, SessionSpec {
+public sealed interface EventSpec extends ReadsTopics, DerivedTable
+    permits SignalSpec, SegmentSpec, SessionSpec {
   /** Where the events come from: one source or several. */
   List<EventSource> events();
 
@@ -16,6 +18,11 @@ public sealed interface EventSpec extends ReadsTopics permits SignalSpec, Segmen
 
   /** How long a result is kept after its event, session or membership; empty: forever. */
   Optional<Duration> age();
+
+  @Override
+  default Optional<Duration> rowAge() {
+    return age();
+  }
 
   /**
    * How long after its time an event of a source has a part in a result that is kept; empty if

@@ -41,6 +41,12 @@ public record SegmentSpec(
     return segment + "-members";
   }
 
+  /** The table holds the current members, which are deleted when they leave. */
+  @Override
+  public Optional<Duration> rowAge() {
+    return Optional.empty();
+  }
+
   @Override
   public Optional<Duration> lifetime(EventSource source) {
     return age.map(lasts::plus);

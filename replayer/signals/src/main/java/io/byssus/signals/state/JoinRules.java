@@ -6,6 +6,8 @@ import io.byssus.expressions.CelExpression;
 import io.byssus.expressions.JsonValues;
 import io.byssus.model.Limits;
 import io.byssus.model.XxHash64;
+import io.byssus.replayer.streams.Encoder;
+import io.byssus.replayer.streams.Keys;
 import io.byssus.signals.spec.SignalJoin;
 import io.byssus.signals.spec.SignalKey;
 import io.byssus.signals.spec.SignalSpec;

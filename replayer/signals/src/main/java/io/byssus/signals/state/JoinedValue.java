@@ -4,6 +4,7 @@ import io.byssus.expressions.CelExpression;
 import io.byssus.expressions.CostBudget;
 import io.byssus.expressions.JsonValues;
 import io.byssus.expressions.LongListExpression;
+import io.byssus.replayer.streams.Keys;
 import io.byssus.signals.spec.SignalSpec;
 import io.byssus.signals.state.Section.Entry;
 import java.util.Arrays;

@@ -1,5 +1,7 @@
 package io.byssus.signals.state;
 
+import io.byssus.replayer.streams.Encoder;
+import io.byssus.replayer.streams.Keys;
 import io.byssus.signals.spec.IdOrder;
 import java.nio.ByteBuffer;
 

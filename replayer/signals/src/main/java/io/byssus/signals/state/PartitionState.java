@@ -1,6 +1,9 @@
 package io.byssus.signals.state;
 
 import io.byssus.model.XxHash64;
+import io.byssus.replayer.streams.Encoder;
+import io.byssus.replayer.streams.Keys;
+import io.byssus.replayer.streams.Timers;
 import io.byssus.signals.spec.SignalKey;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

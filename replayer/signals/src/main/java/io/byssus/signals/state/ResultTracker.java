@@ -3,6 +3,9 @@ package io.byssus.signals.state;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.protobuf.ByteString;
+import io.byssus.replayer.streams.Encoder;
+import io.byssus.replayer.streams.Keys;
+import io.byssus.replayer.streams.Timers;
 import io.byssus.signals.forget.ForgottenUsers.Request;
 import io.byssus.signals.spec.EventSource;
 import io.byssus.signals.spec.EventSpec;

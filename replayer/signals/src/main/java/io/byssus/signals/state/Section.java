@@ -1,5 +1,7 @@
 package io.byssus.signals.state;
 
+import io.byssus.replayer.streams.Encoder;
+import io.byssus.replayer.streams.Keys;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Iterator;

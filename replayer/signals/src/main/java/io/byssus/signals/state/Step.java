@@ -1,5 +1,6 @@
 package io.byssus.signals.state;
 
+import io.byssus.replayer.streams.Timers;
 import io.byssus.signals.spec.SignalKey;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -14,7 +15,7 @@ import java.util.Map;
  */
 public final class Step {
   /** The due time of a timer that is not set, and the anchor of a result that does not expire. */
-  public static final long NEVER = Long.MAX_VALUE;
+  public static final long NEVER = Timers.NEVER;
 
   /** The due time of work that continues even while the partition's time is unknown. */
   static final long AT_ONCE = 0;

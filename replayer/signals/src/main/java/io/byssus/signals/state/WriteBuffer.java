@@ -1,5 +1,6 @@
 package io.byssus.signals.state;
 
+import io.byssus.replayer.streams.Keys;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;

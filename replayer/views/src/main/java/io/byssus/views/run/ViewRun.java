@@ -21,6 +21,7 @@ import io.byssus.sinks.ResultSink;
 import io.byssus.sinks.ResultTopics;
 import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.SourceDatabases;
+import io.byssus.tables.TableGeneration;
 import io.byssus.tables.TopicClock;
 import io.byssus.tables.TopicClock.Stage;
 import io.byssus.tables.ViewNames;
@@ -277,7 +278,7 @@ public final class ViewRun implements GenerationRun {
       if (running.mirrored()) {
         boolean due = !notified && running.leads() && !isServed();
         if (due || clock.isEmpty()) {
-          List<Stage> way = stages(inputs);
+          List<Stage> way = stages(names, inputs.sources(), topics);
           if (due) {
             notified = backfill(running);
           }
@@ -320,10 +321,19 @@ public final class ViewRun implements GenerationRun {
     return clock.begun();
   }
 
+  /** The stages from the input topics of a built generation to the topic of its documents. */
+  public static List<Stage> stages(TableGeneration view, Topics topics, ReplayerContext context) {
+    String cluster = context.clusterName();
+    return stages(
+        new ViewNames(cluster, view.definition().name(), view.number()),
+        ViewSource.of(cluster, (ViewSpec) view.spec(), view.inputs()::get),
+        topics);
+  }
+
   /** All but the last: documents are carried to where they are served after the beginning, too. */
-  private List<Stage> stages(ViewInputs inputs) {
+  private static List<Stage> stages(ViewNames names, List<ViewSource> sources, Topics topics) {
     List<Stage> stages = new ArrayList<>();
-    for (ViewSource source : inputs.sources()) {
+    for (ViewSource source : sources) {
       List<Stage> way = source.stages(names, topics::partitions);
       // What follows is the same for all of them.
       stages.removeAll(way);

@@ -10,6 +10,7 @@ import io.byssus.runtime.config.Section;
 import io.byssus.runtime.config.SettingTree;
 import io.byssus.sinks.SinkSpec;
 import io.byssus.tables.ChangeSourceSpec;
+import io.byssus.tables.DerivedTable;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,7 +33,8 @@ public record ViewSpec(
     List<ViewJoin> joins,
     Map<String, Object> document,
     Optional<String> function,
-    int partitions) {
+    int partitions)
+    implements DerivedTable {
   /** The name of the kind. */
   public static final String NAME = SinkSpec.VIEW;
 

@@ -1,4 +1,4 @@
-package io.byssus.signals.state;
+package io.byssus.replayer.streams;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -9,21 +9,24 @@ import org.apache.kafka.streams.state.KeyValueIterator;
 import org.apache.kafka.streams.state.KeyValueStore;
 
 /** At most one timer for each key of a partition, stored as due time (8 bytes) and key. */
-final class Timers {
+public final class Timers {
+  /** The due time of a timer that is not set. */
+  public static final long NEVER = Long.MAX_VALUE;
+
   private static final byte[] NO_VALUE = {};
   private static final int MAX_BATCH = 500;
 
   private final KeyValueStore<byte[], byte[]> store;
 
   /** No timer is due earlier. Scans start here, behind the tombstones of those that have fired. */
-  private long firstMs = Step.AT_ONCE;
+  private long firstMs = 0;
 
   /** Follows the timer that fired last; null if the next scan starts at the first timer. */
   private byte[] next;
 
   /** A timer. */
   @SuppressWarnings("ArrayRecordComponent") // Timers are never compared.
-  record Timer(long dueMs, byte[] key) {
+  public record Timer(long dueMs, byte[] key) {
     static Timer read(byte[] stored) {
       byte[] key = Arrays.copyOfRange(stored, Long.BYTES, stored.length);
       return new Timer(ByteBuffer.wrap(stored).getLong(), key);
@@ -34,30 +37,30 @@ final class Timers {
     }
   }
 
-  Timers(KeyValueStore<byte[], byte[]> store) {
+  public Timers(KeyValueStore<byte[], byte[]> store) {
     this.store = store;
     due(Long.MIN_VALUE);
   }
 
-  /** A time at or before that of the first timer; {@link Step#NEVER} if there is none. */
-  long firstMs() {
+  /** A time at or before that of the first timer; {@link #NEVER} if there is none. */
+  public long firstMs() {
     return firstMs;
   }
 
-  /** Moves a key's timer; either time may be {@link Step#NEVER}. */
-  void move(byte[] key, long fromMs, long toMs) {
-    if (fromMs != toMs && fromMs != Step.NEVER) {
+  /** Moves a key's timer; either time may be {@link #NEVER}. */
+  public void move(byte[] key, long fromMs, long toMs) {
+    if (fromMs != toMs && fromMs != NEVER) {
       store.put(new Timer(fromMs, key).toBytes(), null);
     }
-    if (fromMs != toMs && toMs != Step.NEVER) {
+    if (fromMs != toMs && toMs != NEVER) {
       store.put(new Timer(toMs, key).toBytes(), NO_VALUE);
       firstMs = Math.min(firstMs, toMs);
     }
   }
 
   /** Deletes a timer that {@link #due} returned. */
-  void fired(Timer timer) {
-    move(timer.key(), timer.dueMs(), Step.NEVER);
+  public void fired(Timer timer) {
+    move(timer.key(), timer.dueMs(), NEVER);
     next = Keys.after(timer.toBytes());
   }
 
@@ -65,14 +68,14 @@ final class Timers {
    * Some timers that are due at a time. Those after the last one fired come first, so that keys
    * which are due again at once cannot starve the others.
    */
-  List<Timer> due(long nowMs) {
+  public List<Timer> due(long nowMs) {
     List<Timer> due = next == null ? List.of() : scan(next, nowMs, timer -> {});
     next = null;
     if (!due.isEmpty()) {
       return due;
     }
     byte[] first = new Timer(firstMs, Keys.FIRST).toBytes();
-    firstMs = Step.NEVER;
+    firstMs = NEVER;
     return scan(first, nowMs, timer -> firstMs = Math.min(firstMs, timer.dueMs()));
   }
 

@@ -1,4 +1,4 @@
-package io.byssus.signals.state;
+package io.byssus.replayer.streams;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -6,26 +6,26 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /** Builds a stored value. The static methods read its fields back, in the same order. */
-final class Encoder {
+public final class Encoder {
   private ByteBuffer out = ByteBuffer.allocate(128);
 
-  Encoder putByte(int value) {
+  public Encoder putByte(int value) {
     reserve(1).put((byte) value);
     return this;
   }
 
-  Encoder putInt(int value) {
+  public Encoder putInt(int value) {
     reserve(Integer.BYTES).putInt(value);
     return this;
   }
 
-  Encoder putLong(long value) {
+  public Encoder putLong(long value) {
     reserve(Long.BYTES).putLong(value);
     return this;
   }
 
   /** Appends bytes with their length; null is allowed. */
-  Encoder putBytes(byte[] value) {
+  public Encoder putBytes(byte[] value) {
     if (value == null) {
       return putInt(-1);
     }
@@ -33,15 +33,15 @@ final class Encoder {
     return this;
   }
 
-  Encoder putText(String value) {
+  public Encoder putText(String value) {
     return putBytes(value.getBytes(UTF_8));
   }
 
-  byte[] toBytes() {
+  public byte[] toBytes() {
     return Arrays.copyOf(out.array(), out.position());
   }
 
-  static byte[] getBytes(ByteBuffer in) {
+  public static byte[] getBytes(ByteBuffer in) {
     int length = in.getInt();
     if (length < 0) {
       return null;
@@ -51,7 +51,7 @@ final class Encoder {
     return value;
   }
 
-  static String getText(ByteBuffer in) {
+  public static String getText(ByteBuffer in) {
     return new String(getBytes(in), UTF_8);
   }
 

@@ -1,0 +1,71 @@
+package io.byssus.signals.run;
+
+import io.byssus.definitions.DefinitionName;
+import io.byssus.definitions.family.ReplayerContext;
+import io.byssus.runtime.kafka.Topics;
+import io.byssus.signals.spec.EventSource;
+import io.byssus.signals.spec.EventSpec;
+import io.byssus.signals.topology.Retraction;
+import io.byssus.signals.topology.SignalTopology;
+import io.byssus.tables.TableFlow;
+import io.byssus.tables.TableGeneration;
+import io.byssus.tables.TopicClock.Stage;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
+
+/** The topics that events pass before they are results, in the order of the flow. */
+public record SignalStages(Topics topics, ReplayerContext context) {
+  /** The stages of a built generation, without those of its inputs. */
+  public List<Stage> of(TableGeneration generation) {
+    var names =
+        new SignalNames(context.clusterName(), generation.definition(), generation.number());
+    var spec = (EventSpec) generation.spec();
+    Retraction retraction = new RetractionDecider(topics, context).stored(names, spec);
+    return own(names, spec, retraction, generation.inputs());
+  }
+
+  /** Includes the stages of the inputs; empty if {@link TableFlow#upstream} is. */
+  Optional<List<Stage>> withInputs(
+      SignalNames names,
+      EventSpec spec,
+      Retraction retraction,
+      Map<DefinitionName, Integer> inputs) {
+    return new TableFlow(topics, context)
+        .upstream(inputs)
+        .map(
+            before ->
+                Stream.concat(before.stream(), own(names, spec, retraction, inputs).stream())
+                    .toList());
+  }
+
+  private List<Stage> own(
+      SignalNames names,
+      EventSpec spec,
+      Retraction retraction,
+      Map<DefinitionName, Integer> inputs) {
+    Set<TopicPartition> partitions = new LinkedHashSet<>();
+    for (EventSource source : spec.sources()) {
+      partitions.addAll(topics.partitions(names.events(source, inputs)));
+    }
+    for (String history : names.histories(spec).values()) {
+      partitions.addAll(topics.partitions(history));
+    }
+    List<Stage> stages = new ArrayList<>();
+    stages.add(new Stage(names.application(), List.copyOf(partitions)));
+    if (SignalTopology.keepsEvents(spec, retraction)) {
+      stages.add(
+          new Stage(names.application(), Topics.partitions(names.byUser(), spec.partitions())));
+    }
+    if (SignalTopology.mergesResults(spec, retraction)) {
+      stages.add(
+          new Stage(names.application(), Topics.partitions(names.byResult(), spec.partitions())));
+    }
+    return stages;
+  }
+}

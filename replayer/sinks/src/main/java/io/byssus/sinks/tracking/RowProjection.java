@@ -1,0 +1,22 @@
+package io.byssus.sinks.tracking;
+
+import com.google.protobuf.ByteString;
+import io.byssus.tables.TableRecord;
+import java.util.Optional;
+
+/** Computes the part of a row whose changes a {@link RowTracker} reports. */
+public interface RowProjection {
+  /**
+   * The output for a row; empty if the row is to count as absent.
+   *
+   * @param row a {@link TableRecord.Written} or a {@link TableRecord.TooLarge}
+   * @param key the Kafka key from which it was read
+   * @param value the Kafka value from which it was read
+   */
+  Optional<ByteString> output(TableRecord row, byte[] key, byte[] value);
+
+  /** Whether {@link TrackedChange#before} needs the bytes. If not, only a digest is stored. */
+  default boolean keepsOutput() {
+    return false;
+  }
+}

@@ -1,0 +1,274 @@
+package io.byssus.sinks.tracking;
+
+import com.google.common.hash.Hashing;
+import com.google.protobuf.ByteString;
+import io.byssus.replayer.streams.Encoder;
+import io.byssus.replayer.streams.Keys;
+import io.byssus.replayer.streams.Timers;
+import io.byssus.sinks.tracking.TrackedChange.Cause;
+import io.byssus.tables.RowKey;
+import io.byssus.tables.TableRecord;
+import io.byssus.tables.TableRecordReader;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import org.apache.kafka.streams.KeyValue;
+import org.apache.kafka.streams.state.KeyValueStore;
+
+/**
+ * Reports the real changes in one partition of a table's topic. It drops records that repeat a
+ * row's output, and turns sweeps, truncations and expiry into deletions. For one thread; the store,
+ * the output and the input's offset must be committed together. Decision 0070 has the reasons.
+ *
+ * <pre>
+ * due time (8), key of a row                          a timer
+ * NEVER (8), LOADED                                   the first end-of-snapshot was read
+ * NEVER (8), CONTROLS, offset (8)                     a {@link PendingControl}
+ * NEVER (8), ROWS, partition key, sort key            a {@link TrackedRow}
+ * </pre>
+ *
+ * Keys that begin with {@link Timers#NEVER} are never due, so all share one store.
+ */
+public final class RowTracker {
+  private static final byte[] LOADED = section(0).toBytes();
+  private static final byte[] CONTROLS = section(1).toBytes();
+  private static final byte[] ROWS = section(2).toBytes();
+  private static final int PAGE = 100;
+
+  /** How long the time of a deletion is kept, so that the row's next change cannot precede it. */
+  private static final long DELETION_MEMORY_MS = Duration.ofHours(1).toMillis();
+
+  private final KeyValueStore<byte[], byte[]> store;
+  private final Timers timers;
+  private final RowProjection projection;
+  private final Output output;
+  private boolean firstLoad;
+  private boolean hasControls;
+
+  /** Receives what a tracker reports. */
+  public interface Output {
+    /** A row's output has changed. */
+    void changed(TrackedChange change);
+
+    /** All deletions that a control record and the earlier ones imply have been reported. */
+    default void passed(TableRecord control) {}
+  }
+
+  /**
+   * Opens the state.
+   *
+   * @param derived whether the rows before the first end-of-snapshot count as a snapshot
+   */
+  public RowTracker(
+      KeyValueStore<byte[], byte[]> store,
+      boolean derived,
+      RowProjection projection,
+      Output output) {
+    this.store = store;
+    this.timers = new Timers(store);
+    this.projection = projection;
+    this.output = output;
+    this.firstLoad = derived && store.get(LOADED) == null;
+    this.hasControls = firstControl().isPresent();
+  }
+
+  /**
+   * Processes a record. Call {@link #work} afterwards if {@link #isBehind}.
+   *
+   * @param nowMs the wall clock, by which namespaces expire rows too
+   * @throws IllegalArgumentException if the record cannot be read; the state is then unchanged
+   */
+  public void apply(byte[] key, byte[] value, long offset, long timestampMs, long nowMs) {
+    TableRecord record = TableRecordReader.read(key, value);
+    Optional<RowKey> row = rowOf(record);
+    if (row.isEmpty()) {
+      if (firstLoad && record instanceof TableRecord.EndOfSnapshot) {
+        firstLoad = false;
+        store.put(LOADED, new byte[0]);
+      }
+      save(new PendingControl(key, value, offset, timestampMs, Keys.FIRST));
+      return;
+    }
+    Envelope envelope = Envelope.read(value, timestampMs);
+    Cause cause = firstLoad || envelope.snapshot() ? Cause.SNAPSHOT : Cause.CHANGE;
+    long expiresMs =
+        record instanceof TableRecord.Written written
+            ? written.expires().map(Instant::toEpochMilli).orElse(Timers.NEVER)
+            : Timers.NEVER;
+    Optional<ByteString> after =
+        record instanceof TableRecord.Deleted || expiresMs <= nowMs
+            ? Optional.empty()
+            : projection.output(record, key, value);
+    byte[] at = storeKey(row.get());
+    TrackedRow old = get(at);
+    if (after.isEmpty()) {
+      delete(at, old, expiresMs <= nowMs ? Cause.EXPIRY : cause, envelope.timeMs(), offset, nowMs);
+      return;
+    }
+    ByteString digest =
+        ByteString.copyFrom(Hashing.sha256().hashBytes(after.get().toByteArray()).asBytes(), 0, 16);
+    boolean changed = !digest.equals(old.digest());
+    var now =
+        new TrackedRow(
+            ByteString.copyFrom(key),
+            digest,
+            projection.keepsOutput() ? after.get() : ByteString.EMPTY,
+            // Also of an unchanged row, which a sweep would otherwise delete.
+            offset,
+            changed ? Math.max(old.timeMs(), envelope.timeMs()) : old.timeMs(),
+            expiresMs);
+    put(at, old, now);
+    if (changed) {
+      Optional<ByteString> before = old.exists() ? Optional.of(old.output()) : Optional.empty();
+      output.changed(
+          new TrackedChange(now.key(), row.get(), before, after, cause, now.timeMs(), offset));
+    }
+  }
+
+  /** Whether {@link #work} has something to do. */
+  public boolean isBehind(long nowMs) {
+    return hasControls || timers.firstMs() <= nowMs;
+  }
+
+  /** Continues sweeps and expires rows, at least one step of each. */
+  public void work(long nowMs, BooleanSupplier mayContinue) {
+    while (hasControls) {
+      Optional<PendingControl> first = firstControl();
+      hasControls = first.isPresent();
+      first.ifPresent(control -> sweepPage(control, nowMs));
+      if (!mayContinue.getAsBoolean()) {
+        break;
+      }
+    }
+    while (timers.firstMs() <= nowMs) {
+      timers.due(nowMs).forEach(timer -> fire(timer, nowMs));
+      if (!mayContinue.getAsBoolean()) {
+        break;
+      }
+    }
+  }
+
+  private void fire(Timers.Timer timer, long nowMs) {
+    timers.fired(timer);
+    TrackedRow old = get(timer.key());
+    if (old.exists()) {
+      delete(timer.key(), old, Cause.EXPIRY, timer.dueMs(), old.offset(), nowMs);
+    } else {
+      store.put(timer.key(), null);
+    }
+  }
+
+  private void sweepPage(PendingControl control, long nowMs) {
+    long before = control.sweepsBefore();
+    List<KeyValue<byte[], byte[]>> page = before == 0 ? List.of() : page(control);
+    for (KeyValue<byte[], byte[]> entry : page) {
+      TrackedRow old = TrackedRow.read(entry.value);
+      if (old.offset() < before) {
+        delete(entry.key, old, Cause.SWEEP, control.timestampMs(), control.offset(), nowMs);
+      }
+    }
+    if (page.size() < PAGE) {
+      store.put(storeKey(control), null);
+      output.passed(control.record());
+    } else {
+      save(control.continuingAt(Keys.after(page.get(PAGE - 1).key)));
+    }
+  }
+
+  private List<KeyValue<byte[], byte[]>> page(PendingControl control) {
+    List<byte[]> prefixes =
+        control.partitionKeys().isEmpty()
+            ? List.of(ROWS)
+            : control.partitionKeys().stream()
+                .distinct()
+                .map(key -> section(2).putText(key).toBytes())
+                .sorted(Keys.ORDER)
+                .toList();
+    List<KeyValue<byte[], byte[]>> page = new ArrayList<>();
+    for (byte[] prefix : prefixes) {
+      byte[] end = Keys.afterPrefix(prefix);
+      byte[] from = Keys.less(prefix, control.next()) ? control.next() : prefix;
+      if (page.size() < PAGE && Keys.less(from, end)) {
+        // The range includes its end, which is no row's key.
+        try (var rows = store.range(from, end)) {
+          while (page.size() < PAGE && rows.hasNext()) {
+            page.add(rows.next());
+          }
+        }
+      }
+    }
+    return page;
+  }
+
+  private void delete(
+      byte[] at, TrackedRow old, Cause cause, long causeMs, long offset, long nowMs) {
+    if (old.exists()) {
+      long timeMs = Math.max(old.timeMs(), causeMs);
+      put(at, old, TrackedRow.absent(offset, timeMs, nowMs + DELETION_MEMORY_MS));
+      output.changed(
+          new TrackedChange(
+              old.key(),
+              rowKey(at),
+              Optional.of(old.output()),
+              Optional.empty(),
+              cause,
+              timeMs,
+              offset));
+    }
+  }
+
+  private TrackedRow get(byte[] at) {
+    byte[] stored = store.get(at);
+    return stored == null ? TrackedRow.absent(0, 0, Timers.NEVER) : TrackedRow.read(stored);
+  }
+
+  private void put(byte[] at, TrackedRow old, TrackedRow now) {
+    timers.move(at, old.dueMs(), now.dueMs());
+    store.put(at, now.toBytes());
+  }
+
+  private void save(PendingControl control) {
+    store.put(storeKey(control), control.toBytes());
+    hasControls = true;
+  }
+
+  private Optional<PendingControl> firstControl() {
+    try (var controls = store.range(CONTROLS, ROWS)) {
+      return controls.hasNext()
+          ? Optional.of(PendingControl.read(controls.next().value))
+          : Optional.empty();
+    }
+  }
+
+  private static Optional<RowKey> rowOf(TableRecord record) {
+    if (record instanceof TableRecord.Written written) {
+      return Optional.of(written.key());
+    } else if (record instanceof TableRecord.TooLarge tooLarge) {
+      return Optional.of(tooLarge.key());
+    } else if (record instanceof TableRecord.Deleted deleted) {
+      return Optional.of(deleted.key());
+    }
+    return Optional.empty();
+  }
+
+  private static byte[] storeKey(PendingControl control) {
+    return Keys.concat(CONTROLS, Keys.of(control.offset()));
+  }
+
+  private static byte[] storeKey(RowKey row) {
+    return section(2).putText(row.partitionKey()).putText(row.sortKey()).toBytes();
+  }
+
+  private static RowKey rowKey(byte[] storeKey) {
+    ByteBuffer in = ByteBuffer.wrap(storeKey).position(ROWS.length);
+    return new RowKey(Encoder.getText(in), Encoder.getText(in));
+  }
+
+  private static Encoder section(int number) {
+    return new Encoder().putLong(Timers.NEVER).putByte(number);
+  }
+}

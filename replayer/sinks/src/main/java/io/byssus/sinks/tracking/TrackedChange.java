@@ -1,0 +1,37 @@
+package io.byssus.sinks.tracking;
+
+import com.google.protobuf.ByteString;
+import io.byssus.tables.RowKey;
+import java.util.Optional;
+
+/**
+ * A change of a row's output, as a {@link RowTracker} reports it.
+ *
+ * @param key the Kafka key of the row's records
+ * @param before the row's last output; empty if it had none. It has no bytes unless the tracker
+ *     {@linkplain RowProjection#keepsOutput keeps outputs}
+ * @param after the new output; empty if the row has none any more
+ * @param timeMs the commit time of a captured change, the time of an expiry, and otherwise the
+ *     record's timestamp. It never decreases for one row
+ * @param offset the offset of the record that caused the change
+ */
+public record TrackedChange(
+    ByteString key,
+    RowKey row,
+    Optional<ByteString> before,
+    Optional<ByteString> after,
+    Cause cause,
+    long timeMs,
+    long offset) {
+  /** Why an output changed. */
+  public enum Cause {
+    /** The row was inserted, updated or deleted. */
+    CHANGE,
+    /** A snapshot read the row, or it belongs to the first load of a derived table. */
+    SNAPSHOT,
+    /** The table was truncated, or a snapshot did not find the row. */
+    SWEEP,
+    /** The row expired. */
+    EXPIRY
+  }
+}

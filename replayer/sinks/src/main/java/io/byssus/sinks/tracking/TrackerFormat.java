@@ -1,0 +1,24 @@
+package io.byssus.sinks.tracking;
+
+import io.byssus.tables.TableRecord;
+import java.util.Optional;
+
+/** Determines the records that a {@link TrackerRun} writes. Used by one thread at a time. */
+public interface TrackerFormat extends RowProjection {
+  /**
+   * A record of the output topic.
+   *
+   * @param value null for a tombstone
+   */
+  @SuppressWarnings("ArrayRecordComponent") // Kafka's own form; it is only passed on.
+  record Encoded(byte[] key, byte[] value) {}
+
+  /** The record for a change. It goes to the partition of the row's partition key. */
+  Encoded changed(TrackedChange change);
+
+  /** The record for {@link RowTracker.Output#passed}. It goes to the input's partition number. */
+  Optional<Encoded> passed(TableRecord control);
+
+  /** The record for one that cannot be read. It goes to the input's partition number. */
+  Encoded unreadable(byte[] key, byte[] value, String problem);
+}

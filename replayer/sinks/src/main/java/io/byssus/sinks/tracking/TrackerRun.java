@@ -1,0 +1,77 @@
+package io.byssus.sinks.tracking;
+
+import io.byssus.definitions.family.ReplayerContext;
+import io.byssus.proto.definitions.v1.PartStatus;
+import io.byssus.replayer.OffsetBackup;
+import io.byssus.replayer.streams.BackupClients;
+import io.byssus.replayer.streams.RecordGate;
+import io.byssus.replayer.streams.StreamsLoop;
+import io.byssus.replayer.streams.StreamsRemoval;
+import io.byssus.runtime.kafka.Topics;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.apache.kafka.streams.KafkaStreams;
+import org.apache.kafka.streams.state.Stores;
+
+/** This process's part of the application that a {@link TrackerPlan} describes. */
+public final class TrackerRun implements StreamsLoop.Application, AutoCloseable {
+  private final TrackerPlan plan;
+  private final ReplayerContext context;
+  private final OffsetBackup backup;
+  private final StreamsLoop loop;
+
+  private TrackerRun(TrackerPlan plan, ReplayerContext context) {
+    this.plan = plan;
+    this.context = context;
+    this.backup = new OffsetBackup(context.kafka(), context.clusterName(), plan.application());
+    this.loop = new StreamsLoop(plan.application(), this, context);
+  }
+
+  /** Starts the application and returns at once. */
+  public static TrackerRun start(TrackerPlan plan, ReplayerContext context) {
+    var run = new TrackerRun(plan, context);
+    run.loop.start();
+    return run;
+  }
+
+  /** Removes an application's group, state and the topics that begin with its id and a dot. */
+  public static void remove(String application, ReplayerContext context) {
+    StreamsRemoval.remove(
+        context, application, List.of(application), List.of(), TrackerStep.STORE + "-changelog");
+  }
+
+  @Override
+  public KafkaStreams prepare(Topics topics, Properties settings) {
+    int partitions = topics.partitions(plan.input()).size();
+    if (partitions == 0) {
+      throw new UnknownTopicOrPartitionException(
+          "there is no topic " + plan.input() + "; processing starts once it exists");
+    }
+    topics.create(plan.output(), plan.partitions().orElse(partitions), plan.settings());
+    return new KafkaStreams(
+        TrackerStep.topology(plan, Stores.persistentKeyValueStore(TrackerStep.STORE)),
+        settings,
+        new BackupClients(context.kafka(), backup, new RecordGate(Map.of())));
+  }
+
+  @Override
+  public void look(KafkaStreams streams) {}
+
+  /** The application's state, as a part with a name. */
+  public PartStatus status(String part) {
+    String problem = loop.problem();
+    return PartStatus.newBuilder()
+        .setPart(part)
+        .setRunning(problem.isEmpty())
+        .setError(problem)
+        .addAllWarnings(backup.warnings())
+        .build();
+  }
+
+  @Override
+  public void close() {
+    loop.close();
+  }
+}

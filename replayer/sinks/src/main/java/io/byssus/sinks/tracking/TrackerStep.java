@@ -1,0 +1,135 @@
+package io.byssus.sinks.tracking;
+
+import io.byssus.sinks.tracking.TrackerFormat.Encoded;
+import io.byssus.tables.ControlRecords;
+import io.byssus.tables.TableRecord;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntUnaryOperator;
+import org.apache.kafka.common.serialization.Serde;
+import org.apache.kafka.common.serialization.Serdes;
+import org.apache.kafka.streams.AutoOffsetReset;
+import org.apache.kafka.streams.Topology;
+import org.apache.kafka.streams.processor.Cancellable;
+import org.apache.kafka.streams.processor.PunctuationType;
+import org.apache.kafka.streams.processor.StreamPartitioner;
+import org.apache.kafka.streams.processor.api.Processor;
+import org.apache.kafka.streams.processor.api.ProcessorContext;
+import org.apache.kafka.streams.processor.api.Record;
+import org.apache.kafka.streams.state.KeyValueBytesStoreSupplier;
+import org.apache.kafka.streams.state.Stores;
+
+/** Connects a {@link RowTracker} and a {@link TrackerFormat} to Kafka Streams. */
+public final class TrackerStep
+    implements Processor<byte[], byte[], byte[], TrackerStep.Routed>, RowTracker.Output {
+  /** The name of the state store. */
+  public static final String STORE = "rows";
+
+  /** For each partition; all may share one transaction, which must not time out. */
+  private static final long MAX_WORK_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
+  private static final Duration BEHIND_WAKE = Duration.ofMillis(20);
+  private static final Duration WAKE = Duration.ofSeconds(1);
+
+  private final TrackerPlan plan;
+  private ProcessorContext<byte[], Routed> context;
+  private RowTracker tracker;
+  private Cancellable wake;
+
+  /**
+   * A record's value with its destination.
+   *
+   * @param partition computes the partition from the number of partitions
+   */
+  @SuppressWarnings("ArrayRecordComponent") // Kafka's own form; it is only passed on.
+  public record Routed(IntUnaryOperator partition, byte[] value) {}
+
+  private TrackerStep(TrackerPlan plan) {
+    this.plan = plan;
+  }
+
+  /** The topology of a plan, with a store named {@link #STORE}. */
+  public static Topology topology(TrackerPlan plan, KeyValueBytesStoreSupplier store) {
+    Serde<byte[]> bytes = Serdes.ByteArray();
+    StreamPartitioner<byte[], Routed> partitioner =
+        (topic, key, value, count) -> Optional.of(Set.of(value.partition().applyAsInt(count)));
+    return new Topology()
+        .addSource(
+            // Makes the consumer report deleted records; see BackupClients.
+            AutoOffsetReset.earliest(),
+            "table",
+            (record, partitionTime) -> Math.max(0, record.timestamp()),
+            bytes.deserializer(),
+            bytes.deserializer(),
+            plan.input())
+        .addProcessor("track", () -> new TrackerStep(plan), "table")
+        .addStateStore(Stores.keyValueStoreBuilder(store, bytes, bytes), "track")
+        .<byte[], Routed>addSink(
+            "changes",
+            plan.output(),
+            bytes.serializer(),
+            (topic, routed) -> routed.value(),
+            partitioner,
+            "track");
+  }
+
+  @Override
+  public void init(ProcessorContext<byte[], Routed> opened) {
+    context = opened;
+    tracker = new RowTracker(context.getStateStore(STORE), plan.derived(), plan.format(), this);
+    schedule(BEHIND_WAKE);
+  }
+
+  @Override
+  public void process(Record<byte[], byte[]> record) {
+    long offset = context.recordMetadata().orElseThrow().offset();
+    long nowMs = context.currentSystemTimeMs();
+    boolean control = ControlRecords.isKey(record.key());
+    try {
+      tracker.apply(record.key(), record.value(), offset, record.timestamp(), nowMs);
+    } catch (IllegalArgumentException e) {
+      if (control) {
+        // It may be a sweep of a newer version, which must not be skipped.
+        throw e;
+      }
+      sendToSamePartition(plan.format().unreadable(record.key(), record.value(), e.getMessage()));
+    }
+    if (control) {
+      work(nowMs);
+    }
+  }
+
+  @Override
+  public void changed(TrackedChange change) {
+    send(plan.format().changed(change), change.row()::partition, change.timeMs());
+  }
+
+  @Override
+  public void passed(TableRecord control) {
+    plan.format().passed(control).ifPresent(this::sendToSamePartition);
+  }
+
+  private void sendToSamePartition(Encoded record) {
+    int partition = context.taskId().partition();
+    send(record, count -> partition % count, context.currentSystemTimeMs());
+  }
+
+  private void send(Encoded record, IntUnaryOperator partition, long timeMs) {
+    // Kafka refuses timestamps in the future, which a database's clock can produce.
+    long timestampMs = Math.min(timeMs, context.currentSystemTimeMs());
+    context.forward(new Record<>(record.key(), new Routed(partition, record.value()), timestampMs));
+  }
+
+  private void work(long nowMs) {
+    wake.cancel();
+    long end = System.nanoTime() + MAX_WORK_NANOS;
+    tracker.work(nowMs, () -> System.nanoTime() - end < 0);
+    schedule(tracker.isBehind(nowMs) ? BEHIND_WAKE : WAKE);
+  }
+
+  private void schedule(Duration delay) {
+    wake = context.schedule(delay, PunctuationType.WALL_CLOCK_TIME, this::work);
+  }
+}

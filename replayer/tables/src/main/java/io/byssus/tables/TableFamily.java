@@ -1,0 +1,16 @@
+package io.byssus.tables;
+
+import io.byssus.definitions.family.Family;
+import io.byssus.definitions.family.ReplayerContext;
+import io.byssus.runtime.kafka.Topics;
+import io.byssus.tables.TopicClock.Stage;
+import java.util.List;
+
+/** A family with definitions whose results are tables. */
+public interface TableFamily extends Family {
+  /**
+   * The stages from the input topics of a built generation to the topic of its table, in the order
+   * of the flow. {@link TableFlow} adds the stages of its inputs.
+   */
+  List<Stage> stages(TableGeneration generation, Topics topics, ReplayerContext context);
+}

@@ -1,0 +1,63 @@
+package io.byssus.tables;
+
+import io.byssus.client.DefinitionsClient;
+import io.byssus.client.definitions.GenerationDescription;
+import io.byssus.client.definitions.GenerationState;
+import io.byssus.definitions.DefinitionName;
+import io.byssus.definitions.yaml.DefinitionKinds;
+import io.byssus.definitions.yaml.Definitions;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * A generation whose table is read.
+ *
+ * @param yaml the text of its definition
+ * @param inputs the generations that it reads from
+ * @param building whether its first load is still incomplete
+ */
+public record TableGeneration(
+    DefinitionName definition,
+    int number,
+    String yaml,
+    Map<DefinitionName, Integer> inputs,
+    boolean building) {
+  public TableGeneration {
+    inputs = Map.copyOf(inputs);
+  }
+
+  /**
+   * Fetches a generation from the control plane.
+   *
+   * @throws IllegalStateException if it was removed
+   */
+  public static TableGeneration fetch(
+      DefinitionsClient definitions, DefinitionName name, int number) {
+    return definitions.get(name.kind(), name.name()).generations().stream()
+        .filter(generation -> generation.number() == number)
+        .findFirst()
+        .map(generation -> of(name, generation))
+        .orElseThrow(
+            () ->
+                new IllegalStateException("generation " + number + " of " + name + " was removed"));
+  }
+
+  /** Converts the SDK's description of a generation. */
+  public static TableGeneration of(DefinitionName name, GenerationDescription generation) {
+    Map<DefinitionName, Integer> inputs = new HashMap<>();
+    generation
+        .inputs()
+        .forEach(one -> inputs.put(new DefinitionName(one.kind(), one.name()), one.generation()));
+    return new TableGeneration(
+        name,
+        generation.number(),
+        generation.yaml(),
+        inputs,
+        generation.state() == GenerationState.BUILDING);
+  }
+
+  /** Parses the definition's spec, which is a {@link DerivedTable} unless it is a change source. */
+  public Object spec() {
+    return Definitions.readStored(yaml, DefinitionKinds.byName().get(definition.kind()));
+  }
+}
