@@ -91,7 +91,8 @@ public final class ViewsClient {
    * Waits until the documents show some changes; who reads {@link Consistency#LINEARIZABLE} then
    * finds them so, or newer.
    *
-   * @param source the change source that captured the changes
+   * @param source the change source that captured the changes, or {@code KIND/NAME} if they are
+   *     results of another definition
    * @param changes at most 1,000
    * @throws DeadlineExceededException where they do not show them within the client's deadline of
    *     reads

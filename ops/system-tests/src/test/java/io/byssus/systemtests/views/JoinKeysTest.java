@@ -24,7 +24,10 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Joins on unique, binary and collated keys, through real capture and a real store. */
+/**
+ * Joins on unique, binary and collated keys, and with results, through real capture and a real
+ * store.
+ */
 @Tag("slow")
 final class JoinKeysTest {
   private static final String DEFINITIONS =
@@ -92,7 +95,7 @@ final class JoinKeysTest {
       database.execute(
           "CREATE DATABASE shop CHARACTER SET utf8mb4",
           "USE shop",
-          "CREATE TABLE customer (id INT PRIMARY KEY, number INT UNIQUE, name TEXT)",
+          "CREATE TABLE customer (id BIGINT PRIMARY KEY, number INT UNIQUE, name TEXT)",
           "CREATE TABLE coupon (code VARCHAR(20) PRIMARY KEY, percent INT)",
           "CREATE TABLE invoice (id BINARY(16) PRIMARY KEY, customer_no INT, code VARCHAR(20),"
               + " FOREIGN KEY (customer_no) REFERENCES customer (number))",
@@ -127,12 +130,14 @@ final class JoinKeysTest {
           client,
           "filtered",
           part -> (part.error() + part.warnings()).contains("documents are omitted"));
+      var results = new ResultViews(cluster, client);
 
       database.execute("SET sql_log_bin = 0", "DELETE FROM shop.item WHERE n IN (2, 5)");
       long repair =
           client.operations().start("verify", "Sink", "mirror", Map.of("repair", "true")).id();
       client.operations().await(repair, now -> {});
       awaitEqual(client, database);
+      results.click();
 
       database.execute(
           "ALTER TABLE shop.item MODIFY n BIGINT",
@@ -144,7 +149,9 @@ final class JoinKeysTest {
               .flatMap(part -> part.warnings().stream())
               .toList());
 
+      results.rebuild();
       database.execute("ALTER TABLE shop.coupon DROP percent");
+      results.rollBack();
       awaitPart(client, "invoices", part -> part.error().contains("has no column percent"));
 
       database.execute(
@@ -157,6 +164,7 @@ final class JoinKeysTest {
           client.operations().start("verify", "Sink", "mirror", Map.of("tables", "shop.card")).id();
       String report = client.operations().await(check, now -> {}).result();
       assertTrue(report.contains("it is withheld") && !report.contains("SECRET"), report);
+      results.awaitRemoved();
     }
   }
 

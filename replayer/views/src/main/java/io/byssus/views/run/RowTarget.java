@@ -30,12 +30,13 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** Indexes the changes of a change source's tables. */
+/** Indexes the changes of a change source's tables, or the results of a definition. */
 final class RowTarget implements SinkTarget {
-  /** Room beside a row for what it referred to before. */
+  /** Room beside a row for what it referred to before, and for the key columns of a result. */
   private static final int MOST_ROW_BYTES = Limits.MAX_VALUE_BYTES - (32 << 10);
 
   private final Map<TableName, Integer> tables;
+  private final boolean derived;
   private final Function<Changes, CompletableFuture<Void>> indexer;
   private final RowWeigher weigher;
   private final OldRows oldRows;
@@ -60,16 +61,19 @@ final class RowTarget implements SinkTarget {
 
   /**
    * @param tables the numbers of the tables that the view reads from this source
+   * @param derived whether the rows are results, which get key columns
    * @param firstLoad whether every document will be notified once all tables are mirrored
    */
   RowTarget(
       Map<TableName, Integer> tables,
+      boolean derived,
       Function<Changes, CompletableFuture<Void>> indexer,
       RowWeigher weigher,
       OldRows oldRows,
       Executor threads,
       boolean firstLoad) {
     this.tables = Map.copyOf(tables);
+    this.derived = derived;
     this.indexer = indexer;
     this.weigher = weigher;
     this.oldRows = oldRows;
@@ -150,13 +154,16 @@ final class RowTarget implements SinkTarget {
         : 0;
   }
 
-  private static RowState state(int table, RowChange change) {
+  private RowState state(int table, RowChange change) {
     Optional<ByteString> json = Optional.empty();
     long tooLarge = tooLarge(change.state());
     if (tooLarge > 0) {
       json = Optional.of(TableRecord.TooLarge.marker(tooLarge));
     } else if (change.state() instanceof TableRecord.Written written) {
       json = Optional.of(written.row());
+    }
+    if (derived) {
+      json = json.map(row -> ResultRows.withKey(row, change.key()));
     }
     return new RowState(new RowId(table, change.key()), change.version(), json);
   }

@@ -36,7 +36,12 @@ record ViewCatalog(ViewSpec spec, Map<ViewTable, Table> tables) {
    */
   static ViewCatalog read(ViewSpec spec, SourceDatabases databases) throws IOException {
     Map<ViewTable, Table> tables = new HashMap<>();
-    var bySource = spec.tables().distinct().collect(Collectors.groupingBy(ViewTable::source));
+    spec.tables().filter(ViewTable::isDerived).forEach(each -> tables.put(each, ResultRows.TABLE));
+    var bySource =
+        spec.tables()
+            .distinct()
+            .filter(each -> !each.isDerived())
+            .collect(Collectors.groupingBy(ViewTable::source));
     for (var own : bySource.entrySet()) {
       Map<TableName, Table> found =
           databases.tables(own.getKey(), own.getValue().stream().map(ViewTable::name).toList());

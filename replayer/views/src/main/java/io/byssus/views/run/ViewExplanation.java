@@ -76,7 +76,7 @@ public final class ViewExplanation {
     String key = row.key().partitionKey();
     return "%s %s (offset %d): %s%n"
         .formatted(
-            inputs.plan().tables().get(row.table()).name(),
+            inputs.plan().tables().get(row.table()).table(),
             row.key().sortKey().isEmpty() ? key : key + "/" + row.key().sortKey(),
             found.version() - 1,
             found.json().map(ByteString::toStringUtf8).orElse("deleted"));

@@ -1,9 +1,11 @@
 package io.byssus.views.run;
 
 import io.byssus.client.views.DocumentFunction;
+import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.RunnableGeneration;
 import io.byssus.replayer.PluginClasses;
+import io.byssus.tables.TableGeneration;
 import io.byssus.tables.TableName;
 import io.byssus.tables.ViewNames;
 import io.byssus.views.pipeline.DocumentTemplate;
@@ -15,6 +17,7 @@ import io.byssus.views.spec.ViewTable;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 
 /**
  * What a generation of a view reads.
@@ -22,16 +25,38 @@ import java.util.Map;
  * @param names of the generation
  * @param spec the definition's
  * @param plan made of it
- * @param sources the change sources
+ * @param sources the change sources and other definitions
  */
 record ViewInputs(ViewNames names, ViewSpec spec, ViewPlan plan, List<ViewSource> sources) {
   /** Reads the stored layout, so the generation must have begun. */
   static ViewInputs of(RunnableGeneration generation, ReplayerContext context) {
     ViewSpec spec = (ViewSpec) generation.spec();
-    List<ViewSource> sources = ViewSource.of(context.clusterName(), spec, generation.inputs()::get);
     ViewNames names = names(generation, context);
+    List<ViewSource> sources = sources(names, spec, generation.inputs(), context);
     ViewLayout layout = new LayoutStore(context, names).read().orElse(ViewLayout.plain(spec));
     return new ViewInputs(names, spec, new ViewPlan(spec, layout), sources);
+  }
+
+  /** Queries the control plane if the view reads results. */
+  static List<ViewSource> sources(
+      ViewNames names,
+      ViewSpec spec,
+      Map<DefinitionName, Integer> inputs,
+      ReplayerContext context) {
+    return ViewSource.of(
+        names,
+        spec,
+        inputs,
+        (input, number) ->
+            ViewSource.resultsExpire(
+                TableGeneration.fetch(context.client().definitions(), input, number).spec()));
+  }
+
+  /** The generations of the definitions whose results it reads. */
+  Map<DefinitionName, Integer> derived() {
+    return sources.stream()
+        .filter(ViewSource::isDerived)
+        .collect(Collectors.toMap(ViewSource::input, ViewSource::generation));
   }
 
   static ViewNames names(RunnableGeneration generation, ReplayerContext context) {

@@ -19,9 +19,12 @@ import io.byssus.runtime.kafka.Topics;
 import io.byssus.sinks.NamespaceTarget;
 import io.byssus.sinks.ResultSink;
 import io.byssus.sinks.ResultTopics;
+import io.byssus.sinks.tracking.TrackerRun;
 import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.SourceDatabases;
+import io.byssus.tables.TableFlow;
 import io.byssus.tables.TableGeneration;
+import io.byssus.tables.TableInput;
 import io.byssus.tables.TopicClock;
 import io.byssus.tables.TopicClock.Stage;
 import io.byssus.tables.ViewNames;
@@ -104,8 +107,13 @@ public final class ViewRun implements GenerationRun {
   /** Removes the generation's topics, groups and namespaces. */
   public static void remove(RunnableGeneration generation, ReplayerContext context) {
     ViewNames names = ViewInputs.names(generation, context);
-    List<String> groups =
-        names.groups(((ViewSpec) generation.spec()).tables().map(ViewTable::source).distinct());
+    List<DefinitionName> inputs =
+        ((ViewSpec) generation.spec()).tables().map(ViewTable::input).distinct().toList();
+    // Whether an input's rows expire is unknown here, because its generation may be gone.
+    inputs.stream()
+        .filter(TableInput::isDerived)
+        .forEach(input -> TrackerRun.remove(ViewSource.copier(names, input), context));
+    List<String> groups = names.groups(inputs.stream().map(ViewSource::id));
     StreamsRemoval.remove(
         context,
         names.application(),
@@ -156,6 +164,11 @@ public final class ViewRun implements GenerationRun {
             .setError(problem)
             .setRefused(refused)
             .setLagRecords(lag);
+    List<String> derived =
+        spec.tables().filter(ViewTable::isDerived).map(ViewTable::table).distinct().toList();
+    if (!derived.isEmpty() && !isServed()) {
+      documents.setProgress("first load, which needs all results of " + String.join(", ", derived));
+    }
     GenerationReport.Builder report = GenerationReport.newBuilder();
     tasks.ifPresent(
         running -> {
@@ -268,7 +281,10 @@ public final class ViewRun implements GenerationRun {
                     kind + " " + name + " was changed while the view was reading its definition"));
   }
 
-  /** Once all tables are mirrored, one replayer notifies every document. */
+  /**
+   * Once all tables are mirrored and all derived inputs are built, one replayer notifies every
+   * document. The first load then also waits for the backlog of those inputs.
+   */
   private void look(ViewInputs inputs, ViewTasks running, List<TopicPartition> results) {
     boolean notified = false;
     boolean said = false;
@@ -276,10 +292,14 @@ public final class ViewRun implements GenerationRun {
     while (loop.isOpen()) {
       problems.update(inputs.plan(), running.failures(), CLOCK.instant());
       if (running.mirrored()) {
-        boolean due = !notified && running.leads() && !isServed();
-        if (due || clock.isEmpty()) {
-          List<Stage> way = stages(names, inputs.sources(), topics);
-          if (due) {
+        Optional<List<Stage>> upstream =
+            !notified && running.leads() && !isServed()
+                ? new TableFlow(topics, context).upstream(inputs.derived())
+                : Optional.empty();
+        if (upstream.isPresent() || clock.isEmpty()) {
+          List<Stage> way = new ArrayList<>(upstream.orElse(List.of()));
+          way.addAll(stages(inputs.sources(), topics));
+          if (upstream.isPresent()) {
             notified = backfill(running);
           }
           clock = Optional.of(new TopicClock(topics, context.kafka(), CLOCK, way));
@@ -288,6 +308,11 @@ public final class ViewRun implements GenerationRun {
       if (clock.isPresent() && step(clock.get()) && notified && !said && !isServed()) {
         ResultTopics.endBeginning(context.kafka(), results);
         said = true;
+      }
+      if (notified && isServed()) {
+        // Replaces the clock, because the lag of the inputs no longer counts as the view's.
+        notified = false;
+        clock = Optional.empty();
       }
       loop.pause(POLL_INTERVAL);
     }
@@ -323,18 +348,16 @@ public final class ViewRun implements GenerationRun {
 
   /** The stages from the input topics of a built generation to the topic of its documents. */
   public static List<Stage> stages(TableGeneration view, Topics topics, ReplayerContext context) {
-    String cluster = context.clusterName();
+    var names = new ViewNames(context.clusterName(), view.definition().name(), view.number());
     return stages(
-        new ViewNames(cluster, view.definition().name(), view.number()),
-        ViewSource.of(cluster, (ViewSpec) view.spec(), view.inputs()::get),
-        topics);
+        ViewInputs.sources(names, (ViewSpec) view.spec(), view.inputs(), context), topics);
   }
 
   /** All but the last: documents are carried to where they are served after the beginning, too. */
-  private static List<Stage> stages(ViewNames names, List<ViewSource> sources, Topics topics) {
+  private static List<Stage> stages(List<ViewSource> sources, Topics topics) {
     List<Stage> stages = new ArrayList<>();
     for (ViewSource source : sources) {
-      List<Stage> way = source.stages(names, topics::partitions);
+      List<Stage> way = source.stages(topics::partitions);
       // What follows is the same for all of them.
       stages.removeAll(way);
       stages.addAll(way.subList(0, way.size() - 1));

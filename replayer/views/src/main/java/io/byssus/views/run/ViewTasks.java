@@ -9,8 +9,12 @@ import io.byssus.proto.definitions.v1.PartStatus;
 import io.byssus.replayer.OffsetBackup;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.sinks.ResultSink;
+import io.byssus.sinks.tracking.ExpiringCopy;
+import io.byssus.sinks.tracking.TrackerPlan;
+import io.byssus.sinks.tracking.TrackerRun;
 import io.byssus.tables.SourceDatabases;
 import io.byssus.tables.SourceWeights;
+import io.byssus.tables.TableInput;
 import io.byssus.tables.ViewNames;
 import io.byssus.views.pipeline.Affected;
 import io.byssus.views.pipeline.DocumentBuilder;
@@ -23,7 +27,9 @@ import io.byssus.views.spec.ViewSource;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
@@ -45,7 +51,8 @@ final class ViewTasks implements AutoCloseable {
   /** Stands among the mirrored rows once every root row was notified; no row has such a key. */
   private static final Key BACKFILLED = Key.of("backfill", "done");
 
-  private final List<ResultSink> indexers = new ArrayList<>();
+  private final Map<ViewSource, TrackerRun> copiers = new LinkedHashMap<>();
+  private final Map<ViewSource, ResultSink> indexers = new LinkedHashMap<>();
   private final ResultSink pager;
   private final PageTarget pages;
   private final List<DocumentLoop> workers = new ArrayList<>();
@@ -114,15 +121,26 @@ final class ViewTasks implements AutoCloseable {
     IndexQueue indexer =
         new IndexQueue(new RowIndexer(plan, store, sender, PAGE_SIZE)::index, threads, AT_A_TIME);
     for (ViewSource source : inputs.sources()) {
-      indexers.add(
+      if (source.expires()) {
+        TableInput table = TableInput.derived(source.input());
+        TrackerPlan copy =
+            ExpiringCopy.plan(
+                ViewSource.copier(names, source.input()),
+                table,
+                source.topics().topic(table.table()));
+        copiers.put(source, closing(TrackerRun.start(copy, context)));
+      }
+      indexers.put(
+          source,
           closing(
               ResultSink.start(
-                  names.indexers(source.name()),
+                  source.indexers(),
                   backup,
-                  source.topics(),
+                  source.indexedTopics(),
                   source.tables()::contains,
                   new RowTarget(
                       inputs.numbers(source),
+                      source.isDerived(),
                       indexer::add,
                       weigher,
                       oldRows,
@@ -142,7 +160,7 @@ final class ViewTasks implements AutoCloseable {
 
   /** Whether all tables are mirrored, as far as they went when their snapshots had ended. */
   boolean mirrored() {
-    return indexers.stream().allMatch(ResultSink::ready);
+    return indexers.values().stream().allMatch(ResultSink::ready);
   }
 
   /** Whether this process is the one that does what needs to be done once. */
@@ -159,7 +177,16 @@ final class ViewTasks implements AutoCloseable {
   }
 
   List<PartStatus> parts() {
-    return indexers.stream().flatMap(indexer -> indexer.parts().stream()).toList();
+    List<PartStatus> all = new ArrayList<>();
+    copiers.forEach((source, copier) -> all.add(copier.status("expiry of " + source.name())));
+    indexers.forEach(
+        (source, indexer) -> {
+          for (PartStatus part : indexer.parts()) {
+            // The results of two definitions can have the same table name.
+            all.add(source.isDerived() ? part.toBuilder().setPart(source.name()).build() : part);
+          }
+        });
+    return all;
   }
 
   long documents() {
@@ -171,7 +198,8 @@ final class ViewTasks implements AutoCloseable {
   }
 
   long deadLetters() {
-    return pager.deadLetters() + indexers.stream().mapToLong(ResultSink::deadLetters).sum();
+    return pager.deadLetters()
+        + indexers.values().stream().mapToLong(ResultSink::deadLetters).sum();
   }
 
   /** Adds how the computation of documents goes. */

@@ -144,7 +144,7 @@ public final class ViewVerification {
 
   private void arrival() throws InterruptedException {
     for (ViewSource source : inputs.sources()) {
-      List<Stage> stages = source.stages(names, topics::partitions);
+      List<Stage> stages = source.stages(topics::partitions);
       var time = new TopicClock(topics, context.kafka(), Clock.systemUTC(), stages);
       Await.until(Await.FOREVER, POLL_INTERVAL, time::step);
     }

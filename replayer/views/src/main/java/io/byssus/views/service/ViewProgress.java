@@ -10,11 +10,13 @@ import io.byssus.proto.views.v1.SourceFreshness;
 import io.byssus.runtime.Await;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.runtime.kafka.Topics;
+import io.byssus.tables.TableInput;
 import io.byssus.tables.TableName;
 import io.byssus.tables.TopicClock;
 import io.byssus.tables.ViewNames;
 import io.byssus.views.spec.ViewSource;
 import io.byssus.views.spec.ViewSpec;
+import io.byssus.views.spec.ViewTable;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.HashMap;
@@ -31,7 +33,6 @@ final class ViewProgress {
   private final Topics topics;
   private final KafkaClients kafka;
   private final Clock clock;
-  private final ViewNames names;
   private final List<ViewSource> sources;
 
   /**
@@ -45,6 +46,7 @@ final class ViewProgress {
       Clock clock,
       String cluster,
       StoredGenerations views,
+      ExpiringInputs expiring,
       String view) {
     Generation generation = views.findRunning(view);
     ViewSpec spec = Definitions.readStored(generation.getYaml(), ViewSpec.KIND);
@@ -58,8 +60,8 @@ final class ViewProgress {
     this.topics = topics;
     this.kafka = kafka;
     this.clock = clock;
-    this.names = new ViewNames(cluster, view, generation.getNumber());
-    this.sources = ViewSource.of(cluster, spec, inputs::get);
+    var names = new ViewNames(cluster, view, generation.getNumber());
+    this.sources = ViewSource.of(names, spec, inputs, expiring::expires);
   }
 
   /**
@@ -70,10 +72,10 @@ final class ViewProgress {
    */
   boolean await(List<SourceChange> changes, BooleanSupplier waits) throws InterruptedException {
     for (SourceChange change : changes) {
-      if (sources.stream().noneMatch(source -> source.name().equals(change.getSource()))) {
+      if (sources.stream().noneMatch(source -> isOf(source, change))) {
         throw ByssusException.invalid(
             "changes",
-            "the view does not read the change source '"
+            "the view does not read the source '"
                 + change.getSource()
                 + "'; it reads "
                 + sources.stream().map(ViewSource::name).toList());
@@ -82,7 +84,7 @@ final class ViewProgress {
     for (ViewSource source : sources) {
       Map<TopicPartition, Long> offsets = new HashMap<>();
       for (SourceChange change : changes) {
-        if (change.getSource().equals(source.name())) {
+        if (isOf(source, change)) {
           offsets.merge(place(source, change), change.getOffset() + 1, Math::max);
         }
       }
@@ -93,11 +95,30 @@ final class ViewProgress {
     return true;
   }
 
+  /** A kind may be written in any letter case. */
+  private static boolean isOf(ViewSource source, SourceChange change) {
+    return source.isDerived()
+        ? source.name().equalsIgnoreCase(change.getSource())
+        : source.name().equals(change.getSource());
+  }
+
+  /**
+   * The table of a change, which is given as {@code DATABASE.TABLE} or {@code KIND/NAME}.
+   *
+   * @throws IllegalArgumentException if it is neither
+   */
+  static TableName table(SourceChange change) {
+    String text = change.getTable();
+    return ViewTable.namesResults(text)
+        ? TableInput.derived(TableInput.parse(text)).table()
+        : TableName.parse(text);
+  }
+
   private static TopicPartition place(ViewSource source, SourceChange change) {
-    TableName table = TableName.parse(change.getTable());
+    TableName table = table(change);
     int generation = source.generation();
     if (!source.tables().contains(table)) {
-      throw ByssusException.invalid("changes", "the view does not read " + table);
+      throw ByssusException.invalid("changes", "the view does not read " + change.getTable());
     }
     if (generation != change.getGeneration()) {
       throw ByssusException.invalid(
@@ -132,7 +153,7 @@ final class ViewProgress {
   }
 
   private TopicClock clock(ViewSource source, Map<TopicPartition, Long> first) {
-    return new TopicClock(topics, kafka, clock, source.stages(names, this::partitions), first);
+    return new TopicClock(topics, kafka, clock, source.stages(this::partitions), first);
   }
 
   private List<TopicPartition> partitions(String topic) {

@@ -18,7 +18,6 @@ import io.byssus.proto.views.v1.WatchDocumentsRequest;
 import io.byssus.runtime.Rpcs;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.runtime.kafka.Topics;
-import io.byssus.tables.TableName;
 import io.byssus.tables.ViewNames;
 import io.byssus.tables.subscriptions.SubscriptionHost;
 import io.byssus.views.spec.ViewSource;
@@ -50,6 +49,7 @@ public final class ViewService implements BindableService, AutoCloseable {
 
   private final KafkaClients kafka;
   private final StoredGenerations views;
+  private final ExpiringInputs expiring;
   private final Supplier<String> cluster;
   private final SubscriptionHost subscriptions;
   private final ExecutorService threads = Threads.pool("view-progress", MOST_CALLS, 0);
@@ -62,6 +62,7 @@ public final class ViewService implements BindableService, AutoCloseable {
   public ViewService(DispatcherContext context) {
     this.kafka = context.kafka();
     this.views = context.generations(ViewSpec.NAME);
+    this.expiring = new ExpiringInputs(context.controlPlane());
     this.cluster = context::clusterName;
     this.subscriptions = SubscriptionHost.of(context);
   }
@@ -89,7 +90,7 @@ public final class ViewService implements BindableService, AutoCloseable {
     fields.atMost("changes", request.getChangesCount(), MAX_CHANGES, "entries long");
     for (int i = 0; i < request.getChangesCount(); i++) {
       try {
-        TableName.parse(request.getChanges(i).getTable());
+        ViewProgress.table(request.getChanges(i));
       } catch (IllegalArgumentException e) {
         fields.problem("changes[" + i + "].table", "is " + e.getMessage());
       }
@@ -166,7 +167,8 @@ public final class ViewService implements BindableService, AutoCloseable {
   private <T> T run(String view, BooleanSupplier waits, Answer<T> answer) {
     try {
       String name = cluster.get();
-      var progress = new ViewProgress(topics(name), kafka, Clock.systemUTC(), name, views, view);
+      var progress =
+          new ViewProgress(topics(name), kafka, Clock.systemUTC(), name, views, expiring, view);
       return answer.of(progress, waits);
     } catch (InterruptedException | InterruptException e) {
       throw new ByssusException(ErrorCode.SHUTTING_DOWN, "this dispatcher is stopping", e);

@@ -3,6 +3,8 @@ package io.byssus.views.spec;
 import io.byssus.runtime.config.Section;
 import io.byssus.runtime.config.Setting;
 import io.byssus.tables.ChangeSourceSpec;
+import io.byssus.tables.TableInput;
+import io.byssus.tables.namespace.NamespaceOrigin;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -43,6 +45,7 @@ public record ViewJoin(
   private static final int MAX_LIMIT = 10_000;
   private static final int DEEPEST = 8;
   private static final int MAX_JOINS = 50;
+  private static final List<String> USER = List.of(NamespaceOrigin.PARTITION_KEY);
   private static final Pattern FIELD = Pattern.compile("[a-zA-Z_][a-zA-Z0-9_]*");
   private static final Pattern NOTHING = Pattern.compile("(?!)");
   private static final Pattern COLUMNS = Pattern.compile("[^, ]+( *, *[^, ]+)*");
@@ -64,7 +67,7 @@ public record ViewJoin(
    * @param check is given each join
    */
   static List<ViewJoin> readAll(Section spec, ViewTable above, TableCheck check) {
-    List<ViewJoin> joins = readAll(spec, above, check, 1);
+    List<ViewJoin> joins = readAll(spec, above, source(above, Optional.empty()), check, 1);
     long count = joins.stream().flatMap(ViewJoin::withNested).count();
     if (count > MAX_JOINS) {
       spec.problem(
@@ -78,7 +81,7 @@ public record ViewJoin(
   }
 
   private static List<ViewJoin> readAll(
-      Section spec, ViewTable above, TableCheck check, int depth) {
+      Section spec, ViewTable above, Optional<String> source, TableCheck check, int depth) {
     if (depth > DEEPEST) {
       // Also where an alias leads back to what it stands in.
       spec.matching(
@@ -86,7 +89,7 @@ public record ViewJoin(
       return List.of();
     }
     List<ViewJoin> joins =
-        spec.sections("joins", join -> read(join, above, check, depth))
+        spec.sections("joins", join -> read(join, above, source, check, depth))
             .about("the tables to join, at most " + DEEPEST + " levels deep")
             .orElse(List.of());
     Set<String> names = new HashSet<>();
@@ -108,17 +111,20 @@ public record ViewJoin(
     return joins;
   }
 
-  private static ViewJoin read(Section join, ViewTable above, TableCheck check, int depth) {
-    String from =
-        join.reference("from", ChangeSourceSpec.KIND.name())
-            .about("the change source of this table; by default that of the parent table")
-            .orElse(above.source());
+  private static ViewJoin read(
+      Section join, ViewTable above, Optional<String> source, TableCheck check, int depth) {
+    Optional<String> from =
+        join.string("from")
+            .about(
+                "the name of the ChangeSource that captures this table; by default that of the"
+                    + " nearest captured table above it")
+            .optional();
     Optional<String> one =
-        ViewTable.read(join, "one")
+        ViewTable.readJoined(join, "one")
             .about("the table to join, if each parent row references at most one of its rows")
             .optional();
     Optional<String> many =
-        ViewTable.read(join, "many")
+        ViewTable.readJoined(join, "many")
             .about(
                 "the table to join, if several of its rows can reference one parent row; the rows"
                     + " become a list")
@@ -131,15 +137,21 @@ public record ViewJoin(
               : "missing: set 'one' to a table that the parent row references, or 'many' to a"
                   + " table whose rows reference the parent row");
     }
-    ViewTable table = new ViewTable(from, one.or(() -> many).orElse("a.a"));
-    String name = name(join, table.table());
+    Optional<String> text = one.or(() -> many);
+    String key = one.isPresent() ? "one" : "many";
+    ViewTable table =
+        text.map(given -> table(join, key, given, from, source)).orElse(ViewTable.INVALID);
+    String name = name(join, table);
+    Setting<String> columns =
+        columns(join, "by")
+            .about(
+                "the foreign key column of the join. With 'one', it is a column of the parent"
+                    + " table; with 'many', it is a column of the joined table. Required, except"
+                    + " that 'many: KIND/NAME' defaults to _partition_key");
     List<String> by =
-        split(
-            columns(join, "by")
-                .about(
-                    "the foreign key column of the join. With 'one', it is a column of the parent"
-                        + " table; with 'many', it is a column of the joined table")
-                .required());
+        join.isDescribing() || many.filter(ViewTable::namesResults).isPresent()
+            ? columns.optional().map(ViewJoin::split).orElse(USER)
+            : split(columns.required());
     List<String> references =
         columns(join, "references")
             .about(
@@ -151,6 +163,9 @@ public record ViewJoin(
     if (!references.isEmpty() && references.size() != by.size()) {
       join.problem("references", "must name as many columns as 'by', which names " + by.size());
       references = List.of();
+    }
+    if (one.isPresent()) {
+      checkOne(join, table, references.isEmpty() ? by.size() == 1 : references.equals(USER));
     }
     ViewJoin joined =
         new ViewJoin(
@@ -174,9 +189,48 @@ public record ViewJoin(
                         + " default all")
                 .optional()
                 .orElse(UNLIMITED),
-            readAll(join, table, check, depth + 1));
+            readAll(join, table, source(table, source), check, depth + 1));
     check.checkJoin(join, joined, above);
     return joined;
+  }
+
+  /** The default change source of the joins below a table. */
+  private static Optional<String> source(ViewTable table, Optional<String> above) {
+    return table.isDerived() ? above : Optional.of(table.source());
+  }
+
+  private static ViewTable table(
+      Section join, String key, String text, Optional<String> from, Optional<String> inherited) {
+    if (ViewTable.namesResults(text)) {
+      if (from.isPresent()) {
+        join.problem("from", "is only allowed for a table of a change source; remove it");
+      }
+      return ViewTable.results(join, key, text).orElse(ViewTable.INVALID);
+    }
+    if (from.filter(ViewTable::namesResults).isPresent()) {
+      join.problem(
+          "from",
+          "must be the name of a change source; to join the results of a definition, remove it and"
+              + " write '%s: KIND/NAME'".formatted(key));
+      return ViewTable.INVALID;
+    }
+    from.ifPresent(name -> join.refer("from", ChangeSourceSpec.KIND.name(), name));
+    if (from.isEmpty() && inherited.isEmpty()) {
+      join.problem("from", "missing: set it to the change source that captures " + text);
+    }
+    return new ViewTable(from.or(() -> inherited).orElse(""), text);
+  }
+
+  /** Signals and sessions have no row with an empty sort key, so such a join matches nothing. */
+  private static void checkOne(Section join, ViewTable table, boolean byPartitionKey) {
+    if (byPartitionKey
+        && Set.of(TableInput.SIGNAL, TableInput.SESSION).contains(table.input().kind())) {
+      join.problem(
+          "one",
+          table.table()
+              + " has several rows for each user; for the latest, use 'many' with 'descending:"
+              + " true' and 'limit: 1'");
+    }
   }
 
   private static Setting<String> columns(Section join, String key) {
@@ -187,8 +241,8 @@ public record ViewJoin(
     return List.of(columns.trim().split(" *, *"));
   }
 
-  private static String name(Section join, String table) {
-    String own = table.substring(table.indexOf('.') + 1);
+  private static String name(Section join, ViewTable table) {
+    String own = table.name().table();
     String name =
         join.matching(
                 "name", FIELD, "a name of letters, digits and _ that does not start with a digit")

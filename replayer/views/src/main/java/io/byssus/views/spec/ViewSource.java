@@ -1,7 +1,10 @@
 package io.byssus.views.spec;
 
 import io.byssus.definitions.DefinitionName;
+import io.byssus.sinks.tracking.ExpiringCopy;
 import io.byssus.tables.ChangeTopics;
+import io.byssus.tables.DerivedTable;
+import io.byssus.tables.TableInput;
 import io.byssus.tables.TableName;
 import io.byssus.tables.TopicClock.Stage;
 import io.byssus.tables.ViewNames;
@@ -9,20 +12,22 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * What a view reads of one change source.
+ * What a generation of a view reads from one change source or other definition.
  *
- * @param name of the change source
- * @param generation which is read
- * @param topics of that generation
- * @param tables those that the view reads
+ * @param generation the generation of {@code input} that is read
+ * @param tables the tables that the view reads
+ * @param expires whether rows expire, so that the view reads them through an {@link ExpiringCopy}
  */
-public record ViewSource(String name, int generation, ChangeTopics topics, Set<TableName> tables) {
+public record ViewSource(
+    ViewNames view, DefinitionName input, int generation, Set<TableName> tables, boolean expires) {
   public ViewSource {
     tables = Set.copyOf(tables);
   }
@@ -30,48 +35,99 @@ public record ViewSource(String name, int generation, ChangeTopics topics, Set<T
   /**
    * The sources of a view.
    *
-   * @param generations which generation of each is read
+   * @param generations the generation of each input
+   * @param expires {@link #resultsExpire} for a generation of an input that is not a change source
    */
   public static List<ViewSource> of(
-      String cluster, ViewSpec view, Function<DefinitionName, Integer> generations) {
+      ViewNames view,
+      ViewSpec spec,
+      Map<DefinitionName, Integer> generations,
+      BiPredicate<DefinitionName, Integer> expires) {
     Map<DefinitionName, Set<TableName>> tables = new LinkedHashMap<>();
-    for (ViewTable table : view.tables().distinct().toList()) {
+    for (ViewTable table : spec.tables().distinct().toList()) {
       tables.computeIfAbsent(table.input(), none -> new LinkedHashSet<>()).add(table.name());
     }
     List<ViewSource> sources = new ArrayList<>();
     tables.forEach(
-        (input, own) ->
-            sources.add(
-                new ViewSource(
-                    input.name(),
-                    generations.apply(input),
-                    ChangeTopics.of(cluster, input.name(), generations.apply(input)),
-                    own)));
+        (input, own) -> {
+          int number = generations.get(input);
+          boolean copied = TableInput.isDerived(input) && expires.test(input, number);
+          sources.add(new ViewSource(view, input, number, own, copied));
+        });
     return sources;
   }
 
-  /** The way of a change of this source through the topics of a view, until it is served. */
-  public List<Stage> stages(ViewNames view, Function<String, List<TopicPartition>> find) {
-    List<TopicPartition> changes = new ArrayList<>();
+  /** Whether the results of a definition with this spec expire. */
+  public static boolean resultsExpire(Object spec) {
+    return spec instanceof DerivedTable table && table.rowAge().isPresent();
+  }
+
+  /** Identifies an input in the names of groups. No definition has a dot in its name. */
+  public static String id(DefinitionName input) {
+    return TableInput.isDerived(input)
+        ? input.kind().toLowerCase(Locale.ROOT) + "." + input.name()
+        : input.name();
+  }
+
+  /** The id and consumer group of the application that writes a view's copy of an input. */
+  public static String copier(ViewNames view, DefinitionName input) {
+    return view.prefix() + "expiry." + id(input);
+  }
+
+  /** Whether the input is not a change source. */
+  public boolean isDerived() {
+    return TableInput.isDerived(input);
+  }
+
+  /** The name that users write, which is also {@link ViewTable#source}. */
+  public String name() {
+    return isDerived() ? TableInput.derived(input).toString() : input.name();
+  }
+
+  /** The input's own topics. */
+  public ChangeTopics topics() {
+    return TableInput.topics(view.cluster(), input, generation);
+  }
+
+  /** The topics that {@link #indexers} read. */
+  public ChangeTopics indexedTopics() {
+    return expires ? ExpiringCopy.topics(copier(view, input)) : topics();
+  }
+
+  /** The consumer group that mirrors the rows. */
+  public String indexers() {
+    return view.indexers(id(input));
+  }
+
+  /** The stages from the input's topics until a document is served. */
+  public List<Stage> stages(Function<String, List<TopicPartition>> find) {
+    List<Stage> stages = new ArrayList<>();
+    if (expires) {
+      stages.add(new Stage(copier(view, input), partitions(topics(), find)));
+    }
+    stages.add(new Stage(indexers(), partitions(indexedTopics(), find)));
+    stages.add(new Stage(view.pagers(), find.apply(view.topics().topic(view.pages()))));
+    stages.add(new Stage(view.workers(), find.apply(view.notifications())));
+    stages.add(new Stage(view.sink(), find.apply(view.topics().topic(view.documents()))));
+    return stages;
+  }
+
+  private List<TopicPartition> partitions(
+      ChangeTopics topics, Function<String, List<TopicPartition>> find) {
+    List<TopicPartition> all = new ArrayList<>();
     for (TableName table : tables) {
       List<TopicPartition> partitions = find.apply(topics.topic(table));
       if (partitions.isEmpty()) {
         throw new IllegalStateException(
-            "ChangeSource "
-                + name
-                + " does not capture "
-                + table
-                + "; 'byssus describe ChangeSource "
-                + name
-                + "' shows if the table is withheld or cannot be captured; otherwise add it to the"
-                + " source's tables");
+            isDerived()
+                ? "the topic %s with the results of %s does not exist; see 'byssus describe %s'"
+                    .formatted(topics.topic(table), input, input)
+                : "%s does not capture %s; 'byssus describe %s' shows if the table is withheld or"
+                        .formatted(input, table, input)
+                    + " cannot be captured; otherwise add it to the source's tables");
       }
-      changes.addAll(partitions);
+      all.addAll(partitions);
     }
-    return List.of(
-        new Stage(view.indexers(name), changes),
-        new Stage(view.pagers(), find.apply(view.topics().topic(view.pages()))),
-        new Stage(view.workers(), find.apply(view.notifications())),
-        new Stage(view.sink(), find.apply(view.topics().topic(view.documents()))));
+    return all;
   }
 }

@@ -7,10 +7,13 @@ import io.byssus.definitions.Endpoints;
 import io.byssus.definitions.Needs;
 import io.byssus.proto.definitions.v1.Endpoint;
 import io.byssus.runtime.config.Section;
+import io.byssus.runtime.config.Setting;
 import io.byssus.runtime.config.SettingTree;
 import io.byssus.sinks.SinkSpec;
 import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.DerivedTable;
+import io.byssus.tables.TableInput;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -72,18 +75,12 @@ public record ViewSpec(
     @Override
     public ViewSpec read(Section spec) {
       spec.about("maintains a document for each row of a table, including its related rows");
-      String from = spec.reference("from", ChangeSourceSpec.KIND.name()).required();
-      var root =
-          new ViewTable(
-              from,
-              ViewTable.read(spec, "table")
-                  .about("the view's main table; each of its rows produces one document")
-                  .required());
+      ViewTable root = readRoot(spec);
       String where =
           RowExpression.read(
               spec,
               "where",
-              "a filter that selects the rows of 'table' that produce a document",
+              "a filter that selects the rows of the main table that produce a document",
               "true");
       check.checkRoot(spec, root, where);
       List<ViewJoin> joins = ViewJoin.readAll(spec, root, check);
@@ -113,10 +110,48 @@ public record ViewSpec(
               .orElse(USUAL_PARTITIONS));
     }
 
+    private static ViewTable readRoot(Section spec) {
+      String from = TableInput.setting(spec, "from").required();
+      Setting<String> table =
+          ViewTable.readRoot(spec, "table")
+              .about(
+                  "the view's main table, required if 'from' is a change source; each of its rows"
+                      + " produces one document");
+      if (ViewTable.namesResults(from)) {
+        Optional<ViewTable> results = ViewTable.results(spec, "from", from);
+        if (results.isPresent() && table.optional().isPresent()) {
+          spec.problem(
+              "table",
+              "is only allowed if 'from' is a change source; remove it, because "
+                  + results.get().table()
+                  + " is itself a table");
+        }
+        return results.orElse(ViewTable.INVALID);
+      }
+      if (!from.isEmpty()) {
+        spec.refer("from", ChangeSourceSpec.KIND.name(), from);
+      }
+      return spec.isDescribing() ? ViewTable.INVALID : new ViewTable(from, table.required());
+    }
+
+    @Override
+    public Map<String, Integer> settingFormats(ViewSpec spec) {
+      Map<String, Integer> formats = new LinkedHashMap<>();
+      if (spec.root().isDerived()) {
+        formats.put("from: " + spec.root().table(), TableInput.FORMAT);
+      }
+      spec.allJoins()
+          .filter(join -> join.table().isDerived())
+          .map(join -> (join.many() ? "many: " : "one: ") + join.table().table())
+          .forEach(setting -> formats.put(setting, TableInput.FORMAT));
+      return formats;
+    }
+
     @Override
     public Needs needs(String name, ViewSpec spec) {
       Needs needs = new Needs().serves(name);
       spec.function().ifPresent(needs::plugin);
+      spec.tables().filter(ViewTable::isDerived).map(ViewTable::input).forEach(needs::readsResults);
       return needs;
     }
 
@@ -124,6 +159,7 @@ public record ViewSpec(
     public List<Endpoint> reads(ViewSpec spec) {
       return spec.tables()
           .distinct()
+          .filter(each -> !each.isDerived())
           .map(each -> Endpoints.table(each.source(), each.table()))
           .toList();
     }

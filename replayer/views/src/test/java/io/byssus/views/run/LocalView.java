@@ -22,6 +22,7 @@ import io.byssus.views.pipeline.RowWeigher;
 import io.byssus.views.pipeline.ViewLayout;
 import io.byssus.views.pipeline.ViewPlan;
 import io.byssus.views.spec.ViewSpec;
+import io.byssus.views.spec.ViewTable;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -44,13 +45,12 @@ final class LocalView implements AutoCloseable {
   final MemoryRows store = new MemoryRows();
   final ViewPlan plan;
   final DocumentTemplate template;
-  private final Map<TableName, Integer> numbers = new HashMap<>();
   private final Set<RowKey> notified = new LinkedHashSet<>();
   private final List<CompletableFuture<Void>> walks = new ArrayList<>();
   private final Map<RowKey, String> served = new HashMap<>();
   private final PageFollower pages;
   private final DocumentBuilder builder;
-  private final RowTarget target;
+  private final Map<String, RowTarget> targets = new HashMap<>();
   private final SourceWeights weights;
 
   LocalView(SourceDatabases databases, String yaml) throws IOException {
@@ -62,21 +62,24 @@ final class LocalView implements AutoCloseable {
     ViewSpec spec = Definitions.readStored(yaml, ViewSpec.KIND);
     ViewLayout layout = ViewCatalog.read(spec, databases).layout(yaml, format);
     plan = new ViewPlan(spec, ViewLayout.fromJson(layout.toJson()));
-    plan.tables().forEach(table -> numbers.put(table.name(), numbers.size()));
     pages = new PageFollower(plan, store, this::take, PAGE_SIZE);
     template = new DocumentTemplate(spec.document(), Optional.empty(), layout.hasNumbers());
     builder = new DocumentBuilder(plan, store, template);
     weights = new SourceWeights(databases);
     var indexer = new RowIndexer(plan, store, this::take, PAGE_SIZE);
-    target =
-        new RowTarget(
-            numbers,
-            changes ->
-                CompletableFuture.runAsync(() -> indexer.index(List.of(changes)), Runnable::run),
-            new RowWeigher(plan, weights::of),
-            RowTarget.OldRows.of(plan, store, (table, sweep, reader) -> fail("scanned all rows")),
-            Runnable::run,
-            false);
+    for (ViewTable each : plan.tables()) {
+      targets.put(
+          each.table(),
+          new RowTarget(
+              Map.of(each.name(), plan.tables().indexOf(each)),
+              each.isDerived(),
+              changes ->
+                  CompletableFuture.runAsync(() -> indexer.index(List.of(changes)), Runnable::run),
+              new RowWeigher(plan, weights::of),
+              RowTarget.OldRows.of(plan, store, (table, sweep, reader) -> fail("scanned all rows")),
+              Runnable::run,
+              false));
+    }
   }
 
   private void take(Affected affected) {
@@ -84,13 +87,17 @@ final class LocalView implements AutoCloseable {
     affected.pages().forEach(page -> walks.add(pages.add(page)));
   }
 
+  private static String qualified(String table) {
+    return table.contains(".") || table.contains("/") ? table : "shop." + table;
+  }
+
   private static TablePartition partition(String table) {
-    TableName name = TableName.parse(table.contains(".") ? table : "shop." + table);
+    TableName name = new ViewTable(table, qualified(table)).name();
     return new TablePartition(name, 0, 1, true, true);
   }
 
   boolean reads(String table) {
-    return numbers.containsKey(partition(table).table());
+    return targets.containsKey(qualified(table));
   }
 
   /** Indexes consecutive changes of a table as one batch. */
@@ -105,12 +112,12 @@ final class LocalView implements AutoCloseable {
     changes.forEach(
         each -> Optional.ofNullable(latest.put(each.key(), each)).ifPresent(earlier::add));
     var batch = new RowChanges(List.copyOf(latest.values()), earlier);
-    return target.write(partition(table), batch).join();
+    return targets.get(qualified(table)).write(partition(table), batch).join();
   }
 
   /** Ends a snapshot of some partition keys. */
   void sweep(String table, Sweep sweep) {
-    target.sweep(partition(table), sweep).join();
+    targets.get(qualified(table)).sweep(partition(table), sweep).join();
   }
 
   /** Computes the notified documents, and returns all. */
