@@ -29,6 +29,7 @@ final class DefinitionNeedsTest {
           Sink | from: s, redis: {address: 'r:1', key: key.id, tls: {certificateFile: ca}} | write address/r:1, read secret/ca@r:1
           Sink | from: s, memcached: {addresses: ['m:1', 'n:2'], key: key.id} | write address/m:1, write address/n:2
           Sink | from: s, openSearch: {url: 'http://o'} | write address/o:80
+          Sink | from: Segment/g, openSearch: {url: 'http://o'} | read namespace/g, write address/o:80
           Sink | view: v, openSearch: {url: 'https://o', user: u, passwordFile: pw} | read namespace/v, read secret/pw@o:443
           Verification | sink: s | manage Sink/s
           View | from: s, table: a.b, class: a.B | manage namespace/x, read plugin/a.B

@@ -149,7 +149,8 @@ class DefinitionsTest {
         "9:1 metadata.name: missing",
         "9:7 kind: \"sink\" is not one of ChangeSource, Connector, Sink, Verification",
         "13:1 not YAML: expected the node content, but found '<stream end>'",
-        "19:3 spec.from: missing: set 'from' to a change source, or 'view' to a view",
+        "19:3 spec.from: missing: set 'from' to a change source, or to results such as"
+            + " Segment/NAME",
         "19:12 spec.tables: \"film\" is not DATABASE.TABLE, such as shop.orders or shop.* (for"
             + " PostgreSQL, SCHEMA.TABLE; for DynamoDB, dynamodb.TABLE)",
         "20:3 unknown setting spec.memory");

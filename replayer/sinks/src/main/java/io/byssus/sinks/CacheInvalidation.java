@@ -63,8 +63,45 @@ final class CacheInvalidation implements SinkTarget {
 
   @Override
   public CompletableFuture<List<RefusedRow>> write(TablePartition from, RowChanges changes) {
-    List<String> names = new ArrayList<>();
     List<RefusedRow> refused = new ArrayList<>();
+    List<String> names = names(from, changes, refused);
+    Executor later =
+        CompletableFuture.delayedExecutor(fillTime.toNanos(), TimeUnit.NANOSECONDS, threads);
+    return names.isEmpty()
+        ? CompletableFuture.completedFuture(refused)
+        : CompletableFuture.runAsync(() -> cache.delete(names), threads)
+            .thenRunAsync(() -> cache.delete(names), later)
+            .thenApply(done -> refused);
+  }
+
+  Duration fillTime() {
+    return fillTime;
+  }
+
+  /** A target that deletes each key once, in the caller's thread, and reports no dead letters. */
+  SinkTarget once() {
+    return new SinkTarget() {
+      @Override
+      public CompletableFuture<List<RefusedRow>> write(TablePartition from, RowChanges changes) {
+        List<String> names = names(from, changes, new ArrayList<>());
+        if (!names.isEmpty()) {
+          cache.delete(names);
+        }
+        return CompletableFuture.completedFuture(List.of());
+      }
+
+      @Override
+      public CompletableFuture<Void> sweep(TablePartition from, Sweep sweep) {
+        return CacheInvalidation.this.sweep(from, sweep);
+      }
+
+      @Override
+      public void close() {}
+    };
+  }
+
+  private List<String> names(TablePartition from, RowChanges changes, List<RefusedRow> refused) {
+    List<String> names = new ArrayList<>();
     for (RowChange row : changes.latest()) {
       try {
         String key = name.name(from.table(), row.columns());
@@ -75,13 +112,7 @@ final class CacheInvalidation implements SinkTarget {
         refused.add(new RefusedRow(row, e.getMessage()));
       }
     }
-    Executor later =
-        CompletableFuture.delayedExecutor(fillTime.toNanos(), TimeUnit.NANOSECONDS, threads);
-    return names.isEmpty()
-        ? CompletableFuture.completedFuture(refused)
-        : CompletableFuture.runAsync(() -> cache.delete(names), threads)
-            .thenRunAsync(() -> cache.delete(names), later)
-            .thenApply(done -> refused);
+    return names;
   }
 
   @Override

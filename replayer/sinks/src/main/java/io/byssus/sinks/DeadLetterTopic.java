@@ -6,6 +6,7 @@ import io.byssus.runtime.kafka.Topics;
 import io.byssus.wal.DeadLetterAppender;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.LongAdder;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,6 +23,7 @@ final class DeadLetterTopic implements DeadLetters {
   private final ReplayerContext context;
   private final String topic;
   private final Runnable counted;
+  private final LongAdder count = new LongAdder();
 
   // Guarded by this. Most sinks never have a dead letter.
   private CompletableFuture<DeadLetterAppender> appender;
@@ -41,6 +43,7 @@ final class DeadLetterTopic implements DeadLetters {
         .thenCompose(open -> open.append(record, why))
         .thenRun(
             () -> {
+              count.increment();
               counted.run();
               log.warn(
                   "Failed to write a record to its target, so it was moved to dead-letter topic {}."
@@ -50,6 +53,11 @@ final class DeadLetterTopic implements DeadLetters {
                   record.offset(),
                   why);
             });
+  }
+
+  /** How many dead letters this process has written. */
+  long count() {
+    return count.sum();
   }
 
   /** Shared by all; opened again where that failed. */

@@ -50,6 +50,7 @@ final class OpenSearchTarget implements SinkTarget {
   private final String writes;
 
   private final Duration rememberDeletes;
+  private final boolean derived;
   private final Function<TableName, String> aliases;
   private final Map<TableName, CompletableFuture<SearchIndex>> indexes = new ConcurrentHashMap<>();
   private final ScheduledExecutorService threads = Threads.scheduler("sink-search", THREADS);
@@ -59,13 +60,15 @@ final class OpenSearchTarget implements SinkTarget {
   /**
    * @param rememberDeletes longer than a sink can pause
    * @param aliases under which each table is served
+   * @param derived whether the tables consist of results
    */
   OpenSearchTarget(
       OpenSearchServer server,
       int generation,
       Supplier<Ownership> ownership,
       Duration rememberDeletes,
-      Function<TableName, String> aliases) {
+      Function<TableName, String> aliases,
+      boolean derived) {
     this.server = server;
     this.ownership = ownership;
     Ownership now = ownership.get();
@@ -75,6 +78,7 @@ final class OpenSearchTarget implements SinkTarget {
     this.writes = PREFIX + now.creatorName(generation) + tag + number + "-";
     this.rememberDeletes = rememberDeletes;
     this.aliases = aliases;
+    this.derived = derived;
   }
 
   /** A target as a definition describes it. */
@@ -85,7 +89,8 @@ final class OpenSearchTarget implements SinkTarget {
         names.generation(),
         context.ownership(),
         target.rememberDeletes(),
-        table -> spec.served(names.sink(), table));
+        table -> spec.served(names.sink(), table),
+        spec.derived().isPresent());
   }
 
   @Override
@@ -110,7 +115,7 @@ final class OpenSearchTarget implements SinkTarget {
   private SearchIndex open(TablePartition from) {
     String name = name(aliases.apply(from.table()));
     String alias = writes + aliases.apply(from.table());
-    SearchIndex index = new SearchIndex(server, name, alias);
+    SearchIndex index = new SearchIndex(server, name, alias, derived);
     if (!from.begun()) {
       Map<String, Object> wanted =
           Map.of(

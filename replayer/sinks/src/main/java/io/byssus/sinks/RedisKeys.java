@@ -1,7 +1,6 @@
 package io.byssus.sinks;
 
 import io.byssus.definitions.family.Ownership;
-import io.byssus.tables.TableName;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -14,7 +13,7 @@ import redis.clients.jedis.resps.ScanResult;
 
 /**
  * The keys that a sink in write mode keeps beside its rows. Each name ends with the tag of the
- * generation whose number it contains.
+ * cluster, except for those of generations from before cluster format 4.
  */
 final class RedisKeys {
   private static final String PREFIX = "byssus:";
@@ -23,17 +22,29 @@ final class RedisKeys {
 
   private RedisKeys() {}
 
-  /** The sorted set of the rows of one partition that came from a generation of the source. */
-  record RowSet(String key, int source, String table) {}
+  /**
+   * The sorted set of the rows of one partition that were written in one term.
+   *
+   * @param source the generation to which the topic belongs
+   * @param token of the term; empty if they were written without one
+   */
+  record RowSet(String key, int source, String table, String token) {}
 
-  static RowSet rowSet(String sink, int source, String tag, TableName table, int partition) {
-    String key = PREFIX + String.join(":", sink, "" + source, table.toString(), "" + partition);
-    return new RowSet(key + suffix(tag), source, table.toString());
+  static RowSet rowSet(String sink, int source, String token, String tag, TablePartition from) {
+    String table = from.table().toString();
+    String key = PREFIX + String.join(":", sink, "" + source, table, "" + from.partition());
+    String term = token.isEmpty() ? "" : ":t" + token;
+    return new RowSet(key + term + suffix(tag), source, table, token);
   }
 
   /** The key of {@link RedisRestarts}. */
-  static String server(String sink, int generation, String tag) {
-    return PREFIX + sink + ":server:" + generation + suffix(tag);
+  static String server(String sink, int generation) {
+    return PREFIX + sink + ":server:" + generation;
+  }
+
+  /** The key of {@link RedisTerms}. */
+  static String term(String sink, String tag) {
+    return PREFIX + sink + ":term" + suffix(tag);
   }
 
   private static String suffix(String tag) {
@@ -46,22 +57,23 @@ final class RedisKeys {
     return scan(redis, PREFIX, key -> !key.endsWith(own), 1).stream().findFirst();
   }
 
-  /** The sink's sets that this cluster owns, and to which no generation writes any more. */
-  static List<RowSet> abandoned(RedisServer redis, String sink, int source, Ownership ownership) {
+  /** The sink's sets that this cluster owns. */
+  static List<RowSet> rowSets(RedisServer redis, String sink, Ownership ownership) {
     String prefix = PREFIX + sink + ":";
     Pattern name =
         Pattern.compile(
-            Pattern.quote(prefix) + "([0-9]{1,9}):(.+):[0-9]+(?:@(" + Ownership.TAG + "))?");
+            Pattern.quote(prefix)
+                + "([0-9]{1,9}):(.+):[0-9]+(?::t([0-9a-f]{16}))?(?:@("
+                + Ownership.TAG
+                + "))?");
     List<RowSet> sets = new ArrayList<>();
     for (String key : scan(redis, prefix, any -> true, MAX_ROW_SETS)) {
       Matcher parts = name.matcher(key);
       if (parts.matches()) {
         int number = Integer.parseInt(parts.group(1));
-        String tag = Objects.requireNonNullElse(parts.group(3), "");
-        boolean runs =
-            ownership.isStored(number, tag) && !ownership.generations().get(number).frozen();
-        if (number < source && !runs && ownership.owns(number, tag)) {
-          sets.add(new RowSet(key, number, parts.group(2)));
+        if (ownership.owns(number, Objects.requireNonNullElse(parts.group(4), ""))) {
+          String token = Objects.requireNonNullElse(parts.group(3), "");
+          sets.add(new RowSet(key, number, parts.group(2), token));
         }
       }
     }

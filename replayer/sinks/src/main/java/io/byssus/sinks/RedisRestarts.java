@@ -10,7 +10,7 @@ import redis.clients.jedis.util.SafeEncoder;
 /**
  * Detects that Redis may have lost acknowledged writes: it restarted from an older dump, a replica
  * took over, or it was flushed. A key in Redis names the server process that has received all
- * writes since the last repair. Thread-safe.
+ * writes since the last repair. For sinks without {@linkplain RedisTerms terms}. Thread-safe.
  */
 final class RedisRestarts {
   private static final Pattern RUN_ID = Pattern.compile("run_id:(\\w+)");
@@ -50,7 +50,8 @@ final class RedisRestarts {
     }
   }
 
-  private static String runId(JedisPooled redis) {
+  /** Identifies the process of the server. */
+  static String runId(JedisPooled redis) {
     try {
       Object info = redis.sendCommand(Protocol.Command.INFO, "server");
       Matcher id = RUN_ID.matcher(SafeEncoder.encode((byte[]) info));

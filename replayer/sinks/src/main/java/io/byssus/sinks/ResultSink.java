@@ -10,10 +10,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import org.apache.kafka.common.TopicPartition;
 
 /**
  * Carries the topics of a generation to a target: those of a change source, or results in the same
@@ -21,9 +21,8 @@ import java.util.function.Predicate;
  */
 public final class ResultSink implements AutoCloseable {
   private final SinkTarget target;
-  private final DeadLetters deadLetters;
+  private final DeadLetterTopic deadLetters;
   private final SinkLoop loop;
-  private final LongAdder buried = new LongAdder();
   private volatile Consumer<Duration> latencies = latency -> {};
 
   /**
@@ -35,18 +34,10 @@ public final class ResultSink implements AutoCloseable {
       ChangeTopics topics,
       Predicate<TableName> tables,
       Function<Consumer<Duration>, SinkTarget> target,
-      String deadLetters,
-      Runnable onDeadLetter,
+      DeadLetterTopic deadLetters,
       ReplayerContext context) {
     this.target = target.apply(this::measured);
-    this.deadLetters =
-        new DeadLetterTopic(
-            context,
-            deadLetters,
-            () -> {
-              buried.increment();
-              onDeadLetter.run();
-            });
+    this.deadLetters = deadLetters;
     this.loop =
         new SinkLoop(
             context.kafka(),
@@ -87,7 +78,13 @@ public final class ResultSink implements AutoCloseable {
     String application = topics.prefix().substring(0, topics.prefix().length() - 1);
     var backup = new OffsetBackup(context.kafka(), context.clusterName(), application);
     return new ResultSink(
-            group, backup, topics, namespaces::containsKey, target, deadLetters, () -> {}, context)
+            group,
+            backup,
+            topics,
+            namespaces::containsKey,
+            target,
+            new DeadLetterTopic(context, deadLetters, () -> {}),
+            context)
         .start();
   }
 
@@ -108,7 +105,13 @@ public final class ResultSink implements AutoCloseable {
       String deadLetters,
       ReplayerContext context) {
     return new ResultSink(
-            group, backup, topics, tables, measured -> target, deadLetters, () -> {}, context)
+            group,
+            backup,
+            topics,
+            tables,
+            measured -> target,
+            new DeadLetterTopic(context, deadLetters, () -> {}),
+            context)
         .start();
   }
 
@@ -130,7 +133,12 @@ public final class ResultSink implements AutoCloseable {
 
   /** How many dead letters this process has written. */
   public long deadLetters() {
-    return buried.sum();
+    return deadLetters.count();
+  }
+
+  /** The partitions that this process reads. */
+  Set<TopicPartition> assigned() {
+    return loop.report().assigned();
   }
 
   /** What this process carries. */

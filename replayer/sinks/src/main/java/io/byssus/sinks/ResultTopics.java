@@ -19,7 +19,7 @@ public final class ResultTopics {
   private static final long WEEK_MILLIS = TimeUnit.DAYS.toMillis(7);
 
   /** How topics of results are created. */
-  public static final Map<String, String> SETTINGS = results();
+  public static final Map<String, String> SETTINGS = StreamsSettings.TABLE;
 
   private ResultTopics() {}
 
@@ -36,15 +36,6 @@ public final class ResultTopics {
           settings.put("retention.ms", String.valueOf(longest.toMillis() + WEEK_MILLIS));
         });
     return settings;
-  }
-
-  private static Map<String, String> results() {
-    Map<String, String> results = new HashMap<>(StreamsSettings.KEPT);
-    results.put("cleanup.policy", "compact");
-    // A reader that is at most a week behind finds every result and every deletion.
-    results.put("min.compaction.lag.ms", String.valueOf(WEEK_MILLIS));
-    results.put("delete.retention.ms", String.valueOf(WEEK_MILLIS));
-    return Map.copyOf(results);
   }
 
   /**

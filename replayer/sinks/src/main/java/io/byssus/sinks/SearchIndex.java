@@ -45,23 +45,26 @@ final class SearchIndex {
   private final OpenSearchServer server;
   private final String name;
   private final String alias;
+  private final String versionRule;
 
   /**
    * @param alias by which it is written to: an index that was deleted would be created anew by a
    *     write to its own name
+   * @param derived whether it holds results. A replay repeats the version with which a refused
+   *     result was deleted; captured rows must lose against a sweep of their version instead
    */
-  SearchIndex(OpenSearchServer server, String name, String alias) {
+  SearchIndex(OpenSearchServer server, String name, String alias, boolean derived) {
     this.server = server;
     this.name = name;
     this.alias = alias;
+    this.versionRule = derived ? "external_gte" : "external";
   }
 
   /** What is asked for one row, and the row. */
   private record Operation(RowChange row, boolean deletes, ByteString lines) {
-    static Operation of(RowChange row) {
+    static Operation of(RowChange row, String rule) {
       return row.state() instanceof TableRecord.Written written
-          ? new Operation(
-              row, false, action("index", row, "external").concat(written.row()).concat(END))
+          ? new Operation(row, false, action("index", row, rule).concat(written.row()).concat(END))
           : deletion(row);
     }
 
@@ -92,7 +95,7 @@ final class SearchIndex {
             new RefusedRow(
                 row, "it has " + large.bytes() + " bytes as JSON, which is too large to capture"));
       }
-      operations.add(Operation.of(row));
+      operations.add(Operation.of(row, versionRule));
     }
     return send(operations)
         .thenCompose(
@@ -213,7 +216,7 @@ final class SearchIndex {
         RowChange row =
             new RowChange(
                 key, new TableRecord.Deleted(key), sweep.until() - 1, ByteString.EMPTY, 0);
-        deletions.add(Operation.of(row));
+        deletions.add(Operation.deletion(row));
       }
     }
     send(deletions).join();

@@ -14,6 +14,7 @@ import io.byssus.sinks.SinkSpec.OpenSearch;
 import io.byssus.sinks.SinkSpec.Redis;
 import io.byssus.sinks.SinkSpec.Target;
 import io.byssus.tables.ChangeSourceSpec;
+import io.byssus.tables.DerivedTable;
 import io.byssus.tables.TableInput;
 import io.byssus.tables.TableName;
 import io.byssus.tables.TablePattern;
@@ -36,7 +37,7 @@ final class SinkKind implements DefinitionKind<SinkSpec> {
   @Override
   public SinkSpec read(Section spec) {
     spec.about(
-        "writes captured changes, or the documents of a view, to Byssus namespaces, OpenSearch,"
+        "writes captured changes, or the results of a definition, to Byssus namespaces, OpenSearch,"
             + " Redis or Memcached");
     Optional<String> source = TableInput.setting(spec, "from").optional();
     Optional<DefinitionName> from =
@@ -47,7 +48,7 @@ final class SinkKind implements DefinitionKind<SinkSpec> {
           source.isPresent() ? "view" : "from",
           source.isPresent()
               ? "only one of 'from' and 'view' may be set"
-              : "missing: set 'from' to a change source, or 'view' to a view");
+              : "missing: set 'from' to a change source, or to results such as Segment/NAME");
     }
     List<String> tables =
         TablePattern.tables(spec, "tables")
@@ -70,12 +71,27 @@ final class SinkKind implements DefinitionKind<SinkSpec> {
     if (view.isPresent() && target instanceof Namespaces) {
       spec.problem("view", "is already readable as a namespace; choose another target");
     }
+    Optional<TableInput> results = from.filter(TableInput::isDerived).map(TableInput::derived);
+    if (results.isPresent() && !tables.isEmpty()) {
+      spec.problem(
+          "tables", "is only allowed with a change source: " + results.get() + " is one table");
+    }
+    if (results.isPresent() && target instanceof Namespaces) {
+      spec.problem(
+          "from", results.get() + " is already readable as a namespace; choose another target");
+    }
     return new SinkSpec(
         view.map(name -> new DefinitionName(SinkSpec.VIEW, name))
             .or(() -> from)
             .orElseGet(() -> new DefinitionName(SOURCE, "")),
         tables,
-        target);
+        target,
+        source.filter(text -> text.contains("/")).isPresent());
+  }
+
+  @Override
+  public Map<String, Integer> settingFormats(SinkSpec spec) {
+    return spec.namesKind() ? Map.of("from", TableInput.FORMAT) : Map.of();
   }
 
   @Override
@@ -86,7 +102,7 @@ final class SinkKind implements DefinitionKind<SinkSpec> {
   @Override
   public List<Endpoint> reads(SinkSpec spec) {
     List<String> tables = spec.tables().isEmpty() ? List.of("*.*") : spec.tables();
-    return spec.ofView() ? List.of() : Endpoints.tables(spec.from().name(), tables);
+    return spec.derived().isPresent() ? List.of() : Endpoints.tables(spec.from().name(), tables);
   }
 
   @Override
@@ -110,7 +126,7 @@ final class SinkKind implements DefinitionKind<SinkSpec> {
 
   @Override
   public void check(String name, SinkSpec value, Section spec) {
-    if (!(value.target() instanceof Named named) || value.ofView()) {
+    if (!(value.target() instanceof Named named) || value.derived().isPresent()) {
       return;
     }
     String target = named instanceof OpenSearch ? OPEN_SEARCH : "namespaces";
@@ -148,6 +164,9 @@ final class SinkKind implements DefinitionKind<SinkSpec> {
 
   @Override
   public List<String> warnings(SinkSpec spec, Map<DefinitionName, Object> inputs) {
+    if (inputs.get(spec.from()) instanceof DerivedTable results) {
+      return results.whyNoTable().map(why -> spec.from() + ": " + why).stream().toList();
+    }
     return inputs.get(spec.from()) instanceof ChangeSourceSpec captured
         ? spec.tables().stream()
             .filter(table -> !TablePattern.isPattern(table))

@@ -8,6 +8,7 @@ import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.tables.ChangeTopics;
 import io.byssus.tables.DocumentNotifications;
+import io.byssus.tables.RowKey;
 import io.byssus.tables.SnapshotRequest;
 import io.byssus.tables.SnapshotRequests;
 import io.byssus.tables.TableName;
@@ -17,16 +18,20 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
@@ -38,7 +43,8 @@ import org.apache.kafka.common.header.Header;
  *
  * <p>They are replayed by a snapshot of their rows. Written as they stand here, they could bring a
  * row back that was changed or deleted since, and what is too large is not in them at all. Where
- * they are documents of a view, those are computed anew instead.
+ * they are documents of a view, those are computed anew instead. Other results have no snapshots,
+ * so the sink is asked to read their rows from its topic again.
  */
 public final class SinkLetters {
   /** How many are replayed with one call. */
@@ -82,6 +88,7 @@ public final class SinkLetters {
     Map<String, Set<String>> rows = new TreeMap<>();
     List<ProducerRecord<byte[], byte[]>> documents = new ArrayList<>();
     long[] letters = new long[1];
+    boolean[] ofResults = new boolean[1];
     Reached reached =
         read(
             topic,
@@ -93,12 +100,18 @@ public final class SinkLetters {
               Optional<String> notifications = DocumentNotifications.beside(from);
               if (notifications.isPresent()) {
                 documents.add(notification(notifications.get(), letter));
+              } else if (!from.startsWith(ChangeTopics.ofTable(from).cluster() + ".changes.")) {
+                ofResults[0] = true;
               } else {
                 addRow(letter, rows.computeIfAbsent(from, t -> new TreeSet<>()));
               }
             });
     if (letters[0] == 0) {
       return 0;
+    }
+    if (ofResults[0]) {
+      requestReplay(topic, reached.next());
+      return letters[0];
     }
     Map<ChangeTopics, List<SnapshotRequest>> requests = new HashMap<>();
     rows.forEach(
@@ -115,6 +128,47 @@ public final class SinkLetters {
     send(documents);
     delete(topic, reached.next());
     return letters[0];
+  }
+
+  /** The group whose offset in a topic of dead letters asks the sink to replay the earlier ones. */
+  static String replays(String topic) {
+    return topic + ".replays";
+  }
+
+  private void requestReplay(String topic, long before) {
+    var offset = Map.of(new TopicPartition(topic, 0), new OffsetAndMetadata(before));
+    try (Admin admin = kafka.admin(CLIENT_ID)) {
+      Topics.get(
+          admin.alterConsumerGroupOffsets(replays(topic), offset).all(),
+          "request a replay of topic " + topic);
+    } catch (KafkaException e) {
+      throw unavailable(e);
+    }
+  }
+
+  /**
+   * Replays the letters of results for which {@link #replay} was called, and then deletes them.
+   *
+   * @param rewrite writes the current state of rows, given the number of their partition
+   */
+  void replayRequested(String topic, Topics topics, BiConsumer<Integer, Set<RowKey>> rewrite) {
+    TopicPartition only = new TopicPartition(topic, 0);
+    long before = topics.committed(replays(topic)).getOrDefault(only, 0L);
+    long first = before == 0 ? 0 : topics.offsets(List.of(only), OffsetSpec.earliest()).get(only);
+    if (first >= before) {
+      return;
+    }
+    Map<Integer, Set<RowKey>> rows = new TreeMap<>();
+    read(
+        topic,
+        first,
+        (int) (before - first),
+        letter -> {
+          int partition = Integer.parseInt(header(letter, "partition"));
+          rowOf(letter).ifPresent(rows.computeIfAbsent(partition, p -> new HashSet<>())::add);
+        });
+    rows.forEach(rewrite);
+    delete(topic, before);
   }
 
   /** A document and its notification stand in partitions of one number. */
@@ -143,13 +197,16 @@ public final class SinkLetters {
     if (keys.size() > SnapshotRequest.MAX_KEYS) {
       return;
     }
+    keys.add(rowOf(letter).map(RowKey::partitionKey).orElse(""));
+  }
+
+  private static Optional<RowKey> rowOf(ConsumerRecord<byte[], byte[]> letter) {
     try {
-      keys.add(
-          TableRecordReader.read(letter.key(), null) instanceof TableRecord.Deleted row
-              ? row.key().partitionKey()
-              : "");
+      return TableRecordReader.read(letter.key(), null) instanceof TableRecord.Deleted row
+          ? Optional.of(row.key())
+          : Optional.empty();
     } catch (IllegalArgumentException e) {
-      keys.add("");
+      return Optional.empty();
     }
   }
 
@@ -207,8 +264,14 @@ public final class SinkLetters {
 
   private static DeadLetter letter(ConsumerRecord<byte[], byte[]> record) {
     String table = header(record, "topic");
+    // The topic of a sink's own copy has a longer prefix than others.
+    int name = table.lastIndexOf('.', table.lastIndexOf('.') - 1) + 1;
     return DeadLetter.newBuilder()
-        .setTable(ChangeTopics.ofTable(table).table(table).map(TableName::toString).orElse(table))
+        .setTable(
+            new ChangeTopics(table.substring(0, name))
+                .table(table)
+                .map(TableName::toString)
+                .orElse(table))
         .setKey(record.key() == null ? "" : new String(record.key(), StandardCharsets.UTF_8))
         .setReason(header(record, "why"))
         .setFoundMs(record.timestamp())

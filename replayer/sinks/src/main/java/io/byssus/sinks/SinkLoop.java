@@ -343,7 +343,7 @@ final class SinkLoop implements AutoCloseable {
         !sources.isEmpty()
             && sources.stream().allMatch(source -> offsets.arrived().contains(source.topic()));
     List<PartStatus> parts = SinkReport.parts(partitions, consumer, missed::isUnrepaired);
-    report = new SinkReport(parts, complete, report.ready() || ready);
+    report = new SinkReport(parts, complete, report.ready() || ready, partitions.keySet());
   }
 
   /** Finds the tables' topics, and subscribes to those that are new. */

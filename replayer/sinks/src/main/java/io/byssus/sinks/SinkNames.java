@@ -31,6 +31,11 @@ public record SinkNames(String cluster, String sink, int generation) {
     return cluster + ".sink." + sink + "." + generation;
   }
 
+  /** The application that copies an input whose rows expire. */
+  String expiry() {
+    return group() + ".expiry";
+  }
+
   /** The topic of the records that cannot be carried. */
   String deadLetters() {
     return SinkLetters.topic(cluster, sink, generation);

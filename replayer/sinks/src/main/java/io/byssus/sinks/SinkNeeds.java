@@ -14,7 +14,7 @@ final class SinkNeeds {
 
   static Needs of(String name, SinkSpec spec) {
     Needs needs = new Needs();
-    if (spec.ofView()) {
+    if (spec.derived().isPresent()) {
       needs.readsResults(spec.from());
     }
     if (spec.target() instanceof SinkSpec.OpenSearch search) {

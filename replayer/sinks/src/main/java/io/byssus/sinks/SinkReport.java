@@ -16,19 +16,22 @@ import org.apache.kafka.common.TopicPartition;
  * @param parts what this process carries
  * @param complete the tables of which the target has every row, from any process
  * @param ready whether those are all tables that there are
+ * @param assigned the partitions that this process reads
  */
-record SinkReport(List<PartStatus> parts, Set<TableName> complete, boolean ready) {
-  static final SinkReport NOTHING_YET = new SinkReport(List.of(), Set.of(), false);
+record SinkReport(
+    List<PartStatus> parts, Set<TableName> complete, boolean ready, Set<TopicPartition> assigned) {
+  static final SinkReport NOTHING_YET = new SinkReport(List.of(), Set.of(), false, Set.of());
 
   SinkReport {
     parts = List.copyOf(parts);
     complete = Set.copyOf(complete);
+    assigned = Set.copyOf(assigned);
   }
 
   /** This report after the consumer has failed. Complete tables stay complete. */
   SinkReport failed(Throwable failure) {
     PartStatus sink = PartStatus.newBuilder().setPart("sink").setError(failure.toString()).build();
-    return new SinkReport(List.of(sink), complete, ready);
+    return new SinkReport(List.of(sink), complete, ready, Set.of());
   }
 
   /**
@@ -61,8 +64,8 @@ record SinkReport(List<PartStatus> parts, Set<TableName> complete, boolean ready
             part.addWarnings(
                 "processing fell more than a week behind, so Kafka may have compacted deletions"
                     + " before they were read, and deleted rows may remain in the results. To"
-                    + " repair a view, run byssus views verify --repair. To repair a sink of a"
-                    + " view, delete the sink and apply it again");
+                    + " repair a view, run byssus views verify --repair. To repair a sink of"
+                    + " results, delete the sink and apply it again");
           }
           if (!partition.isComplete()) {
             part.setProgress("first load");

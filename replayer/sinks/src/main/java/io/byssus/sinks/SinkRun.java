@@ -3,6 +3,7 @@ package io.byssus.sinks;
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.toList;
 
+import io.byssus.client.definitions.GenerationDescription;
 import io.byssus.definitions.family.GenerationRun;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.RunnableGeneration;
@@ -13,19 +14,21 @@ import io.byssus.proto.internal.v1.GenerationReport;
 import io.byssus.replayer.OffsetBackup;
 import io.byssus.replayer.streams.StreamsRemoval;
 import io.byssus.runtime.kafka.Topics;
-import io.byssus.tables.ChangeTopics;
+import io.byssus.sinks.tracking.TrackerRun;
 import io.byssus.tables.KeyExpression;
 import io.byssus.tables.SnapshotRequest;
 import io.byssus.tables.SnapshotRequests;
+import io.byssus.tables.TableInput;
 import io.byssus.tables.TableName;
 import io.byssus.tables.TablePatterns;
-import io.byssus.tables.ViewNames;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListSet;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InterruptException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,37 +39,54 @@ public final class SinkRun implements GenerationRun {
 
   private final SinkNames names;
   private final SinkSpec spec;
+  private final ReplayerContext context;
+  private final SinkInput input;
   private final SinkTarget target;
   private final OffsetBackup backup;
   private final ResultSink sink;
+  private final Optional<ResultRepairLoop> repairs;
+  private final Optional<TrackerRun> copy;
 
   /** The entries of {@code tables} that no captured table has matched so far. */
   private final Set<String> unmatched = new ConcurrentSkipListSet<>();
 
   private volatile String unserved = "";
+  private volatile String progress = "";
 
   private SinkRun(RunnableGeneration generation, ReplayerContext context) {
+    this.context = context;
     spec = (SinkSpec) generation.spec();
-    if (!spec.ofView()) {
-      unmatched.addAll(spec.tables());
-    }
+    unmatched.addAll(spec.tables());
     names = SinkNames.of(generation, context);
-    int source = generation.inputs().get(spec.from());
-    ViewNames view = new ViewNames(context.clusterName(), spec.from().name(), source);
-    target = target(spec, names, source, context);
+    input = SinkInput.of(spec, names, generation.inputs().get(spec.from()), context);
     backup = new OffsetBackup(context.kafka(), context.clusterName(), names.group());
+    var deadLetters =
+        new DeadLetterTopic(
+            context,
+            names.deadLetters(),
+            context.metrics().counter("byssus.sink.dead.letters", "sink", names.sink())::increment);
+    var history =
+        new TopicHistory(
+            context.kafka(), input.topics(), this::carries, this::assigned, deadLetters);
+    target = target(history);
     sink =
         new ResultSink(
             names.group(),
             backup,
-            spec.ofView()
-                ? view.topics()
-                : ChangeTopics.of(context.clusterName(), spec.from().name(), source),
-            spec.ofView() ? view.documents()::equals : this::carries,
+            input.topics(),
+            this::carries,
             measured -> target,
-            names.deadLetters(),
-            context.metrics().counter("byssus.sink.dead.letters", "sink", names.sink())::increment,
+            deadLetters,
             context);
+    // A view replays its sinks' dead letters itself.
+    repairs =
+        spec.derived()
+            .filter(
+                table ->
+                    !table.from().kind().equals(TableInput.VIEW)
+                        || target instanceof CacheInvalidation)
+            .map(table -> new ResultRepairLoop(names, history, target, this::generations, context));
+    copy = input.copy().map(plan -> TrackerRun.start(plan, context));
   }
 
   /** Starts it. Only a restored cluster contacts the target first. */
@@ -75,11 +95,19 @@ public final class SinkRun implements GenerationRun {
         (SinkSpec) generation.spec(), SinkNames.of(generation, context), context);
     SinkRun run = new SinkRun(generation, context);
     run.sink.start();
+    run.repairs.ifPresent(ResultRepairLoop::start);
     return run;
   }
 
-  private static SinkTarget target(
-      SinkSpec spec, SinkNames names, int source, ReplayerContext context) {
+  private Set<TopicPartition> assigned() {
+    return sink.assigned();
+  }
+
+  private List<GenerationDescription> generations() {
+    return context.client().definitions().get(TableInput.SINK, names.sink()).generations();
+  }
+
+  private SinkTarget target(TableHistory history) {
     if (spec.target() instanceof SinkSpec.OpenSearch) {
       return OpenSearchTarget.of(spec, names, context);
     }
@@ -90,16 +118,17 @@ public final class SinkRun implements GenerationRun {
           ? new RedisRows(
               server,
               name,
-              names.sink(),
-              source,
+              names,
+              input.generation(),
               context.ownership(),
-              new RedisRestarts(
-                  server,
-                  RedisKeys.server(
-                      names.sink(),
+              () ->
+                  RedisRole.of(
                       names.generation(),
-                      context.ownership().get().tag(names.generation())),
-                  () -> writeAgain(spec, source, context)))
+                      redis,
+                      generations(),
+                      () -> backup.isEmpty(names.group())),
+              history,
+              spec.derived().isPresent() ? Optional.empty() : Optional.of(this::requestSnapshots))
           : new CacheInvalidation(server, name, redis.fillTime());
     }
     if (spec.target() instanceof SinkSpec.Memcached memcached) {
@@ -111,25 +140,19 @@ public final class SinkRun implements GenerationRun {
     return new NamespaceTarget(context.client(), names::namespace);
   }
 
-  /** Requests a snapshot of each table of a sink. A view has no snapshots. */
-  private static void writeAgain(SinkSpec spec, int source, ReplayerContext context) {
-    if (spec.ofView()) {
-      throw new IllegalStateException(
-          "Redis has restarted, failed over or was flushed, and may have lost changes; delete the"
-              + " sink and apply it again");
-    }
-    ChangeTopics changes = ChangeTopics.of(context.clusterName(), spec.from().name(), source);
+  /** Requests a snapshot of each captured table of the sink. */
+  private void requestSnapshots() {
     try (Topics topics = context.kafka().topics(context.clusterName())) {
       List<SnapshotRequest> requests =
           topics.names().stream()
-              .map(changes::table)
+              .map(input.topics()::table)
               .filter(table -> table.filter(spec::carries).isPresent())
               .map(table -> new SnapshotRequest(table, List.of()))
               .toList();
       log.warn(
           "Requesting new snapshots from change source {}, because Redis may have lost changes",
           spec.from().name());
-      new SnapshotRequests(context.kafka()).add(changes, requests);
+      new SnapshotRequests(context.kafka()).add(input.topics(), requests);
     } catch (InterruptedException e) {
       throw new InterruptException(e);
     }
@@ -144,7 +167,13 @@ public final class SinkRun implements GenerationRun {
             .map(namespace -> namespace.settings().name())
             .filter(name -> name.startsWith(names.namespacePrefix()))
             .toList();
-    StreamsRemoval.remove(context, names.group(), List.of(names.group()), namespaces);
+    List<String> groups = new ArrayList<>(List.of(names.group()));
+    if (spec.derived().isPresent()) {
+      // The input may be gone, so it cannot be asked whether its rows expire.
+      TrackerRun.remove(names.expiry(), context);
+      groups.addAll(ResultRepairLoop.groups(names));
+    }
+    StreamsRemoval.remove(context, names.group(), groups, namespaces);
     if (spec.target() instanceof SinkSpec.OpenSearch) {
       SharedTargets.removeIndexes(
           names, context.ownership().get(), () -> OpenSearchTarget.of(spec, names, context));
@@ -154,11 +183,11 @@ public final class SinkRun implements GenerationRun {
   @Override
   public void follow(GenerationState state) {
     unserved = state == GenerationState.SERVING ? target.serve(sink.complete()) : "";
+    progress = state == GenerationState.SERVING ? target.progress() : "";
   }
 
   @Override
   public GenerationReport report() {
-
     // Read first, so that a ready report names every table.
     boolean ready = sink.ready();
     GenerationReport.Builder all =
@@ -172,6 +201,14 @@ public final class SinkRun implements GenerationRun {
       all.addParts(
           unserved(spec.target() instanceof SinkSpec.Redis ? "redis" : "aliases", unserved));
     }
+    if (!progress.isEmpty()) {
+      all.addPartsBuilder().setPart("rewrite").setRunning(true).setProgress(progress);
+    }
+    copy.ifPresent(run -> all.addParts(run.status("expiry")));
+    repairs
+        .map(ResultRepairLoop::problem)
+        .filter(problem -> !problem.isEmpty())
+        .ifPresent(problem -> all.addParts(unserved("repair", problem)));
     if (sink.deadLetters() > 0) {
       all.addParts(
           PartStatus.newBuilder()
@@ -195,6 +232,9 @@ public final class SinkRun implements GenerationRun {
   }
 
   private boolean carries(TableName captured) {
+    if (spec.derived().isPresent()) {
+      return spec.derived().get().table().equals(captured);
+    }
     unmatched.removeIf(entry -> new TablePatterns(List.of(entry)).match(captured));
     return spec.carries(captured);
   }
@@ -234,6 +274,8 @@ public final class SinkRun implements GenerationRun {
 
   @Override
   public void close() {
+    repairs.ifPresent(ResultRepairLoop::close);
     sink.close();
+    copy.ifPresent(TrackerRun::close);
   }
 }

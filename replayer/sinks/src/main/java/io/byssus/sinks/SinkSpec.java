@@ -13,20 +13,23 @@ import io.byssus.tables.origin.Tls;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Where captured changes, or the documents of a view, are carried to.
+ * Where captured changes, or the results of a definition, are written.
  *
- * @param from the change source, or the view
+ * @param from the change source, or the definition whose results are written
  * @param tables which of the source's tables: {@code DATABASE.TABLE}, in which * stands for any
  *     characters; empty: all
  * @param target where to
+ * @param namesKind whether {@code from} was written as KIND/NAME, which earlier releases cannot
+ *     read. Specs that differ only in this are equal
  */
-public record SinkSpec(DefinitionName from, List<String> tables, Target target) {
+public record SinkSpec(DefinitionName from, List<String> tables, Target target, boolean namesKind) {
   /** The kind of definitions whose documents can be carried. */
-  public static final String VIEW = "View";
+  public static final String VIEW = TableInput.VIEW;
 
   /** Its kind. */
   public static final DefinitionKind<SinkSpec> KIND = new SinkKind();
@@ -41,6 +44,24 @@ public record SinkSpec(DefinitionName from, List<String> tables, Target target) 
     tables = List.copyOf(tables);
   }
 
+  /** A spec whose text does not name the kind of its input. */
+  public SinkSpec(DefinitionName from, List<String> tables, Target target) {
+    this(from, tables, target, false);
+  }
+
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof SinkSpec spec
+        && from.equals(spec.from)
+        && tables.equals(spec.tables)
+        && target.equals(spec.target);
+  }
+
+  @Override
+  public int hashCode() {
+    return Objects.hash(from, tables, target);
+  }
+
   /** Whether a table of the change source is carried. */
   public boolean carries(TableName table) {
     return new TablePatterns(tables).match(table);
@@ -49,11 +70,6 @@ public record SinkSpec(DefinitionName from, List<String> tables, Target target) 
   /** The results that it carries; empty if it carries captured tables. */
   public Optional<TableInput> derived() {
     return Optional.of(from).filter(TableInput::isDerived).map(TableInput::derived);
-  }
-
-  /** Whether it carries the documents of a view. */
-  public boolean ofView() {
-    return from.kind().equals(VIEW);
   }
 
   /** Where changes are carried to. */
@@ -75,7 +91,7 @@ public record SinkSpec(DefinitionName from, List<String> tables, Target target) 
 
   String served(String sink, String database, String table) {
     String name = ((Named) target).name();
-    String usual = ofView() ? sink : sink + "-{table}";
+    String usual = derived().isPresent() ? sink : sink + "-{table}";
     return (name.isEmpty() ? usual : name)
         .replace("{database}", database)
         .replace("{table}", table);
@@ -123,7 +139,7 @@ public record SinkSpec(DefinitionName from, List<String> tables, Target target) 
     private static final Duration USUAL_MEMORY = Duration.ofDays(7);
 
     static OpenSearch read(Section r) {
-      r.about("writes to OpenSearch, with one index for each table or for the view");
+      r.about("writes to OpenSearch, with one index for each table");
       Optional<String> user = r.string("user").about("the user name").optional();
       Optional<String> password = SecretFile.password(r).optional();
       if (user.isPresent() != password.isPresent()) {
@@ -195,7 +211,7 @@ public record SinkSpec(DefinitionName from, List<String> tables, Target target) 
     return r.string("key")
         .about(
             "a CEL expression that computes a row's cache key; the variable 'key' holds the row's"
-                + " primary key columns")
+                + " primary key columns, and its _partition_key and _sort_key")
         .check(SinkSpec::isExpression, "an expression in CEL, such as 'order:' + key.order_id")
         .required();
   }

@@ -38,6 +38,11 @@ public interface SinkTarget extends AutoCloseable {
     return "";
   }
 
+  /** What it is doing besides writing changes, for a status report; empty if nothing. */
+  default String progress() {
+    return "";
+  }
+
   /** How many batches of a partition may be with it at a time, in no order. */
   default int batchesAtATime() {
     return 1;

@@ -51,7 +51,7 @@ final class OpenSearchServerTest {
     SharedTargets.removeIndexes(
         new SinkNames("test", "search", 1),
         ownership,
-        () -> new OpenSearchTarget(server, 1, () -> ownership, day, table -> "search"));
+        () -> new OpenSearchTarget(server, 1, () -> ownership, day, table -> "search", false));
   }
 
   @Test

@@ -90,7 +90,8 @@ class OpenSearchTargetTest implements SinkTargetContract {
         generation,
         () -> ownership,
         WEEK,
-        table -> prefix + table.table());
+        table -> prefix + table.table(),
+        false);
   }
 
   private String index() {
@@ -169,13 +170,13 @@ class OpenSearchTargetTest implements SinkTargetContract {
             FIRST, row("1", "{\"text\":\"new\",\"n\":\"x\"}", 2), row("3", "{\"text\":\"c\"}", 3));
     assertEquals(1, refused.size());
     assertEquals(2, refused.get(0).row().offset());
-    assertTrue(
-        refused
-            .get(0)
-            .why()
-            .startsWith("OpenSearch rejected the document: failed to parse field [n]"),
-        refused.get(0).why());
+    String why = refused.get(0).why();
+    assertTrue(why.startsWith("OpenSearch rejected the document: failed to parse field [n]"), why);
     assertEquals(Map.of("2", "b", "3", "c"), held());
+    String alias = "byssus-test-" + generation + "-search-orders";
+    var replayed = List.of(row("1", "{\"text\":\"replayed\"}", 2));
+    assertEquals(List.of(), new SearchIndex(direct, index(), alias, true).write(replayed).join());
+    assertEquals("replayed", held().get("1"));
   }
 
   @Test

@@ -9,12 +9,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import io.byssus.databases.RedisProcess;
 import io.byssus.definitions.family.Ownership;
-import io.byssus.runtime.config.HostPort;
 import io.byssus.tables.KeyExpression;
 import io.byssus.tables.RowKey;
 import io.byssus.tables.TableRecord;
 import io.byssus.testkit.Program;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -90,7 +88,7 @@ class RedisOwnershipTest {
     Ownership drill = Clusters.restored(Map.entry(1, creator), 10_002, false);
     try (RedisServer redis = redis()) {
       assertTrue(RedisKeys.ofAnotherCluster(redis, drill).isPresent());
-      assertEquals(List.of(), RedisKeys.abandoned(redis, "cache", 10_002, drill));
+      assertEquals(List.of(), RedisKeys.rowSets(redis, "cache", drill));
     }
     assertRefused(drill, 10_002);
     assertEquals("old", direct.hget("1", "row"));
@@ -133,6 +131,15 @@ class RedisOwnershipTest {
 
     assertRebuildLeavesOnlyRowOne(Clusters.successor("second", 20_003, "first"), 20_003);
     assertRefused(first, 10_002);
+  }
+
+  @Test
+  void aRebuildBeforeFormatFourReplacesTheRowsOfTheFrozenGeneration() {
+    writeAsRelease();
+    var generations = Map.of(1, new Ownership.Entry("", true), 2, new Ownership.Entry("", false));
+
+    assertRebuildLeavesOnlyRowOne(
+        new Ownership(Ownership.of("original", "test").lineage(), "test", generations), 2);
   }
 
   private void assertRebuildLeavesOnlyRowOne(Ownership ownership, int source) {
@@ -188,27 +195,11 @@ class RedisOwnershipTest {
   }
 
   private RedisRows rows(Ownership ownership, int source) {
-    RedisServer redis = redis();
-    String key = RedisKeys.server("cache", source, ownership.tag(source));
-    return new RedisRows(
-        redis,
-        new KeyExpression("key.id"),
-        "cache",
-        source,
-        () -> ownership,
-        new RedisRestarts(redis, key, Assertions::fail));
+    return RedisSinks.rows(
+        redis(), new KeyExpression("key.id"), source, ownership, Assertions::fail);
   }
 
   private RedisServer redis() {
-    var spec =
-        new SinkSpec.Redis(
-            new HostPort("127.0.0.1", server.port()),
-            Optional.empty(),
-            Optional.empty(),
-            "",
-            SinkSpec.RedisMode.WRITE,
-            Duration.ofSeconds(1),
-            Optional.empty());
-    return new RedisServer(spec, file -> "", "cache");
+    return RedisSinks.server(server.port());
   }
 }

@@ -304,15 +304,6 @@ class RedisTargetTest implements SinkTargetContract {
   void aRestartFromADumpOrAFlushIsRepairedOnce(@TempDir Path folder) throws Exception {
     int own = FreePorts.nextUntilExit();
     List<String> options = List.of("--port", "" + own, "--dir", folder.toString());
-    var spec =
-        new SinkSpec.Redis(
-            new HostPort("127.0.0.1", own),
-            Optional.empty(),
-            Optional.empty(),
-            "",
-            SinkSpec.RedisMode.WRITE,
-            Duration.ofSeconds(1),
-            Optional.empty());
     var repairs = new AtomicInteger();
     Runnable repair =
         () -> {
@@ -322,17 +313,16 @@ class RedisTargetTest implements SinkTargetContract {
         };
     RedisProcess first = RedisProcess.start(Program.REDIS.require(), any -> options);
     try (first;
-        var redis = new RedisServer(spec, file -> "", "cache");
+        var redis = RedisSinks.server(own);
         var client = new Jedis("127.0.0.1", own)) {
-      new RedisRestarts(redis, "byssus:1", repair).check();
+      new RedisRestarts(redis, RedisKeys.server("cache", 1), repair).check();
       client.save();
     }
     RedisProcess second = RedisProcess.start(Program.REDIS.require(), any -> options);
-    var redis = new RedisServer(spec, file -> "", "cache");
-    var restarts = new RedisRestarts(redis, "byssus:1", repair);
+    var redis = RedisSinks.server(own);
+    var restarts = new RedisRestarts(redis, RedisKeys.server("cache", 1), repair);
     try (second;
-        var rows =
-            new RedisRows(redis, new KeyExpression("key.id"), "cache", 1, () -> OWNER, restarts);
+        var rows = RedisSinks.rows(redis, new KeyExpression("key.id"), 1, OWNER, repair);
         var client = new Jedis("127.0.0.1", own)) {
       rows.write(PARTITION, new RowChanges(List.of(row("new", 1)))).join();
       Awaitility.await().until(() -> rows.serve(Set.of(TABLE)).equals("not now"));
@@ -372,13 +362,7 @@ class RedisTargetTest implements SinkTargetContract {
     RedisServer redis = new RedisServer(spec, file -> secret, "cache");
     KeyExpression name = new KeyExpression("table + ':' + key.id");
     return mode == SinkSpec.RedisMode.WRITE
-        ? new RedisRows(
-            redis,
-            name,
-            "cache",
-            source,
-            () -> OWNER,
-            new RedisRestarts(redis, RedisKeys.server("cache", source, ""), Assertions::fail))
+        ? RedisSinks.rows(redis, name, source, OWNER, Assertions::fail)
         : new CacheInvalidation(redis, name, fillTime);
   }
 

@@ -12,13 +12,16 @@ import dev.cel.common.types.SimpleType;
 import dev.cel.runtime.CelEvaluationException;
 import dev.cel.runtime.Program;
 import java.io.IOException;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
  * Makes the name of a row in another system, by an expression in CEL such as {@code 'order:' +
  * key.order_id}. It knows the texts of the primary key's columns as {@code key}, {@code table} and
- * {@code database}, and nothing else of the row: a deleted row must have the name that it had.
+ * {@code database}, and nothing else of the row: a deleted row must have the name that it had. An
+ * expression that names {@code _partition_key} or {@code _sort_key} also finds these in {@code
+ * key}: the two parts of the row's {@link RowKey}.
  */
 public final class KeyExpression {
   private static final Cel CEL =
@@ -29,9 +32,12 @@ public final class KeyExpression {
           .setResultType(SimpleType.STRING)
           .build();
 
+  private static final String PARTITION_KEY = "_partition_key";
+  private static final String SORT_KEY = "_sort_key";
   private static final JsonFactory JSON = new JsonFactory();
 
   private final Program program;
+  private final boolean usesRowKey;
 
   /**
    * Compiles an expression.
@@ -39,6 +45,7 @@ public final class KeyExpression {
    * @throws IllegalArgumentException where it is none, or makes no text; says why and where
    */
   public KeyExpression(String text) {
+    usesRowKey = text.contains(PARTITION_KEY) || text.contains(SORT_KEY);
     try {
       program = CEL.createProgram(CEL.compile(text).getAst());
     } catch (CelValidationException | CelEvaluationException e) {
@@ -55,7 +62,13 @@ public final class KeyExpression {
    */
   public String name(TableName table, ByteString columns) {
     try {
-      return name(table, texts(columns));
+      Map<String, String> key = texts(columns);
+      if (usesRowKey) {
+        RowKey row = RowKey.of(List.copyOf(key.values()));
+        key.putIfAbsent(PARTITION_KEY, row.partitionKey());
+        key.putIfAbsent(SORT_KEY, row.sortKey());
+      }
+      return name(table, key);
     } catch (IOException e) {
       throw noName(table, columns.toStringUtf8(), e);
     }
@@ -79,7 +92,7 @@ public final class KeyExpression {
   }
 
   private static Map<String, String> texts(ByteString columns) throws IOException {
-    Map<String, String> texts = new HashMap<>();
+    Map<String, String> texts = new LinkedHashMap<>();
     try (JsonParser parser = JSON.createParser(columns.newInput())) {
       parser.nextToken();
       while (parser.nextToken() == JsonToken.FIELD_NAME) {

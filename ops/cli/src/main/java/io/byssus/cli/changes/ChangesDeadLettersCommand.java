@@ -78,7 +78,7 @@ final class ChangesDeadLettersCommand extends ClientCommand {
           .out()
           .println(
               letters
-                  + " dead letter(s) replayed: their rows are being read from the database; rows"
+                  + " dead letter(s) replayed: their rows are being read again; rows"
                   + " that fail again will be listed here");
     }
   }

@@ -12,6 +12,7 @@ import io.byssus.client.ByssusClientException;
 import io.byssus.client.ScanAll;
 import io.byssus.client.ScanAllCursor;
 import io.byssus.client.StoredRecord;
+import io.byssus.client.definitions.GenerationState;
 import io.byssus.databases.RedisProcess;
 import io.byssus.mariadb.EmbeddedMariaDb;
 import io.byssus.systemtests.TestCluster;
@@ -22,12 +23,16 @@ import io.byssus.testkit.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -70,6 +75,32 @@ final class PipelineSmokeTest {
       spec:
         view: orders
         redis: {address: "127.0.0.1:%d", key: "'order:' + key.id"}
+      """;
+
+  private static final String SINKS_OF_A_SIGNAL =
+      """
+      apiVersion: byssus/v1
+      kind: Sink
+      metadata: {name: copy}
+      spec:
+        from: Signal/recent
+        redis: {address: "127.0.0.1:%1$d", key: "'order:' + key._partition_key"}
+      ---
+      apiVersion: byssus/v1
+      kind: Sink
+      metadata: {name: invalidation}
+      spec:
+        from: Signal/recent
+        redis: {address: "127.0.0.1:%1$d", key: "'cached:' + key.user", mode: invalidate, fillTime: 1ms}
+      ---
+      """;
+
+  private static final String RECENT =
+      """
+      apiVersion: byssus/v1
+      kind: Signal
+      metadata: {name: recent}
+      spec: {topic: recent, id: event.user, where: "event.user != '%s'", value: "%d", keepFor: 1h}
       """;
 
   @RegisterExtension static final TestClusterExtension EXTENSION = TestClusterExtension.shared();
@@ -154,6 +185,72 @@ final class PipelineSmokeTest {
       assertFalse(after.containsKey("8"));
       awaitEqual("Redis after the changes", after, () -> rows(redis));
     }
+  }
+
+  @Test
+  void redisFollowsASignalThroughExpiryASwitchAndARollback() throws Exception {
+    try (RedisProcess server = RedisProcess.start(Program.REDIS.require(), anyPort -> List.of());
+        JedisPooled redis = new JedisPooled("127.0.0.1", server.port())) {
+      redis.set("order:cy", "of another application");
+      topics.create("recent", 1);
+      topics.append("recent", 0, recent(Duration.ZERO, "ann", "bob", "cy"));
+      client
+          .definitions()
+          .apply(SINKS_OF_A_SIGNAL.formatted(server.port()) + RECENT.formatted("bob", 1));
+      await().until(() -> client.sink("copy").deadLetters(10).size() == 1);
+      redis.del("order:cy");
+      assertEquals("results.recent", client.sink("copy").deadLetters(1).get(0).table());
+      assertEquals(1, client.sink("copy").replayDeadLetters());
+      awaitEqual("the replayed letter", values(1, "ann", "cy"), () -> rows(redis));
+
+      // A row that arrives expired never appears, so each attempt lives longer.
+      var lifetime = new AtomicInteger(2);
+      await()
+          .pollInterval(Duration.ofSeconds(1))
+          .until(
+              () -> {
+                Duration age = Duration.ofHours(1).minusSeconds(lifetime.incrementAndGet());
+                topics.append("recent", 0, recent(age, "brief" + lifetime));
+                return !redis.keys("order:brief*").isEmpty();
+              });
+      awaitEqual("the expiry", values(1, "ann", "cy"), () -> rows(redis));
+      assertTrue(client.sink("copy").deadLetters(10).isEmpty());
+
+      client.definitions().apply(RECENT.formatted("ann", 2));
+      awaitEqual("the switch", values(2, "bob", "cy"), () -> rows(redis));
+
+      await()
+          .until(
+              () ->
+                  client.definitions().get("Sink", "invalidation").generations().get(0).state()
+                      == GenerationState.SERVING);
+      redis.mset("cached:ann", "absent", "cached:bob", "2");
+      client.definitions().rollback("Signal", "recent");
+      awaitEqual("the rollback", values(1, "ann", "cy"), () -> rows(redis));
+      await().until(() -> redis.exists("cached:ann", "cached:bob") == 0);
+      client.definitions().delete("Sink", "copy");
+      await()
+          .until(
+              () ->
+                  client.definitions().list("Sink").stream()
+                      .noneMatch(one -> one.name().equals("copy")));
+    }
+  }
+
+  private static ConditionFactory await() {
+    return Awaitility.await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(250));
+  }
+
+  private static List<byte[]> recent(Duration age, String... users) {
+    long time = Instant.now().minus(age).toEpochMilli();
+    return Stream.of(users)
+        .map(user -> "{\"user\":\"%s\",\"time\":%d}".formatted(user, time).getBytes(UTF_8))
+        .toList();
+  }
+
+  private static Map<String, JsonNode> values(int value, String... users) {
+    JsonNode row = JSON.createObjectNode().put("value", value);
+    return Stream.of(users).collect(Collectors.toMap(user -> user, user -> row));
   }
 
   /** Events from "user id kind bytes"; the id is also the second of the event's time. */

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Properties;
+import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.producer.ProducerConfig;
@@ -21,7 +22,20 @@ public final class StreamsSettings {
   public static final Map<String, String> KEPT =
       Map.of("retention.ms", "-1", "max.message.bytes", String.valueOf(MOST_RECORD_BYTES));
 
+  /** The settings of a derived table's topic. */
+  public static final Map<String, String> TABLE = table();
+
   private StreamsSettings() {}
+
+  private static Map<String, String> table() {
+    String week = String.valueOf(TimeUnit.DAYS.toMillis(7));
+    Map<String, String> settings = new HashMap<>(KEPT);
+    settings.put("cleanup.policy", "compact");
+    // A reader that is at most a week behind finds every result and every deletion.
+    settings.put("min.compaction.lag.ms", week);
+    settings.put("delete.retention.ms", week);
+    return Map.copyOf(settings);
+  }
 
   /** Where the state of applications lies, in a folder for each. */
   static Path state(ReplayerContext context) {

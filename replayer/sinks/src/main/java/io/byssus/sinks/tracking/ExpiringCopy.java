@@ -1,7 +1,7 @@
 package io.byssus.sinks.tracking;
 
 import com.google.protobuf.ByteString;
-import io.byssus.sinks.ResultTopics;
+import io.byssus.replayer.streams.StreamsSettings;
 import io.byssus.tables.ChangeTopics;
 import io.byssus.tables.ControlRecords;
 import io.byssus.tables.TableInput;
@@ -35,7 +35,7 @@ public final class ExpiringCopy implements TrackerFormat {
         table.isDerived(),
         topics(application).topic(table.table()),
         OptionalInt.empty(),
-        ResultTopics.SETTINGS,
+        StreamsSettings.TABLE,
         new ExpiringCopy());
   }
 

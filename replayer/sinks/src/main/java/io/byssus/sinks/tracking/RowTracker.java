@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.apache.kafka.streams.KeyValue;
 import org.apache.kafka.streams.state.KeyValueStore;
 
@@ -49,6 +50,15 @@ public final class RowTracker {
   private boolean firstLoad;
   private boolean hasControls;
 
+  /** A record, or the row in it, cannot be read. The state is unchanged. */
+  public static final class UnreadableException extends IllegalArgumentException {
+    private static final long serialVersionUID = 1;
+
+    UnreadableException(IllegalArgumentException cause) {
+      super(cause.getMessage(), cause);
+    }
+  }
+
   /** Receives what a tracker reports. */
   public interface Output {
     /** A row's output has changed. */
@@ -80,20 +90,23 @@ public final class RowTracker {
    * Processes a record. Call {@link #work} afterwards if {@link #isBehind}.
    *
    * @param nowMs the wall clock, by which namespaces expire rows too
-   * @throws IllegalArgumentException if the record cannot be read; the state is then unchanged
+   * @throws UnreadableException if the record cannot be read, or the projection throws an {@link
+   *     IllegalArgumentException}
    */
   public void apply(byte[] key, byte[] value, long offset, long timestampMs, long nowMs) {
-    TableRecord record = TableRecordReader.read(key, value);
+    TableRecord record = reading(() -> TableRecordReader.read(key, value));
     Optional<RowKey> row = rowOf(record);
     if (row.isEmpty()) {
-      if (firstLoad && record instanceof TableRecord.EndOfSnapshot) {
+      if (firstLoad
+          && record instanceof TableRecord.EndOfSnapshot end
+          && end.partitionKeys().isEmpty()) {
         firstLoad = false;
         store.put(LOADED, new byte[0]);
       }
       save(new PendingControl(key, value, offset, timestampMs, Keys.FIRST));
       return;
     }
-    Envelope envelope = Envelope.read(value, timestampMs);
+    Envelope envelope = reading(() -> Envelope.read(value, timestampMs));
     Cause cause = firstLoad || envelope.snapshot() ? Cause.SNAPSHOT : Cause.CHANGE;
     long expiresMs =
         record instanceof TableRecord.Written written
@@ -102,7 +115,7 @@ public final class RowTracker {
     Optional<ByteString> after =
         record instanceof TableRecord.Deleted || expiresMs <= nowMs
             ? Optional.empty()
-            : projection.output(record, key, value);
+            : reading(() -> projection.output(record, key, value));
     byte[] at = storeKey(row.get());
     TrackedRow old = get(at);
     if (after.isEmpty()) {
@@ -126,6 +139,14 @@ public final class RowTracker {
       Optional<ByteString> before = old.exists() ? Optional.of(old.output()) : Optional.empty();
       output.changed(
           new TrackedChange(now.key(), row.get(), before, after, cause, now.timeMs(), offset));
+    }
+  }
+
+  private static <T> T reading(Supplier<T> read) {
+    try {
+      return read.get();
+    } catch (IllegalArgumentException e) {
+      throw new UnreadableException(e);
     }
   }
 

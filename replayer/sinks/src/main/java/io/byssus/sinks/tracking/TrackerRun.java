@@ -21,6 +21,7 @@ public final class TrackerRun implements StreamsLoop.Application, AutoCloseable 
   private final ReplayerContext context;
   private final OffsetBackup backup;
   private final StreamsLoop loop;
+  private volatile long lag;
 
   private TrackerRun(TrackerPlan plan, ReplayerContext context) {
     this.plan = plan;
@@ -57,7 +58,14 @@ public final class TrackerRun implements StreamsLoop.Application, AutoCloseable 
   }
 
   @Override
-  public void look(KafkaStreams streams) {}
+  public void look(KafkaStreams streams) {
+    lag =
+        streams.metrics().entrySet().stream()
+            .filter(metric -> metric.getKey().name().equals("records-lag"))
+            .filter(metric -> plan.input().equals(metric.getKey().tags().get("topic")))
+            .mapToLong(metric -> ((Number) metric.getValue().metricValue()).longValue())
+            .sum();
+  }
 
   /** The application's state, as a part with a name. */
   public PartStatus status(String part) {
@@ -66,6 +74,7 @@ public final class TrackerRun implements StreamsLoop.Application, AutoCloseable 
         .setPart(part)
         .setRunning(problem.isEmpty())
         .setError(problem)
+        .setLagRecords(lag)
         .addAllWarnings(backup.warnings())
         .build();
   }

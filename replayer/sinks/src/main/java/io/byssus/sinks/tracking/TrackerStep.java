@@ -89,7 +89,7 @@ public final class TrackerStep
     boolean control = ControlRecords.isKey(record.key());
     try {
       tracker.apply(record.key(), record.value(), offset, record.timestamp(), nowMs);
-    } catch (IllegalArgumentException e) {
+    } catch (RowTracker.UnreadableException e) {
       if (control) {
         // It may be a sweep of a newer version, which must not be skipped.
         throw e;

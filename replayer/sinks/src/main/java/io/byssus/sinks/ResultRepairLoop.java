@@ -1,0 +1,145 @@
+package io.byssus.sinks;
+
+import io.byssus.client.definitions.GenerationDescription;
+import io.byssus.client.definitions.GenerationState;
+import io.byssus.definitions.family.ReplayerContext;
+import io.byssus.runtime.ServiceLoop;
+import io.byssus.runtime.kafka.Topics;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * Writes rows of a derived table to a sink's target again, because such a table has no snapshots.
+ * It replays dead letters, and invalidates a cache after each switch and rollback.
+ */
+final class ResultRepairLoop implements AutoCloseable {
+  private static final Duration INTERVAL = Duration.ofSeconds(5);
+
+  private final SinkNames names;
+  private final TopicHistory history;
+  private final SinkTarget target;
+  private final Supplier<List<GenerationDescription>> generations;
+  private final ReplayerContext context;
+  private final ServiceLoop loop;
+  private volatile String problem = "";
+  private Topics topics;
+
+  /**
+   * Runs nothing before {@link #start}.
+   *
+   * @param generations asks the control plane for all generations of the sink
+   */
+  ResultRepairLoop(
+      SinkNames names,
+      TopicHistory history,
+      SinkTarget target,
+      Supplier<List<GenerationDescription>> generations,
+      ReplayerContext context) {
+    this.names = names;
+    this.history = history;
+    this.target = target;
+    this.generations = generations;
+    this.context = context;
+    this.loop =
+        ServiceLoop.named("sink-repair-" + names.group())
+            .interval(INTERVAL)
+            .backoff(INTERVAL, INTERVAL.multipliedBy(6))
+            .onFailure(failure -> problem = String.valueOf(failure.getMessage()))
+            .build(this::run);
+  }
+
+  /** The consumer groups in whose offsets a generation's repairs are recorded. */
+  static List<String> groups(SinkNames names) {
+    return List.of(switches(names), SinkLetters.replays(names.deadLetters()));
+  }
+
+  private static String switches(SinkNames names) {
+    return names.group() + ".switches";
+  }
+
+  void start() {
+    loop.start();
+  }
+
+  /** Why the last round failed; empty if it did not. */
+  String problem() {
+    return problem;
+  }
+
+  private void run() {
+    try (Topics opened = context.kafka().topics(context.clusterName())) {
+      topics = opened;
+      do {
+        Set<TopicPartition> assigned = history.assigned().get();
+        if (assigned.stream().anyMatch(partition -> partition.partition() == 0)) {
+          replayLetters();
+        }
+        if (target instanceof CacheInvalidation cache && !assigned.isEmpty()) {
+          invalidateAfterSwitch(cache, assigned);
+        }
+        problem = "";
+        loop.succeeded();
+      } while (loop.pause(INTERVAL));
+    }
+  }
+
+  private void replayLetters() {
+    new SinkLetters(context.kafka())
+        .replayRequested(
+            names.deadLetters(),
+            topics,
+            (number, rows) -> history.rewrite(history.all().get(number), target, rows));
+  }
+
+  /**
+   * Readers have cached the rows of the generation that served before. The serving and the kept
+   * generations each delete their keys, because a row may exist in only one of them. Every switch
+   * gives one generation a new {@code keptUntil}, which identifies it, and which is stored as the
+   * offset of each finished partition.
+   */
+  private void invalidateAfterSwitch(CacheInvalidation cache, Set<TopicPartition> assigned) {
+    List<GenerationDescription> all = generations.get();
+    long latest =
+        all.stream()
+            .flatMap(one -> one.keptUntil().stream())
+            .mapToLong(Instant::toEpochMilli)
+            .max()
+            .orElse(0);
+    boolean building =
+        all.stream()
+            .anyMatch(
+                g -> g.number() == names.generation() && g.state() == GenerationState.BUILDING);
+    if (latest == 0 || building) {
+      return;
+    }
+    Map<TopicPartition, Long> finished = topics.committed(switches(names));
+    Map<TopicPartition, OffsetAndMetadata> due = new HashMap<>();
+    assigned.stream()
+        .filter(one -> finished.getOrDefault(one, 0L) != latest)
+        .forEach(one -> due.put(one, new OffsetAndMetadata(latest)));
+    if (due.isEmpty()) {
+      return;
+    }
+    List<TablePartition> partitions =
+        history.all().stream().filter(one -> due.containsKey(history.inKafka(one))).toList();
+    partitions.forEach(one -> history.rewrite(one, cache.once()));
+    if (loop.pause(cache.fillTime())) {
+      partitions.forEach(one -> history.rewrite(one, cache.once()));
+      Topics.get(
+          topics.admin().alterConsumerGroupOffsets(switches(names), due).all(),
+          "record that the cache was invalidated");
+    }
+  }
+
+  @Override
+  public void close() {
+    loop.close();
+  }
+}

@@ -1,0 +1,66 @@
+package io.byssus.sinks.tracking;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertThrowsExactly;
+
+import com.google.protobuf.ByteString;
+import io.byssus.sinks.tracking.TrackerModel.Rule;
+import io.byssus.testkit.RandomRuns;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+class RowTrackerTest {
+  private static final int ENOUGH_TO_FIND = 2_000;
+
+  @Test
+  @Tag("random")
+  void itReportsExactlyTheChangesOfATable() {
+    RandomRuns.of("RowTrackerTest", 100, Duration.ofSeconds(1), 10_000)
+        .run(seed -> new TrackerModel(new Random(seed.random().nextLong()), Set.of()).run());
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void noRuleCanBeLeftOut(Rule rule) {
+    Random random = new Random(1);
+    AssertionError wrong =
+        assertThrows(
+            AssertionError.class,
+            () -> {
+              for (int run = 0; run < ENOUGH_TO_FIND; run++) {
+                new TrackerModel(random, Set.of(rule)).run();
+              }
+            });
+    System.out.println(
+        "Tracker model: without " + rule + ": " + wrong.getMessage().replaceFirst(" ==>.*", ""));
+  }
+
+  @Test
+  void onlyAFailureBeforeTheStateChangesCountsAsAnUnreadableRecord() {
+    var store = new MemoryStore();
+    var tracker =
+        new RowTracker(
+            store,
+            false,
+            (row, key, value) -> Optional.of(ByteString.copyFrom(value)),
+            change -> {
+              throw new IllegalArgumentException("of the output");
+            });
+    byte[] key = "{\"id\":1}".getBytes(UTF_8);
+    assertThrows(
+        RowTracker.UnreadableException.class,
+        () -> tracker.apply(key, "{}".getBytes(UTF_8), 0, 0, 0));
+    assertEquals(0, store.approximateNumEntries());
+    assertThrowsExactly(
+        IllegalArgumentException.class,
+        () -> tracker.apply(key, "{\"after\":{}}".getBytes(UTF_8), 1, 0, 0));
+  }
+}
