@@ -6,6 +6,7 @@ import io.byssus.replayer.streams.Encoder;
 import io.byssus.replayer.streams.Keys;
 import io.byssus.replayer.streams.Timers;
 import io.byssus.sinks.tracking.TrackedChange.Cause;
+import io.byssus.tables.ControlRecords;
 import io.byssus.tables.RowKey;
 import io.byssus.tables.TableRecord;
 import io.byssus.tables.TableRecordReader;
@@ -138,7 +139,37 @@ public final class RowTracker {
     if (changed) {
       Optional<ByteString> before = old.exists() ? Optional.of(old.output()) : Optional.empty();
       output.changed(
-          new TrackedChange(now.key(), row.get(), before, after, cause, now.timeMs(), offset));
+          new TrackedChange(
+              now.key(), row.get(), before, after, cause, now.timeMs(), offset, old.timeMs()));
+    }
+  }
+
+  /**
+   * Reports the deletion of a record's row if {@link #work} has not reached it yet. If this
+   * precedes {@link #apply}, the reported changes do not depend on the speed of sweeps and timers.
+   *
+   * @throws IllegalArgumentException if the key cannot be read
+   */
+  public void settle(byte[] key, long nowMs) {
+    if (!isBehind(nowMs) || ControlRecords.isKey(key)) {
+      return;
+    }
+    RowKey row = rowOf(TableRecordReader.read(key, null)).orElseThrow();
+    byte[] at = storeKey(row);
+    TrackedRow old = get(at);
+    try (var controls = store.range(CONTROLS, ROWS)) {
+      while (controls.hasNext()) {
+        PendingControl control = PendingControl.read(controls.next().value);
+        List<String> keys = control.partitionKeys();
+        if (old.offset() < control.sweepsBefore()
+            && (keys.isEmpty() || keys.contains(row.partitionKey()))) {
+          delete(at, old, Cause.SWEEP, control.timestampMs(), control.offset(), nowMs);
+          return;
+        }
+      }
+    }
+    if (old.dueMs() <= nowMs) {
+      delete(at, old, Cause.EXPIRY, old.dueMs(), old.offset(), nowMs);
     }
   }
 
@@ -238,7 +269,8 @@ public final class RowTracker {
               Optional.empty(),
               cause,
               timeMs,
-              offset));
+              offset,
+              old.timeMs()));
     }
   }
 

@@ -14,6 +14,7 @@ import java.util.Optional;
  * @param timeMs the commit time of a captured change, the time of an expiry, and otherwise the
  *     record's timestamp. It never decreases for one row
  * @param offset the offset of the record that caused the change
+ * @param beforeMs the time of the change that produced {@code before}; meaningless without that
  */
 public record TrackedChange(
     ByteString key,
@@ -22,7 +23,8 @@ public record TrackedChange(
     Optional<ByteString> after,
     Cause cause,
     long timeMs,
-    long offset) {
+    long offset,
+    long beforeMs) {
   /** Why an output changed. */
   public enum Cause {
     /** The row was inserted, updated or deleted. */
