@@ -83,6 +83,12 @@ final class SignalsTestCommand extends Subcommand {
   @Override
   public Integer call() throws IOException {
     List<CheckedDefinition> definitions = definitions();
+    for (CheckedDefinition definition : definitions) {
+      Optional<String> obstacle = DefinitionTrial.whyNot((EventSpec) definition.spec());
+      if (obstacle.isPresent()) {
+        throw usage(definition.name() + " " + obstacle.get());
+      }
+    }
     List<TrialResult> results = new ArrayList<>();
     int[] bad = {0};
     try (ThrowAwayFolder folder =
@@ -115,7 +121,7 @@ final class SignalsTestCommand extends Subcommand {
   private Map<String, List<byte[]>> read(List<CheckedDefinition> definitions) throws IOException {
     List<String> topics =
         definitions.stream()
-            .flatMap(definition -> ((EventSpec) definition.spec()).topics().stream())
+            .flatMap(definition -> DefinitionTrial.sampled((EventSpec) definition.spec()).stream())
             .distinct()
             .toList();
     Map<String, List<byte[]>> read = new HashMap<>();

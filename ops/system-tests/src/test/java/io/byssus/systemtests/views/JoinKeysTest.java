@@ -10,6 +10,7 @@ import io.byssus.client.definitions.PartDescription;
 import io.byssus.cluster.NodeRole;
 import io.byssus.mariadb.EmbeddedMariaDb;
 import io.byssus.systemtests.TestCluster;
+import io.byssus.systemtests.signals.BookedTrips;
 import java.nio.file.Files;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -107,6 +108,7 @@ final class JoinKeysTest {
           "INSERT INTO invoice VALUES (X'01', 1, 'ETE '), (UNHEX(MD5('a')), 2, 'winter')",
           "INSERT INTO item SELECT UNHEX(MD5('a')), seq FROM seq_1_to_10500",
           "INSERT INTO item SELECT X'01', seq FROM seq_1_to_3");
+      database.execute(BookedTrips.TABLES);
       client
           .definitions()
           .apply(DEFINITIONS.formatted(database.port(), EmbeddedMariaDb.CAPTURE_USER));
@@ -148,6 +150,8 @@ final class JoinKeysTest {
           ViewsRun.serving(client, "invoices").parts().stream()
               .flatMap(part -> part.warnings().stream())
               .toList());
+
+      BookedTrips.run(client, database);
 
       results.rebuild();
       database.execute("ALTER TABLE shop.coupon DROP percent");

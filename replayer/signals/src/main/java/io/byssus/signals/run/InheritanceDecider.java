@@ -5,7 +5,6 @@ import io.byssus.client.definitions.DefinitionDescription;
 import io.byssus.client.definitions.GenerationDescription;
 import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.family.ReplayerContext;
-import io.byssus.definitions.yaml.Definitions;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.signals.spec.EventSpec;
 import io.byssus.signals.spec.SignalSpec;
@@ -95,18 +94,20 @@ record InheritanceDecider(Topics topics, ReplayerContext context, Clock clock) {
                 + " still serves");
   }
 
-  /** Whether two generations of a signal compute the same result from each event. */
+  /** Whether two generations of a definition compute the same result from each event. */
   private boolean computeSame(DefinitionName name, int oldNumber, int newNumber) {
     if (oldNumber == newNumber) {
       return true;
     }
     TableGeneration older = TableGeneration.fetch(definitions(), name, oldNumber);
     TableGeneration newer = TableGeneration.fetch(definitions(), name, newNumber);
-    SignalSpec before = Definitions.readStored(older.yaml(), SignalSpec.KIND);
-    SignalSpec after = Definitions.readStored(newer.yaml(), SignalSpec.KIND);
-    if (!before.events().equals(after.events())
-        || !before.join().equals(after.join())
-        || !before.value().equals(after.value())) {
+    boolean same =
+        older.spec() instanceof SignalSpec before && newer.spec() instanceof SignalSpec after
+            ? before.events().equals(after.events())
+                && before.join().equals(after.join())
+                && before.value().equals(after.value())
+            : older.spec().equals(newer.spec());
+    if (!same) {
       return false;
     }
     return newer.inputs().entrySet().stream()

@@ -13,7 +13,10 @@ import io.byssus.runtime.kafka.Topics;
 import io.byssus.signals.spec.EventSource;
 import io.byssus.signals.spec.EventSpec;
 import io.byssus.signals.spec.SignalSpec;
+import io.byssus.signals.spec.TableSource;
+import io.byssus.tables.DerivedTable;
 import io.byssus.tables.TableGeneration;
+import io.byssus.tables.TableInput;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -22,6 +25,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.TopicConfig;
@@ -104,9 +108,54 @@ final class LostEvents {
 
   private Optional<String> loss(EventSpec spec, EventSource source) {
     Optional<Duration> lifetime = spec.lifetime(source);
+    if (source.table().isPresent() && !(source.readsResults() && source.signalName().isPresent())) {
+      // Otherwise the current rows suffice, and a table's topic always has them.
+      return source.table().get().needsHistory()
+          ? historyLoss(spec, source).or(() -> inheritedLoss(source, lifetime))
+          : source
+              .input()
+              .filter(any -> source.readsResults())
+              .flatMap(input -> inputLoss(input.from(), lifetime));
+    }
     return topicLoss(spec, source)
         .or(() -> inheritedLoss(source, lifetime))
-        .or(() -> source.input().flatMap(input -> inputLoss(input, lifetime)));
+        .or(() -> source.input().flatMap(input -> inputLoss(input.from(), lifetime)));
+  }
+
+  private Optional<String> historyLoss(EventSpec spec, EventSource source) {
+    EventSpec served = (EventSpec) Definitions.readStored(serving.yaml(), kind);
+    if (isAdded(source, spec, served)) {
+      return Optional.empty();
+    }
+    DefinitionName from = source.input().orElseThrow().from();
+    GenerationDescription input =
+        context.client().definitions().get(from.kind(), from.name()).generations().stream()
+            .filter(one -> one.number() == inputs.get(from))
+            .findFirst()
+            .orElseThrow(
+                () ->
+                    new IllegalStateException(
+                        "the generation of " + from + " that this one reads was removed"));
+    Optional<Duration> rowAge =
+        TableGeneration.of(from, input).spec() instanceof DerivedTable table
+            ? table.rowAge()
+            : Optional.empty();
+    boolean sameGeneration =
+        served.sources().stream().anyMatch(old -> isSame(old, source))
+            && inputs
+                .get(from)
+                .equals(TableGeneration.of(servingNames.definition(), serving).inputs().get(from));
+    return new TableHistory(source.name(), input.applied().toEpochMilli(), rowAge)
+        .loss(clock.millis(), keptMs(historyLifetime(source, spec, served)), sameGeneration);
+  }
+
+  /** A version is needed for as long as the results of the events that it is joined to. */
+  static Optional<Duration> historyLifetime(EventSource source, EventSpec spec, EventSpec served) {
+    return source.mode() == TableSource.Mode.VERSIONS
+        ? Stream.of(spec.age(), served.age())
+            .flatMap(Optional::stream)
+            .min(Comparator.naturalOrder())
+        : sharedLifetime(source, spec, served);
   }
 
   /** A topic that was created after a recovery shows no loss itself. */
@@ -130,7 +179,8 @@ final class LostEvents {
   private Optional<String> incompleteInheritance(
       DefinitionName signal, int number, Optional<Duration> lifetime) {
     var generation = TableGeneration.fetch(context.client().definitions(), signal, number);
-    if (!inherits(new SignalNames(context.clusterName(), signal, number))) {
+    if (!signal.kind().equals(SignalSpec.NAME)
+        || !inherits(new SignalNames(context.clusterName(), signal, number))) {
       return generation.inputs().entrySet().stream()
           .flatMap(one -> incompleteInheritance(one.getKey(), one.getValue(), lifetime).stream())
           .findFirst();
@@ -170,6 +220,7 @@ final class LostEvents {
     if (source.input().isPresent()) {
       return source
           .input()
+          .map(TableInput::from)
           .filter(input -> keepsSome(input) && isCompacted(topic))
           .map(
               input ->
@@ -219,7 +270,7 @@ final class LostEvents {
   }
 
   private static boolean isSame(EventSource one, EventSource other) {
-    return one.topic().equals(other.topic()) && one.signal().equals(other.signal());
+    return one.topic().equals(other.topic()) && one.input().equals(other.input());
   }
 
   /**

@@ -110,7 +110,7 @@ record SignalNames(String cluster, DefinitionName definition, int generation) {
   String events(EventSource source, Map<DefinitionName, Integer> inputs) {
     return source
         .input()
-        .map(input -> new SignalNames(cluster, input, inputs.get(input)).results())
+        .map(input -> input.topic(cluster, inputs.get(input.from())))
         .orElse(source.topic());
   }
 

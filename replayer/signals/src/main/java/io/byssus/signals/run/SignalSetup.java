@@ -37,10 +37,20 @@ record SignalSetup(SignalNames names, SignalPlan plan, ReplayerContext context, 
    * @throws UnknownTopicOrPartitionException if a source topic does not exist yet
    */
   void checkSources() {
-    for (String source : plan.events()) {
-      if (topics.describe(source).isEmpty()) {
+    for (int i = 0; i < plan.events().size(); i++) {
+      String topic = plan.events().get(i);
+      if (topics.describe(topic).isEmpty()) {
         throw new UnknownTopicOrPartitionException(
-            "there is no topic " + source + "; processing starts once it exists");
+            plan.spec()
+                .sources()
+                .get(i)
+                .input()
+                .filter(table -> !table.isDerived())
+                .map(
+                    table ->
+                        "%s has not captured the table %s; processing starts once it has. Check that the table exists, and that 'tables' of the change source includes it"
+                            .formatted(table.from(), table))
+                .orElse("there is no topic " + topic + "; processing starts once it exists"));
       }
     }
   }

@@ -115,6 +115,14 @@ final class EventSender implements AutoCloseable {
           "'" + topic + "' is an internal topic of Byssus; send events to a topic of your own");
     }
     if (!topics.find().contains(topic)) {
+      if (topics.tables().contains(topic)) {
+        throw ByssusException.invalid(
+            "topic",
+            "'"
+                + topic
+                + "' is a table, not a topic; change its rows in the database or definition that it"
+                + " comes from");
+      }
       throw ByssusException.invalid(
           "topic",
           "'" + topic + "' is not read by any definition: apply one that reads it, then try again");

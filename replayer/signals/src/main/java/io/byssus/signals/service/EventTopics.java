@@ -16,6 +16,7 @@ import io.byssus.signals.spec.SignalSpec;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 
 /** Knows the topics from which definitions read events. */
 public final class EventTopics {
@@ -36,21 +37,33 @@ public final class EventTopics {
    * @throws io.byssus.model.ByssusException CONTROL_PLANE_UNAVAILABLE
    */
   public Set<String> find() {
+    return find(EventSpec::topics);
+  }
+
+  /** The names of the tables that definitions read; throws as {@link #find()} does. */
+  Set<String> tables() {
+    return find(spec -> spec.tables().stream().map(table -> table.input().toString()).toList());
+  }
+
+  private Set<String> find(Function<EventSpec, List<String>> names) {
     Set<String> topics = new HashSet<>();
     for (DefinitionKind<? extends EventSpec> kind : KINDS) {
       var first = ListStoredDefinitionsRequest.newBuilder().setKind(kind.name()).build();
       for (var page : Pages.all(first, request -> StoredGenerations.page(controlPlane, request))) {
-        page.getDefinitionsList().forEach(definition -> add(topics, kind, definition));
+        page.getDefinitionsList().forEach(definition -> add(topics, kind, definition, names));
       }
     }
     return topics;
   }
 
   private static void add(
-      Set<String> topics, DefinitionKind<? extends EventSpec> kind, StoredDefinition definition) {
+      Set<String> topics,
+      DefinitionKind<? extends EventSpec> kind,
+      StoredDefinition definition,
+      Function<EventSpec, List<String>> names) {
     for (Generation generation : definition.getGenerationsList()) {
       if (generation.getState() != GenerationState.REMOVING) {
-        topics.addAll(Definitions.readStored(generation.getYaml(), kind).topics());
+        topics.addAll(names.apply(Definitions.readStored(generation.getYaml(), kind)));
       }
     }
   }

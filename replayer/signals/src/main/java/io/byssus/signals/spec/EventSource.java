@@ -3,6 +3,7 @@ package io.byssus.signals.spec;
 import io.byssus.definitions.ClassName;
 import io.byssus.definitions.DefinitionName;
 import io.byssus.runtime.config.Section;
+import io.byssus.tables.TableInput;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -14,8 +15,9 @@ import java.util.stream.Stream;
  * Where events come from, and whose they are. All expressions are CEL over {@code event}, {@code
  * kafka} and {@code source}.
  *
- * @param topic a Kafka topic; empty if there is a signal
+ * @param topic a Kafka topic; empty if there is a signal or a table
  * @param signal a signal whose results are the events
+ * @param table a table whose rows or changes are the events
  * @param protobuf the type of the topic's messages
  * @param registry has the schemas of the topic's messages; without it and a type they are JSON
  * @param history files with events that the topic no longer has
@@ -29,6 +31,7 @@ import java.util.stream.Stream;
 public record EventSource(
     String topic,
     Optional<String> signal,
+    Optional<TableSource> table,
     Optional<ProtobufType> protobuf,
     Optional<RegistrySpec> registry,
     List<String> history,
@@ -49,6 +52,7 @@ public record EventSource(
           Optional.empty(),
           Optional.empty(),
           Optional.empty(),
+          Optional.empty(),
           List.of(),
           false,
           Optional.empty(),
@@ -65,12 +69,19 @@ public record EventSource(
    * Reads the one source of a spec, or its list of sources with the spec's settings as defaults.
    */
   static List<EventSource> readAll(Section spec) {
-    EventSource top = readSettings(spec, "user", ABOUT_USER, DEFAULTS);
+    return readAll(spec, TableSource.Use.EVENTS);
+  }
+
+  /** As {@link #readAll(Section)}, for a particular use of the sources. */
+  static List<EventSource> readAll(Section spec, TableSource.Use use) {
+    EventSource top = readSettings(spec, "user", ABOUT_USER, use, DEFAULTS, spec);
     List<EventSource> sources =
-        spec.sections("sources", one -> readSettings(one, "user", ABOUT_USER, top).checked(one))
+        spec.sections(
+                "sources",
+                one -> readSettings(one, "user", ABOUT_USER, use, top, spec).checked(one))
             .about(
-                "several topics or signals to read; settings at the same level as 'sources' are the"
-                    + " defaults for each entry")
+                "several topics, signals or tables to read; settings at the same level as 'sources'"
+                    + " are the defaults for each entry")
             .orElse(List.of());
     if (sources.isEmpty()) {
       checkSourceNames(spec, "topic", List.of(top));
@@ -79,7 +90,8 @@ public record EventSource(
     if (!top.name().isEmpty() || !top.history().isEmpty()) {
       spec.problem(
           "sources",
-          "set 'topic', 'signal' and 'history' in each entry of 'sources', not next to 'sources'");
+          "set 'topic', 'signal', 'from' and 'history' in each entry of 'sources', not next to"
+              + " 'sources'");
     }
     if (sources.size() > MAX_SOURCES) {
       spec.problem("sources", "has " + sources.size() + " entries; the limit is " + MAX_SOURCES);
@@ -105,12 +117,18 @@ public record EventSource(
    *
    * @param userSetting the setting that says whose an event is
    */
-  static EventSource read(Section spec, String userSetting, String about) {
-    return readSettings(spec, userSetting, about, DEFAULTS).checked(spec);
+  static EventSource read(Section spec, String userSetting, String about, TableSource.Use use) {
+    return readSettings(spec, userSetting, about, use, DEFAULTS, spec).checked(spec);
   }
 
+  /** The settings that {@code top} sets are in {@code defaults}. */
   private static EventSource readSettings(
-      Section spec, String userSetting, String about, EventSource defaults) {
+      Section spec,
+      String userSetting,
+      String about,
+      TableSource.Use use,
+      EventSource defaults,
+      Section top) {
     Optional<String> topic =
         spec.matching("topic", TOPIC, "the name of a topic")
             .about(
@@ -118,12 +136,25 @@ public record EventSource(
                     + " or 'schemaRegistry' is set")
             .optional();
     Optional<String> signal = spec.reference("signal", SignalSpec.NAME).optional();
+    Optional<TableSource> table = TableSource.read(spec, use);
+    boolean byKey =
+        table.filter(one -> one.input().isDerived()).isPresent() && !top.hasKey(userSetting);
+    EventTime time =
+        table
+            .flatMap(TableSource::defaultTime)
+            .filter(any -> !top.hasKey("time"))
+            .map(defaults.time()::withExpression)
+            .orElse(defaults.time());
+    List<String> variables =
+        use.condition().isPresent() ? TableSource.ROW_VARIABLES : Expressions.EVENT;
     Optional<ProtobufType> protobuf = spec.optionalSection("protobuf", ProtobufType::read);
     Optional<RegistrySpec> registry = spec.optionalSection("schemaRegistry", RegistrySpec::read);
-    boolean inheritsFormat = signal.isEmpty() && protobuf.isEmpty() && registry.isEmpty();
+    boolean inheritsFormat =
+        signal.isEmpty() && table.isEmpty() && protobuf.isEmpty() && registry.isEmpty();
     return new EventSource(
         topic.orElse(""),
         signal,
+        table,
         inheritsFormat ? defaults.protobuf() : protobuf,
         inheritsFormat ? defaults.registry() : registry,
         spec.allMatching("history", ProtobufType.FILE, ProtobufType.FILE_SHAPE)
@@ -139,29 +170,43 @@ public record EventSource(
         ClassName.read(spec, "decodes events before the expressions are evaluated")
             .optional()
             .or(defaults::function),
-        Expressions.read(spec, userSetting, about, defaults.user()),
-        EventTime.read(spec, defaults.time()),
+        Expressions.read(
+            spec,
+            userSetting,
+            about,
+            byKey ? TableSource.PARTITION_KEY : defaults.user(),
+            variables),
+        EventTime.read(spec, time),
         Expressions.optional(
                 spec, "id", "the event id, which distinguishes events with the same user and time")
             .or(defaults::id),
         Expressions.read(
-            spec, "where", "a filter that selects the events to process", defaults.where()));
+            spec,
+            "where",
+            "a filter that selects the events to process",
+            defaults.where(),
+            variables));
   }
 
   private EventSource checked(Section spec) {
-    if (topic.isEmpty() && signal.isEmpty()) {
+    if (topic.isEmpty() && signal.isEmpty() && !spec.hasKey("from")) {
       spec.problem(
           "topic",
-          "missing: set 'topic' to the topic of the events, or 'signal' to a Signal"
-              + " whose results are the events");
+          "missing: set 'topic' to the topic of the events, 'signal' to a Signal"
+              + " whose results are the events, or 'from' to read a table");
     } else if (!topic.isEmpty() && signal.isPresent()) {
       spec.problem("signal", "only one of 'topic' and 'signal' may be set");
+    } else if (table.isPresent() && (!topic.isEmpty() || signal.isPresent())) {
+      spec.problem("from", "only one of 'topic', 'signal' and 'from' may be set");
     }
-    if (signal.isPresent()
+    if (input().isPresent()
         && (protobuf.isPresent() || registry.isPresent() || !history.isEmpty())) {
       spec.problem(
           protobuf.isPresent() ? "protobuf" : registry.isPresent() ? "schemaRegistry" : "history",
-          "is only allowed with 'topic'; a signal's results are always JSON and complete");
+          "is only allowed with 'topic'; "
+              + (signal.isPresent()
+                  ? "a signal's results are always JSON and complete"
+                  : "a table's rows are always JSON, and are read from its topic"));
     }
     if (protobuf.isPresent() && registry.isPresent()) {
       spec.problem(
@@ -177,13 +222,35 @@ public record EventSource(
     return this;
   }
 
-  /** The name of the topic or signal, which expressions see as {@code source}. */
+  /** The name of the topic, signal or table, which expressions see as {@code source}. */
   public String name() {
-    return signal.orElse(topic);
+    return table.map(one -> one.input().toString()).or(() -> signal).orElse(topic);
   }
 
-  /** The definition whose results are the events. */
-  public Optional<DefinitionName> input() {
-    return signal.map(name -> new DefinitionName(SignalSpec.NAME, name));
+  /** The table whose topic is read; empty for a topic of events. */
+  public Optional<TableInput> input() {
+    return table
+        .map(TableSource::input)
+        .or(
+            () ->
+                signal.map(name -> TableInput.derived(new DefinitionName(SignalSpec.NAME, name))));
+  }
+
+  /** The name of the Signal that is read, through 'signal' or 'from'. */
+  public Optional<String> signalName() {
+    return input()
+        .map(TableInput::from)
+        .filter(from -> from.kind().equals(SignalSpec.NAME))
+        .map(DefinitionName::name);
+  }
+
+  /** How records become events; {@code ROWS} also for a topic and a signal. */
+  public TableSource.Mode mode() {
+    return table.map(TableSource::mode).orElse(TableSource.Mode.ROWS);
+  }
+
+  /** Whether each event is the result of a definition, which can correct or delete it. */
+  public boolean readsResults() {
+    return mode() == TableSource.Mode.ROWS && input().filter(TableInput::isDerived).isPresent();
   }
 }

@@ -3,6 +3,7 @@ package io.byssus.signals.spec;
 import io.byssus.definitions.Needs;
 import io.byssus.definitions.ReadsTopics;
 import io.byssus.tables.DerivedTable;
+import io.byssus.tables.TableInput;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -49,7 +50,14 @@ public sealed interface EventSpec extends ReadsTopics, DerivedTable
   default Needs needs(String name) {
     Needs needs = new Needs().serves(name);
     for (EventSource source : sources()) {
-      source.input().ifPresentOrElse(needs::readsResults, () -> needs.topic(source.topic()));
+      if (source.input().isEmpty()) {
+        needs.topic(source.topic());
+      }
+      source
+          .input()
+          .filter(TableInput::isDerived)
+          .map(TableInput::from)
+          .ifPresent(needs::readsResults);
       source.history().forEach(needs::history);
       source.function().ifPresent(needs::plugin);
       source.protobuf().ifPresent(type -> needs.plugin(type.file()));
@@ -61,6 +69,11 @@ public sealed interface EventSpec extends ReadsTopics, DerivedTable
                       Needs.addressOf(registry.url()), registry.passwordFile(), Optional.empty()));
     }
     return needs;
+  }
+
+  /** The sources that set 'from'. */
+  default List<TableSource> tables() {
+    return sources().stream().flatMap(source -> source.table().stream()).toList();
   }
 
   /** All sources: {@link #events}, and what is joined to it. */

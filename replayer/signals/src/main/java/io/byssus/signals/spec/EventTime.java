@@ -42,6 +42,10 @@ public record EventTime(String expression, TimeFormat format, Duration maxAhead)
             .orElse(defaults.maxAhead()));
   }
 
+  EventTime withExpression(String other) {
+    return new EventTime(other, format, maxAhead);
+  }
+
   private static Optional<ZoneId> zone(Section spec) {
     Optional<String> zone =
         spec.string("timeZone")

@@ -13,11 +13,17 @@ final class Expressions {
 
   /** An expression, or what stands for it where it is absent. */
   static String read(Section spec, String key, String about, String fallback) {
+    return read(spec, key, about, fallback, EVENT);
+  }
+
+  /** As {@link #read(Section, String, String, String)}, with other variables. */
+  static String read(
+      Section spec, String key, String about, String fallback, List<String> variables) {
     String text =
         spec.string(key)
             .about(about + ", as a CEL expression with the variable 'event'")
             .orElse(fallback);
-    return checked(spec, key, text, EVENT);
+    return checked(spec, key, text, variables);
   }
 
   static String required(Section spec, String key, String about) {
@@ -51,10 +57,12 @@ final class Expressions {
     // Invalid expressions and unnamed sources are reported already.
     if (names.contains("")
         || !text.contains(CelExpression.SOURCE)
-        || CelExpression.problem(text, EVENT).isPresent()) {
+        || CelExpression.problem(text, TableSource.ROW_VARIABLES).isPresent()) {
       return;
     }
-    for (String name : new CelExpression(text).literalsComparedWith(CelExpression.SOURCE)) {
+    for (String name :
+        new CelExpression(text, TableSource.ROW_VARIABLES)
+            .literalsComparedWith(CelExpression.SOURCE)) {
       if (!names.contains(name)) {
         spec.problem(key, "there is no source '" + name + "'; the sources are " + names);
       }

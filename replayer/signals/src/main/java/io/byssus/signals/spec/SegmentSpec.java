@@ -6,6 +6,7 @@ import io.byssus.runtime.config.Section;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Users who have done something lately.
@@ -41,6 +42,11 @@ public record SegmentSpec(
     return segment + "-members";
   }
 
+  /** Whether 'while' is set. Each matching row then enters, and {@link #lasts} is 100 years. */
+  public boolean followsRows() {
+    return tables().stream().anyMatch(table -> table.condition().isPresent());
+  }
+
   /** The table holds the current members, which are deleted when they leave. */
   @Override
   public Optional<Duration> rowAge() {
@@ -52,7 +58,7 @@ public record SegmentSpec(
     return age.map(lasts::plus);
   }
 
-  private static final class Kind implements DefinitionKind<SegmentSpec> {
+  private static final class Kind extends EventKind<SegmentSpec> {
     @Override
     public String name() {
       return NAME;
@@ -65,24 +71,64 @@ public record SegmentSpec(
 
     @Override
     public SegmentSpec read(Section spec) {
-      spec.about("maintains the set of users who have recently had an event that matches 'enter'");
+      spec.about(
+          "maintains the set of users who have recently had an event that matches 'enter', or who"
+              + " have a row that matches 'while'");
+      Optional<String> condition =
+          spec.string("while")
+              .about(
+                  "the condition under which a row of the table in 'from' makes its user a member,"
+                      + " as a CEL expression with the variable 'row'; replaces 'enter', 'exit' and"
+                      + " 'lasts'")
+              .optional()
+              .map(text -> Expressions.checked(spec, "while", text, TableSource.ROW_VARIABLES));
       var segment =
           new SegmentSpec(
-              EventSource.readAll(spec),
-              Expressions.required(
-                  spec, "enter", "the condition under which an event adds its user to the segment"),
+              EventSource.readAll(spec, new TableSource.Use(false, condition)),
+              Expressions.optional(
+                      spec,
+                      "enter",
+                      "required without 'while': the condition under which an event adds its user"
+                          + " to the segment")
+                  .orElse("true"),
               Expressions.optional(
                   spec,
                   "exit",
                   "the condition under which an event removes its user from the segment"),
               spec.duration("lasts", Duration.ofMillis(1), LONGEST)
-                  .about("how long a user remains a member after the last matching event")
-                  .required(),
+                  .about(
+                      "required without 'while': how long a user remains a member after the last"
+                          + " matching event")
+                  .optional()
+                  .orElse(LONGEST),
               SignalSpec.keepFor(spec, "how long a membership is kept after it ends"),
               SignalSpec.partitions(spec));
       Expressions.checkSourceNames(spec, "enter", segment.enter(), segment.events());
       Expressions.checkSourceNames(spec, "exit", segment.exit().orElse(""), segment.events());
+      Expressions.checkSourceNames(spec, "while", condition.orElse(""), segment.events());
+      if (!spec.isDescribing()) {
+        checkSettings(spec, segment);
+      }
       return segment;
+    }
+
+    private static void checkSettings(Section spec, SegmentSpec segment) {
+      if (!spec.hasKey("while")) {
+        Stream.of("enter", "lasts")
+            .filter(key -> !spec.hasKey(key))
+            .forEach(
+                key ->
+                    spec.problem(key, "missing: set 'enter' and 'lasts', or 'from' and 'while'"));
+        return;
+      }
+      Stream.of("enter", "exit", "lasts")
+          .filter(spec::hasKey)
+          .forEach(key -> spec.problem(key, "cannot be combined with 'while'; remove one of them"));
+      if (segment.events().stream()
+          .anyMatch(one -> one.table().isEmpty() && !one.name().isEmpty())) {
+        spec.problem(
+            "while", "needs a table as each source: set 'from', or use 'enter' and 'lasts'");
+      }
     }
   }
 }

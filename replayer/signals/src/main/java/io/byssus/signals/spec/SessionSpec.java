@@ -1,8 +1,6 @@
 package io.byssus.signals.spec;
 
 import io.byssus.definitions.DefinitionKind;
-import io.byssus.definitions.DefinitionName;
-import io.byssus.definitions.Needs;
 import io.byssus.runtime.config.Section;
 import java.time.Duration;
 import java.time.ZoneOffset;
@@ -11,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
@@ -83,27 +82,19 @@ public record SessionSpec(
     return age.map(kept -> kept.plus(gap.orElseGet(() -> windows.orElseThrow().maxSize())));
   }
 
-  private static final class Kind implements DefinitionKind<SessionSpec> {
+  private static final class Kind extends EventKind<SessionSpec> {
     @Override
     public String name() {
       return NAME;
     }
 
     @Override
-    public Needs needs(String name, SessionSpec spec) {
-      return spec.needs(name);
-    }
-
-    @Override
     public Map<String, Integer> settingFormats(SessionSpec spec) {
-      return spec.windows().orElse(null) instanceof CalendarWindows
-          ? Map.of("calendar", CALENDAR_FORMAT)
-          : Map.of();
-    }
-
-    @Override
-    public List<String> warnings(SessionSpec spec, Map<DefinitionName, Object> inputs) {
-      return spec.warnings();
+      Map<String, Integer> formats = new TreeMap<>(super.settingFormats(spec));
+      if (spec.windows().orElse(null) instanceof CalendarWindows) {
+        formats.put("calendar", CALENDAR_FORMAT);
+      }
+      return formats;
     }
 
     @Override

@@ -21,9 +21,19 @@ public record SignalJoin(
     r.about(
         "a second source of events to join with the signal's events. The 'value' expression"
             + " receives the matching events in the list 'joined'");
+    boolean latest =
+        r.flag("latest")
+            .about(
+                "whether to join only the latest matching event whose time is at or before that"
+                    + " of the signal's own event; for a table, the row as it was at that time")
+            .orElse(false);
     var join =
         new SignalJoin(
-            EventSource.read(r, "by", "the join key of the events that are read by 'join'"),
+            EventSource.read(
+                r,
+                "by",
+                "the join key of the events that are read by 'join'",
+                new TableSource.Use(latest, Optional.empty())),
             Expressions.read(
                 r,
                 "to",
@@ -34,11 +44,7 @@ public record SignalJoin(
                     "the maximum time difference between two events that are joined; required"
                         + " unless 'latest' is true")
                 .optional(),
-            r.flag("latest")
-                .about(
-                    "whether to join only the latest matching event whose time is at or before that"
-                        + " of the signal's own event")
-                .orElse(false),
+            latest,
             r.flag("unmatched")
                 .about("whether an event without a match also produces a signal")
                 .orElse(false));

@@ -1,7 +1,6 @@
 package io.byssus.signals.spec;
 
 import io.byssus.definitions.DefinitionKind;
-import io.byssus.definitions.Needs;
 import io.byssus.expressions.CelExpression;
 import io.byssus.runtime.config.Section;
 import java.time.Duration;
@@ -72,15 +71,10 @@ public record SignalSpec(
         .orElse(USUAL_PARTITIONS);
   }
 
-  private static final class Kind implements DefinitionKind<SignalSpec> {
+  private static final class Kind extends EventKind<SignalSpec> {
     @Override
     public String name() {
       return NAME;
-    }
-
-    @Override
-    public Needs needs(String name, SignalSpec spec) {
-      return spec.needs(name);
     }
 
     @Override

@@ -11,6 +11,7 @@ import io.byssus.replayer.streams.Keys;
 import io.byssus.signals.spec.SignalJoin;
 import io.byssus.signals.spec.SignalKey;
 import io.byssus.signals.spec.SignalSpec;
+import io.byssus.signals.spec.TableSource;
 import io.byssus.signals.state.Section.Entry;
 import io.byssus.signals.state.Step.Result;
 import io.byssus.signals.state.Step.Row;
@@ -33,6 +34,9 @@ public final class JoinRules extends Rules {
 
   /** The kind of an event that is joined to others, and the section of these. */
   public static final int JOINED = 1;
+
+  /** The value of a joined event that ends a row's version; see {@link RowVersions}. */
+  public static final String ENDED = "{\"user\":\"\"}";
 
   /** The {@link Backlog} of events whose results are out of date. */
   private static final int OUTDATED = 2;
@@ -57,6 +61,7 @@ public final class JoinRules extends Rules {
   private final long withinMs;
   private final boolean keyedByUser;
   private final Retention retention;
+  private final JoinedEvents joinedEvents;
   private final JoinedValue value;
   private final Function<Object, String> toJson;
   private final ToLongFunction<String> forgottenMs;
@@ -99,6 +104,10 @@ public final class JoinRules extends Rules {
     this.withinMs = join.within().map(Duration::toMillis).orElse(UNLIMITED_MS);
     this.keyedByUser = spec.isKeyedByUser();
     this.retention = Retention.of(spec);
+    this.joinedEvents =
+        join.source().mode() == TableSource.Mode.VERSIONS
+            ? new RowVersions(withinMs, retention)
+            : new JoinedEvents(join.latest(), withinMs, retention);
     this.value = new JoinedValue(spec);
     this.toJson = toJson;
     this.forgottenMs = forgottenMs;
@@ -168,24 +177,13 @@ public final class JoinRules extends Rules {
 
   /** Stores a joined event, or deletes it if {@code json} is null. */
   private void setJoined(KeyState state, KeptEvent event, byte[] json, Step step) {
-    Section joined = state.section(JOINED);
-    byte[] position = event.position();
-    if (Arrays.equals(json, joined.get(position))) {
+    if (Arrays.equals(json, state.section(JOINED).get(event.position()))) {
       return;
     }
     long timeMs = event.timeMs();
-    long endMs = timeMs + withinMs + 1;
-    Entry next = join.latest() ? joined.ceiling(Keys.after(position)) : null;
-    if (json == null) {
-      joined.delete(position);
-    } else {
-      joined.put(position, json);
-    }
+    long endMs = joinedEvents.set(state, event, json);
     outdated(state, step)
-        .add(
-            Keys.of(join.latest() ? timeMs : timeMs - withinMs),
-            Keys.of(next == null ? endMs : Math.min(endMs, next.timeMs())),
-            step);
+        .add(Keys.of(join.latest() ? timeMs : timeMs - withinMs), Keys.of(endMs), step);
     retention.schedule(join.latest() ? timeMs : timeMs + withinMs, step);
   }
 
@@ -258,8 +256,8 @@ public final class JoinRules extends Rules {
   private List<Entry> joined(KeyState state, long timeMs, Step step) {
     Section section = state.section(JOINED);
     if (join.latest()) {
-      Entry latest = section.floor(Keys.of(timeMs + 1));
-      if (latest == null || latest.timeMs() < timeMs - withinMs) {
+      Entry latest = joinedEvents.latest(state, timeMs, step);
+      if (latest == null) {
         return List.of();
       }
       step.spend(latest.value().length);
@@ -301,30 +299,16 @@ public final class JoinRules extends Rules {
   void advance(KeyState state, long nowMs, Step step) {
     unscrubbed(state).resume(step);
     Section events = state.section(EVENT);
-    Section joined = state.section(JOINED);
     if (retention.appliesAt(nowMs)) {
-      long horizonMs = retention.horizon(nowMs);
-      events.deleteBefore(Keys.of(horizonMs), step);
-      Entry current = join.latest() ? joined.floor(Keys.of(horizonMs)) : null;
-      if (current != null) {
-        joined.deleteBefore(current.key(), step);
-      }
-      joined.deleteBefore(Keys.of(horizonMs - withinMs), step);
+      events.deleteBefore(Keys.of(retention.horizon(nowMs)), step);
     }
+    joinedEvents.expire(state, nowMs, step);
     // After the deletions, which a key that is always behind would otherwise never reach.
     outdated(state, step).resume(step);
     events.tightenBounds();
     Entry event = events.first();
     if (event != null) {
       retention.schedule(event.timeMs(), step);
-    }
-    Entry oldest = joined.first();
-    if (oldest != null) {
-      retention.schedule(oldest.timeMs() + withinMs, step);
-      Entry successor = join.latest() ? joined.ceiling(Keys.after(oldest.key())) : null;
-      if (successor != null) {
-        retention.schedule(successor.timeMs(), step);
-      }
     }
   }
 

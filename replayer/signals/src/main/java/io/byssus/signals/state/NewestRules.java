@@ -35,6 +35,7 @@ public final class NewestRules extends Rules {
       } else {
         Entry oldest = events.first();
         if (Keys.less(position, oldest.key())) {
+          sendAndEvict(state, event, step);
           return;
         }
         events.delete(oldest.key());
@@ -44,6 +45,16 @@ public final class NewestRules extends Rules {
     }
     step.put(row(state, event.timeMs(), event.id()), new Result(event.value(), event.timeMs()));
     retention.schedule(event.timeMs(), step);
+  }
+
+  /** The definitions that read this one need the result, as if the event had arrived in order. */
+  private static void sendAndEvict(KeyState state, KeptEvent event, Step step) {
+    // The events of a legacy row have no value.
+    if (!event.value().isEmpty()) {
+      Row row = row(state, event.timeMs(), event.id());
+      step.put(row, new Result(event.value(), event.timeMs()));
+      step.evict(row);
+    }
   }
 
   private static Row row(KeyState state, long timeMs, String id) {

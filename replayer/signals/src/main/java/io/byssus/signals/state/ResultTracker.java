@@ -11,6 +11,8 @@ import io.byssus.signals.spec.EventSource;
 import io.byssus.signals.spec.EventSpec;
 import io.byssus.signals.spec.IdOrder;
 import io.byssus.signals.spec.SignalKey;
+import io.byssus.signals.spec.TableSource;
+import io.byssus.tables.RowKey;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,7 +26,7 @@ import org.apache.kafka.streams.KeyValue;
 import org.apache.kafka.streams.state.KeyValueStore;
 
 /**
- * Stores the events that each result in one partition of another signal last gave, and retracts
+ * Stores the events that each result in one partition of a derived table last gave, and retracts
  * them if the result is corrected, deleted or forgotten. For one thread.
  *
  * <pre>
@@ -56,6 +58,34 @@ public final class ResultTracker {
 
   private byte[] nextKey;
 
+  /**
+   * Identifies a result.
+   *
+   * @param user empty if the result belongs to no user, so that only its tombstone deletes it
+   * @param timeMs {@link Step#NEVER} if only its Kafka timestamp shows whether it is forgotten
+   * @param origin see {@link Claim#origin}
+   */
+  public record Result(String user, long timeMs, ByteString origin) {
+    /** A signal's result. Origins order these by time, id and user. */
+    public static Result of(SignalKey key) {
+      long timeMs = SignalKey.timeMs(key.at());
+      byte[] position = Keys.concat(Keys.of(timeMs), IdOrder.key(SignalKey.id(key.at())));
+      return new Result(
+          key.user(),
+          timeMs,
+          ByteString.copyFrom(position).concat(ByteString.copyFrom(key.user(), UTF_8)));
+    }
+
+    /** A row of another derived table. Origins order these by sort key and partition key. */
+    public static Result of(RowKey key, boolean keyedByUser) {
+      return new Result(
+          keyedByUser ? RowKey.firstColumn(key.partitionKey()) : "",
+          Step.NEVER,
+          ByteString.copyFrom(
+              Keys.concat(IdOrder.key(key.sortKey()), IdOrder.key(key.partitionKey()))));
+    }
+  }
+
   /** A claim, and the user or join key whose state receives it. */
   public record KeyedClaim(String key, Claim claim) {}
 
@@ -86,7 +116,7 @@ public final class ResultTracker {
   /**
    * Opens the state.
    *
-   * @param source the one of the definition's sources that reads the signal
+   * @param source the one of the definition's sources that reads the table
    * @param output receives each claim with its Kafka timestamp
    */
   public ResultTracker(
@@ -100,25 +130,23 @@ public final class ResultTracker {
     this.environment = environment;
     this.lifetimeMs = spec.lifetime(source).map(Duration::toMillis);
     this.keyedByUser = spec.isKeyedByUser();
-    this.movesUsers = !source.user().equals("event.user") || source.function().isPresent();
+    boolean keepsUser =
+        source
+            .table()
+            .map(table -> table.isKeyedByUser() && source.user().equals(TableSource.PARTITION_KEY))
+            .orElse(source.user().equals("event.user"));
+    this.movesUsers = !keepsUser || source.function().isPresent();
     this.output = output;
     byte[] stored = store.get(NEXT_REQUEST);
     this.nextRequest = stored == null ? 0 : Keys.number(stored);
   }
 
-  /** The {@link Claim#origin} of a result, which orders results by time, id and user. */
-  public static ByteString origin(SignalKey result) {
-    byte[] time = Keys.of(SignalKey.timeMs(result.at()));
-    return ByteString.copyFrom(Keys.concat(time, IdOrder.key(SignalKey.id(result.at()))))
-        .concat(ByteString.copyFrom(result.user(), UTF_8));
-  }
-
   /** Sends the claims that a result gives now, and retracts its other claims. */
-  public void update(SignalKey result, List<KeyedClaim> claims, long timestampMs) {
+  public void update(Result result, List<KeyedClaim> claims, long timestampMs) {
     environment.refreshForgotten();
-    long knownMs = Math.min(SignalKey.timeMs(result.at()), timestampMs);
+    long knownMs = Math.min(result.timeMs(), timestampMs);
     boolean forgotten = knownMs <= environment.forgottenMs(result.user());
-    byte[] key = Keys.concat(prefix(result.user()), origin(result).toByteArray());
+    byte[] key = Keys.concat(prefix(result.user()), result.origin().toByteArray());
     replace(key, forgotten ? List.of() : claims, knownMs, timestampMs);
   }
 

@@ -46,6 +46,10 @@ public final class SegmentRules extends Rules {
   private static final byte[] NO_VALUE = {};
 
   private final long lastsMs;
+
+  /** How long after an event a later one can continue its interval, unless that is still open. */
+  private final long reachMs;
+
   private final Retention retention;
 
   /** The end is excluded. */
@@ -67,6 +71,7 @@ public final class SegmentRules extends Rules {
   /** The rules of a segment. */
   public SegmentRules(SegmentSpec spec) {
     this.lastsMs = spec.lasts().toMillis();
+    this.reachMs = spec.followsRows() ? 0 : lastsMs;
     this.retention = Retention.of(spec);
   }
 
@@ -81,7 +86,7 @@ public final class SegmentRules extends Rules {
     byte[] next = key(events.ceiling(position));
     events.put(position, NO_VALUE);
     relink(state, previous, Arrays.asList(position, next), null, step);
-    retention.schedule(event.timeMs() + lastsMs, step);
+    retention.schedule(event.timeMs() + reachMs, step);
   }
 
   @Override
@@ -204,7 +209,7 @@ public final class SegmentRules extends Rules {
       return;
     }
     // An event is needed while a later one can continue its interval, or the interval is.
-    long horizonMs = retention.horizon(nowMs) - lastsMs;
+    long horizonMs = retention.horizon(nowMs) - reachMs;
     byte[] end = Keys.of(horizonMs);
     Interval last = Interval.of(state.section(INTERVALS).floor(end));
     boolean needed = last != null && last.endMs() >= horizonMs;
@@ -214,8 +219,14 @@ public final class SegmentRules extends Rules {
     }
     Entry oldest = state.section(EVENTS).first();
     if (oldest != null) {
-      retention.schedule((needed ? last.endMs() : oldest.timeMs()) + lastsMs, step);
+      retention.schedule((needed ? last.endMs() : oldest.timeMs()) + reachMs, step);
     }
+  }
+
+  /** The time of the oldest event that has not expired; {@link Step#NEVER} if there is none. */
+  long oldestMs(KeyState state) {
+    Entry oldest = state.section(EVENTS).first();
+    return oldest == null ? Step.NEVER : oldest.timeMs();
   }
 
   @Override

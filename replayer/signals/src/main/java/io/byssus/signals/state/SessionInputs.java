@@ -16,6 +16,9 @@ public final class SessionInputs {
   /** The line of a value to which the event contributes nothing. */
   public static final String ABSENT = "null";
 
+  /** A last line that marks the inputs of a row, whose NULL replaces an earlier copy's input. */
+  public static final String WHOLE = "";
+
   private static final String SEPARATOR = "\n";
   private static final String PROBLEM = "!";
 
@@ -64,6 +67,9 @@ public final class SessionInputs {
 
   /** These inputs, completed by those of an earlier copy of the event. */
   SessionInputs orElse(SessionInputs earlier) {
+    if (lines.get(lines.size() - 1).equals(WHOLE)) {
+      return this;
+    }
     return new SessionInputs(
         IntStream.range(0, lines.size())
             .mapToObj(i -> (get(i) == null ? earlier : this).lines.get(i))

@@ -1,26 +1,32 @@
 package io.byssus.signals.topology;
 
+import com.google.protobuf.NullValue;
 import io.byssus.client.signals.EventFunction;
 import io.byssus.events.RegistryDecoder;
+import io.byssus.events.TimeFormat;
 import io.byssus.expressions.CelExpression;
-import io.byssus.expressions.JsonNumbers;
 import io.byssus.expressions.JsonValues;
 import io.byssus.model.Limits;
 import io.byssus.signals.events.ProtobufEvents;
 import io.byssus.signals.spec.EventSource;
 import io.byssus.signals.spec.SignalKey;
+import io.byssus.signals.spec.TableSource;
+import io.byssus.signals.state.Environment;
 import io.byssus.tables.ControlRecords;
 import io.byssus.tables.TableRecord;
 import io.byssus.tables.TableRecordReader;
-import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.time.Instant;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 import org.apache.kafka.streams.processor.api.Record;
 import org.apache.kafka.streams.processor.api.RecordMetadata;
 
@@ -33,36 +39,56 @@ final class EventReader {
   private static final int SHORT_KEY_CHARACTERS = Limits.MAX_KEY_BYTES / 8;
 
   private final EventSource source;
+  private final String name;
   private final String idPrefix;
   private final Clock clock;
   private final Optional<ProtobufEvents> protobuf;
   private final Optional<RegistryDecoder> registry;
   private final Optional<EventFunction> function;
-  private final Optional<CelExpression> where;
-  private final CelExpression user;
+  private final List<Condition> conditions;
+  private final KeyReader user;
   private final CelExpression time;
-  private final Optional<CelExpression> id;
+  private final TimeFormat timeFormat;
+  private final Optional<KeyReader> id;
+  private final ToLongFunction<String> forgottenMs;
 
   /**
    * Compiles the expressions of a source.
    *
    * @throws IllegalArgumentException if a class or type that it names is not here
    */
-  EventReader(EventSource source, SignalPlan plan, Clock clock) {
+  EventReader(EventSource source, SignalPlan plan, Environment environment, Clock clock) {
     List<EventSource> events = plan.spec().events();
     this.source = source;
+    this.name = source.name();
     // Search 7 and booking 7 are different events, and so are offset 7 of one topic and another.
     this.idPrefix = events.size() > 1 && events.contains(source) ? source.name() + "/" : "";
     this.clock = clock;
     this.protobuf = source.protobuf().map(plan.plugins()::protobuf);
     this.registry = source.registry().map(plan.plugins()::registry);
     this.function = source.function().map(plan.plugins()::function);
-    this.where =
-        Optional.of(source.where()).filter(text -> !text.equals("true")).map(CelExpression::new);
-    this.user = CelExpression.forKey(source.user());
+    this.conditions =
+        Stream.concat(
+                Stream.of(source.where()), source.table().flatMap(TableSource::condition).stream())
+            .filter(text -> !text.equals("true"))
+            .map(text -> new Condition(text, source))
+            .toList();
+    this.user = new KeyReader("user", source.user(), source);
     this.time = CelExpression.forKey(source.time().expression());
+    TimeFormat format = source.time().format();
+    // Columns such as DATETIME have no offset.
+    this.timeFormat =
+        source.table().isPresent() && format.zone().isEmpty()
+            ? new TimeFormat(format.unit(), Optional.of(ZoneOffset.UTC))
+            : format;
     this.id =
-        source.id().or(() -> source.signal().map(any -> "event.id")).map(CelExpression::forKey);
+        source
+            .id()
+            .or(() -> source.signal().map(any -> "event.id"))
+            .filter(any -> source.mode() != TableSource.Mode.VERSIONS)
+            .map(text -> new KeyReader("id", text, source));
+    boolean hasUsers = plan.spec().isKeyedByUser() || events.contains(source);
+    this.forgottenMs = hasUsers ? environment::forgottenMs : key -> Long.MIN_VALUE;
   }
 
   /**
@@ -76,6 +102,9 @@ final class EventReader {
       Record<byte[], byte[]> record, Optional<RecordMetadata> place, boolean fromFile)
       throws BadEventException {
     try {
+      if (source.table().isPresent() && !fromFile) {
+        return read(TableRow.read(source.table().get(), record), record, place);
+      }
       Optional<Map<String, Object>> decoded =
           source.signal().isPresent()
               ? result(record.key(), record.value())
@@ -89,21 +118,67 @@ final class EventReader {
               ? Objects.requireNonNullElse(event.remove(KAFKA_IN_FILES), Map.of())
               : new KafkaFields(record, place, decodeKey(record.key()));
       String defaultId = id.isPresent() ? "" : defaultId(record, place, fromFile);
-      if (function.isEmpty()) {
-        return read(event, kafka, defaultId);
-      }
-      List<ReadEvent> read = new ArrayList<>();
-      int number = 0;
-      for (Map<String, Object> one : apply(function.get(), event)) {
-        // Exactly as if it had been written so, whatever classes its values have.
-        Map<String, Object> written = JsonValues.readObject(JsonValues.write(one));
-        read.addAll(read(written, kafka, number == 0 ? defaultId : defaultId + "-" + number));
-        number++;
-      }
-      return read;
+      return read(event, kafka, defaultId, OptionalLong.empty());
     } catch (IllegalArgumentException e) {
       throw new BadEventException(e.getMessage());
     }
+  }
+
+  /**
+   * The ends of the versions that a change of a row replaces.
+   *
+   * @param begun the events of the row's new state, which continue those with their user and id
+   */
+  List<ReadEvent> ends(
+      Record<byte[], byte[]> record, Optional<RecordMetadata> place, List<ReadEvent> begun) {
+    if (source.mode() != TableSource.Mode.VERSIONS) {
+      return List.of();
+    }
+    try {
+      return read(TableRow.ended(source.table().orElseThrow(), record), record, place).stream()
+          .filter(
+              old ->
+                  begun.stream()
+                      .noneMatch(one -> one.user().equals(old.user()) && one.id().equals(old.id())))
+          .toList();
+    } catch (BadEventException | RuntimeException e) {
+      // That state of the row became a dead letter when it was written, and began no version.
+      return List.of();
+    }
+  }
+
+  private List<ReadEvent> read(
+      Optional<TableRow> found, Record<byte[], byte[]> record, Optional<RecordMetadata> place)
+      throws BadEventException {
+    if (found.isEmpty()) {
+      return List.of();
+    }
+    TableRow row = found.get();
+    return read(
+            row.fields(), new KafkaFields(record, place, Optional.empty()), row.id(), row.timeMs())
+        .stream()
+        // The tombstone of a forgotten row is newer than the cutoff, but must not bring the row
+        // back.
+        .filter(event -> row.writtenMs() > forgottenMs.applyAsLong(event.user()))
+        .toList();
+  }
+
+  private List<ReadEvent> read(
+      Map<String, Object> event, Object kafka, String defaultId, OptionalLong timeMs)
+      throws BadEventException {
+    if (function.isEmpty()) {
+      return evaluate(event, kafka, defaultId, timeMs);
+    }
+    List<ReadEvent> read = new ArrayList<>();
+    int number = 0;
+    for (Map<String, Object> one : apply(function.get(), event)) {
+      // Exactly as if it had been written so, whatever classes its values have.
+      Map<String, Object> written = JsonValues.readObject(JsonValues.write(one));
+      read.addAll(
+          evaluate(written, kafka, number == 0 ? defaultId : defaultId + "-" + number, timeMs));
+      number++;
+    }
+    return read;
   }
 
   /** The place of a file's event in its topic differs with each generation. */
@@ -124,26 +199,38 @@ final class EventReader {
     }
   }
 
-  private List<ReadEvent> read(Map<String, Object> event, Object kafka, String defaultId)
+  private List<ReadEvent> evaluate(
+      Map<String, Object> event, Object kafka, String defaultId, OptionalLong timeMs)
       throws BadEventException {
     Map<String, Object> variables =
         Map.of(
             CelExpression.EVENT,
             event,
+            TableSource.ROW,
+            event,
             CelExpression.KAFKA,
             kafka,
             CelExpression.SOURCE,
-            source.name());
-    if (where.isPresent() && !where.get().holds(variables)) {
-      return List.of();
+            name);
+    for (Condition condition : conditions) {
+      if (!condition.holds(variables)) {
+        return List.of();
+      }
     }
-    String whose = text("user", user.evaluate(variables));
-    if (whose.isEmpty()) {
+    String whose = user.read(variables).orElse(null);
+    if (whose == null) {
+      return List.of();
+    } else if (whose.isEmpty()) {
       throw new BadEventException("its user is empty; check the 'user' expression");
     }
-    long when = time(time.evaluate(variables));
-    String which =
-        idPrefix.concat(id.isPresent() ? text("id", id.get().evaluate(variables)) : defaultId);
+    Object at =
+        timeMs.isPresent() ? Instant.ofEpochMilli(timeMs.getAsLong()) : time.evaluate(variables);
+    if (at instanceof NullValue && source.table().isPresent()) {
+      return List.of();
+    }
+    long when = time(at);
+    Optional<String> own = id.isPresent() ? id.get().read(variables) : Optional.empty();
+    String which = idPrefix.concat(own.orElse(defaultId));
     if (whose.length() + which.length() > SHORT_KEY_CHARACTERS) {
       int bytes = SignalKey.of(whose, when, which).row().bytes();
       if (bytes > Limits.MAX_KEY_BYTES) {
@@ -204,23 +291,8 @@ final class EventReader {
     return Optional.of(event);
   }
 
-  /** A user, id or join key as text; 7 and 7.0 are both "7". */
-  static String text(String what, Object value) throws BadEventException {
-    if (value instanceof String text) {
-      return text;
-    }
-    // A larger double may have been rounded, which would merge different users.
-    boolean exact =
-        value instanceof Number && !(value instanceof Double number && Math.abs(number) >= 0x1p53);
-    Object whole = exact ? JsonNumbers.canonical(value) : value;
-    if (whole instanceof Long || whole instanceof BigInteger || whole instanceof Boolean) {
-      return whole.toString();
-    }
-    throw new BadEventException("its " + what + " must be a string or an integer, got " + value);
-  }
-
   private long time(Object value) throws BadEventException {
-    long millis = source.time().format().toMillis(value);
+    long millis = timeFormat.toMillis(value);
     if (millis - clock.millis() > source.time().maxAhead().toMillis()) {
       throw new BadEventException(
           "time "

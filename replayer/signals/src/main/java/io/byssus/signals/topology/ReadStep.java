@@ -2,6 +2,7 @@ package io.byssus.signals.topology;
 
 import io.byssus.events.RegistryUnavailableException;
 import io.byssus.signals.spec.EventSource;
+import io.byssus.signals.state.Environment;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.util.ArrayList;
@@ -32,8 +33,8 @@ abstract class ReadStep implements Processor<byte[], byte[], byte[], Outgoing> {
   private final EventCounts counts;
   private ProcessorContext<byte[], Outgoing> context;
 
-  ReadStep(EventSource source, SignalPlan plan, EventCounts counts) {
-    this.reader = new EventReader(source, plan, CLOCK);
+  ReadStep(EventSource source, SignalPlan plan, Environment environment, EventCounts counts) {
+    this.reader = new EventReader(source, plan, environment, CLOCK);
     this.deadLetters = plan.deadLetters();
     this.histories = plan.histories().values();
     this.counts = counts;
@@ -42,6 +43,11 @@ abstract class ReadStep implements Processor<byte[], byte[], byte[], Outgoing> {
   /** What becomes of an event that counts; empty: nothing. */
   abstract Optional<Record<byte[], Outgoing>> next(ReadEvent event, Record<byte[], byte[]> record)
       throws BadEventException;
+
+  /** The record for the end of a row's version. */
+  Record<byte[], Outgoing> end(ReadEvent end, Record<byte[], byte[]> record) {
+    throw new UnsupportedOperationException(getClass().getSimpleName() + " keeps no versions");
+  }
 
   /** Called when the task starts, and again after an aborted transaction. */
   void open(ProcessorContext<byte[], Outgoing> opened) {}
@@ -62,7 +68,8 @@ abstract class ReadStep implements Processor<byte[], byte[], byte[], Outgoing> {
   @Override
   public final void process(Record<byte[], byte[]> read) {
     counts.read();
-    Optional<RecordMetadata> place = context.recordMetadata();
+    // The deletions of a sweep or an expiry can come from a timer, which has no topic.
+    Optional<RecordMetadata> place = context.recordMetadata().filter(at -> at.topic() != null);
     boolean old = place.isPresent() && histories.contains(place.get().topic());
     // Kafka compacts results by their age, and refuses timestamps in the future.
     Record<byte[], byte[]> record =
@@ -70,8 +77,10 @@ abstract class ReadStep implements Processor<byte[], byte[], byte[], Outgoing> {
             old ? context.currentSystemTimeMs() : Math.min(read.timestamp(), CLOCK.millis()));
     List<Record<byte[], Outgoing>> next = new ArrayList<>();
     boolean readable = true;
+    List<ReadEvent> events = List.of();
     try {
-      for (ReadEvent event : reader.read(read, place, old)) {
+      events = reader.read(read, place, old);
+      for (ReadEvent event : events) {
         next(event, record).ifPresent(next::add);
       }
     } catch (RegistryUnavailableException e) {
@@ -85,6 +94,9 @@ abstract class ReadStep implements Processor<byte[], byte[], byte[], Outgoing> {
       readable = false;
     }
     next.forEach(context::forward);
+    for (ReadEvent end : reader.ends(read, place, readable ? events : List.of())) {
+      context.forward(end(end, record));
+    }
     finish(record, readable);
   }
 

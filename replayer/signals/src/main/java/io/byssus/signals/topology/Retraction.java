@@ -7,7 +7,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Whether a generation follows the corrections and deletions of the signals that it reads. This
+ * Whether a generation follows the corrections and deletions of the results that it reads. This
  * determines its topology, and so never changes. See decision 0068.
  *
  * @param enabled false if it reads only topics, or began before cluster format 4
@@ -33,17 +33,17 @@ public record Retraction(boolean enabled, Set<String> evicting) {
     return new Retraction(
         appliesTo(spec),
         spec.sources().stream()
-            .flatMap(source -> source.signal().stream())
+            .flatMap(source -> source.signalName().stream())
             .filter(setsKeepLast)
             .collect(Collectors.toSet()));
   }
 
-  /** Whether a definition reads a signal. */
+  /** Whether a definition reads results as events. */
   public static boolean appliesTo(EventSpec spec) {
-    return spec.sources().stream().anyMatch(source -> source.signal().isPresent());
+    return spec.sources().stream().anyMatch(EventSource::readsResults);
   }
 
   boolean tracks(EventSource source) {
-    return enabled && source.signal().isPresent();
+    return enabled && source.readsResults();
   }
 }

@@ -1,6 +1,7 @@
 package io.byssus.signals.topology;
 
 import io.byssus.expressions.CelExpression;
+import io.byssus.expressions.JsonValues;
 import io.byssus.model.Limits;
 import io.byssus.signals.spec.IdOrder;
 import io.byssus.signals.spec.SessionValue;
@@ -9,6 +10,7 @@ import io.byssus.signals.state.SessionInputs;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /**
  * Evaluates what an event contributes to the values of its session. An input that is missing, null
@@ -16,6 +18,8 @@ import java.util.List;
  */
 final class SessionValues {
   private static final int MAX_INPUT_BYTES = 16 << 10;
+
+  private static final Pattern DECIMAL = Pattern.compile("-?(0|[1-9]\\d*)([.]\\d+)?");
 
   /** Covers the field names and the count of an entry of a list. */
   private static final int ENTRY_BYTES = 64;
@@ -26,7 +30,11 @@ final class SessionValues {
   /** With inputs of this size in all lists, a session still fits into one record. */
   private final int maxListedBytes;
 
-  SessionValues(List<SessionValue> values) {
+  /** Whether the events are rows, whose BIGINT and DECIMAL columns are strings. */
+  private final boolean overTable;
+
+  SessionValues(List<SessionValue> values, boolean overTable) {
+    this.overTable = overTable;
     this.values = List.copyOf(values);
     this.expressions = values.stream().map(value -> new CelExpression(value.of())).toList();
     int listed = values.stream().filter(SessionValues::isList).mapToInt(SessionValue::most).sum();
@@ -43,13 +51,25 @@ final class SessionValues {
             expressions
                 .get(i)
                 .evaluateIfPresent(event.variables())
-                .map(input -> line(value, input, event))
+                .map(input -> line(value, summand(value, input), event))
                 .orElse(SessionInputs.ABSENT));
       } catch (IllegalArgumentException e) {
         lines.add(SessionInputs.problem(value.name() + ": " + BadEventException.why(e)));
       }
     }
+    if (overTable) {
+      lines.add(SessionInputs.WHOLE);
+    }
     return new SessionInputs(lines).text();
+  }
+
+  private Object summand(SessionValue value, Object input) {
+    return overTable
+            && value.function() == Aggregate.SUM
+            && input instanceof String text
+            && DECIMAL.matcher(text).matches()
+        ? JsonValues.read(text.getBytes(StandardCharsets.UTF_8))
+        : input;
   }
 
   private String line(SessionValue value, Object input, ReadEvent event) {

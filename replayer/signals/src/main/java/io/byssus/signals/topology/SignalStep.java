@@ -20,7 +20,7 @@ final class SignalStep extends ReadStep {
       SignalPlan plan,
       Environment environment,
       EventCounts counts) {
-    super(source, plan, counts);
+    super(source, plan, environment, counts);
     this.value = new SignalValue(spec);
     this.results = new ResultFormat(plan);
     this.environment = environment;

@@ -3,6 +3,7 @@ package io.byssus.signals.topology;
 import io.byssus.signals.spec.EventSource;
 import io.byssus.signals.spec.EventSpec;
 import io.byssus.signals.spec.SignalSpec;
+import io.byssus.signals.spec.TableSource;
 import io.byssus.signals.state.ClaimRules;
 import io.byssus.signals.state.Environment;
 import io.byssus.signals.state.PartitionState;
@@ -40,7 +41,7 @@ import org.apache.kafka.streams.state.Stores;
  * a user are kept, they go through the topic {@link #BY_USER}, so that one task has all of them.
  *
  * <p>With {@link Retraction}, the results of other signals reach that topic as claims, through a
- * {@link TrackStep}.
+ * {@link TrackStep}. The changes of a table come from a {@link RowStep}.
  */
 public final class SignalTopology {
   /** The topic's name, behind that of the application and a hyphen. */
@@ -103,7 +104,7 @@ public final class SignalTopology {
     Optional<UserComputation> computation =
         UserComputation.of(plan.spec(), plan.retraction(), environment::forgottenMs);
     if (computation.isEmpty()) {
-      send(signals(builder, plan, environment, counts), "results");
+      signals(builder, plan, environment, counts, options);
     } else {
       KStream<byte[], Outgoing> read =
           read(builder, plan, computation.get(), environment, counts, options);
@@ -122,22 +123,60 @@ public final class SignalTopology {
     return builder.build();
   }
 
-  private static KStream<byte[], Outgoing> signals(
-      StreamsBuilder builder, SignalPlan plan, Environment environment, EventCounts counts) {
+  private static void signals(
+      StreamsBuilder builder,
+      SignalPlan plan,
+      Environment environment,
+      EventCounts counts,
+      Options options) {
     SignalSpec spec = (SignalSpec) plan.spec();
-    KStream<byte[], Outgoing> all = null;
+    KStream<byte[], Outgoing> events = null;
+    KStream<byte[], Outgoing> tables = null;
     for (int i = 0; i < spec.events().size(); i++) {
       EventSource source = spec.events().get(i);
       KStream<byte[], Outgoing> read =
-          source(builder, plan, plan.events().get(i))
+          changes(
+                  builder,
+                  source(builder, plan, plan.events().get(i)),
+                  source,
+                  i,
+                  environment,
+                  options)
               // Outside the step, which would make a dead letter of a failure.
               .peek((key, value) -> environment.refreshForgotten())
               .process(
                   () -> new SignalStep(spec, source, plan, environment, counts),
                   Named.as(i == 0 ? "read" : "read-" + i));
-      all = merge(all, read);
+      if (source.table().isPresent()) {
+        tables = merge(tables, read);
+      } else {
+        events = merge(events, read);
+      }
     }
-    return all;
+    // Two sinks, for the reason given in read().
+    Optional.ofNullable(events).ifPresent(stream -> send(stream, "results"));
+    Optional.ofNullable(tables).ifPresent(stream -> send(stream, "table-results"));
+  }
+
+  /** The records of a source, or the real changes of its rows if its mode needs them. */
+  private static KStream<byte[], byte[]> changes(
+      StreamsBuilder builder,
+      KStream<byte[], byte[]> records,
+      EventSource source,
+      int index,
+      Environment environment,
+      Options options) {
+    if (source.mode() == TableSource.Mode.ROWS) {
+      return records;
+    }
+    String store = addStore(builder, TrackStep.store(index), options);
+    ProcessorSupplier<byte[], byte[], byte[], byte[]> steps =
+        () -> {
+          RowStep step = new RowStep(source.table().orElseThrow(), store, environment);
+          options.created().accept(step::isBehind);
+          return step;
+        };
+    return records.process(steps, Named.as("changes-" + index), store);
   }
 
   private static KStream<byte[], Outgoing> read(
@@ -150,7 +189,7 @@ public final class SignalTopology {
     // A topology takes each topic once, however often it is read.
     Map<String, KStream<byte[], byte[]>> sources = new HashMap<>();
     KStream<byte[], Outgoing> events = null;
-    KStream<byte[], Outgoing> claims = null;
+    KStream<byte[], Outgoing> tracked = null;
     for (int i = 0; i < computation.inputs().size(); i++) {
       int index = i;
       UserComputation.Input input = computation.inputs().get(i);
@@ -165,17 +204,24 @@ public final class SignalTopology {
               return step;
             };
         String store = addStore(builder, TrackStep.store(i), options);
-        claims = merge(claims, source.process(steps, name, store));
+        tracked = merge(tracked, source.process(steps, name, store));
       } else {
-        events = merge(events, source.process(() -> new KeepStep(input, plan, counts), name));
+        KStream<byte[], Outgoing> kept =
+            changes(builder, source, input.source(), i, environment, options)
+                .process(() -> new KeepStep(input, plan, environment, counts), name);
+        if (input.source().table().isPresent()) {
+          tracked = merge(tracked, kept);
+        } else {
+          events = merge(events, kept);
+        }
       }
     }
-    if (events != null && claims != null) {
+    if (events != null && tracked != null) {
       // Merged, the streams would share a task. Its stores would then have the partitions of a
       // source topic, and Kafka Streams would fail once partitions are added to that topic.
-      onward(claims, "dead-results").to(BY_USER, Produced.with(BYTES, BYTES).withName("claims"));
+      onward(tracked, "dead-results").to(BY_USER, Produced.with(BYTES, BYTES).withName("claims"));
     }
-    return events == null ? claims : events;
+    return events == null ? tracked : events;
   }
 
   private static KStream<byte[], Outgoing> merge(

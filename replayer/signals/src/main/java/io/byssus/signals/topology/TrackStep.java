@@ -21,7 +21,9 @@ import org.apache.kafka.streams.processor.PunctuationType;
 import org.apache.kafka.streams.processor.api.ProcessorContext;
 import org.apache.kafka.streams.processor.api.Record;
 
-/** Reads the results of another signal, and connects a {@link ResultTracker} to Kafka Streams. */
+/**
+ * Reads the results of another definition, and connects a {@link ResultTracker} to Kafka Streams.
+ */
 final class TrackStep extends ReadStep {
   /** For each partition of each input; all may share one transaction, which must not time out. */
   private static final long MAX_WORK_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
@@ -58,12 +60,13 @@ final class TrackStep extends ReadStep {
       SignalPlan plan,
       Environment environment,
       EventCounts counts) {
-    super(input.source(), plan, counts);
+    super(input.source(), plan, environment, counts);
     this.input = input;
     this.store = store(index);
     this.environment = environment;
     this.spec = plan.spec();
-    this.evicts = plan.retraction().evicting().contains(input.source().name());
+    this.evicts =
+        input.source().signalName().filter(plan.retraction().evicting()::contains).isPresent();
     this.hasOwner = !plan.spec().isKeyedByUser() && index < plan.spec().events().size();
   }
 
@@ -112,26 +115,31 @@ final class TrackStep extends ReadStep {
     }
   }
 
-  private void track(SignalKey result, List<Event> read, long timestampMs) {
+  private void track(ResultTracker.Result result, List<Event> read, long timestampMs) {
     List<KeyedClaim> claims = new ArrayList<>();
     for (Event event : read) {
-      var claim =
-          new Claim(event.kept().event(), event.owner(), ResultTracker.origin(result), false);
+      var claim = new Claim(event.kept().event(), event.owner(), result.origin(), false);
       claims.add(new KeyedClaim(event.kept().by(), claim));
     }
     tracker.update(result, claims, timestampMs);
   }
 
-  private static Optional<SignalKey> result(byte[] key) {
+  private Optional<ResultTracker.Result> result(byte[] key) {
     if (key == null || ControlRecords.isKey(key)) {
       return Optional.empty();
     }
     try {
+      if (input.source().signalName().isEmpty()) {
+        boolean keyedByUser = input.source().table().orElseThrow().isKeyedByUser();
+        return Optional.of(ResultTracker.Result.of(TableRow.key(key), keyedByUser));
+      }
       Map<String, Object> columns = JsonValues.readObject(key);
       return Optional.of(
-          new SignalKey(String.valueOf(columns.get("user")), String.valueOf(columns.get("at"))));
+          ResultTracker.Result.of(
+              new SignalKey(
+                  String.valueOf(columns.get("user")), String.valueOf(columns.get("at")))));
     } catch (IllegalArgumentException e) {
-      // No signal wrote this record, and it is in the dead letters.
+      // No definition wrote this record, and it is in the dead letters.
       return Optional.empty();
     }
   }

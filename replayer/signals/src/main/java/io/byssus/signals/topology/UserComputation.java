@@ -8,6 +8,7 @@ import io.byssus.signals.spec.SegmentSpec;
 import io.byssus.signals.spec.SessionSpec;
 import io.byssus.signals.spec.SignalJoin;
 import io.byssus.signals.spec.SignalSpec;
+import io.byssus.signals.spec.TableSource;
 import io.byssus.signals.state.ClaimRules;
 import io.byssus.signals.state.JoinRules;
 import io.byssus.signals.state.KeptEvent;
@@ -15,8 +16,10 @@ import io.byssus.signals.state.NewestRules;
 import io.byssus.signals.state.Rules;
 import io.byssus.signals.state.SegmentRules;
 import io.byssus.signals.state.SignalRules;
+import io.byssus.signals.state.WhileRules;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
@@ -37,7 +40,14 @@ record UserComputation(List<Input> inputs, Rules rules) {
   }
 
   /** Events of a source. */
-  record Input(EventSource source, Keeper keeper) {}
+  record Input(EventSource source, Keeper keeper) {
+    /** What is kept if the version of a row ends, in a segment with while or a join with latest. */
+    Kept end(ReadEvent version) {
+      return source.table().flatMap(TableSource::condition).isPresent()
+          ? kept(version, SegmentRules.EXIT, "").orElseThrow()
+          : kept(version, JoinRules.JOINED, JoinRules.ENDED).orElseThrow();
+    }
+  }
 
   /** The computation of a definition; empty where each event stands for itself. */
   static Optional<UserComputation> of(
@@ -71,26 +81,35 @@ record UserComputation(List<Input> inputs, Rules rules) {
   }
 
   private static UserComputation session(SessionSpec spec) {
-    SessionValues values = new SessionValues(spec.values());
-    return of(spec, event -> kept(event, 0, values.of(event)), Rules.of(spec));
+    return of(
+        spec,
+        source -> {
+          SessionValues values = new SessionValues(spec.values(), source.table().isPresent());
+          return event -> kept(event, 0, values.of(event));
+        },
+        Rules.of(spec));
   }
 
   private static UserComputation segment(SegmentSpec spec) {
-    CelExpression enter = new CelExpression(spec.enter());
-    Optional<CelExpression> exit = spec.exit().map(CelExpression::new);
     return of(
         spec,
-        event -> {
-          if (exit.isPresent() && holds(exit.get(), event, spec)) {
-            return kept(event, SegmentRules.EXIT, "");
-          }
-          return holds(enter, event, spec) ? kept(event, SegmentRules.ENTER, "") : Optional.empty();
-        },
-        new SegmentRules(spec));
+        source -> moves(spec, source),
+        spec.followsRows() ? new WhileRules(spec) : new SegmentRules(spec));
+  }
+
+  private static Keeper moves(SegmentSpec spec, EventSource source) {
+    Condition enter = new Condition(spec.enter(), source);
+    Optional<Condition> exit = spec.exit().map(text -> new Condition(text, source));
+    return event -> {
+      if (exit.isPresent() && holds(exit.get(), event, spec)) {
+        return kept(event, SegmentRules.EXIT, "");
+      }
+      return holds(enter, event, spec) ? kept(event, SegmentRules.ENTER, "") : Optional.empty();
+    };
   }
 
   /** With several sources, a condition is false for an event that lacks one of its fields. */
-  private static boolean holds(CelExpression condition, ReadEvent event, SegmentSpec spec) {
+  private static boolean holds(Condition condition, ReadEvent event, SegmentSpec spec) {
     try {
       return condition.holds(event.variables());
     } catch (MissingFieldException e) {
@@ -103,35 +122,44 @@ record UserComputation(List<Input> inputs, Rules rules) {
 
   private static UserComputation signals(SignalSpec spec, Rules rules) {
     SignalValue value = new SignalValue(spec);
-    return of(spec, event -> kept(event, 0, value.json(event.variables())), rules);
+    return of(spec, source -> event -> kept(event, 0, value.json(event.variables())), rules);
   }
 
   private static UserComputation join(
       SignalSpec spec, SignalJoin join, ToLongFunction<String> forgottenMs) {
-    CelExpression to = CelExpression.forKey(join.to());
-    Keeper keeper =
-        event ->
-            Optional.of(
-                new Kept(
-                    EventReader.text(join.to(), to.evaluate(event.variables())),
-                    kept(event, JoinRules.EVENT, joinValue(event)).get().event()));
     Input joined =
         new Input(join.source(), event -> kept(event, JoinRules.JOINED, joinValue(event)));
     return new UserComputation(
-        Stream.concat(inputs(spec, keeper).stream(), Stream.of(joined)).toList(),
+        Stream.concat(inputs(spec, source -> joining(join, source)).stream(), Stream.of(joined))
+            .toList(),
         new JoinRules(spec, SignalValue::toJson, forgottenMs));
+  }
+
+  private static Keeper joining(SignalJoin join, EventSource source) {
+    KeyReader to = new KeyReader(join.to(), join.to(), source);
+    return event ->
+        to.read(event.variables())
+            // No joined event has the empty key, so a NULL key matches nothing.
+            .or(() -> Optional.of("").filter(none -> join.unmatched()))
+            .map(
+                key ->
+                    new Kept(
+                        key,
+                        new KeptEvent(
+                            event.timeMs(), event.id(), JoinRules.EVENT, joinValue(event))));
   }
 
   private static String joinValue(ReadEvent event) {
     return JoinRules.valueOf(event.user(), event.variables().get(CelExpression.EVENT));
   }
 
-  private static UserComputation of(EventSpec spec, Keeper keeper, Rules rules) {
+  private static UserComputation of(
+      EventSpec spec, Function<EventSource, Keeper> keeper, Rules rules) {
     return new UserComputation(inputs(spec, keeper), rules);
   }
 
-  private static List<Input> inputs(EventSpec spec, Keeper keeper) {
-    return spec.events().stream().map(source -> new Input(source, keeper)).toList();
+  private static List<Input> inputs(EventSpec spec, Function<EventSource, Keeper> keeper) {
+    return spec.events().stream().map(source -> new Input(source, keeper.apply(source))).toList();
   }
 
   private static Optional<Kept> kept(ReadEvent event, int kind, String value) {

@@ -1,12 +1,15 @@
 package io.byssus.signals.trial;
 
+import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.yaml.CheckedDefinition;
 import io.byssus.signals.events.EventPlugins;
 import io.byssus.signals.spec.EventSource;
 import io.byssus.signals.spec.EventSpec;
 import io.byssus.signals.spec.IdOrder;
+import io.byssus.signals.spec.SegmentSpec;
 import io.byssus.signals.spec.SignalKey;
 import io.byssus.signals.spec.SignalSpec;
+import io.byssus.signals.spec.TableSource;
 import io.byssus.signals.topology.Retraction;
 import io.byssus.signals.topology.SignalPlan;
 import io.byssus.signals.topology.TopologyTrial;
@@ -23,6 +26,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 
@@ -68,7 +72,7 @@ public final class DefinitionTrial {
   }
 
   /**
-   * Runs a definition.
+   * Runs a definition for which {@link #whyNot} is empty.
    *
    * @return what it comes to, by user and time
    */
@@ -79,9 +83,7 @@ public final class DefinitionTrial {
     List<String> tables = List.of(results(name), name + "-members", name + "-moves");
     // Events of samples are JSON, as those from files are.
     Map<String, String> samples = new HashMap<>();
-    spec.sources().stream()
-        .filter(source -> source.signal().isEmpty())
-        .forEach(source -> samples.put(source.topic(), source.topic() + ".samples"));
+    sampled(spec).forEach(source -> samples.put(source, source + ".samples"));
     Retraction retraction = Retraction.of(spec, evicting::contains);
     var plan = new SignalPlan(spec, sources, samples, tables, "dead-letters", plugins, retraction);
     if (spec instanceof SignalSpec signal && signal.count() > 0) {
@@ -98,21 +100,54 @@ public final class DefinitionTrial {
           byte[] place = String.valueOf(line).getBytes(StandardCharsets.UTF_8);
           trial.add(samples.get(source), place, event);
         }
-        sent.getOrDefault(source, List.of()).forEach(change -> trial.add(source, change));
+        if (!samples.containsKey(source)) {
+          sent.getOrDefault(source, List.of()).forEach(change -> trial.add(source, change));
+        }
       }
       trial.reach(nowMs);
       trial.problems().forEach(why -> problems.accept(name, why));
       sent.put(tables.get(0), trial.changes(0));
       List<TrialResult> results = new ArrayList<>(rows(name, sent.get(tables.get(0))));
       for (int table = 1; table < tables.size(); table++) {
-        results.addAll(rows(tables.get(table), trial.changes(table)));
+        sent.put(tables.get(table), trial.changes(table));
+        results.addAll(rows(tables.get(table), sent.get(tables.get(table))));
       }
       return results;
     }
   }
 
+  /** Why a definition cannot run on samples, as the rest of a sentence; empty if it can. */
+  public static Optional<String> whyNot(EventSpec spec) {
+    return spec.tables().stream()
+        .filter(
+            table ->
+                table.mode() != TableSource.Mode.ROWS
+                    || (table.input().isDerived() && !table.isKeyedByUser()))
+        .findFirst()
+        .map(
+            table ->
+                "reads the changes of "
+                    + table.input()
+                    + ", which sample files cannot describe; apply it to a cluster, such as 'byssus"
+                    + " local'");
+  }
+
+  /** The topics and captured tables for which a definition takes samples. */
+  public static List<String> sampled(EventSpec spec) {
+    return spec.sources().stream()
+        .filter(source -> !source.readsResults())
+        .map(EventSource::name)
+        .toList();
+  }
+
   private static String topic(EventSource source) {
-    return source.signal().map(DefinitionTrial::results).orElse(source.topic());
+    if (!source.readsResults()) {
+      return source.name();
+    }
+    DefinitionName from = source.input().orElseThrow().from();
+    return from.kind().equals(SegmentSpec.NAME)
+        ? SegmentSpec.members(from.name())
+        : results(from.name());
   }
 
   private static String results(String name) {

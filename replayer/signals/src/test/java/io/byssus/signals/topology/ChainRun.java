@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.byssus.definitions.yaml.Definitions;
 import io.byssus.expressions.JsonValues;
 import io.byssus.signals.events.EventPlugins;
-import io.byssus.signals.spec.EventSource;
 import io.byssus.signals.spec.EventSpec;
 import io.byssus.signals.spec.SignalSpec;
 import io.byssus.signals.topology.TopologyTrial.Change;
@@ -42,7 +41,7 @@ final class ChainRun implements AutoCloseable {
       if (spec instanceof SignalSpec signal && signal.count() > 0) {
         evicting.add(name);
       }
-      List<String> sources = spec.sources().stream().map(EventSource::name).toList();
+      List<String> sources = spec.sources().stream().map(source -> topic(source.name())).toList();
       var plan =
           new SignalPlan(
               spec,
@@ -55,6 +54,11 @@ final class ChainRun implements AutoCloseable {
       var trial = new TopologyTrial(plan, state.resolve(name), stepBudget, false);
       stages.put(name, new Stage(trial, sources, new ArrayList<>()));
     }
+  }
+
+  /** The topic of the source with a name. */
+  static String topic(String source) {
+    return source.replace('/', '.');
   }
 
   TopologyTrial trial(String name) {
@@ -104,10 +108,12 @@ final class ChainRun implements AutoCloseable {
       Object user = JsonValues.readObject(change.key()).get("user");
       stages.forEach(
           (reader, stage) -> {
-            if (stage.sources().contains(name)) {
-              inFlight
-                  .computeIfAbsent(new Lane(reader, name, user), lane -> new ArrayDeque<>())
-                  .add(change);
+            for (String input : List.of(name, topic("Session/" + name))) {
+              if (stage.sources().contains(input)) {
+                inFlight
+                    .computeIfAbsent(new Lane(reader, input, user), lane -> new ArrayDeque<>())
+                    .add(change);
+              }
             }
           });
     }

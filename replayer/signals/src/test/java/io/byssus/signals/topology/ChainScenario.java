@@ -132,10 +132,12 @@ final class ChainScenario {
     }
   }
 
-  /** Not with keepLast: such a signal drops late events, so that its readers depend on order. */
   private Link first() {
     return random.nextBoolean()
-        ? link(Kind.PLAIN, List.of(new Source(EDITS, "user", "time", "id", false)), null)
+        ? link(
+            oneOf(Kind.PLAIN, Kind.NEWEST),
+            List.of(new Source(EDITS, "user", "time", "id", false)),
+            null)
         : link(oneOf(Kind.JOIN, Kind.LATEST), List.of(source("carts")), "payments");
   }
 

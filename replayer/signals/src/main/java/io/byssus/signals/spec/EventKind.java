@@ -1,0 +1,52 @@
+package io.byssus.signals.spec;
+
+import io.byssus.definitions.DefinitionKind;
+import io.byssus.definitions.DefinitionName;
+import io.byssus.definitions.Endpoints;
+import io.byssus.definitions.Needs;
+import io.byssus.proto.definitions.v1.Endpoint;
+import io.byssus.tables.ChangeSourceSpec;
+import io.byssus.tables.TableInput;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** What the kinds of definitions that read events have in common. */
+abstract class EventKind<T extends EventSpec> implements DefinitionKind<T> {
+  @Override
+  public Needs needs(String name, T spec) {
+    return spec.needs(name);
+  }
+
+  @Override
+  public Map<String, Integer> settingFormats(T spec) {
+    return spec.tables().isEmpty() ? Map.of() : Map.of("from", TableInput.FORMAT);
+  }
+
+  @Override
+  public List<Endpoint> reads(T spec) {
+    return Stream.concat(
+            DefinitionKind.super.reads(spec).stream(),
+            captured(spec).map(table -> Endpoints.table(table.from().name(), table.toString())))
+        .toList();
+  }
+
+  @Override
+  public List<String> warnings(T spec, Map<DefinitionName, Object> inputs) {
+    Stream<String> uncaptured =
+        captured(spec)
+            .filter(
+                table ->
+                    inputs.get(table.from()) instanceof ChangeSourceSpec source
+                        && !source.captures(table.table()))
+            .map(table -> table.from() + " does not capture " + table);
+    return Stream.concat(spec.warnings().stream(), uncaptured).toList();
+  }
+
+  private static Stream<TableInput> captured(EventSpec spec) {
+    return spec.tables().stream()
+        .map(TableSource::input)
+        .filter(table -> !table.isDerived())
+        .distinct();
+  }
+}

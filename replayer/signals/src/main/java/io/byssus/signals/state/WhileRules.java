@@ -1,0 +1,133 @@
+package io.byssus.signals.state;
+
+import io.byssus.replayer.streams.Encoder;
+import io.byssus.replayer.streams.Keys;
+import io.byssus.signals.spec.IdOrder;
+import io.byssus.signals.spec.SegmentSpec;
+import io.byssus.signals.state.Section.Entry;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+
+/**
+ * Makes a user a member while at least one of the user's rows matches. An event's id is its row's
+ * key. The events of one row arrive in order, but those of different rows do not.
+ */
+public final class WhileRules extends Rules {
+  /** The keys of the rows that match now. Lower sections belong to {@link SegmentRules}. */
+  private static final int ROWS = 8;
+
+  /** From a time to its {@link Count}. */
+  private static final int COUNTS = 9;
+
+  /** The {@link Backlog} of counts that follow a late event. */
+  private static final int OUTDATED = 10;
+
+  private static final int NO_MOVE = -1;
+
+  private final SegmentRules segment;
+
+  /**
+   * The number of matching rows from a time on.
+   *
+   * @param change how many more rows match than before that time
+   * @param move the kind of the event that the segment has at that time, or {@link #NO_MOVE}
+   */
+  private record Count(long change, long rows, int move) {
+    static Count read(byte[] bytes) {
+      if (bytes == null) {
+        return new Count(0, 0, NO_MOVE);
+      }
+      ByteBuffer in = ByteBuffer.wrap(bytes);
+      return new Count(in.getLong(), in.getLong(), in.get());
+    }
+
+    byte[] toBytes() {
+      return new Encoder().putLong(change).putLong(rows).putByte(move).toBytes();
+    }
+  }
+
+  /** The rules of a segment with {@code while}. */
+  public WhileRules(SegmentSpec spec) {
+    this.segment = new SegmentRules(spec);
+  }
+
+  @Override
+  void add(KeyState state, KeptEvent event, Step step) {
+    Section rows = state.section(ROWS);
+    byte[] row = IdOrder.key(event.id());
+    boolean matches = event.kind() == SegmentRules.ENTER;
+    if (matches == (rows.get(row) != null)) {
+      return;
+    }
+    if (matches) {
+      rows.put(row, new byte[0]);
+    } else {
+      rows.delete(row);
+      rows.tightenBounds();
+    }
+    Section counts = state.section(COUNTS);
+    byte[] time = Keys.of(event.timeMs());
+    Count old = Count.read(counts.get(time));
+    counts.put(
+        time, new Count(old.change() + (matches ? 1 : -1), old.rows(), old.move()).toBytes());
+    outdated(state, step).add(time, Keys.LAST, step);
+  }
+
+  private Backlog outdated(KeyState state, Step step) {
+    return new Backlog(
+        state.section(OUTDATED),
+        state.section(COUNTS),
+        entry -> {
+          recount(state, entry, step);
+          return true;
+        });
+  }
+
+  private void recount(KeyState state, Entry entry, Step step) {
+    Section counts = state.section(COUNTS);
+    long timeMs = entry.timeMs();
+    Entry previous = counts.floor(Keys.of(timeMs - 1));
+    long before = previous == null ? 0 : Count.read(previous.value()).rows();
+    Count old = Count.read(entry.value());
+    long after = before + old.change();
+    int move = NO_MOVE;
+    if ((before > 0) != (after > 0)) {
+      move = after > 0 ? SegmentRules.ENTER : SegmentRules.EXIT;
+    }
+    if (move != old.move() && move != NO_MOVE) {
+      segment.add(state, new KeptEvent(timeMs, "", move, ""), step);
+    }
+    if (move != old.move() && old.move() != NO_MOVE) {
+      segment.retract(state, new KeptEvent(timeMs, "", old.move(), ""), step);
+    }
+    counts.put(entry.key(), new Count(old.change(), after, move).toBytes());
+    if (before == 0 && after == 0) {
+      counts.delete(entry.key());
+    }
+  }
+
+  @Override
+  void advance(KeyState state, long nowMs, Step step) {
+    Backlog outdated = outdated(state, step);
+    outdated.resume(step);
+    if (outdated.isPending()) {
+      return;
+    }
+    segment.advance(state, nowMs, step);
+    if (step.dueMs() != Step.AT_ONCE) {
+      // No row matches just before the segment's oldest event, so the earlier changes add up to 0.
+      state.section(COUNTS).deleteBefore(Keys.of(segment.oldestMs(state)), step);
+    }
+  }
+
+  @Override
+  void withdraw(KeyState state, long forgottenMs, Step step) {
+    segment.withdraw(state, forgottenMs, step);
+  }
+
+  /** No release that reads rows can run such a segment. */
+  @Override
+  Optional<KeptEvent> toRow(KeptEvent event) {
+    return Optional.empty();
+  }
+}

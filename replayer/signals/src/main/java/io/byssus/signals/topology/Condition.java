@@ -1,0 +1,36 @@
+package io.byssus.signals.topology;
+
+import io.byssus.expressions.CelExpression;
+import io.byssus.expressions.CostLimitException;
+import io.byssus.expressions.MissingFieldException;
+import io.byssus.signals.spec.EventSource;
+import io.byssus.signals.spec.TableSource;
+import java.util.Map;
+
+/** A condition over the events of a source. Over a table, it treats columns as views do. */
+final class Condition {
+  private final CelExpression expression;
+  private final boolean overTable;
+
+  Condition(String text, EventSource source) {
+    this.overTable = source.table().isPresent();
+    this.expression =
+        overTable
+            ? new CelExpression(text, TableSource.ROW_VARIABLES).overColumns(true)
+            : new CelExpression(text);
+  }
+
+  /** As {@link CelExpression#holds(Map)}; as in SQL, a condition that fails on NULL is false. */
+  boolean holds(Map<String, Object> variables) {
+    try {
+      return expression.holds(variables);
+    } catch (CostLimitException | MissingFieldException e) {
+      throw e;
+    } catch (IllegalArgumentException e) {
+      if (overTable && expression.failsOnlyOnNull(variables)) {
+        return false;
+      }
+      throw e;
+    }
+  }
+}

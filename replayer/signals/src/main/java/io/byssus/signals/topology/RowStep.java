@@ -1,0 +1,129 @@
+package io.byssus.signals.topology;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import io.byssus.signals.spec.TableSource;
+import io.byssus.signals.state.Environment;
+import io.byssus.sinks.tracking.RowProjection;
+import io.byssus.sinks.tracking.RowTracker;
+import io.byssus.sinks.tracking.TrackedChange;
+import io.byssus.tables.ControlRecords;
+import io.byssus.tables.TableRecord;
+import io.byssus.tables.namespace.NamespaceOrigin;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.header.internals.RecordHeaders;
+import org.apache.kafka.streams.processor.Cancellable;
+import org.apache.kafka.streams.processor.PunctuationType;
+import org.apache.kafka.streams.processor.api.Processor;
+import org.apache.kafka.streams.processor.api.ProcessorContext;
+import org.apache.kafka.streams.processor.api.Record;
+
+/**
+ * Passes the real changes of a table's rows to a {@link ReadStep}, as {@link TableRow} encodes
+ * them.
+ */
+final class RowStep implements Processor<byte[], byte[], byte[], byte[]>, RowProjection {
+  /** For each partition of each table; all may share one transaction, which must not time out. */
+  private static final long MAX_WORK_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+
+  private static final Duration BEHIND_WAKE = Duration.ofMillis(20);
+  private static final Duration WAKE = Duration.ofSeconds(1);
+
+  /** How a change source begins the envelope of an update. */
+  private static final ByteString UPDATE = ByteString.copyFromUtf8("{\"op\":\"u\"");
+
+  private final TableSource table;
+  private final String store;
+  private final Environment environment;
+
+  /** Definitions and namespaces write a new row as an update. */
+  private final boolean marksInsertions;
+
+  private ProcessorContext<byte[], byte[]> context;
+  private RowTracker tracker;
+  private Cancellable wake;
+
+  /** Whether the current record is an update. Compaction may have removed the row's insertion. */
+  private boolean updating;
+
+  RowStep(TableSource table, String store, Environment environment) {
+    this.table = table;
+    this.store = store;
+    this.marksInsertions =
+        !table.input().isDerived()
+            && !table.input().table().database().equals(NamespaceOrigin.DATABASE);
+    this.environment = environment;
+  }
+
+  @Override
+  public void init(ProcessorContext<byte[], byte[]> opened) {
+    context = opened;
+    tracker =
+        new RowTracker(context.getStateStore(store), table.input().isDerived(), this, this::send);
+    wake = context.schedule(BEHIND_WAKE, PunctuationType.WALL_CLOCK_TIME, this::work);
+  }
+
+  @Override
+  public Optional<ByteString> output(TableRecord row, byte[] key, byte[] value) {
+    updating = marksInsertions && UnsafeByteOperations.unsafeWrap(value).startsWith(UPDATE);
+    return TableRow.json(row);
+  }
+
+  @Override
+  public boolean keepsOutput() {
+    return true;
+  }
+
+  @Override
+  public void process(Record<byte[], byte[]> record) {
+    environment.refreshForgotten();
+    long offset = context.recordMetadata().orElseThrow().offset();
+    long nowMs = context.currentSystemTimeMs();
+    if (ControlRecords.isKey(record.key())) {
+      // If it is unknown, it may be a sweep of a newer release, which must not be skipped.
+      tracker.apply(record.key(), record.value(), offset, record.timestamp(), nowMs);
+      work(nowMs);
+      return;
+    }
+    try {
+      tracker.settle(record.key(), nowMs);
+      tracker.apply(record.key(), record.value(), offset, record.timestamp(), nowMs);
+    } catch (IllegalArgumentException e) {
+      var headers = new RecordHeaders();
+      headers.add(TableRow.UNREADABLE, BadEventException.why(e).getBytes(UTF_8));
+      context.forward(record.withHeaders(headers));
+    }
+  }
+
+  private void send(TrackedChange change) {
+    String kind = TableSource.DELETE;
+    if (change.after().isPresent()) {
+      kind = change.before().isPresent() || updating ? TableSource.UPDATE : TableSource.INSERT;
+    }
+    if (table.mode() == TableSource.Mode.VERSIONS
+        || (change.cause() != TrackedChange.Cause.SNAPSHOT && table.changes().contains(kind))) {
+      context.forward(
+          new Record<>(
+              change.key().toByteArray(), TableRow.encode(change, kind, table), change.timeMs()));
+    }
+  }
+
+  private void work(long nowMs) {
+    wake.cancel();
+    environment.refreshForgotten();
+    long end = System.nanoTime() + MAX_WORK_NANOS;
+    tracker.work(nowMs, () -> System.nanoTime() - end < 0);
+    wake =
+        context.schedule(
+            isBehind() ? BEHIND_WAKE : WAKE, PunctuationType.WALL_CLOCK_TIME, this::work);
+  }
+
+  /** Whether work is left that needs neither records nor a later time. */
+  boolean isBehind() {
+    return tracker != null && tracker.isBehind(context.currentSystemTimeMs());
+  }
+}

@@ -1,0 +1,87 @@
+package io.byssus.signals.topology;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import com.google.common.io.MoreFiles;
+import com.google.common.io.RecursiveDeleteOption;
+import io.byssus.signals.state.PartitionState;
+import io.byssus.signals.topology.Scenario.Arrival;
+import io.byssus.signals.topology.TableScenario.Logged;
+import io.byssus.signals.topology.TableScenario.Use;
+import io.byssus.testkit.RandomRuns;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * A definition that reads a table has the results that SQL in DuckDB computes from the table's
+ * history, whatever the order in which its rows and the other events arrive.
+ */
+@Tag("random")
+final class TablesDifferentialTest {
+  @TempDir private Path folder;
+
+  @Test
+  void resultsEqualThoseOfSql() throws SQLException {
+    try (SqlResults sql = new SqlResults()) {
+      RandomRuns.of("tables against DuckDB", 1, Duration.ofSeconds(2), 40)
+          .run(
+              seed -> {
+                for (Use use : Use.values()) {
+                  Path state = Files.createDirectory(folder.resolve("state"));
+                  Random random = new Random(seed.random().nextLong());
+                  compare(new TableScenario(random, use), random, state, sql);
+                  MoreFiles.deleteRecursively(state, RecursiveDeleteOption.ALLOW_INSECURE);
+                }
+              });
+    }
+  }
+
+  private static void compare(TableScenario scenario, Random random, Path state, SqlResults sql)
+      throws SQLException {
+    int budget = random.nextBoolean() ? 1 + random.nextInt(5) : PartitionState.STEP_BUDGET;
+    try (var run = new ChainRun(scenario.yaml(), state, budget)) {
+      TopologyTrial trial = run.trial("test");
+      List<Logged> log = new ArrayList<>(scenario.log);
+      List<Arrival> clicks = new ArrayList<>(scenario.clicks);
+      long nowMs = Long.MIN_VALUE;
+      int clickShare = 1 + random.nextInt(9);
+      while (!log.isEmpty() || !clicks.isEmpty()) {
+        if (log.isEmpty() || (!clicks.isEmpty() && random.nextInt(10) < clickShare)) {
+          run.add(TableScenario.CLICKS, clicks.remove(0).json());
+        } else {
+          trial.add(ChainRun.topic(scenario.table()), scenario.record(log.remove(0)));
+        }
+        if (random.nextInt(8) == 0) {
+          long wantedMs = Scenario.BEGIN_MS + random.nextLong(scenario.endMs() - Scenario.BEGIN_MS);
+          // Results are exact for events that are late by less than keepFor.
+          long safeMs =
+              Stream.concat(log.stream().map(Logged::timeMs), clicks.stream().map(Arrival::timeMs))
+                  .filter(any -> scenario.keepMs > 0)
+                  .mapToLong(timeMs -> timeMs + scenario.keepMs - 1)
+                  .min()
+                  .orElse(wantedMs);
+          nowMs = Math.max(nowMs, Math.min(wantedMs, safeMs));
+          trial.tick(nowMs);
+        }
+      }
+      nowMs = Math.max(nowMs, scenario.endMs() - random.nextInt(10) * 1_000L);
+      run.reach(nowMs);
+      assertEquals(List.of(), trial.problems(), scenario.yaml());
+      SignalsDifferentialTest.assertSame(
+          SignalsDifferentialTest.rows(
+              new TableSql(sql, scenario).results(nowMs), scenario.keepMs, nowMs),
+          SignalsDifferentialTest.rows(table -> run.changes("test", table), nowMs),
+          scenario.yaml() + scenario.log,
+          trial);
+    }
+  }
+}
