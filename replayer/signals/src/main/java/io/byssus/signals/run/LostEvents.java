@@ -108,14 +108,15 @@ final class LostEvents {
 
   private Optional<String> loss(EventSpec spec, EventSource source) {
     Optional<Duration> lifetime = spec.lifetime(source);
-    if (source.table().isPresent() && !(source.readsResults() && source.signalName().isPresent())) {
-      // Otherwise the current rows suffice, and a table's topic always has them.
-      return source.table().get().needsHistory()
-          ? historyLoss(spec, source).or(() -> inheritedLoss(source, lifetime))
-          : source
-              .input()
-              .filter(any -> source.readsResults())
-              .flatMap(input -> inputLoss(input.from(), lifetime));
+    Optional<TableSource> table = source.table();
+    if (table.isPresent() && table.get().needsHistory()) {
+      return historyLoss(spec, source).or(() -> inheritedLoss(source, lifetime));
+    }
+    if (table.isPresent() && !(source.readsResults() && table.get().hasTimeInKey())) {
+      // The current rows suffice. Only signals and sessions expire rows without retracting them.
+      return source.readsResults()
+          ? inputLoss(table.get().input().from(), lifetime)
+          : Optional.empty();
     }
     return topicLoss(spec, source)
         .or(() -> inheritedLoss(source, lifetime))

@@ -48,7 +48,9 @@ record SignalSetup(SignalNames names, SignalPlan plan, ReplayerContext context, 
                 .filter(table -> !table.isDerived())
                 .map(
                     table ->
-                        "%s has not captured the table %s; processing starts once it has. Check that the table exists, and that 'tables' of the change source includes it"
+                        ("%s has not captured the table %s; processing starts once it has. Check"
+                                + " that the table exists, and that 'tables' of the change source"
+                                + " includes it")
                             .formatted(table.from(), table))
                 .orElse("there is no topic " + topic + "; processing starts once it exists"));
       }

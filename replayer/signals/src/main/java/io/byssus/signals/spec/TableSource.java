@@ -126,6 +126,11 @@ public record TableSource(
     Stream.of(keys).filter(spec::hasKey).forEach(key -> spec.problem(key, problem));
   }
 
+  /** Whether the rows are those of a signal or session, whose sort keys begin with their time. */
+  public boolean hasTimeInKey() {
+    return hasTimeInKey(input);
+  }
+
   private static boolean hasTimeInKey(TableInput input) {
     return List.of(TableInput.SIGNAL, TableInput.SESSION).contains(input.from().kind());
   }

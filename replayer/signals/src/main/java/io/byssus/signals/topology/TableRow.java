@@ -137,7 +137,8 @@ record TableRow(Map<String, Object> fields, String id, OptionalLong timeMs, long
     Map<String, Object> fields = JsonValues.readObject(json);
     if (fields.containsKey(TableRecord.TooLarge.FIELD)) {
       throw new IllegalArgumentException(
-          "the row has %s bytes; the limit is %d. Remove large columns from the table, for example with 'leaveOutColumns'"
+          ("the row has %s bytes; the limit is %d. Remove large columns from the table, for"
+                  + " example with 'leaveOutColumns'")
               .formatted(fields.get("bytes"), Limits.MAX_VALUE_BYTES));
     }
     if (table.input().isDerived()) {

@@ -126,10 +126,10 @@ public final class DefinitionTrial {
         .findFirst()
         .map(
             table ->
-                "reads the changes of "
+                "follows the table "
                     + table.input()
-                    + ", which sample files cannot describe; apply it to a cluster, such as 'byssus"
-                    + " local'");
+                    + ", whose changes sample files cannot describe; apply it to a cluster, such as"
+                    + " 'byssus local'");
   }
 
   /** The topics and captured tables for which a definition takes samples. */

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -130,6 +131,54 @@ final class DefinitionTrialTest {
         Definitions.read(definitions).stream()
             .flatMap(definition -> trial.run(definition).stream())
             .filter(result -> !result.name().equals("carts"))
+            .map(TrialResult::value)
+            .toList());
+  }
+
+  @Test
+  void sampleRowsEndAMembershipThatASignalReads() {
+    String definitions =
+        """
+        apiVersion: byssus/v1
+        kind: Segment
+        metadata: {name: planners}
+        spec:
+          sources:
+            - {topic: searches, user: event.visitor}
+            - {from: shop, table: shop.bookings, user: event.guest_id, time: event.created}
+          enter: source == 'searches'
+          exit: source == 'shop.bookings'
+          lasts: 14d
+        ---
+        apiVersion: byssus/v1
+        kind: Signal
+        metadata: {name: planning}
+        spec: {from: Segment/planners, value: source + ' ' + event._partition_key}
+        """;
+    Function<String, List<byte[]>> lines =
+        text ->
+            text.lines()
+                .map(line -> line.replace('\'', '"').getBytes(StandardCharsets.UTF_8))
+                .toList();
+    var trial =
+        new DefinitionTrial(
+            Map.of(
+                "searches",
+                lines.apply(
+                    "{'visitor':1,'time':'2024-11-22T10:00:00Z'}\n"
+                        + "{'visitor':2,'time':'2024-11-22T10:00:00Z'}"),
+                "shop.bookings",
+                lines.apply("{'guest_id':'1','created':'2024-11-22T10:05:00'}")),
+            Instant.parse("2024-11-22T10:30:00Z").toEpochMilli(),
+            state,
+            new EventPlugins(Optional.empty()),
+            (name, why) -> fail(name + ": " + why));
+
+    assertEquals(
+        List.of("{\"value\":\"Segment/planners 2\"}"),
+        Definitions.read(definitions).stream()
+            .flatMap(definition -> trial.run(definition).stream())
+            .filter(result -> result.name().equals("planning"))
             .map(TrialResult::value)
             .toList());
   }
