@@ -241,4 +241,19 @@ final class TableEventsTest {
       }
     }
   }
+
+  @Test
+  void aNullJoinKeyMatchesNothingAndTextCanKeepItsZeros() {
+    String join =
+        "join: {topic: items, by: event.id, to: event.item, latest: true, unmatched: true}";
+    String settings = "user: string(event.code), timeZone: Europe/Berlin, value: size(joined), ";
+    try (var run = run("Signal", FROM + settings + join)) {
+      run.add("items", json("{'id':7,'time':" + BEGIN + "}"));
+      write(run, "c", 1, "{'code':'1.0','time':'2024-03-29T03:30:00','item':null}", 0);
+      write(run, "c", 2, "{'code':'1.0','time':'2024-03-29T03:30:00','item':'7.0'}", 0);
+      assertEquals(
+          List.of("1.0 02:30:00.000Z/1 {'value':0}", "1.0 02:30:00.000Z/2 {'value':1}"),
+          results(run, DAY));
+    }
+  }
 }
