@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -23,6 +24,13 @@ import java.util.stream.Stream;
  * load. The other tiers create the archive from those lists, or run without one if there are none.
  */
 final class ClassDataArchive {
+  /**
+   * A lambda that implements an interface of the JDK or of Scala. Archiving a lambda initialises
+   * its interface, and a dump cannot run arbitrary initialisers.
+   */
+  private static final Pattern SAFE_LAMBDA =
+      Pattern.compile("^@lambda-proxy \\S+ \\S+ \\([^)]*\\)L(java|scala)/");
+
   private ClassDataArchive() {}
 
   /**
@@ -66,11 +74,11 @@ final class ClassDataArchive {
     try (Stream<Path> files = Files.list(lists)) {
       for (Path list : files.toList()) {
         // The last line of a killed JVM can be incomplete, and ids are valid in one list only.
-        // Archiving a lambda would run the static initialisers of its class.
         String text = Files.readString(list);
         text.substring(0, text.lastIndexOf('\n') + 1)
             .lines()
-            .filter(line -> !line.startsWith("#") && !line.startsWith("@lambda-proxy"))
+            .filter(line -> !line.startsWith("#"))
+            .filter(line -> !line.startsWith("@lambda-proxy") || SAFE_LAMBDA.matcher(line).find())
             .filter(line -> !line.contains(" source: "))
             .forEach(line -> entries.add(line.replaceFirst(" id: \\d+$", "")));
       }
