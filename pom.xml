@@ -129,8 +129,9 @@
          Skipping bytecode verification saves another 1.5 s each; the processes that tests start set their own flags. -->
     <test.heap>512m</test.heap>
     <test.log>WARN</test.log>
-    <!-- That compiler's default code cache, 48 MB, is too small for Spark or a cluster, and causes recompilation. -->
-    <test.compiler>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</test.compiler>
+    <!-- That compiler's default code cache, 48 MB, is too small for Spark or a cluster, and causes recompilation.
+         Tests run much code a few times a second, which is cheapest if it is compiled early and with little inlining. -->
+    <test.compiler>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:CompileThresholdScaling=0.25 -XX:C1MaxInlineSize=20 -XX:C1MaxInlineLevel=4</test.compiler>
     <test.verifier>-XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</test.verifier>
     <test.pages/>
     <test.jvm.extra/>

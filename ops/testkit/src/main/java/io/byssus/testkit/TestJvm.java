@@ -24,7 +24,13 @@ public final class TestJvm {
           "-XX:+UseSerialGC",
           "-XX:TieredStopAtLevel=1",
           // That compiler's default of 48 MB is too small for Spark or a whole cluster.
-          "-XX:ReservedCodeCacheSize=128m",
+          "-XX:ReservedCodeCacheSize=192m",
+          // The reasons for these three are at test.compiler in the root pom.
+          "-XX:CompileThresholdScaling=0.25",
+          "-XX:C1MaxInlineSize=20",
+          "-XX:C1MaxInlineLevel=4",
+          // Netty would load the flight recorder for its first buffer.
+          "-Dio.grpc.netty.shaded.io.netty.jfr.enabled=false",
           "-XX:-UsePerfData",
           "-XX:+UnlockDiagnosticVMOptions",
           "-XX:-BytecodeVerificationRemote");
