@@ -22,8 +22,10 @@ import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.SupportedVersionRange;
 import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.TopicCollection;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
@@ -51,6 +53,7 @@ final class LogIdentityCheck<C> implements AutoCloseable {
   private final LeaderEpochs epochs;
   private final ClientRenewal renewal = new ClientRenewal(System.nanoTime());
   private boolean heardDeposed;
+  private boolean wasOurs;
   private List<TopicPartitionInfo> partitions = List.of();
   private volatile Admin admin;
 
@@ -98,34 +101,39 @@ final class LogIdentityCheck<C> implements AutoCloseable {
    * look tells it, with what was known when it was asked for.
    */
   Verdict<C> look(C asked) throws InterruptedException {
+    Verdict<C> verdict = check(asked);
+    wasOurs = verdict.kind() == Verdict.Kind.OURS;
+    return verdict;
+  }
+
+  private Verdict<C> check(C asked) throws InterruptedException {
     try {
-      String clusterId =
-          admin
-              .describeCluster(new DescribeClusterOptions().timeoutMs(callTimeoutMillis))
-              .clusterId()
-              .get(callTimeoutMillis, TimeUnit.MILLISECONDS);
-      if (!expected.getKafkaClusterId().equals(clusterId)) {
-        return Verdict.notOurs(otherCluster(clusterId, expected.getKafkaClusterId()));
-      }
-      TopicDescription topic =
-          admin
-              .describeTopics(
-                  List.of(expected.getTopic()),
-                  new DescribeTopicsOptions()
-                      .timeoutMs(callTimeoutMillis)
-                      .includeAuthorizedOperations(true))
-              .topicNameValues()
-              .get(expected.getTopic())
-              .get(callTimeoutMillis, TimeUnit.MILLISECONDS);
-      if (!expected.getTopicId().equals(topic.topicId().toString())) {
-        return Verdict.notOurs(
-            "topic "
-                + expected.getTopic()
-                + " has id "
-                + topic.topicId()
-                + ", but this Byssus cluster was created with topic id "
-                + expected.getTopicId()
-                + ": the topic was recreated");
+      TopicDescription topic = wasOurs ? describeById() : null;
+      if (topic == null) {
+        String clusterId =
+            admin
+                .describeCluster(new DescribeClusterOptions().timeoutMs(callTimeoutMillis))
+                .clusterId()
+                .get(callTimeoutMillis, TimeUnit.MILLISECONDS);
+        if (!expected.getKafkaClusterId().equals(clusterId)) {
+          return Verdict.notOurs(otherCluster(clusterId, expected.getKafkaClusterId()));
+        }
+        topic =
+            admin
+                .describeTopics(List.of(expected.getTopic()), describeOptions())
+                .topicNameValues()
+                .get(expected.getTopic())
+                .get(callTimeoutMillis, TimeUnit.MILLISECONDS);
+        if (!expected.getTopicId().equals(topic.topicId().toString())) {
+          return Verdict.notOurs(
+              "topic "
+                  + expected.getTopic()
+                  + " has id "
+                  + topic.topicId()
+                  + ", but this Byssus cluster was created with topic id "
+                  + expected.getTopicId()
+                  + ": the topic was recreated");
+        }
       }
       if (topic.partitions().size() < shardCount) {
         return Verdict.notOurs(
@@ -157,6 +165,35 @@ final class LogIdentityCheck<C> implements AutoCloseable {
     } catch (TimeoutException e) {
       return Verdict.unknown("no response from Kafka within " + callTimeoutMillis + " ms");
     }
+  }
+
+  /**
+   * Confirms the log with one request, where the cluster's id and the topic's name take three. A
+   * topic's id is random, so no other Kafka cluster has it.
+   *
+   * @return null if Kafka responds with an error, whose cause the full check then reports
+   */
+  private TopicDescription describeById()
+      throws InterruptedException, ExecutionException, TimeoutException {
+    Uuid id = Uuid.fromString(expected.getTopicId());
+    try {
+      return admin
+          .describeTopics(TopicCollection.ofTopicIds(List.of(id)), describeOptions())
+          .topicIdValues()
+          .get(id)
+          .get(callTimeoutMillis, TimeUnit.MILLISECONDS);
+    } catch (ExecutionException e) {
+      if (e.getCause() instanceof org.apache.kafka.common.errors.TimeoutException) {
+        throw e;
+      }
+      return null;
+    }
+  }
+
+  private DescribeTopicsOptions describeOptions() {
+    return new DescribeTopicsOptions()
+        .timeoutMs(callTimeoutMillis)
+        .includeAuthorizedOperations(true);
   }
 
   /**
