@@ -26,6 +26,8 @@ final class BrokerSettings {
     session(settings);
     threads(settings);
     flushing(settings);
+    // An idle controller syncs an empty record twice a second, only for other nodes' lag metrics.
+    settings.put("metadata.max.idle.interval.ms", "0");
     return settings;
   }
 
