@@ -84,6 +84,15 @@ final class ConsoleDemo {
     String console = cluster.httpUrl(cluster.nodes(NodeRole.DISPATCHER).get(0));
     screen.line("the console is at " + console + "/ and fills during the next steps");
 
+    // The snapshot takes longest, so it runs before the other loads compete with it.
+    screen.step("Capture the Sakila database from MariaDB into views and a sink");
+    EmbeddedMariaDb database =
+        parts.closeAtStop("MariaDB", EmbeddedMariaDb.start(folder.resolve("mariadb")));
+    Sakila.load(database, folder);
+    DatabaseLoad rows = new DatabaseLoad(client, database);
+    awaitServing(client, "View", "films");
+    repeat("demo-rows", Duration.ofMillis(500), rows::step);
+
     screen.step("Load cities (GeoNames, CC BY 4.0), and start reads, writes and clicks");
     client.admin().createNamespace("places");
     new LoadStep(screen)
@@ -91,7 +100,7 @@ final class ConsoleDemo {
     repeat("demo-store", Duration.ofMillis(250), new StoreLoad(client)::step);
     repeat("demo-events", Duration.ofSeconds(1), new EventLoad(client, Duration.ofHours(2))::step);
 
-    screen.step("Start a merge queue with a worker");
+    screen.step("Start a merge queue with a worker, change a view, and take a backup");
     QueueLoad queue = new QueueLoad(client, QUEUE, folder.resolve("project.git"));
     QueueWorkers workers =
         parts.closeAtStop(
@@ -99,19 +108,7 @@ final class ConsoleDemo {
     // A worker exits if no replayer runs its queue yet.
     repeat("demo-workers", Duration.ofSeconds(5), workers::startAll);
     repeat("demo-queue", Duration.ofSeconds(4), queue::step);
-
-    screen.step(
-        "Capture the Sakila database from MariaDB into views and a sink, and take a backup");
-    EmbeddedMariaDb database =
-        parts.closeAtStop("MariaDB", EmbeddedMariaDb.start(folder.resolve("mariadb")));
-    Sakila.load(database, folder);
-    DatabaseLoad rows = new DatabaseLoad(client, database);
-    repeat("demo-rows", Duration.ofMillis(500), rows::step);
-    // No timeout: a slow machine is not an error, and the console shows the progress.
-    Await.until(
-        Await.FOREVER,
-        Duration.ofSeconds(1),
-        () -> client.definitions().get("View", "films").serving().isPresent());
+    awaitServing(client, "Session", "visits");
     rows.changeView();
     Patience.awaitSuccess(client, client.backups().create());
     repeat("demo-moves", MOVE_INTERVAL, () -> moveShard(client));
@@ -122,6 +119,15 @@ final class ConsoleDemo {
     screen.print("");
     screen.print("Look at the namespace carts, the view films and the user user-17.");
     screen.print("Press Ctrl-C to stop the cluster and remove its files.");
+  }
+
+  /** Has no timeout: a slow machine is not an error, and the console shows the progress. */
+  private static void awaitServing(ByssusClient client, String kind, String name)
+      throws InterruptedException {
+    Await.until(
+        Await.FOREVER,
+        Duration.ofSeconds(1),
+        () -> client.definitions().get(kind, name).serving().isPresent());
   }
 
   private ProcessesConfig configure(Path folder) throws IOException {
