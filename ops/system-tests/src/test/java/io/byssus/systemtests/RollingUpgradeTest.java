@@ -26,10 +26,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
@@ -49,6 +51,13 @@ final class RollingUpgradeTest {
 
   /** Writers that never pause take most of two cores from the processes that restart. */
   private Duration writePause = Duration.ofMillis(50);
+
+  /**
+   * Whether the first pass restarts one node at a time, as the manual does. Otherwise, it restarts
+   * one node of each role at once in a cluster with two servers, which also mixes the releases in
+   * every role.
+   */
+  private boolean oneAtATime;
 
   /** A step of a test around the end of the upgrade. */
   private interface Step {
@@ -74,6 +83,7 @@ final class RollingUpgradeTest {
 
   @Test
   void backupsAndTrimmingContinueDuringAnUpgrade(@TempDir Path store) throws Exception {
+    oneAtATime = true;
     run(
         "7d6f1294",
         3,
@@ -90,6 +100,7 @@ final class RollingUpgradeTest {
   @Tag("faults")
   void everyUpgradeAlsoHoldsUnderWritersThatNeverPause(@TempDir Path store) throws Exception {
     writePause = Duration.ZERO;
+    oneAtATime = true;
     nothingIsLostAndThereIsAWayBackUntilTheUpgradeIsFinished();
     backupsAndTrimmingContinueDuringAnUpgrade(store);
     backupsAndTrimmingBeginOnlyWhenTheUpgradeIsFinished();
@@ -156,7 +167,10 @@ final class RollingUpgradeTest {
         8,
         config ->
             settings.apply(
-                config.withNodes(3, 3, 2).withEmbedded(NodeRole.KAFKA).withClassPath(released)),
+                config
+                    .withNodes(3, oneAtATime ? 3 : 2, 2)
+                    .withEmbedded(NodeRole.KAFKA)
+                    .withClassPath(released)),
         cluster -> {
           cluster.createNamespace("counted");
           cluster.createNamespace("deleted");
@@ -195,12 +209,16 @@ final class RollingUpgradeTest {
   private void upgrade(TestCluster cluster, String released, ByssusClient client, int format)
       throws Exception {
     ClusterProcesses processes = cluster.processes();
-    List<String> nodes =
+    Map<String, List<String>> steps =
         Stream.of(NodeRole.SERVER, NodeRole.CONTROL_PLANE, NodeRole.DISPATCHER)
             .flatMap(role -> processes.nodes(role).stream())
-            .toList();
-    for (String node : nodes) {
-      restart(processes, List.of(node), PRESENT);
+            .collect(
+                Collectors.groupingBy(
+                    node -> oneAtATime ? node : node.substring(node.lastIndexOf('-')),
+                    LinkedHashMap::new,
+                    Collectors.toList()));
+    for (List<String> nodes : steps.values()) {
+      restart(processes, nodes, PRESENT);
     }
     // One node of each role, as on one host.
     List<String> back = List.of("control-plane-2", "server-1", "dispatcher-1");
