@@ -2,8 +2,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { diffLines } from '../../dispatcher/src/main/resources/console/pages/pipelines/diff.js';
-import { assess, isTablePart, lagText } from '../../dispatcher/src/main/resources/console/pages/pipelines/health.js';
+import {
+  assess,
+  isTablePart,
+  lagText,
+  readersOf,
+} from '../../dispatcher/src/main/resources/console/pages/pipelines/health.js';
 import { layOut } from '../../dispatcher/src/main/resources/console/pages/pipelines/layout.js';
+import { nodesOf } from '../../dispatcher/src/main/resources/console/pages/pipelines/nodes.js';
 
 const part = (name, fields) => ({
   part: name,
@@ -159,6 +165,26 @@ test('the nodes of 200 definitions do not overlap, and every edge leads to the r
     for (const edge of edges) assert.ok(edge.slots.every((slot, k) => slot.column === edge.slots[0].column + k));
   }
   assert.equal(pipelines.flatMap(({ edges }) => edges).length, nodes.flatMap(({ inputs }) => inputs).length);
+});
+
+test('a chain of eight kinds has an edge for every input, from a captured table to a webhook', () => {
+  const kinds = ['Signal', 'Session', 'Segment', 'View', 'Sink', 'View', 'Sink'];
+  const chain = [source(), reader('Signal', 2, 'shop.orders')];
+  for (const [i, kind] of kinds.slice(1).entries()) {
+    const from = kind === 'View' ? [chain.at(-1), chain[1]] : [chain.at(-1)];
+    const inputs = from.map(({ kind, name, generations }) => ({ kind, name, generation: generations[0].number }));
+    chain.push(definition(kind, `step-${i}`, [generation(i + 3, replayers([part('events')]), { inputs })]));
+  }
+  for (const each of chain) each.writes = each === chain.at(-1) ? [{ type: 'webhook', name: 'hooks:443' }] : [];
+
+  const [{ slots, edges }, ...others] = layOut(nodesOf(assess(chain)));
+  assert.deepEqual(others, []);
+  assert.deepEqual(
+    slots.flatMap(({ node, column }) => (node ? `${column} ${node.kind}` : [])),
+    ['ChangeSource', 'Table', ...kinds, 'Webhook'].map((kind, column) => `${column} ${kind}`),
+  );
+  assert.equal(edges.length, 11);
+  assert.deepEqual(readersOf(chain[1], chain), [chain[2], chain[4], chain[6]]);
 });
 
 test('a difference is minimal and contains both texts', () => {

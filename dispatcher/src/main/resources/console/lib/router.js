@@ -1,5 +1,8 @@
 // The address of a view is in the fragment, as in `#/data/NAME?tab=changes`, so the dispatcher serves one page.
 import { Cell } from './cell.js';
+import { href } from './href.js';
+
+export { href };
 
 /**
  * The properties of an area's page. `path` holds the decoded segments after the area's own.
@@ -24,19 +27,6 @@ function decode(segment) {
   } catch {
     return segment;
   }
-}
-
-/**
- * Returns the address of a view. Empty parameters are omitted.
- * @param {(string | number)[]} path
- * @param {Parameters} parameters
- */
-export function href(path, parameters = {}) {
-  const query = new URLSearchParams();
-  for (const [name, value] of Object.entries(parameters)) {
-    if (value || value === 0) query.set(name, `${value}`);
-  }
-  return `#/${path.map(encodeURIComponent).join('/')}${query.size ? `?${query}` : ''}`;
 }
 
 /**

@@ -52,6 +52,24 @@ export function documentFeed(view, keyPrefix) {
 }
 
 /**
+ * The changes of a definition's table.
+ * @param {string} source KIND/NAME
+ * @param {string} keyPrefix
+ * @returns {Feed}
+ */
+export function resultFeed(source, keyPrefix) {
+  return async function* (signal) {
+    const responses = stream(
+      'byssus.changes.v1.ChangeService/Subscribe',
+      { source, keyPrefix, start: 'LATEST' },
+      signal,
+    );
+    // A rebuild or rollback repeats the whole table.
+    for await (const { changes } of responses) yield changes.filter((c) => !c.snapshot && !c.replayed).flatMap(entryOf);
+  };
+}
+
+/**
  * The changes of the tables that a sink copies into its mirrors.
  * @param {string} sink
  * @param {string} source

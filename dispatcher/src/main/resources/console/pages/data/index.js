@@ -71,7 +71,7 @@ function NamespacePage({ name, query }) {
  * @param {AbortSignal} signal
  */
 async function findOwner(name, signal) {
-  return (await listDefinitions({}, signal)).find(({ generations }) =>
+  return (await listDefinitions({ withStatus: true }, signal)).find(({ generations }) =>
     generations.some(({ state, namespaces }) => state === 'SERVING' && Object.hasOwn(namespaces, name)),
   );
 }

@@ -6,7 +6,7 @@ import { may } from '../../lib/session.js';
 import { Empty, Forbidden } from '../../lib/states.js';
 import { Table } from '../../lib/table.js';
 import { Badge, Card, Notice } from '../../lib/ui.js';
-import { documentFeed, recordFeed, tableFeed } from './feeds.js';
+import { documentFeed, recordFeed, resultFeed, tableFeed } from './feeds.js';
 
 /** @typedef {import('./feeds.js').Entry & {number: number}} Row */
 
@@ -30,6 +30,9 @@ export function Tail({ name, namespace, owner, query }) {
     return follow(recordFeed(name, prefix), '', `byssus kv put ${name} sensor-7/10:00 '{"celsius": 4.5}'${version}`);
   }
   if (owner?.kind === 'View') return follow(documentFeed(owner.name, prefix), '');
+  if (owner?.table && name === (owner.kind === 'Segment' ? `${owner.name}-members` : owner.name)) {
+    return html`<${TableTail} kind=${owner.kind} name=${owner.name} query=${query} />`;
+  }
   const inputs = owner?.generations.find((generation) => generation.state === 'SERVING')?.inputs;
   const input = owner?.kind === 'Sink' ? inputs?.[0] : undefined;
   if (owner && input?.kind === 'ChangeSource') {
@@ -37,6 +40,7 @@ export function Tail({ name, namespace, owner, query }) {
       return html`<${Card}><${Forbidden} permission="read ChangeSource/${input.name}" /><//>`;
     return follow(tableFeed(owner.name, input.name, prefix), `All tables that Sink ${owner.name} copies`);
   }
+  if (input) return html`<${TableTail} kind=${input.kind} name=${input.name} query=${query} />`;
   return html`<${Card}>
     ${
       namespace.servedAs
@@ -46,6 +50,18 @@ export function Tail({ name, namespace, owner, query }) {
           <//>`
     }
   <//>`;
+}
+
+/**
+ * Follows the table of a definition.
+ * @param {{kind: string, name: string, query: URLSearchParams}} props
+ */
+export function TableTail({ kind, name, query }) {
+  const table = `${kind}/${name}`;
+  const missing = [table, `namespace/${name}`].find((resource) => !may('READ', resource));
+  if (missing) return html`<${Card}><${Forbidden} permission="read ${missing}" /><//>`;
+  const prefix = query.get('prefix') ?? '';
+  return html`<${LiveChanges} key="${table} ${prefix}" name=${name} feed=${resultFeed(table, prefix)} prefix=${prefix} note=${table} />`;
 }
 
 /** @param {{shards: number[]}} props */

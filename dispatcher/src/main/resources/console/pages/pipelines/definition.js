@@ -6,6 +6,7 @@ import { useQuery } from '../../lib/query.js';
 import { href } from '../../lib/router.js';
 import { Loaded } from '../../lib/states.js';
 import { Badge, Page, Tabs } from '../../lib/ui.js';
+import { TableTail } from '../data/tail.js';
 import { DeadLetters } from './dead-letters.js';
 import { Generations, RollBack, Yaml } from './generations.js';
 import { assess, keyOf } from './health.js';
@@ -20,11 +21,12 @@ import { Verifications } from './verifications.js';
 
 const REFRESH_MS = 2000;
 
-/** A tab with `kinds` exists only for those kinds. */
+/** A tab with `kinds` exists only for those kinds, and one with `needsTable` only for definitions with a table. */
 const TABS = [
   { id: '', title: 'Status', view: Status },
   { id: 'yaml', title: 'YAML', view: Yaml },
   { id: 'generations', title: 'Generations', view: Generations },
+  { id: 'changes', title: 'Live changes', view: Changes, needsTable: true },
   { id: 'dead-letters', title: 'Dead letters', view: DeadLetters, kinds: ['Sink'] },
   { id: 'verification', title: 'Verification', view: Verifications, kinds: ['Sink', 'View', 'Verification'] },
 ];
@@ -34,7 +36,9 @@ export function DefinitionPage({ kind, name, query }) {
   const loaded = useQuery((signal) => load(kind, name, signal), [kind, name], REFRESH_MS);
   const { reload } = loaded;
   const health = loaded.data?.health;
-  const tabs = TABS.filter(({ kinds }) => !kinds || kinds.includes(kind)).map((tab) => ({
+  const tabs = TABS.filter(({ kinds, needsTable }) =>
+    needsTable ? health?.definition.table : !kinds || kinds.includes(kind),
+  ).map((tab) => ({
     ...tab,
     href: href(['pipelines', kind, name], { tab: tab.id }),
   }));
@@ -49,6 +53,11 @@ export function DefinitionPage({ kind, name, query }) {
         ${data.health && html`<${tab?.view ?? Status} ...${data} query=${query} reload=${reload} />`}`}
     <//>
   <//>`;
+}
+
+/** @param {TabProps} props */
+function Changes({ health: { definition }, query }) {
+  return html`<${TableTail} kind=${definition.kind} name=${definition.name} query=${query} />`;
 }
 
 /**

@@ -1,6 +1,6 @@
 // Draws the graph. Nodes are links in reading order, and each pipeline has one SVG image for its edges.
 import { plural, rate } from '../../lib/format.js';
-import { html, useMemo, useState } from '../../lib/preact.js';
+import { html, useEffect, useMemo, useRef, useState } from '../../lib/preact.js';
 import { Badge } from '../../lib/ui.js';
 import { lagText } from './health.js';
 import { isCompact, isEndpoint, layOut } from './layout.js';
@@ -11,12 +11,21 @@ import { lineage, mergeTables } from './nodes.js';
 /** The share of a column's width that a node takes. The rest is for edges. */
 const NODE_WIDTH = 0.8;
 const MIN_COLUMNS = 4;
+/** A graph with more columns has narrower ones. */
+const MAX_WIDE_COLUMNS = 6;
 
 /** @param {{nodes: Node[], current?: string, allTables?: boolean}} props */
 export function Graph({ nodes, current, allTables }) {
   const pipelines = useMemo(() => layOut(allTables ? nodes : mergeTables(nodes)), [nodes, allTables]);
   const columns = Math.max(MIN_COLUMNS, ...pipelines.map((pipeline) => pipeline.columns));
-  return html`<div class="graph" style=${{ '--columns': `${columns}` }}>
+  const graph = useRef(/** @type {HTMLElement | null} */ (null));
+  // A long chain is wider than the page, so the current node may be out of view.
+  useEffect(() => {
+    const frame = graph.current?.getBoundingClientRect();
+    const node = graph.current?.querySelector('[aria-current]')?.getBoundingClientRect();
+    if (frame && node && node.right > frame.right) graph.current?.scrollBy(node.left - frame.left - frame.width / 2, 0);
+  }, [current]);
+  return html`<div ref=${graph} class="graph ${columns > MAX_WIDE_COLUMNS ? 'long' : ''}" style=${{ '--columns': `${columns}` }}>
     ${pipelines.map((pipeline) => html`<${Pipeline} key=${pipeline.id} pipeline=${pipeline} current=${current} />`)}
   </div>`;
 }

@@ -67,6 +67,19 @@ export function isTablePart({ part, error, progress, warnings }) {
 export const keyOf = ({ kind, name }) => `${kind}/${name}`;
 
 /**
+ * The definitions whose serving or building generation reads from a definition.
+ * @param {Definition} definition
+ * @param {Definition[]} all
+ */
+export function readersOf(definition, all) {
+  return all.filter(({ generations }) =>
+    generations
+      .filter(({ state }) => state === 'SERVING' || state === 'BUILDING')
+      .some(({ inputs }) => inputs.some(({ kind, name }) => kind === definition.kind && name === definition.name)),
+  );
+}
+
+/**
  * Whether a definition reads a table of a change source.
  * @param {Definition} definition
  * @param {string} source

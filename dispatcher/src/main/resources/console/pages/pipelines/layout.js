@@ -17,7 +17,7 @@ const GAP = 6;
 const MAX_RISE = 340;
 
 /** @param {Node} node */
-export const isEndpoint = ({ kind }) => kind === 'Table' || kind === 'Topic';
+export const isEndpoint = ({ kind }) => kind === 'Table' || kind === 'Topic' || kind === 'Webhook';
 
 /**
  * Whether a node takes one line.

@@ -1,6 +1,6 @@
-// Builds the nodes of the graph: definitions, and the tables and topics between them.
+// Builds the nodes of the graph: definitions, the tables and topics between them, and the receivers of webhooks.
 import { plural } from '../../lib/format.js';
-import { href } from '../../lib/router.js';
+import { href } from '../../lib/href.js';
 import { isTablePart, keyOf, partsOf, readsTable, total } from './health.js';
 
 /**
@@ -72,6 +72,10 @@ export function nodesOf(all) {
       // The figures of a definition with several inputs cannot be attributed to one of them.
       if (topics.length + generation.inputs.length === 1) raise(node, { rate, lag });
       inputs.push(node.id);
+    }
+    for (const hook of writes.filter(({ type }) => type === 'webhook')) {
+      // Each sink has its own node, so that a shared receiver does not join unrelated pipelines.
+      endpoint(`webhook/${name}/${hook.name}`, 'Webhook', hook.name, [keyOf(definition)]);
     }
     const server = [...reads, ...writes].find(({ type }) => !['table', 'topic', 'repository'].includes(type));
     const node = { id: keyOf(definition), kind, name, href: href(['pipelines', kind, name]), inputs, rate, lag };

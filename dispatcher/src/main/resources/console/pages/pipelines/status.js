@@ -7,7 +7,7 @@ import { Empty } from '../../lib/states.js';
 import { Table } from '../../lib/table.js';
 import { Badge, Card, Facts, Notice, Stat, Time } from '../../lib/ui.js';
 import { Graph } from './graph.js';
-import { keyOf, lagText, partsOf } from './health.js';
+import { keyOf, lagText, partsOf, readersOf } from './health.js';
 import { lineage, nodesOf } from './nodes.js';
 import { ProblemNotice } from './problems.js';
 
@@ -54,11 +54,20 @@ export function Status({ health, all }) {
       <${Table} label="Parts" columns=${COLUMNS} rows=${parts} pageSize=${20} parameter="page"
         empty=${html`<${Empty} title="No replayer reports a part" command="byssus admin nodes" />`} />
     <//>
-    <${Endpoints} health=${health} />`;
+    <${Endpoints} health=${health} all=${all} />`;
 }
 
-/** @param {{health: import('./health.js').Health}} props */
-function Endpoints({ health: { definition, generation } }) {
+/** @param {{health: import('./health.js').Health, all: import('./health.js').Health[]}} props */
+function Endpoints({ health: { definition, generation }, all }) {
+  const visible = all.map((health) => health.definition);
+  /** @param {{kind: string, name: string}[]} definitions */
+  const links = (definitions) =>
+    definitions.length > 0 &&
+    definitions.map(({ kind, name }) =>
+      may('DESCRIBE', `${kind}/${name}`)
+        ? html`<a href=${href(['pipelines', kind, name])}>${kind}/${name}</a>`
+        : html`<span>${kind}/${name}</span>`,
+    );
   /** @param {byssus.definitions.v1.Endpoint[]} endpoints */
   const list = (endpoints) =>
     endpoints.length > 0 && endpoints.map(({ type, name }) => html`<span>${type} <code>${name}</code></span>`);
@@ -72,8 +81,11 @@ function Endpoints({ health: { definition, generation } }) {
   const queue =
     definition.kind === 'MergeQueue' && html`<a href=${href(['queues', definition.name])}>${definition.name}</a>`;
   const facts = [
+    ['Inputs', links(definition.generations[0]?.inputs ?? [])],
     ['Reads', list(definition.reads)],
     ['Writes', list(definition.writes)],
+    ['Table', definition.table && html`<code>${definition.table}</code>`],
+    ['Read by', links(readersOf(definition, visible))],
     ['Namespaces', namespaces.length > 0 && namespaces],
     ['Merge queue', queue],
   ];

@@ -2,6 +2,7 @@ package io.byssus.dispatcher;
 
 import io.byssus.definitions.DefinitionKind;
 import io.byssus.definitions.DefinitionName;
+import io.byssus.definitions.NamedTable;
 import io.byssus.definitions.Needs;
 import io.byssus.definitions.family.Family;
 import io.byssus.definitions.family.GenerationRun;
@@ -12,11 +13,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Two kinds for the tests of definitions: a {@code Source}, and a {@code Copy} that reads one. */
+/**
+ * Two kinds for the tests of definitions: a {@code Source}, and a {@code Copy} that reads either.
+ */
 public final class CopiesFamily implements Family {
   private record Source(String table, int partitions) {}
 
-  private record Copy(DefinitionName from, Optional<String> table) {}
+  private record Copy(DefinitionName from, Optional<String> table, boolean stores)
+      implements NamedTable {
+    @Override
+    public Optional<String> whyNoTable() {
+      return stores ? Optional.empty() : Optional.of("set 'store: true'");
+    }
+  }
 
   private static final class SourceKind implements DefinitionKind<Source> {
     @Override
@@ -27,6 +36,11 @@ public final class CopiesFamily implements Family {
     @Override
     public Needs needs(String name, Source source) {
       return new Needs().topic(source.table());
+    }
+
+    @Override
+    public boolean capturesTables() {
+      return true;
     }
 
     /** The test's cluster has format 1. */
@@ -55,16 +69,19 @@ public final class CopiesFamily implements Family {
 
     @Override
     public Copy read(Section spec) {
+      Optional<DefinitionName> copy =
+          spec.reference("copy", "Copy").optional().map(name -> new DefinitionName("Copy", name));
       return new Copy(
-          new DefinitionName("Source", spec.reference("from", "Source").required()),
-          spec.string("table").optional());
+          copy.orElseGet(
+              () -> new DefinitionName("Source", spec.reference("from", "Source").required())),
+          spec.string("table").optional(),
+          spec.flag("store").orElse(false));
     }
 
     @Override
     public List<String> warnings(Copy copy, Map<DefinitionName, Object> inputs) {
-      Source source = (Source) inputs.get(copy.from());
       return copy.table().stream()
-          .filter(table -> !table.equals(source.table()))
+          .filter(table -> !table.equals(((Source) inputs.get(copy.from())).table()))
           .map(table -> copy.from() + " does not capture " + table)
           .toList();
     }

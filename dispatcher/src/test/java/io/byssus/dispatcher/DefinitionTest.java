@@ -167,6 +167,66 @@ class DefinitionTest {
         TestCluster.failure(() -> definitions().deleteDefinition(delete)).code());
   }
 
+  private static String link(String name, String spec) {
+    return "{apiVersion: byssus/v1, kind: Copy, metadata: {name: %s}, spec: {%s}}\n---\n"
+        .formatted(name, spec);
+  }
+
+  private static void assertRefused(String reason, ByssusException refusal) {
+    assertEquals(ErrorCode.INVALID_REQUEST, refusal.code());
+    assertTrue(refusal.getMessage().contains(reason), refusal::getMessage);
+  }
+
+  @Test
+  void aDefinitionIsReadOnlyIfItHasATableAndKeepsItWhileItIsRead() {
+    String plain = link("scores", "from: model");
+    String reader = link("ranks", "copy: scores");
+    apply(source("model", "") + plain);
+    assertEquals("", get("Copy", "scores").getTable());
+    assertRefused("Copy scores has no table: set 'store: true'", refused(reader));
+
+    apply(reader + link("scores", "from: model, store: true"));
+    assertEquals("Copy/scores", get("Copy", "scores").getTable());
+    String stranded = "Copy ranks reads Copy scores, so change or delete it first";
+    assertRefused(stranded, refused(plain));
+    var rollback = RollbackDefinitionRequest.newBuilder().setKind("Copy").setName("scores");
+    assertRefused(
+        stranded, TestCluster.failure(() -> definitions().rollbackDefinition(rollback.build())));
+
+    apply(plain + link("ranks", "from: model"));
+    rollback.setName("ranks");
+    assertRefused(
+        "Copy scores has no table",
+        TestCluster.failure(() -> definitions().rollbackDefinition(rollback.build())));
+  }
+
+  @Test
+  void aChainHasAtMostEightDefinitionsAndAChangeNamesAllThatItRebuilds() {
+    StringBuilder chain = new StringBuilder();
+    for (int i = 8; i > 2; i--) {
+      chain.append(link("c" + i, "store: true, copy: c" + (i - 1)));
+    }
+    apply(chain + link("c2", "store: true, from: c1") + source("c1", ""));
+
+    String limit = "a chain of 9 definitions, but the limit is 8; combine some of them: Source c1";
+    assertRefused(limit, refused(link("c9", "copy: c8")));
+    assertRefused(
+        limit,
+        refused(link("c2", "store: true, copy: more") + link("more", "store: true, from: c1")));
+    assertEquals(
+        List.of(
+            "Copy c7 reads from this definition, and is rebuilt too",
+            "Copy c8 depends on this definition, and is rebuilt too"),
+        apply(link("c6", "store: true, copy: c4")).get(0).getWarningsList());
+  }
+
+  @Test
+  void aCycleInOneTextIsNamedWithItsPath() {
+    assertRefused(
+        "line 3: Copy hen depends on itself through a cycle: Copy hen -> Copy egg -> Copy hen;",
+        refused(link("cook", "copy: hen") + link("hen", "copy: egg") + link("egg", "copy: hen")));
+  }
+
   private static String told(AppliedDefinition applied) {
     Definition definition = applied.getDefinition();
     return definition.getKind() + " " + definition.getName() + " " + applied.getChange();

@@ -174,7 +174,7 @@ public final class ByssusClient implements AutoCloseable {
         name, ofName -> new Namespace(this, calls, ofName, writeLoop.target(ofName)));
   }
 
-  /** What the change source of this name captures; nothing is asked of the cluster yet. */
+  /** The changes of a change source, or of the table {@code KIND/NAME}; makes no call yet. */
   public Changes changes(String source) {
     return new Changes(this, source);
   }

@@ -8,7 +8,10 @@ import io.byssus.proto.changes.v1.TakeSnapshotRequest;
 import io.byssus.proto.changes.v1.TakeSnapshotResponse;
 import java.util.List;
 
-/** What one change source captures. From {@link ByssusClient#changes}. */
+/**
+ * The changes of a change source, or of a definition's table such as {@code Segment/planners}. From
+ * {@link ByssusClient#changes}. Only a change source takes snapshots.
+ */
 public final class Changes {
   private final ByssusClient client;
   private final String source;
@@ -18,7 +21,7 @@ public final class Changes {
     this.source = source;
   }
 
-  /** The name of the change source. */
+  /** The name of the change source, or {@code KIND/NAME}. */
   public String source() {
     return source;
   }

@@ -64,10 +64,7 @@ final class DefinitionAccess {
 
   /** Requires everything that the text of a stored generation needs. */
   void requireToServe(DefinitionName name, Generation generation) {
-    List<DefinitionName> inputs =
-        generation.getInputsList().stream()
-            .map(input -> new DefinitionName(input.getKind(), input.getName()))
-            .toList();
+    List<DefinitionName> inputs = StoredDefinitions.inputs(generation);
     requireAll(
         StoredDefinitions.spec(name, generation)
             .map(spec -> needs(name, spec, inputs))

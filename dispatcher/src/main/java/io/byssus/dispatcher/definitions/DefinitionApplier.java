@@ -10,10 +10,8 @@ import io.byssus.model.ErrorCode;
 import io.byssus.proto.definitions.v1.AppliedDefinition;
 import io.byssus.proto.definitions.v1.DefinitionChange;
 import io.byssus.proto.definitions.v1.Generation;
-import io.byssus.proto.definitions.v1.GenerationInput;
 import io.byssus.proto.definitions.v1.GenerationState;
 import io.byssus.proto.internal.v1.DefinitionText;
-import io.byssus.proto.internal.v1.StoredDefinition;
 import io.byssus.runtime.SecurityMode;
 import io.byssus.runtime.config.ConfigException;
 import io.byssus.runtime.config.ConfigProblem;
@@ -36,9 +34,6 @@ final class DefinitionApplier {
   private final DefinitionAccess access;
   private final List<CheckedDefinition> definitions;
 
-  /** The specs of the text and of what it reads from; empty: there is none. */
-  private final Map<DefinitionName, Optional<Object>> specs = new HashMap<>();
-
   /**
    * Reads the text, and checks the caller's permissions before anything is looked up.
    *
@@ -53,7 +48,6 @@ final class DefinitionApplier {
       throw DefinitionProblems.refusal(e.problems());
     }
     access.requireToApply(definitions);
-    definitions.forEach(each -> specs.put(each.name(), Optional.of(each.spec())));
   }
 
   /** Throws INVALID_REQUEST if a definition has a setting that only stored ones may keep. */
@@ -104,15 +98,15 @@ final class DefinitionApplier {
 
   /** What became of each document, in the order of the text. */
   List<AppliedDefinition> apply(boolean validateOnly) {
-    requireInputs();
-    List<AppliedDefinition> applied =
-        access.hidingNames(
-            () -> stored.store(definitions.stream().map(this::text).toList(), validateOnly));
-    Map<DefinitionName, List<String>> readers = readersOfChanged(applied);
+    var graph = new DefinitionGraph(stored.all(""));
+    definitions.forEach(each -> graph.put(each.name(), each.spec(), each.inputs()));
+    requireInputs(graph);
+    List<DefinitionText> texts = definitions.stream().map(each -> text(each, graph)).toList();
+    List<AppliedDefinition> applied = access.hidingNames(() -> stored.store(texts, validateOnly));
     Map<Integer, AppliedDefinition> byLine = new TreeMap<>();
     for (int i = 0; i < applied.size(); i++) {
       CheckedDefinition definition = definitions.get(i);
-      List<String> warnings = warnings(definition);
+      List<String> warnings = warnings(definition, graph);
       List<Generation> generations = applied.get(i).getDefinition().getGenerationsList();
       if (generations.stream()
           .limit(1)
@@ -121,10 +115,9 @@ final class DefinitionApplier {
             "this definition is frozen, and does not run until 'byssus admin rebuild-definitions'"
                 + " (in a restore drill, with --drill)");
       }
-      readers.getOrDefault(definition.name(), List.of()).stream()
-          .distinct()
-          .forEach(
-              reader -> warnings.add(reader + " reads from this definition, and is rebuilt too"));
+      if (applied.get(i).getChange() == DefinitionChange.CHANGED) {
+        warnings.addAll(rebuilt(definition.name(), graph));
+      }
       AppliedDefinition.Builder result = applied.get(i).toBuilder().addAllWarnings(warnings);
       byLine.put(
           definition.line(), result.setDefinition(access.shown(result.getDefinition())).build());
@@ -132,27 +125,36 @@ final class DefinitionApplier {
     return List.copyOf(byLine.values());
   }
 
-  private void requireInputs() {
+  private void requireInputs(DefinitionGraph graph) {
     List<ConfigProblem> problems = new ArrayList<>();
     for (CheckedDefinition definition : definitions) {
       for (SettingReference reference : definition.references()) {
-        DefinitionName input = DefinitionName.of(reference);
-        if (specs.computeIfAbsent(input, this::storedSpec).isEmpty()) {
-          problems.add(
-              new ConfigProblem(
-                  reference.line(),
-                  reference.column(),
-                  "there is no "
-                      + input
-                      + near(input)
-                      + "; declare it in this file, or apply it first"));
-        }
+        inputProblem(definition.name(), DefinitionName.of(reference), graph)
+            .ifPresent(
+                text ->
+                    problems.add(new ConfigProblem(reference.line(), reference.column(), text)));
       }
+      graph
+          .strandedReader(definition.name())
+          .map(access::hideNames)
+          .ifPresent(text -> problems.add(new ConfigProblem(definition.line(), 1, text)));
     }
     if (!problems.isEmpty()) {
       problems.sort(Comparator.comparingInt(ConfigProblem::line));
       throw DefinitionProblems.refusal(problems);
     }
+  }
+
+  private Optional<String> inputProblem(
+      DefinitionName reader, DefinitionName input, DefinitionGraph graph) {
+    if (!graph.contains(input)) {
+      return Optional.of(
+          "there is no " + input + near(input) + "; declare it in this file, or apply it first");
+    }
+    return graph
+        .unreadable(reader, input)
+        .or(() -> graph.overlongChain(reader, input))
+        .map(access::hideNames);
   }
 
   private String near(DefinitionName missing) {
@@ -162,18 +164,11 @@ final class DefinitionApplier {
         .orElse("");
   }
 
-  private Optional<Object> storedSpec(DefinitionName name) {
-    return holding(name).map(generation -> StoredDefinitions.spec(name, generation).orElse(name));
-  }
-
-  private Optional<Generation> holding(DefinitionName name) {
-    return stored.find(name, false).flatMap(StoredDefinitions::holding);
-  }
-
-  private DefinitionText text(CheckedDefinition definition) {
+  private DefinitionText text(CheckedDefinition definition, DefinitionGraph graph) {
     DefinitionName name = definition.name();
     int sameAs =
-        holding(name)
+        graph
+            .stored(name)
             .filter(
                 held -> StoredDefinitions.spec(name, held).equals(Optional.of(definition.spec())))
             .map(Generation::getNumber)
@@ -191,9 +186,9 @@ final class DefinitionApplier {
     return text.build();
   }
 
-  private List<String> warnings(CheckedDefinition definition) {
+  private List<String> warnings(CheckedDefinition definition, DefinitionGraph graph) {
     Map<DefinitionName, Object> inputs = new HashMap<>();
-    definition.inputs().forEach(input -> inputs.put(input, specs.get(input).orElseThrow()));
+    definition.inputs().forEach(input -> inputs.put(input, graph.spec(input).orElse(input)));
     DefinitionKind<Object> kind = DefinitionAccess.kindOf(definition.name());
     List<String> warnings = new ArrayList<>(kind.warnings(definition.spec(), inputs));
     if (access.mode() != SecurityMode.OFF) {
@@ -203,28 +198,16 @@ final class DefinitionApplier {
     return warnings;
   }
 
-  /** Who reads from what is changed, and is not in this text. */
-  private Map<DefinitionName, List<String>> readersOfChanged(List<AppliedDefinition> applied) {
-    Map<DefinitionName, List<String>> readers = new HashMap<>();
-    for (int i = 0; i < applied.size(); i++) {
-      if (applied.get(i).getChange() == DefinitionChange.CHANGED) {
-        readers.put(definitions.get(i).name(), new ArrayList<>());
-      }
-    }
-    if (readers.isEmpty()) {
-      return readers;
-    }
-    for (StoredDefinition other : stored.all("")) {
-      DefinitionName name = new DefinitionName(other.getKind(), other.getName());
-      List<GenerationInput> inputs =
-          StoredDefinitions.holding(other).map(Generation::getInputsList).orElse(List.of());
-      for (GenerationInput input : inputs) {
-        List<String> found = readers.get(new DefinitionName(input.getKind(), input.getName()));
-        if (found != null && definitions.stream().noneMatch(each -> each.name().equals(name))) {
-          found.add(access.hideNames(name.toString()));
-        }
-      }
-    }
-    return readers;
+  /** A warning for each definition outside this text that a change rebuilds. */
+  private List<String> rebuilt(DefinitionName changed, DefinitionGraph graph) {
+    List<DefinitionName> direct = graph.readers(changed);
+    return graph.dependents(changed).stream()
+        .map(
+            other ->
+                access.hideNames(other.toString())
+                    + (direct.contains(other) ? " reads from" : " depends on")
+                    + " this definition, and is rebuilt too")
+        .distinct()
+        .toList();
   }
 }

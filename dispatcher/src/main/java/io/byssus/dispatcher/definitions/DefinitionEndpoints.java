@@ -4,6 +4,7 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.byssus.definitions.DefinitionKind;
 import io.byssus.definitions.DefinitionName;
+import io.byssus.definitions.NamedTable;
 import io.byssus.proto.definitions.v1.Definition;
 import io.byssus.proto.definitions.v1.Generation;
 import io.byssus.proto.internal.v1.StoredDefinition;
@@ -23,7 +24,7 @@ final class DefinitionEndpoints {
           .executor(Runnable::run)
           .build();
 
-  /** Returns a definition in which only {@code reads} and {@code writes} are set. */
+  /** Returns a definition in which only {@code reads}, {@code writes} and {@code table} are set. */
   Definition of(StoredDefinition definition) {
     DefinitionName name = new DefinitionName(definition.getKind(), definition.getName());
     return StoredDefinitions.holding(definition)
@@ -38,6 +39,7 @@ final class DefinitionEndpoints {
         .ifPresent(
             spec ->
                 endpoints
+                    .setTable(NamedTable.problem(name, spec).isEmpty() ? name.table() : "")
                     .addAllReads(kind.reads(spec))
                     .addAllWrites(kind.writes(name.name(), spec)));
     return endpoints.build();

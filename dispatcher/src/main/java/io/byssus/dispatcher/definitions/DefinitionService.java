@@ -29,6 +29,7 @@ import io.grpc.ServerServiceDefinition;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
@@ -149,10 +150,28 @@ public final class DefinitionService implements BindableService {
             ? previous(name, found)
             : numbered(name, found, request.getGeneration());
     access.requireToServe(name, generation);
+    StoredDefinitions.spec(name, generation)
+        .flatMap(spec -> missingTable(name, spec, StoredDefinitions.inputs(generation)))
+        .ifPresent(
+            problem -> {
+              throw ByssusException.invalid(
+                  "generation", "cannot serve again: " + access.hideNames(problem));
+            });
     return RollbackDefinitionResponse.newBuilder()
         .setDefinition(
             toResponse(access.hidingNames(() -> stored.revert(name, generation.getNumber()))))
         .build();
+  }
+
+  /** Why an earlier spec would leave the definition or one of its readers without a table. */
+  private Optional<String> missingTable(
+      DefinitionName name, Object spec, List<DefinitionName> inputs) {
+    var graph = new DefinitionGraph(stored.all(""));
+    graph.put(name, spec, inputs);
+    return inputs.stream()
+        .flatMap(input -> graph.unreadable(name, input).stream())
+        .findFirst()
+        .or(() -> graph.strandedReader(name));
   }
 
   private DefinitionAccess access() {

@@ -108,6 +108,13 @@ final class StoredDefinitions {
         .findFirst();
   }
 
+  /** The definitions that a generation references. */
+  static List<DefinitionName> inputs(Generation generation) {
+    return generation.getInputsList().stream()
+        .map(input -> new DefinitionName(input.getKind(), input.getName()))
+        .toList();
+  }
+
   /** The spec of a generation; empty if only another release can read it. */
   static Optional<Object> spec(DefinitionName name, Generation generation) {
     DefinitionKind<?> kind = DefinitionKinds.byName().get(name.kind());

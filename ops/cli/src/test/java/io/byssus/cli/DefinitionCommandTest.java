@@ -241,6 +241,17 @@ class DefinitionCommandTest {
   }
 
   @Test
+  void inputsAndReadersAreDescribed() throws IOException {
+    run(0, "apply --wait -f " + shop);
+    run(0, "describe sink orders");
+    assertTrue(command.text().contains("\nreads:   ChangeSource/shop\n"), command::text);
+    run(0, "describe changesource shop");
+    assertTrue(command.text().contains("\nread by: Sink/orders\n"), command::text);
+    run(0, "describe --json changesource shop");
+    assertEquals("Sink/orders", command.json().at("/read_by/0").asText());
+  }
+
+  @Test
   void aDifferenceIsShownLineByLine() throws IOException {
     run(1, "diff -f " + shop);
     assertTrue(command.text().startsWith("--- /dev/null\n+++ ChangeSource shop, " + shop));

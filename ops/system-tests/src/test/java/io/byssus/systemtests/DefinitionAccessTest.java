@@ -6,7 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.byssus.client.ByssusClient;
 import io.byssus.client.DefinitionsClient;
+import io.byssus.client.changes.ChangeOptions;
+import io.byssus.client.changes.DatabaseChange;
 import io.byssus.client.definitions.DefinitionDescription;
 import io.byssus.model.ErrorCode;
 import io.byssus.proto.definitions.v1.DefinitionServiceGrpc;
@@ -145,6 +148,50 @@ final class DefinitionAccessTest {
     assertEquals(
         Optional.of(cluster.admin().access().whoAmI().principal()),
         definitions.get("Signal", "pay").serving().orElseThrow().author());
+  }
+
+  @Test
+  void aSubscriptionNeedsReadOnTheDefinitionAndItsNamespace() {
+    cluster.admin().definitions().apply(signal("taps", "topic: taps, keepFor: 1h"));
+    cluster.admin().signals().send("taps", List.of("{\"user\":\"ada\"}"));
+    user.needs(
+        client -> assertEquals("Signal/taps", firstChange(client, "signal/taps").table()),
+        "read Signal/taps",
+        "read namespace/taps");
+
+    user.grant("read Segment/taps", "read namespace/taps");
+    assertEquals(
+        "there is no Segment 'taps'",
+        user.error(client -> firstChange(client, "Segment/taps"), ErrorCode.DEFINITION_NOT_FOUND));
+    String kind =
+        user.error(client -> firstChange(client, "Segmnet/taps"), ErrorCode.INVALID_REQUEST);
+    assertTrue(kind.contains("did you mean Segment/taps?"), kind);
+  }
+
+  private static DatabaseChange firstChange(ByssusClient client, String table) {
+    try (var changes = client.changes(table).subscribe(ChangeOptions.fromBeginning())) {
+      return changes.next().changes().get(0);
+    }
+  }
+
+  @Test
+  void aSinkWithoutATableIsNeitherAnInputNorSubscribedTo() {
+    user.grant("manage cluster");
+    definitions.apply(
+        definition("ChangeSource", "kv", "namespace: absent, partitions: 1")
+            + definition("Sink", "mirror", "from: kv"));
+    String input =
+        definition(
+            "Sink", "second", "from: Sink/mirror, redis: {address: '127.0.0.1:1', key: \"'k'\"}");
+    for (String message :
+        List.of(
+            error(client -> client.validate(input), ErrorCode.INVALID_REQUEST),
+            user.error(client -> firstChange(client, "Sink/mirror"), ErrorCode.INVALID_REQUEST))) {
+      assertTrue(message.contains("Sink mirror has no table: "), message);
+    }
+    definitions.validate(definition("Verification", "daily", "sink: mirror"));
+    definitions.delete("Sink", "mirror");
+    definitions.delete("ChangeSource", "kv");
   }
 
   @Test

@@ -49,6 +49,16 @@ public interface DefinitionKind<T> {
     return Map.of();
   }
 
+  /** Whether its readers select captured tables, so that it needs no {@link NamedTable}. */
+  default boolean capturesTables() {
+    return false;
+  }
+
+  /** Whether it reads the tables of the definitions that it references. */
+  default boolean readsInputs() {
+    return true;
+  }
+
   /** What a definition reads, besides the definitions that it references. */
   default List<Endpoint> reads(T spec) {
     return spec instanceof ReadsTopics reader

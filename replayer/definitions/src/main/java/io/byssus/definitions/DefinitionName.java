@@ -16,6 +16,11 @@ public record DefinitionName(String kind, String name) {
     return new DefinitionName(reference.kind(), reference.name());
   }
 
+  /** The name of this definition's results as a table, {@code KIND/NAME}. */
+  public String table() {
+    return kind + "/" + name;
+  }
+
   /** The error of a call that needs this definition to run while it is frozen. */
   public ByssusException frozenError() {
     return new ByssusException(

@@ -14,6 +14,7 @@ import io.byssus.tables.origin.Origin;
 import io.byssus.tables.postgres.PostgresOrigin;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -154,6 +155,29 @@ public record ChangeSourceSpec(
     @Override
     public Needs needs(String name, ChangeSourceSpec spec) {
       return spec.origin().needs();
+    }
+
+    @Override
+    public Map<String, Integer> settingFormats(ChangeSourceSpec spec) {
+      Map<String, Integer> formats = new TreeMap<>();
+      if (!spec.excluded().isEmpty()) {
+        formats.put("exclude", 4);
+      }
+      if (spec.snapshotRowsPerSecond() > 0) {
+        formats.put("snapshotRowsPerSecond", 4);
+      }
+      if (spec.origin() instanceof PostgresOrigin postgres && postgres.publication().isPresent()) {
+        formats.put("publication", 4);
+      }
+      if (spec.origin() instanceof DynamoDbOrigin dynamo && dynamo.streamsEndpoint().isPresent()) {
+        formats.put("streamsEndpoint", 4);
+      }
+      return formats;
+    }
+
+    @Override
+    public boolean capturesTables() {
+      return true;
     }
 
     @Override

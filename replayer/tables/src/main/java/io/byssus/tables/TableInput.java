@@ -124,6 +124,6 @@ public record TableInput(DefinitionName from, TableName table) {
   /** The name that users write: {@code DATABASE.TABLE} or {@code KIND/NAME}. */
   @Override
   public String toString() {
-    return isDerived() ? from.kind() + "/" + from.name() : table.toString();
+    return isDerived() ? from.table() : table.toString();
   }
 }

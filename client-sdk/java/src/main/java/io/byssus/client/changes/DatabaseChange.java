@@ -1,12 +1,13 @@
 package io.byssus.client.changes;
 
 import java.time.Instant;
+import java.util.Optional;
 
 /**
  * What happened to a row or a table.
  *
  * @param kind what
- * @param table the table, as DATABASE.TABLE
+ * @param table the table, as DATABASE.TABLE or KIND/NAME
  * @param key the row's primary key, a JSON object; empty where the change is the table's
  * @param before the row before, a JSON object; empty where there was none or it is not known
  * @param after the row after, a JSON object; empty where there is none
@@ -21,6 +22,7 @@ import java.time.Instant;
  * @param snapshotBegin see {@link ChangeKind#SNAPSHOT_ENDED}; else 0
  * @param beforeUnknown whether {@code before} is empty although a written row may have existed,
  *     because the source does not report it
+ * @param expires when a written row expires; empty if it does not. No change is sent at that time.
  */
 public record DatabaseChange(
     ChangeKind kind,
@@ -35,7 +37,40 @@ public record DatabaseChange(
     int partition,
     long offset,
     long snapshotBegin,
-    boolean beforeUnknown) {
+    boolean beforeUnknown,
+    Optional<Instant> expires) {
+
+  /** A change of a row that does not expire. */
+  public DatabaseChange(
+      ChangeKind kind,
+      String table,
+      String key,
+      String before,
+      String after,
+      Instant committed,
+      boolean snapshot,
+      boolean replayed,
+      int generation,
+      int partition,
+      long offset,
+      long snapshotBegin,
+      boolean beforeUnknown) {
+    this(
+        kind,
+        table,
+        key,
+        before,
+        after,
+        committed,
+        snapshot,
+        replayed,
+        generation,
+        partition,
+        offset,
+        snapshotBegin,
+        beforeUnknown,
+        Optional.empty());
+  }
 
   /** A change whose {@code before} is empty only if there was no row. */
   public DatabaseChange(

@@ -11,18 +11,31 @@ import java.util.Optional;
  * @param generations the newest first
  * @param reads what the newest generation reads besides other definitions; empty in listings
  * @param writes what the newest generation writes besides its namespaces; empty in listings
+ * @param table the name of its results as a table, {@code KIND/NAME}; empty if it has no table, and
+ *     in listings
  */
 public record DefinitionDescription(
     String kind,
     String name,
     List<GenerationDescription> generations,
     List<Endpoint> reads,
-    List<Endpoint> writes) {
+    List<Endpoint> writes,
+    Optional<String> table) {
   /** Copies the lists. */
   public DefinitionDescription {
     generations = List.copyOf(generations);
     reads = List.copyOf(reads);
     writes = List.copyOf(writes);
+  }
+
+  /** A definition without a table. */
+  public DefinitionDescription(
+      String kind,
+      String name,
+      List<GenerationDescription> generations,
+      List<Endpoint> reads,
+      List<Endpoint> writes) {
+    this(kind, name, generations, reads, writes, Optional.empty());
   }
 
   /** A definition without endpoints. */

@@ -182,11 +182,10 @@ final class DefinitionRules {
       return Changes.NONE;
     }
     StoredDefinition present = present(state, key);
-    Set<Integer> own =
-        present.getGenerationsList().stream()
-            .map(Generation::getNumber)
-            .collect(Collectors.toSet());
-    Predicate<Generation> reads = generation -> readsFrom(state.definitions(), generation, own);
+    Map<Integer, Boolean> affected = new HashMap<>();
+    present.getGenerationsList().forEach(generation -> affected.put(generation.getNumber(), true));
+    Predicate<Generation> reads =
+        generation -> readsFrom(state.definitions(), generation, affected);
     Set<DefinitionKey> users = new TreeSet<>();
     DefinitionDraft draft = new DefinitionDraft(state.definitions(), 0, 0);
     for (DefinitionKey other : state.definitions().entries().keySet()) {
@@ -216,16 +215,28 @@ final class DefinitionRules {
     return changes(state, draft);
   }
 
+  /**
+   * Whether a generation reads from an affected one, directly or indirectly.
+   *
+   * @param affected also caches the results, because diamonds multiply the number of paths
+   */
   private static boolean readsFrom(
-      Definitions definitions, Generation generation, Set<Integer> numbers) {
-    return generation.getInputsList().stream()
-        .anyMatch(
-            input ->
-                numbers.contains(input.getGeneration())
-                    || definitions
-                        .generation(input.getGeneration())
-                        .filter(from -> readsFrom(definitions, from.generation(), numbers))
-                        .isPresent());
+      Definitions definitions, Generation generation, Map<Integer, Boolean> affected) {
+    for (GenerationInput input : generation.getInputsList()) {
+      int number = input.getGeneration();
+      if (!affected.containsKey(number)) {
+        boolean reads =
+            definitions
+                .generation(number)
+                .filter(from -> readsFrom(definitions, from.generation(), affected))
+                .isPresent();
+        affected.put(number, reads);
+      }
+      if (affected.get(number)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   static Changes serve(ControlPlaneState state, ServeGenerationCommand command, long nowMs) {

@@ -6,6 +6,7 @@ import io.byssus.proto.internal.v1.DefinitionText;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /** Puts definitions behind those that they read from. */
 final class DependencyOrder {
@@ -34,8 +35,14 @@ final class DependencyOrder {
       return;
     }
     if (!entered.add(key)) {
+      String path =
+          entered.stream()
+              .dropWhile(other -> !other.equals(key))
+              .map(other -> other + " -> ")
+              .collect(Collectors.joining());
       throw ByssusException.invalid(
-          "definitions", "must not form a dependency cycle, as " + key + " would");
+          "definitions",
+          "must not form a dependency cycle: " + path + key + "; remove one of these inputs");
     }
     texts
         .get(key)
@@ -50,6 +57,7 @@ final class DependencyOrder {
               }
               add(from);
             });
+    entered.remove(key);
     ordered.add(key);
   }
 }

@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "tail",
     description = {
-      "Prints the changes that a change source captures, as they are committed, until Ctrl-C.",
+      "Prints the changes of a change source or of a definition's table, until Ctrl-C.",
       "Each line shows the time, the table, the kind of change, the key and the row. The kind is"
           + " inserted, updated, deleted or truncated, or 'is' for an existing row that a snapshot"
           + " read from the table, or written if the source does not report the previous row.",
@@ -32,7 +32,8 @@ import picocli.CommandLine.Parameters;
       "Examples:",
       "  byssus changes tail shop",
       "  byssus changes tail shop --from beginning --table 'shop.order*' --json",
-      "  byssus changes tail shop --table shop.orders --prefix 17"
+      "  byssus changes tail shop --table shop.orders --prefix 17",
+      "  byssus changes tail Segment/planners"
     })
 final class ChangesTailCommand extends ClientCommand {
 
@@ -45,7 +46,12 @@ final class ChangesTailCommand extends ClientCommand {
       description = "Only this table; * matches any characters. May be repeated.")
   private String[] tables = {};
 
-  @Parameters(index = "0", paramLabel = "NAME", description = "The name of the ChangeSource.")
+  @Parameters(
+      index = "0",
+      paramLabel = "NAME",
+      description =
+          "The name of a ChangeSource, or KIND/NAME for the table of a Signal, Segment, Session,"
+              + " View or Sink.")
   private String source;
 
   @Override
@@ -104,6 +110,7 @@ final class ChangesTailCommand extends ClientCommand {
     }
     raw(object, "after", change.after());
     object.put("committed", change.committed().toString());
+    change.expires().ifPresent(time -> object.put("expires", time.toString()));
     object.put("snapshot", change.snapshot()).put("replayed", change.replayed());
     object.put("generation", change.generation()).put("partition", change.partition());
     object.put("offset", change.offset());

@@ -32,6 +32,7 @@ final class DefinitionJson {
     ObjectNode object = JsonNodeFactory.instance.objectNode();
     object.put("kind", definition.kind());
     object.put("name", definition.name());
+    definition.table().ifPresent(table -> object.put("table", table));
     ArrayNode generations = object.putArray("generations");
     definition.generations().forEach(each -> generations.add(generation(each)));
     definition.reads().forEach(each -> put(object.withArrayProperty("reads").addObject(), each));

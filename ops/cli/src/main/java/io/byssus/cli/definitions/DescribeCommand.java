@@ -1,5 +1,6 @@
 package io.byssus.cli.definitions;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.byssus.cli.core.ClientCommand;
 import io.byssus.cli.core.ExitCodes;
 import io.byssus.cli.core.Output;
@@ -25,7 +26,8 @@ import picocli.CommandLine.Option;
 @Command(
     name = "describe",
     description = {
-      "Shows the status of a definition: where it runs, its progress and its problems.",
+      "Shows the status of a definition: its inputs and readers, where it runs, its progress and"
+          + " its problems.",
       "A generation is one build of the definition's results. A PART is one task of a generation,"
           + " such as the work for one table; RECORDS and LAG count the records that the task has"
           + " processed and has yet to process. HELD IN names the namespace that stores the records"
@@ -53,10 +55,13 @@ public final class DescribeCommand extends ClientCommand {
   @Override
   protected int run(ByssusClient client) {
     DefinitionDescription found = client.definitions().get(definition.kind(), definition.name());
+    var links = new DefinitionLinks(found, client.definitions().list());
     if (output.json()) {
-      Output.print(streams, DefinitionJson.of(found));
+      ObjectNode json = DefinitionJson.of(found);
+      links.readers().forEach(reader -> json.withArrayProperty("read_by").add(reader));
+      Output.print(streams, json);
     } else {
-      print(found);
+      print(found, links);
       if (compare) {
         section(
             "comparison with the previous generation:",
@@ -66,8 +71,9 @@ public final class DescribeCommand extends ClientCommand {
     return ExitCodes.OK;
   }
 
-  private void print(DefinitionDescription found) {
+  private void print(DefinitionDescription found, DefinitionLinks links) {
     streams.out().println(found.kind() + " " + found.name());
+    section("", links.lines());
     section("", generations(found));
     section("", FrozenText.isFrozen(found) ? List.of(FrozenText.NOTICE) : List.of());
     section("", parts(found));

@@ -57,14 +57,18 @@ public final class DiffCommand extends Subcommand {
 
   private void print(DefinitionDescription definition, YamlDocument document) {
     String name = definition.kind() + " " + definition.name();
-    TextDiff.of(
+    List<String> lines =
+        TextDiff.of(
             definition
                 .current()
                 .map(generation -> name + ", generation " + generation.number())
                 .orElse("/dev/null"),
             definition.current().map(GenerationDescription::yaml).orElse(""),
             name + ", " + files.file(document.line()),
-            document.text())
-        .forEach(streams.out()::println);
+            document.text());
+    if (lines.isEmpty()) {
+      streams.out().println(name + " is unchanged, but would be rebuilt from a changed input");
+    }
+    lines.forEach(streams.out()::println);
   }
 }

@@ -40,6 +40,18 @@ final class UserPagesTest {
       metadata: {name: active}
       spec: {topic: visits, id: event.id, enter: 'true', lasts: 14d, partitions: 1}
       """;
+  private static final String CHAIN =
+      """
+      apiVersion: byssus/v1
+      kind: Signal
+      metadata: {name: taps}
+      spec: {topic: taps, id: event.id, value: event.page, partitions: 1}
+      ---
+      apiVersion: byssus/v1
+      kind: Signal
+      metadata: {name: again}
+      spec: {signal: taps, partitions: 1}
+      """;
 
   @RegisterExtension static final Browser BROWSER = new Browser();
   @AutoClose private static TestCluster cluster;
@@ -106,6 +118,27 @@ final class UserPagesTest {
     BROWSER.awaitCount(RESULTS, 6);
     BROWSER.click(".lane-signal", "pages");
     BROWSER.awaitText(".page-title", "pages", "Signal");
+  }
+
+  @Test
+  void aDefinitionLinksToItsReadersAndShowsTheChangesOfItsTable() {
+    String pipelines = users.replace("users", "pipelines");
+    try (ByssusClient client = cluster.client().build()) {
+      client.definitions().apply(CHAIN);
+      BROWSER.open(pipelines + "/Signal/again");
+      BROWSER.awaitText(".endpoints", "Signal/taps", "Signal/again");
+      BROWSER.click(".endpoints", "Signal/taps");
+      BROWSER.awaitText(".page-title", "taps");
+      BROWSER.awaitText(".endpoints", "Read by", "Signal/again");
+
+      client.signals().send("taps", List.of(event("user-4", 0, Duration.ZERO, "0")));
+      BROWSER.awaitText(".node", "again", "Serving");
+      BROWSER.click("Live changes");
+      BROWSER.awaitText("header", "Live", "Signal/taps");
+      client.signals().send("taps", List.of(event("user-4", 1, Duration.ZERO, '"' + HTML + '"')));
+      BROWSER.awaitText("[aria-label=Changes] tr", "user-4", HTML);
+      BROWSER.awaitCount("main img", 0);
+    }
   }
 
   @Test

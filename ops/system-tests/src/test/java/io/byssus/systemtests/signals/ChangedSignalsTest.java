@@ -1,9 +1,13 @@
 package io.byssus.systemtests.signals;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.client.ByssusClient;
+import io.byssus.client.ChangeSubscription;
+import io.byssus.client.changes.ChangeOptions;
+import io.byssus.client.changes.DatabaseChange;
 import io.byssus.client.definitions.DefinitionDescription;
 import io.byssus.client.definitions.GenerationDescription;
 import io.byssus.client.definitions.PartDescription;
@@ -19,6 +23,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.RecordsToDelete;
@@ -109,7 +114,10 @@ final class ChangedSignalsTest {
         4,
         config -> config.withNodes(1, 1, 1).withEmbedded(NodeRole.values()).withReplayers(1),
         cluster -> {
-          try (ByssusClient client = cluster.client().build()) {
+          try (ByssusClient client = cluster.client().build();
+              ChangeSubscription pages = subscribe(client, "Signal/pages");
+              ChangeSubscription shoppers = subscribe(client, "Segment/shoppers")) {
+            Map<String, DatabaseChange> copy = new HashMap<>();
             List<String> old = events(0, OLD);
             client.definitions().apply(definitions("\"{'page': event.url}\"", ""));
             client.signals().send("requests", old);
@@ -118,6 +126,7 @@ final class ChangedSignalsTest {
                 .until(() -> client.signals().members("shoppers", "").members().size() == 5);
             await("kept").until(() -> values(client, "recent").size() == OLD / 5);
             int first = serving(client);
+            follow(pages, copy, first, OLD);
 
             lose(cluster.kafka());
             client.signals().send("requests", events(OLD, OLD + NEW));
@@ -139,11 +148,44 @@ final class ChangedSignalsTest {
             await("derived")
                 .until(() -> client.signals().members("shoppers", "").members().size() == 5);
 
+            follow(pages, copy, second, OLD + NEW);
+            assertTrue(copy.values().stream().allMatch(DatabaseChange::snapshot));
+
             DefinitionDescription back = client.definitions().rollback("Signal", "pages");
             assertEquals(first, back.serving().orElseThrow().number());
             awaitSwitch(client, false);
             assertEquals(OLD + NEW, values(client, "pages").size());
             assertTrue(values(client, "pages").stream().noneMatch(v -> v.contains("number")));
+            follow(pages, copy, first, OLD + NEW);
+            assertTrue(copy.values().stream().noneMatch(row -> row.after().contains("number")));
+
+            DefinitionDescription segment = client.definitions().get("Segment", "shoppers");
+            assertEquals(Optional.of("Segment/shoppers"), segment.table());
+            follow(shoppers, new HashMap<>(), segment.serving().orElseThrow().number(), 5);
+          }
+        });
+  }
+
+  private static ChangeSubscription subscribe(ByssusClient client, String table) {
+    return client.changes(table).subscribe(ChangeOptions.fromBeginning());
+  }
+
+  /** Applies changes to a copy until it holds exactly this many rows, all of one generation. */
+  private static void follow(
+      ChangeSubscription changes, Map<String, DatabaseChange> copy, int generation, int rows) {
+    assertTimeoutPreemptively(
+        LIMIT,
+        () -> {
+          while (copy.size() != rows
+              || copy.values().stream().anyMatch(row -> row.generation() != generation)) {
+            for (DatabaseChange change : changes.next().changes()) {
+              switch (change.kind()) {
+                case WRITTEN -> copy.put(change.key(), change);
+                case SNAPSHOT_ENDED ->
+                    copy.values().removeIf(row -> row.generation() != change.generation());
+                default -> copy.remove(change.key());
+              }
+            }
           }
         });
   }

@@ -1,9 +1,14 @@
 package io.byssus.changes.service;
 
+import io.byssus.definitions.DefinitionName;
+import io.byssus.definitions.Needs;
 import io.byssus.definitions.family.DispatcherContext;
 import io.byssus.definitions.family.ServedGenerations;
+import io.byssus.definitions.family.StoredGenerations;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
+import io.byssus.model.Permission;
+import io.byssus.proto.access.v1.Level;
 import io.byssus.proto.changes.v1.ChangeServiceGrpc;
 import io.byssus.proto.changes.v1.ListDeadLettersRequest;
 import io.byssus.proto.changes.v1.ListDeadLettersResponse;
@@ -13,7 +18,9 @@ import io.byssus.proto.changes.v1.SubscribeRequest;
 import io.byssus.proto.changes.v1.SubscribeResponse;
 import io.byssus.proto.changes.v1.TakeSnapshotRequest;
 import io.byssus.proto.changes.v1.TakeSnapshotResponse;
+import io.byssus.proto.definitions.v1.Generation;
 import io.byssus.runtime.Rpcs;
+import io.byssus.runtime.access.Caller;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.sinks.SinkLetters;
 import io.byssus.sinks.SinkSpec;
@@ -21,17 +28,22 @@ import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.ChangeTopics;
 import io.byssus.tables.SnapshotRequest;
 import io.byssus.tables.SnapshotRequests;
+import io.byssus.tables.TableInput;
 import io.byssus.tables.TableName;
 import io.byssus.tables.TablePatterns;
+import io.byssus.tables.subscriptions.DerivedSource;
 import io.byssus.tables.subscriptions.SubscriptionHost;
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** Serves subscriptions, snapshot requests and the dead letters of sinks. */
 public final class ChangeService implements BindableService {
@@ -43,6 +55,7 @@ public final class ChangeService implements BindableService {
   private final Supplier<String> cluster;
   private final ServedGenerations generations;
   private final ServedGenerations sinks;
+  private final Function<DefinitionName, List<Generation>> derived;
   private final SubscriptionHost subscriptions;
 
   /** Creates the service of a dispatcher. */
@@ -52,6 +65,7 @@ public final class ChangeService implements BindableService {
         context::clusterName,
         context.generations(ChangeSourceSpec.KIND.name()),
         context.generations(SinkSpec.KIND.name()),
+        derivedGenerations(context),
         SubscriptionHost.of(context));
   }
 
@@ -60,12 +74,21 @@ public final class ChangeService implements BindableService {
       Supplier<String> cluster,
       ServedGenerations generations,
       ServedGenerations sinks,
+      Function<DefinitionName, List<Generation>> derived,
       SubscriptionHost subscriptions) {
     this.kafka = kafka;
     this.cluster = cluster;
     this.generations = generations;
     this.sinks = sinks;
+    this.derived = derived;
     this.subscriptions = subscriptions;
+  }
+
+  private static Function<DefinitionName, List<Generation>> derivedGenerations(
+      DispatcherContext context) {
+    Map<String, StoredGenerations> byKind =
+        TableInput.KINDS.stream().collect(Collectors.toMap(kind -> kind, context::generations));
+    return definition -> byKind.get(definition.kind()).all(definition.name());
   }
 
   @Override
@@ -79,6 +102,24 @@ public final class ChangeService implements BindableService {
   }
 
   private void subscribe(SubscribeRequest request, StreamObserver<SubscribeResponse> caller) {
+    DefinitionName from;
+    try {
+      from = TableInput.parse(request.getSource());
+    } catch (IllegalArgumentException e) {
+      throw ByssusException.invalid("source", "is invalid: " + e.getMessage());
+    }
+    Caller.current().require(new Permission(Level.READ, from.kind(), from.name()));
+    if (TableInput.isDerived(from)) {
+      new Needs().readsResults(from).toList().forEach(Caller.current()::require);
+      subscriptions.subscribe(
+          request, caller, cluster.get(), new DerivedSource(from, () -> derived.apply(from)));
+    } else {
+      subscribeToSource(request.toBuilder().setSource(from.name()).build(), caller);
+    }
+  }
+
+  private void subscribeToSource(
+      SubscribeRequest request, StreamObserver<SubscribeResponse> caller) {
     requireSource(request.getSource());
     var wanted = new TablePatterns(request.getTablesList());
     if (!wanted.canMatch()) {

@@ -10,7 +10,6 @@ import io.byssus.proto.internal.v1.GenerationReport;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.ChangeTopics;
-import io.byssus.tables.dynamodb.DynamoDbOrigin;
 import io.byssus.tables.postgres.PostgresOrigin;
 import java.util.Map;
 import java.util.Optional;
@@ -22,9 +21,6 @@ import java.util.function.Function;
  */
 public final class SourceRun implements GenerationRun {
   private static final String CONNECTOR = "capture";
-
-  /** A replayer of an earlier format could run the task, and would ignore these settings. */
-  private static final int FORMAT_OF_NEW_SETTINGS = 4;
 
   private final Map<String, String> connector;
   private final Function<String, ReplayerContext.ConnectorStatus> status;
@@ -51,33 +47,11 @@ public final class SourceRun implements GenerationRun {
   public static SourceRun start(RunnableGeneration generation, ReplayerContext context) {
     String name = generation.definition().name();
     var spec = (ChangeSourceSpec) generation.spec();
-    Optional<String> setting = newSetting(spec);
-    if (setting.isPresent()
-        && context.client().admin().describeCluster().format() < FORMAT_OF_NEW_SETTINGS) {
-      throw new IllegalStateException(
-          "'%s' needs cluster format %d; upgrade all processes, then run byssus admin finish-upgrade"
-              .formatted(setting.get(), FORMAT_OF_NEW_SETTINGS));
-    }
     Map<String, String> connector =
         ChangeSourceConfig.of(
             context.clusterName(), name, generation.number(), spec, context.kafka());
     String tag = context.ownership().get().tag(generation.number());
     return new SourceRun(ChangeSourceConfig.tagged(connector, tag), generation, context);
-  }
-
-  private static Optional<String> newSetting(ChangeSourceSpec spec) {
-    if (!spec.excluded().isEmpty()) {
-      return Optional.of("exclude");
-    }
-    if (spec.snapshotRowsPerSecond() > 0) {
-      return Optional.of("snapshotRowsPerSecond");
-    }
-    if (spec.origin() instanceof PostgresOrigin postgres) {
-      return postgres.publication().map(name -> "publication");
-    }
-    return spec.origin() instanceof DynamoDbOrigin dynamoDb
-        ? dynamoDb.streamsEndpoint().map(endpoint -> "streamsEndpoint")
-        : Optional.empty();
   }
 
   /**

@@ -65,6 +65,11 @@ public record VerificationSpec(String sink, List<String> tables, Duration every,
     }
 
     @Override
+    public boolean readsInputs() {
+      return false;
+    }
+
+    @Override
     public List<String> warnings(VerificationSpec spec, Map<DefinitionName, Object> inputs) {
       var name = new DefinitionName(/* kind= */ SinkSpec.KIND.name(), /* name= */ spec.sink());
       return inputs.get(name) instanceof SinkSpec sink

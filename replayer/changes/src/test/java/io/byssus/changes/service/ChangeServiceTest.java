@@ -81,6 +81,7 @@ class ChangeServiceTest {
             () -> "test",
             source -> serving,
             sink -> serving,
+            table -> List.of(),
             subscriptions);
     Readiness readiness = new Readiness();
     readiness.ready();

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 
 /**
  * Asks the control plane which generation serves, for all callers together. What it said last
@@ -29,7 +30,8 @@ public final class StoredGenerations implements ServedGenerations {
   private final LongSupplier nanoTime;
   private final Map<String, Known> known = new ConcurrentHashMap<>();
 
-  private record Known(Generation generation, long atNanos) {}
+  /** The generations that are not being removed; the first one is that of {@link #of}. */
+  private record Known(List<Generation> generations, long atNanos) {}
 
   /**
    * Knows nothing yet.
@@ -55,7 +57,8 @@ public final class StoredGenerations implements ServedGenerations {
   /** Like {@link #running}, with all that is stored. */
   public Generation findRunning(String name) {
     // A cached frozen generation may just have been replaced.
-    known.computeIfPresent(name, (same, last) -> last.generation().getFrozen() ? null : last);
+    known.computeIfPresent(
+        name, (same, last) -> last.generations().get(0).getFrozen() ? null : last);
     Generation generation = find(name);
     if (generation.getFrozen()) {
       throw new DefinitionName(kind, name).frozenError();
@@ -65,21 +68,26 @@ public final class StoredGenerations implements ServedGenerations {
 
   /** As {@link #of}, with the definition's text and all else that is stored. */
   public Generation find(String name) {
+    return all(name).get(0);
+  }
+
+  /** The generations that are not being removed, beginning with that of {@link #find}. */
+  public List<Generation> all(String name) {
     Known last = known.get(name);
     long now = nanoTime.getAsLong();
     if (last != null && now - last.atNanos() < FRESH_NANOS) {
-      return last.generation();
+      return last.generations();
     }
     try {
       Known asked = new Known(ask(name), now);
       known.put(name, asked);
-      return asked.generation();
+      return asked.generations();
     } catch (ByssusException e) {
       if (e.code() == ErrorCode.DEFINITION_NOT_FOUND) {
         known.remove(name);
       }
       if (last != null && e.code() == ErrorCode.CONTROL_PLANE_UNAVAILABLE) {
-        return last.generation();
+        return last.generations();
       }
       throw e;
     }
@@ -94,7 +102,7 @@ public final class StoredGenerations implements ServedGenerations {
             DefinitionStoreServiceGrpc.newBlockingStub(channel).listStoredDefinitions(request));
   }
 
-  private Generation ask(String name) {
+  private List<Generation> ask(String name) {
     ListStoredDefinitionsRequest request =
         ListStoredDefinitionsRequest.newBuilder().setKind(kind).setName(name).build();
     ListStoredDefinitionsResponse found = page(controlPlane, request);
@@ -102,18 +110,17 @@ public final class StoredGenerations implements ServedGenerations {
       throw new ByssusException(
           ErrorCode.DEFINITION_NOT_FOUND, "there is no " + kind + " '" + name + "'");
     }
-    List<Generation> generations = found.getDefinitions(0).getGenerationsList();
-    return generations.stream()
-        .filter(each -> each.getState() == GenerationState.SERVING)
-        .findFirst()
-        .or(
-            () ->
-                generations.stream()
-                    .filter(each -> each.getState() == GenerationState.BUILDING)
-                    .findFirst())
-        .orElseThrow(
-            () ->
-                new ByssusException(
-                    ErrorCode.DEFINITION_NOT_FOUND, kind + " " + name + " is being deleted"));
+    List<Generation> generations =
+        Stream.of(GenerationState.SERVING, GenerationState.BUILDING, GenerationState.KEPT)
+            .flatMap(
+                state ->
+                    found.getDefinitions(0).getGenerationsList().stream()
+                        .filter(each -> each.getState() == state))
+            .toList();
+    if (generations.isEmpty() || generations.get(0).getState() == GenerationState.KEPT) {
+      throw new ByssusException(
+          ErrorCode.DEFINITION_NOT_FOUND, kind + " " + name + " is being deleted");
+    }
+    return generations;
   }
 }

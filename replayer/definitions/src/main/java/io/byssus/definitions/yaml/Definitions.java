@@ -170,14 +170,31 @@ public final class Definitions {
               .filter(definition -> definition.inputs().stream().noneMatch(names::contains))
               .findFirst();
       if (next.isEmpty()) {
-        problem(
-            waiting.get(0).line(), waiting.get(0).name() + " depends on itself through a cycle");
+        reportCycle(waiting);
         return List.of();
       }
       waiting.remove(next.get());
       ordered.add(next.get());
     }
     return List.copyOf(ordered);
+  }
+
+  /** Reports one cycle among definitions that each read from one of them. */
+  private void reportCycle(List<CheckedDefinition> waiting) {
+    List<CheckedDefinition> path = new ArrayList<>();
+    CheckedDefinition next = waiting.get(0);
+    while (!path.contains(next)) {
+      path.add(next);
+      List<DefinitionName> inputs = next.inputs();
+      next = waiting.stream().filter(one -> inputs.contains(one.name())).findFirst().orElseThrow();
+    }
+    List<String> cycle = new ArrayList<>();
+    path.subList(path.indexOf(next), path.size()).forEach(one -> cycle.add(one.name().toString()));
+    cycle.add(next.name().toString());
+    problem(
+        next.line(),
+        "%s depends on itself through a cycle: %s; remove one of these inputs"
+            .formatted(next.name(), String.join(" -> ", cycle)));
   }
 
   private void problem(int line, String text) {

@@ -54,6 +54,9 @@ final class ChangeReader {
     change.setKey(text(key, 0, key.length));
     boolean deleted = record instanceof TableRecord.Deleted;
     change.setKind(deleted ? ChangeKind.DELETED : ChangeKind.WRITTEN);
+    if (record instanceof TableRecord.Written written) {
+      written.expires().ifPresent(time -> change.setExpiresMs(time.toEpochMilli()));
+    }
     CommitPosition committed = CommitPosition.UNKNOWN;
     if (value != null) {
       try (JsonParser parser = JSON.createParser(value)) {

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.ObjIntConsumer;
 import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -47,13 +48,19 @@ final class SubscribedTables implements AutoCloseable {
     this.place = place;
   }
 
+  /** The position at which a subscriber starts in a partition that has these offsets. */
+  @FunctionalInterface
+  interface Start {
+    PartitionPosition in(long beginning, long end);
+  }
+
   /**
    * Finds tables that were added.
    *
-   * @param atEnd whether those that the place does not know are read from their ends on
+   * @param start applies to the partitions in which the place has no position
    * @return all tables of the generation, including those that are not wanted
    */
-  Set<TableName> look(boolean atEnd) {
+  Set<TableName> look(Start start) {
     Set<TableName> all = new HashSet<>();
     List<TopicPartition> added = new ArrayList<>();
     for (Map.Entry<String, List<PartitionInfo>> topic :
@@ -71,12 +78,12 @@ final class SubscribedTables implements AutoCloseable {
     }
     if (!added.isEmpty()) {
       consumer.assign(assigned.keySet());
-      begin(added, atEnd);
+      begin(added, start);
     }
     return all;
   }
 
-  private void begin(List<TopicPartition> added, boolean atEnd) {
+  private void begin(List<TopicPartition> added, Start start) {
     Set<TopicPartition> unknown = new HashSet<>();
     for (TopicPartition partition : added) {
       TableName table = assigned.get(partition);
@@ -87,18 +94,13 @@ final class SubscribedTables implements AutoCloseable {
         unknown.add(partition);
       }
     }
-    Map<TopicPartition, Long> begins =
-        atEnd
-            ? consumer.endOffsets(unknown, KAFKA_LIMIT)
-            : consumer.beginningOffsets(unknown, KAFKA_LIMIT);
-    begins.forEach(
-        (partition, offset) -> {
-          consumer.seek(partition, offset);
-          place.set(
-              assigned.get(partition),
-              partition.partition(),
-              PartitionPosition.newBuilder().setNextOffset(offset).build());
-        });
+    Map<TopicPartition, Long> beginnings = consumer.beginningOffsets(unknown, KAFKA_LIMIT);
+    Map<TopicPartition, Long> ends = consumer.endOffsets(unknown, KAFKA_LIMIT);
+    for (TopicPartition partition : unknown) {
+      PartitionPosition position = start.in(beginnings.get(partition), ends.get(partition));
+      consumer.seek(partition, position.getNextOffset());
+      place.set(assigned.get(partition), partition.partition(), position);
+    }
   }
 
   /** Whether none is known yet; then there is nothing to poll. */
@@ -116,10 +118,26 @@ final class SubscribedTables implements AutoCloseable {
     return assigned.get(new TopicPartition(record.topic(), record.partition()));
   }
 
-  /** Whether everything was read that lies in the topics now. */
-  boolean atEnd() {
-    return consumer.endOffsets(assigned.keySet(), KAFKA_LIMIT).entrySet().stream()
+  /** The current end offsets. */
+  Map<TopicPartition, Long> ends() {
+    return consumer.endOffsets(assigned.keySet(), KAFKA_LIMIT);
+  }
+
+  /** Whether all records before these offsets were polled. */
+  boolean reached(Map<TopicPartition, Long> offsets) {
+    return offsets.entrySet().stream()
         .allMatch(end -> consumer.position(end.getKey(), KAFKA_LIMIT) >= end.getValue());
+  }
+
+  /** Calls the action for each partition whose first load was polled without an end-of-snapshot. */
+  void forEachUnendedLoad(ObjIntConsumer<TableName> action) {
+    assigned.forEach(
+        (partition, table) -> {
+          long end = place.of(table, partition.partition()).orElseThrow().getFirstLoadEnd();
+          if (end > 0 && reached(Map.of(partition, end))) {
+            action.accept(table, partition.partition());
+          }
+        });
   }
 
   @Override

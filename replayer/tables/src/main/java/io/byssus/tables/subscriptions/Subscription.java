@@ -13,8 +13,10 @@ import io.byssus.tables.RowKey;
 import io.byssus.tables.TableName;
 import io.byssus.tables.TablePatterns;
 import io.byssus.tables.subscriptions.ChangeReader.ReadChange;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -23,17 +25,17 @@ import java.util.function.Function;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One subscriber: reads the topics of its change source and sends what it asked for, on one thread.
+ * One subscriber: reads the topics of a definition and sends the requested changes, on one thread.
  *
- * <p>When another generation comes to serve, the subscriber first gets everything that lies in the
- * topics of the earlier one, which is captured for some time still, and then the new one from its
- * beginning. Changes that it had by then are marked as replayed; it had those of a row whose place
- * in the database's log is not behind that of the last change that was sent of the row's earlier
- * partition.
+ * <p>At a switch or rollback, the subscriber first receives what the replaced generation has
+ * written so far, and then the serving one from its beginning. Changes that it already had are
+ * marked as replayed. Captured changes are compared by their position in the database's log, and
+ * results by their time. Decision 0072 has the rules.
  */
 final class Subscription {
   private static final Logger log = LoggerFactory.getLogger(Subscription.class);
@@ -47,6 +49,8 @@ final class Subscription {
   private final ServedGenerations generations;
   private final BiFunction<SubscriptionPlace, TablePatterns, SubscribedTables> opener;
   private final Function<Set<TableName>, List<String>> warnings;
+  private final Optional<DerivedSource> derived;
+  private final Clock clock;
   private final TablePatterns wanted;
   private SubscriptionPlace place;
   private SubscribeResponse.Builder response = SubscribeResponse.newBuilder();
@@ -70,13 +74,18 @@ final class Subscription {
    *
    * @param opener opens the topics of the place's generation
    * @param warnings what the subscriber is warned of, given the tables of a generation
+   * @param derived present if the request's only table is that of this definition
    */
   Subscription(
       SubscribeRequest request,
       Subscriber subscriber,
       ServedGenerations generations,
       BiFunction<SubscriptionPlace, TablePatterns, SubscribedTables> opener,
-      Function<Set<TableName>, List<String>> warnings) {
+      Function<Set<TableName>, List<String>> warnings,
+      Optional<DerivedSource> derived,
+      Clock clock) {
+    this.derived = derived;
+    this.clock = clock;
     this.warnings = warnings;
     this.request = request;
     this.subscriber = subscriber;
@@ -85,6 +94,9 @@ final class Subscription {
     this.wanted = new TablePatterns(request.getTablesList());
     if (!request.getCursor().isEmpty()) {
       place = SubscriptionPlace.read(request.getCursor());
+      if (derived.isPresent() && !request.getTablesList().containsAll(place.tables())) {
+        throw ByssusException.invalid("cursor", "belongs to another table; omit it to start again");
+      }
     }
   }
 
@@ -94,15 +106,26 @@ final class Subscription {
    * @throws ByssusException why it ends before
    */
   void run() throws InterruptedException {
+    derived.ifPresent(DerivedSource::requireTable);
+    // The end of an incomplete first load is no place to start: its rest would look like events.
+    boolean atEnd =
+        place == null
+            && request.getStart() == SubscriptionStart.LATEST
+            && derived.filter(DerivedSource::isBuilding).isEmpty();
+    boolean switched =
+        place != null && !derived.map(of -> of.hasTable(place.generation())).orElse(true);
     int serving = serving();
-    boolean atEnd = place == null && request.getStart() == SubscriptionStart.LATEST;
     if (place == null) {
       place = new SubscriptionPlace(serving);
+    } else if (switched) {
+      place = place.next(serving, clock.millis());
     }
     try {
-      while (follow(atEnd)) {
-        place = place.next(serving());
+      while (follow(atEnd ? this::atEnd : this::atBeginning, switched)) {
+        derived.ifPresent(DerivedSource::requireTable);
+        place = place.next(serving(), clock.millis());
         atEnd = false;
+        switched = true;
       }
     } catch (KafkaException e) {
       throw new ByssusException(
@@ -116,12 +139,36 @@ final class Subscription {
     return generations.of(request.getSource());
   }
 
+  private PartitionPosition atEnd(long beginning, long end) {
+    return PartitionPosition.newBuilder()
+        .setNextOffset(end)
+        .setKnownUntilMs(clock.millis())
+        .build();
+  }
+
+  private PartitionPosition atBeginning(long beginning, long end) {
+    // If retention has removed records, the end-of-snapshot may be among them.
+    long firstLoadEnd = beginning > 0 ? end : Long.MAX_VALUE;
+    return PartitionPosition.newBuilder()
+        .setNextOffset(beginning)
+        .setHistoryEnd(end)
+        .setFirstLoadEnd(derived.isPresent() ? firstLoadEnd : 0)
+        .build();
+  }
+
   /** Returns false when the subscriber is gone, true when another generation is to be read. */
-  private boolean follow(boolean atEnd) throws InterruptedException {
+  private boolean follow(SubscribedTables.Start start, boolean switched)
+      throws InterruptedException {
     try (SubscribedTables tables = opener.apply(place, wanted)) {
-      response.addAllWarnings(warnings.apply(tables.look(atEnd)));
+      response.addAllWarnings(warnings.apply(tables.look(start)));
+      if (switched && derived.isEmpty()) {
+        place.droppedTables().stream()
+            .filter(wanted::match)
+            .forEach(table -> addEndOfSnapshot(table.toString(), 0, 0));
+      }
       // So that a subscriber who begins at the ends and hears nothing can go on from there.
       flush();
+      Optional<Map<TopicPartition, Long>> handover = handover(tables, Optional.empty());
       long lookAt = System.nanoTime() + LOOK_NANOS;
       while (subscriber.awaitReady()) {
         for (ConsumerRecord<byte[], byte[]> record : poll(tables)) {
@@ -133,20 +180,66 @@ final class Subscription {
         if (response.getChangesCount() > 0 && !flush()) {
           return false;
         }
+        if (derived.isPresent()) {
+          tables.forEachUnendedLoad(this::endFirstLoad);
+          if (response.getChangesCount() > 0 && !flush()) {
+            return false;
+          }
+        }
+        if (handover.filter(tables::reached).isPresent()) {
+          if (serving() != place.generation()) {
+            return true;
+          }
+          handover = Optional.empty();
+        }
         if (System.nanoTime() - lookAt > 0) {
           // What was read and not wanted need not be read again.
           if (!place.cursor().equals(sent) && !flush()) {
             return false;
           }
-          tables.look(false);
-          if (serving() != place.generation() && tables.atEnd()) {
-            return true;
-          }
+          tables.look(this::atBeginning);
+          handover = handover(tables, handover);
           lookAt = System.nanoTime() + LOOK_NANOS;
         }
       }
       return false;
     }
+  }
+
+  /**
+   * The offsets at which to leave a generation that no longer serves. They are fixed once, because
+   * it keeps running, and a subscriber of a busy table never reaches its current end.
+   */
+  private Optional<Map<TopicPartition, Long>> handover(
+      SubscribedTables tables, Optional<Map<TopicPartition, Long>> fixed) {
+    if (serving() == place.generation()) {
+      return Optional.empty();
+    }
+    // This also fails if the topics were deleted meanwhile, so that the subscriber resumes.
+    Map<TopicPartition, Long> ends = tables.ends();
+    return Optional.of(fixed.orElse(ends));
+  }
+
+  private void endFirstLoad(TableName table, int partition) {
+    PartitionPosition at = place.of(table, partition).orElseThrow();
+    addEndOfSnapshot(name(table), partition, Math.max(0, at.getNextOffset() - 1));
+    place.set(table, partition, at.toBuilder().clearFirstLoadEnd().build());
+  }
+
+  /** Lets a copy remove the rows of other generations, if the topics have no record for that. */
+  private void addEndOfSnapshot(String table, int partition, long offset) {
+    response
+        .addChangesBuilder()
+        .setKind(ChangeKind.SNAPSHOT_ENDED)
+        .setTable(table)
+        .setCommitMs(clock.millis())
+        .setGeneration(place.generation())
+        .setPartition(partition)
+        .setOffset(offset);
+  }
+
+  private String name(TableName table) {
+    return derived.map(source -> source.definition().table()).orElseGet(table::toString);
   }
 
   private ConsumerRecords<byte[], byte[]> poll(SubscribedTables tables)
@@ -201,19 +294,45 @@ final class Subscription {
     if (read.change().getCommitMs() == 0) {
       read.change().setCommitMs(record.timestamp());
     }
+    if (derived.isPresent()) {
+      markFirstLoad(read, record, after);
+    }
     if (news && matches(read.row())) {
+      boolean history = record.offset() < before.getHistoryEnd();
+      long timeMs = read.change().getCommitMs();
+      boolean replayed =
+          read.row()
+              .filter(
+                  row ->
+                      place.had(table, row, committed)
+                          || (history && place.passed(table, row, timeMs)))
+              .isPresent();
       Change change =
           read.change()
-              .setTable(table.toString())
+              .setTable(name(table))
               .setGeneration(place.generation())
               .setPartition(record.partition())
               .setOffset(record.offset())
-              .setReplayed(read.row().isPresent() && place.had(table, read.row().get(), committed))
+              .setReplayed(replayed)
               .build();
       response.addChanges(change);
       bytes += change.getSerializedSize();
     }
     place.set(table, record.partition(), after.build());
+  }
+
+  /** Results carry no snapshot mark and no log position, so both follow from the topic. */
+  private static void markFirstLoad(
+      ReadChange read, ConsumerRecord<byte[], byte[]> record, PartitionPosition.Builder position) {
+    boolean loading = record.offset() < position.getFirstLoadEnd();
+    if (read.change().getKind() == ChangeKind.SNAPSHOT_ENDED) {
+      position.clearFirstLoadEnd();
+    } else if (loading) {
+      read.change().setSnapshot(true);
+    }
+    if (loading || read.row().isPresent()) {
+      position.setKnownUntilMs(Math.max(position.getKnownUntilMs(), read.change().getCommitMs()));
+    }
   }
 
   private boolean matches(Optional<RowKey> row) {

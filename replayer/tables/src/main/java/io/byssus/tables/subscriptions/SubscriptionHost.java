@@ -11,12 +11,14 @@ import io.byssus.proto.changes.v1.SubscribeRequest;
 import io.byssus.proto.changes.v1.SubscribeResponse;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.tables.ChangeTopics;
+import io.byssus.tables.TableInput;
 import io.byssus.tables.TableName;
 import io.byssus.tables.TablePatterns;
 import io.byssus.tables.subscriptions.Subscription.Subscriber;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.micrometer.core.instrument.Gauge;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -99,6 +101,35 @@ public final class SubscriptionHost implements StreamHost, AutoCloseable {
       ServedGenerations served,
       IntFunction<ChangeTopics> topics,
       Function<Set<TableName>, List<String>> warnings) {
+    start(request, caller, served, topics, warnings, Optional.empty());
+  }
+
+  /** Streams the table of a definition. The request's source is ignored. */
+  public void subscribe(
+      SubscribeRequest request,
+      StreamObserver<SubscribeResponse> caller,
+      String cluster,
+      DerivedSource source) {
+    TableInput input = TableInput.derived(source.definition());
+    if (request.getTablesCount() > 0) {
+      throw ByssusException.invalid("tables", "must be empty, because " + input + " is one table");
+    }
+    start(
+        request.toBuilder().addTables(input.table().toString()).build(),
+        caller,
+        name -> source.serving(),
+        generation -> TableInput.topics(cluster, source.definition(), generation),
+        tables -> List.of(),
+        Optional.of(source));
+  }
+
+  private void start(
+      SubscribeRequest request,
+      StreamObserver<SubscribeResponse> caller,
+      ServedGenerations served,
+      IntFunction<ChangeTopics> topics,
+      Function<Set<TableName>, List<String>> warnings,
+      Optional<DerivedSource> derived) {
     var subscriber = new OpenSubscription((ServerCallStreamObserver<SubscribeResponse>) caller);
     var subscription =
         new Subscription(
@@ -106,7 +137,9 @@ public final class SubscriptionHost implements StreamHost, AutoCloseable {
             subscriber,
             served,
             (place, wanted) -> open(topics.apply(place.generation()), place, wanted),
-            warnings);
+            warnings,
+            derived,
+            Clock.systemUTC());
     try {
       threads.execute(() -> run(subscription, subscriber));
     } catch (RejectedExecutionException e) {

@@ -8,12 +8,17 @@ import io.byssus.proto.internal.v1.TablePosition;
 import io.byssus.tables.RowKey;
 import io.byssus.tables.TableName;
 import java.util.Base64;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 
 /** How far a subscriber is: what its cursor says. Not thread-safe. */
 final class SubscriptionPlace {
+  /** How far two running generations may differ in the time at which they write one change. */
+  private static final long MAX_SKEW_MS = 10_000;
+
   private final int generation;
   private final Optional<SubscriptionPlace> previous;
   private final Map<String, Map<Integer, PartitionPosition>> tables = new TreeMap<>();
@@ -56,26 +61,58 @@ final class SubscriptionPlace {
     return place;
   }
 
-  /** The place before all changes of a later generation, which knows what this one has seen. */
-  SubscriptionPlace next(int later) {
+  /** The place before all changes of another generation, which remembers this one's positions. */
+  SubscriptionPlace next(int other, long nowMs) {
     var seen = new SubscriptionPlace(generation);
-    seen.tables.putAll(tables);
-    return new SubscriptionPlace(later, Optional.of(seen));
+    long settledMs = nowMs - MAX_SKEW_MS;
+    tables.forEach(
+        (table, partitions) -> {
+          Map<Integer, PartitionPosition> settled = new TreeMap<>(partitions);
+          settled.replaceAll(
+              (partition, at) ->
+                  at.toBuilder()
+                      .setKnownUntilMs(Math.min(at.getKnownUntilMs(), settledMs))
+                      .build());
+          seen.tables.put(table, settled);
+        });
+    return new SubscriptionPlace(other, Optional.of(seen));
   }
 
   /** Whether a change of a row was sent before, in the generation before this one. */
   boolean had(TableName table, RowKey row, CommitPosition committed) {
-    int partitions = previous.map(place -> place.partitions(table)).orElse(0);
-    if (partitions == 0 || committed.equals(CommitPosition.UNKNOWN)) {
-      return false;
-    }
+    return !committed.equals(CommitPosition.UNKNOWN)
+        && before(table, row)
+            .map(
+                at ->
+                    new CommitPosition(
+                        at.getCommitFile(), at.getCommitPosition(), at.getCommitRow()))
+            .filter(seen -> committed.compareTo(seen) <= 0)
+            .isPresent();
+  }
+
+  /** Whether the subscriber had passed a time in the generation before this one. */
+  boolean passed(TableName table, RowKey row, long timeMs) {
+    return before(table, row).filter(at -> timeMs <= at.getKnownUntilMs()).isPresent();
+  }
+
+  private Optional<PartitionPosition> before(TableName table, RowKey row) {
     return previous
-        .get()
-        .of(table, row.partition(partitions))
-        .map(
-            at -> new CommitPosition(at.getCommitFile(), at.getCommitPosition(), at.getCommitRow()))
-        .filter(seen -> committed.compareTo(seen) <= 0)
-        .isPresent();
+        .filter(place -> place.partitions(table) > 0)
+        .flatMap(place -> place.of(table, row.partition(place.partitions(table))));
+  }
+
+  /** The tables in which it has a position, as {@code DATABASE.TABLE}. */
+  Set<String> tables() {
+    return Set.copyOf(tables.keySet());
+  }
+
+  /** The tables that were read in the generation before this one, and are absent from this one. */
+  List<TableName> droppedTables() {
+    return previous.stream()
+        .flatMap(place -> place.tables.keySet().stream())
+        .filter(table -> !tables.containsKey(table) && table.contains("."))
+        .map(TableName::parse)
+        .toList();
   }
 
   /** The generation that it is in. */

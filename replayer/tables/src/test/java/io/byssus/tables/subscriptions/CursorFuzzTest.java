@@ -30,7 +30,7 @@ class CursorFuzzTest {
 
   private static void run(Seed seed) {
     RandomGenerator random = seed.random();
-    String valid = filled(filled(new SubscriptionPlace(1), random).next(2), random).cursor();
+    String valid = filled(filled(new SubscriptionPlace(1), random).next(2, 0), random).cursor();
     for (int i = 0; i < 500; i++) {
       byte[] damaged = Mutations.of(Base64.getUrlDecoder().decode(valid), random);
       check(Base64.getUrlEncoder().encodeToString(damaged));

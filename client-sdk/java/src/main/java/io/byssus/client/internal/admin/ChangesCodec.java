@@ -7,6 +7,7 @@ import io.byssus.client.changes.DeadLetter;
 import io.byssus.proto.changes.v1.Change;
 import io.byssus.proto.changes.v1.SubscribeResponse;
 import java.time.Instant;
+import java.util.Optional;
 
 /** Changes as they come from a dispatcher. */
 public final class ChangesCodec {
@@ -32,7 +33,8 @@ public final class ChangesCodec {
         change.getPartition(),
         change.getOffset(),
         change.getSnapshotBegin(),
-        change.getBeforeUnknown());
+        change.getBeforeUnknown(),
+        Optional.of(change.getExpiresMs()).filter(ms -> ms > 0).map(Instant::ofEpochMilli));
   }
 
   public static DeadLetter letter(io.byssus.proto.changes.v1.DeadLetter letter) {

@@ -47,7 +47,8 @@ public final class DefinitionCodec {
         definition.getName(),
         definition.getGenerationsList().stream().map(DefinitionCodec::generation).toList(),
         endpoints(definition.getReadsList()),
-        endpoints(definition.getWritesList()));
+        endpoints(definition.getWritesList()),
+        Optional.of(definition.getTable()).filter(table -> !table.isEmpty()));
   }
 
   private static List<DefinitionDescription.Endpoint> endpoints(List<Endpoint> endpoints) {
