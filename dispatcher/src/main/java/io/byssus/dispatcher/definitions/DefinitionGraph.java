@@ -29,6 +29,10 @@ final class DefinitionGraph {
   private final Map<DefinitionName, Optional<Object>> specs = new HashMap<>();
   private final Set<DefinitionName> replaced = new HashSet<>();
 
+  // The longest paths from each definition; filled only after the last call of put.
+  private final Map<DefinitionName, List<DefinitionName>> upstream = new HashMap<>();
+  private final Map<DefinitionName, List<DefinitionName>> downstream = new HashMap<>();
+
   DefinitionGraph(List<StoredDefinition> definitions) {
     for (StoredDefinition definition : definitions) {
       var name = new DefinitionName(definition.getKind(), definition.getName());
@@ -114,14 +118,13 @@ final class DefinitionGraph {
       return Optional.empty();
     }
     List<DefinitionName> chain =
-        new ArrayList<>(
-            longest(input, one -> inputs.getOrDefault(one, List.of()), new HashMap<>()));
+        new ArrayList<>(longest(input, one -> inputs.getOrDefault(one, List.of()), upstream));
     Collections.reverse(chain);
     chain.addAll(
         longest(
             reader,
             one -> readers(one).stream().filter(DefinitionGraph::readsInputs).toList(),
-            new HashMap<>()));
+            downstream));
     boolean cycle = Set.copyOf(chain).size() < chain.size();
     if (cycle || chain.size() <= MAX_CHAIN) {
       return Optional.empty();
