@@ -183,7 +183,12 @@ public final class RowTracker {
 
   /** Whether {@link #work} has something to do. */
   public boolean isBehind(long nowMs) {
-    return hasControls || timers.firstMs() <= nowMs;
+    return dueMs() <= nowMs;
+  }
+
+  /** When {@link #work} has something to do next; 0 during a sweep. */
+  long dueMs() {
+    return hasControls ? 0 : timers.firstMs();
   }
 
   /** Continues sweeps and expires rows, at least one step of each. */

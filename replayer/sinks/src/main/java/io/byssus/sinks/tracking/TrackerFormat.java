@@ -21,4 +21,9 @@ public interface TrackerFormat extends RowProjection {
 
   /** The record for one that cannot be read. It goes to the input's partition number. */
   Encoded unreadable(byte[] key, byte[] value, String problem);
+
+  /** Whether the tracker publishes its {@link DueTimes}. */
+  default boolean publishesDueTimes() {
+    return false;
+  }
 }

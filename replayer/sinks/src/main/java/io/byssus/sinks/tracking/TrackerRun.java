@@ -51,6 +51,9 @@ public final class TrackerRun implements StreamsLoop.Application, AutoCloseable 
           "there is no topic " + plan.input() + "; processing starts once it exists");
     }
     topics.create(plan.output(), plan.partitions().orElse(partitions), plan.settings());
+    if (plan.format().publishesDueTimes()) {
+      topics.create(DueTimes.topic(plan.application()), 1, DueTimes.SETTINGS);
+    }
     return new KafkaStreams(
         TrackerStep.topology(plan, Stores.persistentKeyValueStore(TrackerStep.STORE)),
         settings,

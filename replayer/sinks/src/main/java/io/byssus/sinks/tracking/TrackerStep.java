@@ -1,5 +1,7 @@
 package io.byssus.sinks.tracking;
 
+import com.google.common.primitives.Ints;
+import com.google.common.primitives.Longs;
 import io.byssus.sinks.tracking.TrackerFormat.Encoded;
 import io.byssus.tables.ControlRecords;
 import io.byssus.tables.TableRecord;
@@ -37,6 +39,7 @@ public final class TrackerStep
   private ProcessorContext<byte[], Routed> context;
   private RowTracker tracker;
   private Cancellable wake;
+  private long publishedDueMs = -1;
 
   /**
    * A record's value with its destination.
@@ -44,7 +47,7 @@ public final class TrackerStep
    * @param partition computes the partition from the number of partitions
    */
   @SuppressWarnings("ArrayRecordComponent") // Kafka's own form; it is only passed on.
-  public record Routed(IntUnaryOperator partition, byte[] value) {}
+  public record Routed(String topic, IntUnaryOperator partition, byte[] value) {}
 
   private TrackerStep(TrackerPlan plan) {
     this.plan = plan;
@@ -68,7 +71,7 @@ public final class TrackerStep
         .addStateStore(Stores.keyValueStoreBuilder(store, bytes, bytes), "track")
         .<byte[], Routed>addSink(
             "changes",
-            plan.output(),
+            (key, routed, record) -> routed.topic(),
             bytes.serializer(),
             (topic, routed) -> routed.value(),
             partitioner,
@@ -98,6 +101,8 @@ public final class TrackerStep
     }
     if (control) {
       work(nowMs);
+    } else if (publishedDueMs < 0 || tracker.dueMs() < publishedDueMs) {
+      publishDueTime(nowMs);
     }
   }
 
@@ -119,13 +124,25 @@ public final class TrackerStep
   private void send(Encoded record, IntUnaryOperator partition, long timeMs) {
     // Kafka refuses timestamps in the future, which a database's clock can produce.
     long timestampMs = Math.min(timeMs, context.currentSystemTimeMs());
-    context.forward(new Record<>(record.key(), new Routed(partition, record.value()), timestampMs));
+    var routed = new Routed(plan.output(), partition, record.value());
+    context.forward(new Record<>(record.key(), routed, timestampMs));
+  }
+
+  private void publishDueTime(long nowMs) {
+    if (plan.format().publishesDueTimes() && tracker.dueMs() != publishedDueMs) {
+      publishedDueMs = tracker.dueMs();
+      var routed =
+          new Routed(
+              DueTimes.topic(plan.application()), count -> 0, Longs.toByteArray(publishedDueMs));
+      context.forward(new Record<>(Ints.toByteArray(context.taskId().partition()), routed, nowMs));
+    }
   }
 
   private void work(long nowMs) {
     wake.cancel();
     long end = System.nanoTime() + MAX_WORK_NANOS;
     tracker.work(nowMs, () -> System.nanoTime() - end < 0);
+    publishDueTime(nowMs);
     schedule(tracker.isBehind(nowMs) ? BEHIND_WAKE : WAKE);
   }
 
