@@ -101,6 +101,7 @@
     <junit.version>6.1.3</junit.version>
     <parquet-floor.version>1.64</parquet-floor.version>
     <awaitility.version>4.3.0</awaitility.version>
+    <standardwebhooks.version>1.1.1</standardwebhooks.version>
     <selenium.version>4.53.0</selenium.version>
     <jqwik.version>1.10.1</jqwik.version>
     <lz4.version>1.11.4</lz4.version>
@@ -647,6 +648,11 @@
         <groupId>org.awaitility</groupId>
         <artifactId>awaitility</artifactId>
         <version>${awaitility.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.standardwebhooks</groupId>
+        <artifactId>standardwebhooks</artifactId>
+        <version>${standardwebhooks.version}</version>
       </dependency>
       <dependency>
         <groupId>net.jqwik</groupId>

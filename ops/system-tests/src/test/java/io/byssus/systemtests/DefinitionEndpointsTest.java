@@ -27,6 +27,7 @@ final class DefinitionEndpointsTest {
           Sink | from: s, tables: [a.b], redis: {address: 'r:1', key: key.id} | table s:a.b -> redis r:1
           Sink | view: v, memcached: {addresses: ['m:1', 'n:2'], key: key.id} | -> memcached m:1, memcached n:2
           Sink | view: v, openSearch: {url: 'http://o'} | -> opensearch http://o
+          Sink | view: v, webhook: {url: 'https://h/token', secretFile: k} | -> webhook h:443
           View | from: s, table: a.b, joins: [{from: t, one: c.d, by: e}] | table s:a.b, table t:c.d ->
           Signal | signal: s, join: {topic: t, latest: true} | topic t ->
           Session | gap: 1m, sources: [{topic: t}, {topic: u}] | topic t, topic u ->

@@ -31,6 +31,8 @@ final class DefinitionNeedsTest {
           Sink | from: s, openSearch: {url: 'http://o'} | write address/o:80
           Sink | from: Segment/g, openSearch: {url: 'http://o'} | read namespace/g, write address/o:80
           Sink | view: v, openSearch: {url: 'https://o', user: u, passwordFile: pw} | read namespace/v, read secret/pw@o:443
+          Sink | from: s, tables: [a.b], webhook: {url: 'http://h:81?a=b', secretFile: k} | read secret/k@h:81
+          Sink | from: View/v, webhook: {url: 'https://H/a', secretFile: k, certificateFile: ca, store: true} | read namespace/v, read secret/k@h:443, read secret/ca@h:443, manage namespace/x
           Verification | sink: s | manage Sink/s
           View | from: s, table: a.b, class: a.B | manage namespace/x, read plugin/a.B
           Signal | topic: t, history: [old/*.json], class: a.B, protobuf: {file: a.desc, message: M} | manage namespace/x, read topic/t, read history/old/*.json, read plugin/a.B, read plugin/a.desc

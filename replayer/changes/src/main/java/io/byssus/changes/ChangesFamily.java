@@ -8,20 +8,26 @@ import io.byssus.changes.verify.VerificationSchedule;
 import io.byssus.changes.verify.VerificationSpec;
 import io.byssus.definitions.DefinitionKind;
 import io.byssus.definitions.family.DispatcherContext;
-import io.byssus.definitions.family.Family;
 import io.byssus.definitions.family.GenerationRun;
 import io.byssus.definitions.family.OperationTask;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.RunnableGeneration;
+import io.byssus.runtime.kafka.Topics;
 import io.byssus.sinks.SinkRun;
 import io.byssus.sinks.SinkSpec;
+import io.byssus.sinks.WebhookSpec;
+import io.byssus.sinks.webhook.WebhookRemoval;
+import io.byssus.sinks.webhook.WebhookRun;
 import io.byssus.tables.ChangeSourceSpec;
+import io.byssus.tables.TableFamily;
+import io.byssus.tables.TableGeneration;
+import io.byssus.tables.TopicClock.Stage;
 import io.grpc.BindableService;
 import java.util.List;
 import java.util.Optional;
 
 /** Registers change data capture: sources, sinks and verifications. */
-public final class ChangesFamily implements Family {
+public final class ChangesFamily implements TableFamily {
   private final SlotRemoval slots = new SlotRemoval();
 
   @Override
@@ -38,6 +44,9 @@ public final class ChangesFamily implements Family {
   public GenerationRun start(RunnableGeneration generation, ReplayerContext context) {
     if (isOf(ChangeSourceSpec.KIND, generation)) {
       return SourceRun.start(generation, context);
+    }
+    if (isWebhook(generation)) {
+      return WebhookRun.start(generation, context);
     }
     return isOf(SinkSpec.KIND, generation)
         ? SinkRun.start(generation, context)
@@ -56,6 +65,8 @@ public final class ChangesFamily implements Family {
   public void remove(RunnableGeneration generation, ReplayerContext context) {
     if (isOf(ChangeSourceSpec.KIND, generation)) {
       SourceRun.remove(generation, context, slots);
+    } else if (isWebhook(generation)) {
+      WebhookRemoval.remove(generation, context);
     } else if (isOf(SinkSpec.KIND, generation)) {
       SinkRun.remove(generation, context);
     }
@@ -66,7 +77,16 @@ public final class ChangesFamily implements Family {
       throws Exception {
     return task.kind().equals(Verification.KIND) && isOf(SinkSpec.KIND, generation)
         ? Verification.run(task, generation, context)
-        : Family.super.operate(task, generation, context);
+        : TableFamily.super.operate(task, generation, context);
+  }
+
+  @Override
+  public List<Stage> stages(TableGeneration generation, Topics topics, ReplayerContext context) {
+    return WebhookRun.stages(generation, topics, context);
+  }
+
+  private static boolean isWebhook(RunnableGeneration generation) {
+    return generation.spec() instanceof SinkSpec sink && sink.target() instanceof WebhookSpec;
   }
 
   private static boolean isOf(DefinitionKind<?> kind, RunnableGeneration generation) {

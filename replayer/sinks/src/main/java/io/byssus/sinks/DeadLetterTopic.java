@@ -12,7 +12,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Dead letters in a topic, which is created with the first of them. */
-final class DeadLetterTopic implements DeadLetters {
+public final class DeadLetterTopic implements DeadLetters {
   private static final Logger log = LoggerFactory.getLogger(DeadLetterTopic.class);
 
   /** Not compacted, because a replay deletes records from the beginning. */
@@ -29,9 +29,11 @@ final class DeadLetterTopic implements DeadLetters {
   private CompletableFuture<DeadLetterAppender> appender;
 
   /**
+   * Does not connect to Kafka yet.
+   *
    * @param counted called with each dead letter
    */
-  DeadLetterTopic(ReplayerContext context, String topic, Runnable counted) {
+  public DeadLetterTopic(ReplayerContext context, String topic, Runnable counted) {
     this.context = context;
     this.topic = topic;
     this.counted = counted;

@@ -38,7 +38,7 @@ final class SinkKind implements DefinitionKind<SinkSpec> {
   public SinkSpec read(Section spec) {
     spec.about(
         "writes captured changes, or the results of a definition, to Byssus namespaces, OpenSearch,"
-            + " Redis or Memcached");
+            + " Redis, Memcached or a webhook");
     Optional<String> source = TableInput.setting(spec, "from").optional();
     Optional<DefinitionName> from =
         source.flatMap(text -> TableInput.reference(spec, "from", text));
@@ -62,6 +62,8 @@ final class SinkKind implements DefinitionKind<SinkSpec> {
             Redis::read,
             "memcached",
             Memcached::read,
+            WebhookSpec.KEY,
+            WebhookSpec::read,
             OPEN_SEARCH,
             OpenSearch::read);
     Target target = spec.oneSection(targets, Map.of()).orElse(new Namespaces(""));
@@ -115,8 +117,17 @@ final class SinkKind implements DefinitionKind<SinkSpec> {
       return cache.addresses().stream()
           .map(at -> Endpoints.of("memcached", at.toString()))
           .toList();
+    } else if (spec.target() instanceof WebhookSpec webhook) {
+      return List.of(Endpoints.of(WebhookSpec.KEY, webhook.address()));
     }
     return List.of();
+  }
+
+  @Override
+  public Map<String, Integer> settingFormats(SinkSpec spec) {
+    return spec.target() instanceof WebhookSpec
+        ? Map.of(WebhookSpec.KEY, TableInput.FORMAT)
+        : Map.of();
   }
 
   @Override
@@ -126,6 +137,7 @@ final class SinkKind implements DefinitionKind<SinkSpec> {
 
   @Override
   public void check(String name, SinkSpec value, Section spec) {
+    WebhookSpec.checkTables(value, spec);
     if (!(value.target() instanceof Named named) || value.derived().isPresent()) {
       return;
     }

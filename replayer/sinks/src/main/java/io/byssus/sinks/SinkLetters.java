@@ -50,6 +50,9 @@ public final class SinkLetters {
   /** How many are replayed with one call. */
   static final int MOST_REPLAYED = 100_000;
 
+  /** The header of a webhook's letter that names the topic in which its replay is requested. */
+  public static final String REPLAY_TOPIC = "replay-topic";
+
   private static final String CLIENT_ID = "byssus-dead-letters";
   private static final Duration LIMIT = Duration.ofSeconds(8);
 
@@ -98,7 +101,9 @@ public final class SinkLetters {
               letters[0]++;
               String from = header(letter, "topic");
               Optional<String> notifications = DocumentNotifications.beside(from);
-              if (notifications.isPresent()) {
+              if (letter.headers().lastHeader(REPLAY_TOPIC) != null) {
+                documents.add(notification(header(letter, REPLAY_TOPIC), letter));
+              } else if (notifications.isPresent()) {
                 documents.add(notification(notifications.get(), letter));
               } else if (!from.startsWith(ChangeTopics.ofTable(from).cluster() + ".changes.")) {
                 ofResults[0] = true;

@@ -29,6 +29,8 @@ final class SinkNeeds {
       for (HostPort address : memcached.addresses()) {
         needs.connection(address.toString(), Optional.empty(), Optional.empty());
       }
+    } else if (spec.target() instanceof WebhookSpec webhook) {
+      webhook.addNeeds(name, spec, needs);
     } else {
       for (String tables : spec.tables().isEmpty() ? List.of("*.*") : spec.tables()) {
         needs.serves(servedNames(name, spec, tables));

@@ -4,6 +4,7 @@ import io.byssus.definitions.DefinitionKind;
 import io.byssus.definitions.DefinitionName;
 import io.byssus.runtime.config.HostPort;
 import io.byssus.runtime.config.Section;
+import io.byssus.tables.DerivedTable;
 import io.byssus.tables.KeyExpression;
 import io.byssus.tables.TableInput;
 import io.byssus.tables.TableName;
@@ -27,7 +28,7 @@ import java.util.regex.Pattern;
  * @param namesKind whether {@code from} was written as KIND/NAME, which earlier releases cannot
  *     read. Specs that differ only in this are equal
  */
-public record SinkSpec(DefinitionName from, List<String> tables, Target target, boolean namesKind) {
+public record SinkSpec(DefinitionName from, List<String> tables, Target target, boolean namesKind) implements DerivedTable {
   /** The kind of definitions whose documents can be carried. */
   public static final String VIEW = TableInput.VIEW;
 
@@ -72,8 +73,15 @@ public record SinkSpec(DefinitionName from, List<String> tables, Target target, 
     return Optional.of(from).filter(TableInput::isDerived).map(TableInput::derived);
   }
 
+  @Override
+  public Optional<String> whyNoTable() {
+    return target instanceof WebhookSpec webhook && webhook.store()
+        ? Optional.empty()
+        : Optional.of("a sink has a table only if it is a webhook with 'store: true'");
+  }
+
   /** Where changes are carried to. */
-  public sealed interface Target {}
+  public sealed interface Target permits Named, Redis, Memcached, WebhookSpec {}
 
   /** A target that has something for each table, under a name that people read. */
   public sealed interface Named extends Target {

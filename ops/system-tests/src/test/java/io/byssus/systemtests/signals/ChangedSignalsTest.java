@@ -162,6 +162,8 @@ final class ChangedSignalsTest {
             DefinitionDescription segment = client.definitions().get("Segment", "shoppers");
             assertEquals(Optional.of("Segment/shoppers"), segment.table());
             follow(shoppers, new HashMap<>(), segment.serving().orElseThrow().number(), 5);
+
+            WebhookScenario.run(client, cluster.directory().resolve("secrets"));
           }
         });
   }

@@ -1,0 +1,308 @@
+package io.byssus.sinks.delivery;
+
+import static java.util.stream.Collectors.toSet;
+
+import com.google.protobuf.ByteString;
+import io.byssus.sinks.delivery.Delivery.Condition;
+import io.byssus.sinks.delivery.Lane.Item;
+import io.byssus.sinks.delivery.Lane.Row;
+import io.byssus.sinks.delivery.Task.Step;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.PriorityQueue;
+import java.util.Queue;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.random.RandomGenerator;
+
+/**
+ * Schedules the deliveries of the partitions that one sender owns. Thread-safe.
+ *
+ * <p>The caller reads what {@link #positions} names, performs {@link #tasks}, and stores {@link
+ * #commits}. Each key has one request in flight, and keys are independent of each other. A request
+ * waits neither for a commit nor for the ledger entry of the previous one; a cursor passes a
+ * delivery only after that entry is written.
+ */
+public final class DeliveryQueue {
+  private static final int MAX_LOOK_UPS = 64;
+  private static final int MAX_WRITES = 256;
+  private static final long MAX_RESULT_BYTES = 16 << 20;
+
+  private final SenderSettings settings;
+  private final RetryPlanner retries;
+  private final Map<Integer, Lane> lanes = new TreeMap<>();
+  private final Queue<Row> toLookUp = new ArrayDeque<>();
+  private final Queue<Row> toSend = new ArrayDeque<>();
+  private final Queue<Task> toWrite = new ArrayDeque<>();
+  private final Queue<Row> toRetry = new PriorityQueue<>(Comparator.comparingLong(r -> r.retryMs));
+  private int lookUps;
+  private int requests;
+  private int writes;
+  private long resultBytes;
+  private boolean draining;
+  private String lastFailure = "";
+
+  /**
+   * A summary for status reports.
+   *
+   * @param pending the deliveries that are read and not finished
+   * @param failingKeys the keys whose last request failed
+   */
+  public record Status(long pending, long failingKeys, String lastFailure) {}
+
+  /** Has no partitions yet. */
+  public DeliveryQueue(SenderSettings settings, RandomGenerator random) {
+    this.settings = settings;
+    this.retries = new RetryPlanner(random);
+  }
+
+  /** Adds a partition. It is read once its cursor has been committed. */
+  public synchronized void open(int partition, Cursor cursor) {
+    lanes.put(partition, new Lane(partition, cursor, settings, this::advance));
+  }
+
+  /** Starts no more requests, so that those in flight can be finished and committed. */
+  public synchronized void drain() {
+    draining = true;
+  }
+
+  /** Whether no request or write is unfinished. */
+  public synchronized boolean isDrained() {
+    return requests == 0 && writes == 0 && toWrite.isEmpty();
+  }
+
+  /** Whether no delivery is unfinished. */
+  public synchronized boolean isIdle() {
+    return lanes.values().stream().allMatch(lane -> lane.size() == 0);
+  }
+
+  /** Drops all partitions. Tasks in flight must still be reported as {@link #done}. */
+  public synchronized void closeAll() {
+    lanes.values().forEach(lane -> lane.closed = true);
+    lanes.clear();
+    List.of(toLookUp, toSend, toWrite, toRetry).forEach(Queue::clear);
+    resultBytes = 0;
+    draining = false;
+  }
+
+  /** Where to read next, for each partition that can take more changes. */
+  public synchronized Map<Integer, ReadPosition> positions() {
+    Map<Integer, ReadPosition> all = new HashMap<>();
+    for (Lane lane : lanes.values()) {
+      lane.reader
+          .position()
+          .filter(at -> !lane.isFull())
+          .ifPresent(at -> all.put(lane.partition, at));
+    }
+    return all;
+  }
+
+  /** The partitions that take no more changes until some deliveries are finished. */
+  public synchronized Set<Integer> fullPartitions() {
+    return lanes.values().stream().filter(Lane::isFull).map(it -> it.partition).collect(toSet());
+  }
+
+  /** Adds the changes before offset {@code next}, unless the partition has moved since the read. */
+  public synchronized void read(int partition, ReadPosition from, List<Change> changes, long next) {
+    Lane lane = lanes.get(partition);
+    if (lane != null && lane.reader.position().filter(from::equals).isPresent()) {
+      lane.reader.accept(changes, next);
+    }
+  }
+
+  /** Sends the current rows of dead letters; {@code next} is the offset after their requests. */
+  public synchronized void replay(int partition, List<ByteString> keys, long next) {
+    lanes.get(partition).reader.replay(keys, next);
+  }
+
+  /** Whether a partition has not yet begun the last {@link #replay}. */
+  public synchronized boolean hasReplays(int partition) {
+    return lanes.containsKey(partition) && lanes.get(partition).reader.hasReplays();
+  }
+
+  /** The cursors of the partitions that wait for a handover from another generation. */
+  public synchronized Map<Integer, Cursor> awaitingHandover() {
+    Map<Integer, Cursor> all = new TreeMap<>();
+    for (Lane lane : lanes.values()) {
+      if (lane.reader.awaitsHandover() && lane.size() == 0) {
+        all.put(lane.partition, lane.reader.cursor());
+      }
+    }
+    return all;
+  }
+
+  /** Begins a handover, if the partition still waits at the cursor for which it was planned. */
+  public synchronized void handOver(int partition, Cursor waiting, Cursor planned) {
+    if (waiting.equals(awaitingHandover().get(partition))) {
+      lanes.get(partition).reader.handOver(planned);
+    }
+  }
+
+  /** Takes the tasks that may begin now. */
+  public synchronized List<Task> tasks(long nowMs) {
+    while (!toRetry.isEmpty() && toRetry.peek().retryMs <= nowMs) {
+      toSend.add(toRetry.remove());
+    }
+    List<Task> tasks = new ArrayList<>();
+    boolean open = !draining && resultBytes < MAX_RESULT_BYTES;
+    boolean sends = open && toWrite.size() < MAX_WRITES && nowMs >= retries.pausedUntilMs();
+    while (sends && requests < settings.concurrency() && !toSend.isEmpty()) {
+      Row row = toSend.remove();
+      Item first = row.waiting.getFirst();
+      // Only once for each attempt, or a row that keeps changing would never be sent.
+      if (settings.store() && row.waiting.size() > 1 && !first.superseded) {
+        first.superseded = true;
+        row.lane.supersede(row);
+        release(row);
+      } else {
+        requests++;
+        tasks.add(new Task(Step.SEND, first, Outcome.DONE, nowMs));
+      }
+    }
+    for (; open && lookUps < MAX_LOOK_UPS && !toLookUp.isEmpty(); lookUps++) {
+      tasks.add(new Task(Step.LOOK_UP, toLookUp.remove().waiting.getFirst(), Outcome.DONE, nowMs));
+    }
+    for (; writes < MAX_WRITES && !toWrite.isEmpty(); writes++) {
+      tasks.add(toWrite.remove());
+    }
+    return tasks;
+  }
+
+  /** Reports the end of a task. */
+  public synchronized void done(Task task, Outcome outcome, long nowMs) {
+    Row row = task.item.row;
+    switch (task.step()) {
+      case LOOK_UP -> lookUps--;
+      case SEND -> requests--;
+      case RECORD, DEAD_LETTER -> writes--;
+    }
+    if (row.lane.closed) {
+      return;
+    }
+    switch (task.step()) {
+      case LOOK_UP -> {
+        task.item.lookedUp = true;
+        if (outcome instanceof Outcome.Accepted known) {
+          finish(row.waiting.remove(), known.response());
+        }
+        release(row);
+      }
+      case SEND -> responded(task, outcome, nowMs);
+      case RECORD, DEAD_LETTER -> {
+        row.writes--;
+        finish(task.item, ((Outcome.Accepted) outcome).response());
+        advance(row);
+      }
+    }
+  }
+
+  private void responded(Task task, Outcome outcome, long nowMs) {
+    Row row = task.item.row;
+    if (outcome instanceof Outcome.Failed failure) {
+      lastFailure = failure.reason();
+      if (retries.retries(row, failure, nowMs)) {
+        task.item.superseded = false;
+        toRetry.add(row);
+        return;
+      }
+      String reason = failure.reason() + ", while it accepted other keys";
+      write(row, Step.DEAD_LETTER, new Outcome.Rejected(reason));
+    } else if (outcome instanceof Outcome.Rejected) {
+      write(row, Step.DEAD_LETTER, outcome);
+    } else {
+      retries.succeeded(row, task.startMs);
+      write(row, Step.RECORD, outcome);
+    }
+    release(row);
+  }
+
+  private void release(Row row) {
+    row.busy = false;
+    advance(row);
+  }
+
+  /** Queues the next step of a row's first delivery. */
+  private void advance(Row row) {
+    while (!row.busy && !row.waiting.isEmpty()) {
+      Item first = row.waiting.getFirst();
+      Change change = first.delivery.change();
+      boolean conditional = settings.store() || first.delivery.condition() != Condition.ALWAYS;
+      if (conditional && row.writes > 0) {
+        return;
+      } else if (!change.sendable()) {
+        write(row, Step.DEAD_LETTER, new Outcome.Rejected(change.body().toStringUtf8()));
+      } else if (settings.store() && change.deleted()) {
+        write(row, Step.RECORD, Outcome.DONE);
+      } else {
+        row.busy = true;
+        (conditional && !first.lookedUp ? toLookUp : toSend).add(row);
+      }
+    }
+    if (row.waiting.isEmpty() && row.writes == 0) {
+      row.lane.rows.remove(row.key);
+    }
+  }
+
+  private void write(Row row, Step step, Outcome cause) {
+    row.writes++;
+    toWrite.add(new Task(step, row.waiting.remove(), cause, 0));
+  }
+
+  private void finish(Item item, ByteString response) {
+    Change change = item.delivery.change();
+    item.row.lane.remove(item);
+    if (settings.store() && change.type() != Change.Type.UNREADABLE) {
+      var result = new Commit.Result(change.key(), response, change.timeMs());
+      item.row.lane.results.add(result);
+      resultBytes += result.bytes();
+    }
+  }
+
+  /** Whether readers or partitions are waiting for the next commit. */
+  public synchronized boolean needsCommit() {
+    return resultBytes > 0 || lanes.values().stream().anyMatch(lane -> lane.reader.awaitsCommit());
+  }
+
+  /**
+   * Takes what has changed since the last commit. If that cannot be stored, call {@link #closeAll}.
+   *
+   * @param all whether unchanged partitions are included
+   */
+  public synchronized List<Commit> commits(boolean all) {
+    List<Commit> commits = new ArrayList<>();
+    for (Lane lane : lanes.values()) {
+      Cursor cursor = lane.cursor();
+      boolean changed = !cursor.equals(lane.committed) || !lane.results.isEmpty();
+      if (all || changed || lane.reader.awaitsCommit()) {
+        boolean endsLoad = cursor.loaded() && !lane.committed.loaded();
+        commits.add(new Commit(lane.partition, cursor, List.copyOf(lane.results), endsLoad));
+        lane.results.clear();
+      }
+    }
+    resultBytes = 0;
+    return commits;
+  }
+
+  /** Reports that {@link #commits} are stored. */
+  public synchronized void committed(List<Commit> commits) {
+    for (Commit commit : commits) {
+      Lane lane = lanes.get(commit.partition());
+      lane.committed = commit.cursor();
+      lane.reader.committed(commit.cursor());
+    }
+  }
+
+  /** The current state. */
+  public synchronized Status status() {
+    long failing =
+        lanes.values().stream()
+            .flatMap(lane -> lane.rows.values().stream())
+            .filter(row -> row.backoff != null)
+            .count();
+    return new Status(lanes.values().stream().mapToLong(Lane::size).sum(), failing, lastFailure);
+  }
+}

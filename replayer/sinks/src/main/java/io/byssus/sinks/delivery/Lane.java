@@ -1,0 +1,135 @@
+package io.byssus.sinks.delivery;
+
+import com.google.protobuf.ByteString;
+import io.byssus.clustermap.Backoff;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/** The unfinished deliveries and uncommitted results of one partition. */
+final class Lane {
+  private static final long MAX_BYTES = 2 << 20;
+
+  final int partition;
+  final PartitionReader reader;
+  final Map<ByteString, Row> rows = new HashMap<>();
+  final List<Commit.Result> results = new ArrayList<>();
+  Cursor committed;
+  boolean closed;
+
+  private final SenderSettings settings;
+  private final Consumer<Row> added;
+
+  /** In the order in which they were read, so the first determines the cursor. */
+  private final Set<Item> pending = new LinkedHashSet<>();
+
+  private long bytes;
+
+  /** An unfinished delivery. */
+  static final class Item {
+    final Row row;
+    final Cursor checkpoint;
+    Delivery delivery;
+    boolean lookedUp;
+    boolean superseded;
+
+    Item(Row row, Cursor checkpoint, Delivery delivery) {
+      this.row = row;
+      this.checkpoint = checkpoint;
+      this.delivery = delivery;
+    }
+  }
+
+  /** The deliveries of one key. */
+  static final class Row {
+    final Lane lane;
+    final ByteString key;
+    final Deque<Item> waiting = new ArrayDeque<>(2);
+
+    /** Whether the first waiting item is queued for a task, in a task, or waiting for a retry. */
+    boolean busy;
+
+    /** Unfinished writes of earlier items to the ledger, the cache or the dead letters. */
+    int writes;
+
+    /** Null unless the key's last request failed. */
+    Backoff backoff;
+
+    long failingSinceMs;
+    long retryMs;
+
+    Row(Lane lane, ByteString key) {
+      this.lane = lane;
+      this.key = key;
+    }
+  }
+
+  Lane(int partition, Cursor cursor, SenderSettings settings, Consumer<Row> added) {
+    this.partition = partition;
+    this.settings = settings;
+    this.added = added;
+    this.committed = cursor;
+    this.reader = new PartitionReader(settings, cursor, this::add);
+  }
+
+  private void add(Delivery delivery, Cursor checkpoint) {
+    Row row = rows.computeIfAbsent(delivery.change().key(), key -> new Row(this, key));
+    if (settings.store()
+        && row.waiting.size() > 1
+        && !row.waiting.getLast().delivery.change().deleted()) {
+      replace(row.waiting.getLast(), delivery);
+      return;
+    }
+    var item = new Item(row, checkpoint, delivery);
+    row.waiting.add(item);
+    pending.add(item);
+    bytes += bytes(delivery);
+    added.accept(row);
+  }
+
+  /** Replaces a row's first input by its second. The item keeps the earlier checkpoint. */
+  void supersede(Row row) {
+    Item first = row.waiting.remove();
+    Item second = row.waiting.remove();
+    replace(first, second.delivery);
+    remove(second);
+    row.waiting.addFirst(first);
+  }
+
+  private void replace(Item item, Delivery newer) {
+    bytes += bytes(newer) - bytes(item.delivery);
+    item.delivery = newer;
+    item.lookedUp = false;
+  }
+
+  void remove(Item item) {
+    pending.remove(item);
+    bytes -= bytes(item.delivery);
+  }
+
+  /** Whether reading has to pause. */
+  boolean isFull() {
+    return pending.size() >= settings.maxPending() || bytes >= MAX_BYTES;
+  }
+
+  int size() {
+    return pending.size();
+  }
+
+  /** The cursor that may be committed together with {@link #results}. */
+  Cursor cursor() {
+    Cursor read = reader.cursor();
+    Cursor first = pending.isEmpty() ? read : pending.iterator().next().checkpoint;
+    return settings.store() ? first.havingRead(Math.max(read.readTo(), read.offset())) : first;
+  }
+
+  private static int bytes(Delivery delivery) {
+    return delivery.change().key().size() + delivery.change().body().size();
+  }
+}

@@ -1,0 +1,58 @@
+package io.byssus.sinks.delivery;
+
+import io.byssus.clustermap.Backoff;
+import io.byssus.sinks.delivery.Lane.Row;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import java.util.random.RandomGenerator;
+
+/**
+ * Decides when a failed request is repeated, and when it becomes a dead letter. An outage of the
+ * receiver makes no dead letters: a key is given up only while other keys succeed.
+ */
+final class RetryPlanner {
+  private static final Duration FIRST_DELAY = Duration.ofMillis(500);
+  private static final Duration MAX_DELAY = Duration.ofMinutes(1);
+  private static final long GIVE_UP_MS = Duration.ofHours(1).toMillis();
+
+  /** Applies if the failing keys stop the other keys of their partition. */
+  private static final long GIVE_UP_WHEN_FULL_MS = Duration.ofMinutes(1).toMillis();
+
+  private final RandomGenerator random;
+
+  /** When the last successful request began; the minimum if another key has failed since. */
+  private long healthyMs = Long.MIN_VALUE;
+
+  private long pausedUntilMs = Long.MIN_VALUE;
+
+  RetryPlanner(RandomGenerator random) {
+    this.random = random;
+  }
+
+  /** No request may begin before this time. */
+  long pausedUntilMs() {
+    return pausedUntilMs;
+  }
+
+  void succeeded(Row row, long startMs) {
+    row.backoff = null;
+    healthyMs = Math.max(healthyMs, startMs);
+  }
+
+  /** Sets the row's {@link Row#retryMs}; returns false if its request is given up instead. */
+  boolean retries(Row row, Outcome.Failed failure, long nowMs) {
+    if (row.backoff == null) {
+      row.backoff = new Backoff(FIRST_DELAY, MAX_DELAY, random);
+      row.failingSinceMs = nowMs;
+      healthyMs = Long.MIN_VALUE;
+    }
+    long delayMs = TimeUnit.NANOSECONDS.toMillis(row.backoff.nextNanos());
+    row.retryMs = nowMs + Math.max(delayMs, Math.min(failure.retryAfterMs(), GIVE_UP_MS));
+    if (failure.throttled()) {
+      pausedUntilMs = Math.max(pausedUntilMs, nowMs + Math.min(failure.retryAfterMs(), GIVE_UP_MS));
+      return true;
+    }
+    long limitMs = row.lane.isFull() ? GIVE_UP_WHEN_FULL_MS : GIVE_UP_MS;
+    return healthyMs <= row.failingSinceMs || nowMs - row.failingSinceMs < limitMs;
+  }
+}

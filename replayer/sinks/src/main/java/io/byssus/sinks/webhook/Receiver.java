@@ -1,0 +1,164 @@
+package io.byssus.sinks.webhook;
+
+import com.google.common.base.Suppliers;
+import com.google.protobuf.ByteString;
+import io.byssus.expressions.JsonValues;
+import io.byssus.model.Limits;
+import io.byssus.runtime.certs.TrustedCertificates;
+import io.byssus.runtime.net.HttpCalls;
+import io.byssus.sinks.WebhookSpec;
+import io.byssus.sinks.delivery.Outcome;
+import java.net.InetAddress;
+import java.net.URI;
+import java.net.UnknownHostException;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.ZonedDateTime;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeParseException;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+
+/**
+ * Sends signed requests to a webhook's URL, and classifies the responses. Its messages contain
+ * neither the URL's path nor a response's body, which may hold secrets. Thread-safe.
+ */
+final class Receiver {
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration SECRET_LIFETIME = Duration.ofSeconds(10);
+  private static final Set<Integer> REJECTIONS = Set.of(400, 413, 422);
+  private static final int TOO_MANY_REQUESTS = 429;
+
+  private final URI url;
+  private final String name;
+  private final boolean store;
+  private final Supplier<Signer> signer;
+  private final Clock clock;
+  private final HttpClient http;
+
+  Receiver(WebhookSpec spec, UnaryOperator<String> secrets, Clock clock, Executor executor) {
+    this.url = URI.create(spec.url());
+    this.name = "the receiver at " + spec.address();
+    this.store = spec.store();
+    this.clock = clock;
+    this.signer =
+        Suppliers.memoizeWithExpiration(
+            () -> new Signer(spec.secretFile(), secrets.apply(spec.secretFile())), SECRET_LIFETIME);
+    HttpClient.Builder builder =
+        HttpClient.newBuilder()
+            .version(HttpClient.Version.HTTP_1_1)
+            .followRedirects(HttpClient.Redirect.NEVER)
+            .connectTimeout(CONNECT_TIMEOUT)
+            .executor(executor);
+    spec.certificateFile()
+        .map(secrets)
+        .map(TrustedCertificates::sslContext)
+        .ifPresent(builder::sslContext);
+    this.http = builder.build();
+  }
+
+  /** Sends one request. May block to resolve the host's name; the future never fails. */
+  CompletableFuture<Outcome> send(Message message) {
+    try {
+      // The JVM caches the result, so the HTTP client normally connects to one of these addresses.
+      Optional<String> refusal = refusal(InetAddress.getAllByName(url.getHost()));
+      if (refusal.isPresent()) {
+        return CompletableFuture.completedFuture(failed(refusal.get()));
+      }
+      return HttpCalls.send(
+              http, request(message), info -> new LimitedBody(Limits.MAX_VALUE_BYTES), TIMEOUT)
+          .handle((response, failure) -> failure == null ? read(response) : unreachable(failure));
+    } catch (UnknownHostException e) {
+      return CompletableFuture.completedFuture(unreachable(e));
+    } catch (RuntimeException e) {
+      return CompletableFuture.completedFuture(failed("was not called: " + e.getMessage()));
+    }
+  }
+
+  /** Why a host with these addresses must not be called. */
+  static Optional<String> refusal(InetAddress... addresses) {
+    return Arrays.stream(addresses)
+        .filter(WebhookSpec::isLinkLocal)
+        .findFirst()
+        .map(it -> "is refused, because it resolves to link-local address " + it.getHostAddress());
+  }
+
+  private HttpRequest request(Message message) {
+    long second = clock.instant().getEpochSecond();
+    return HttpRequest.newBuilder(url)
+        .header("Content-Type", "application/json")
+        .header("User-Agent", "Byssus")
+        .header("webhook-id", message.id())
+        .header("webhook-timestamp", Long.toString(second))
+        .header("webhook-signature", signer.get().sign(message, second))
+        .POST(HttpRequest.BodyPublishers.ofByteArray(message.payload().toByteArray()))
+        .build();
+  }
+
+  private Outcome read(HttpResponse<Optional<ByteString>> response) {
+    int status = response.statusCode();
+    if (status / 100 == 2) {
+      return store ? stored(response.body()) : Outcome.DONE;
+    }
+    String reason = name + " returned status " + status;
+    if (REJECTIONS.contains(status)) {
+      return new Outcome.Rejected(reason);
+    }
+    return new Outcome.Failed(
+        status / 100 == 3 ? reason + ", but redirects are not followed" : reason,
+        response.headers().firstValue("Retry-After").map(this::delayMs).orElse(0L),
+        status == TOO_MANY_REQUESTS);
+  }
+
+  private Outcome stored(Optional<ByteString> body) {
+    if (body.isEmpty()) {
+      return new Outcome.Rejected(
+          name + " returned more than " + Limits.MAX_VALUE_BYTES + " bytes");
+    }
+    return isObject(body.get())
+        ? new Outcome.Accepted(body.get())
+        : new Outcome.Rejected(name + " returned a body that is not a JSON object in UTF-8");
+  }
+
+  /** The body is embedded in a record as it is, so it may have no byte order mark either. */
+  private static boolean isObject(ByteString body) {
+    String text = body.toStringUtf8();
+    try {
+      JsonValues.readObject(body.toByteArray());
+      return body.isValidUtf8() && text.strip().startsWith("{") && text.indexOf('\0') < 0;
+    } catch (IllegalArgumentException e) {
+      return false;
+    }
+  }
+
+  private long delayMs(String retryAfter) {
+    if (retryAfter.matches("[0-9]{1,9}")) {
+      return 1_000 * Long.parseLong(retryAfter);
+    }
+    try {
+      var time = ZonedDateTime.parse(retryAfter, DateTimeFormatter.RFC_1123_DATE_TIME);
+      return Math.max(0, time.toInstant().toEpochMilli() - clock.millis());
+    } catch (DateTimeParseException e) {
+      return 0;
+    }
+  }
+
+  private Outcome unreachable(Throwable failure) {
+    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+    return failed("cannot be reached: " + cause);
+  }
+
+  private Outcome failed(String what) {
+    return new Outcome.Failed(name + " " + what, 0, false);
+  }
+}

@@ -1,0 +1,147 @@
+package io.byssus.sinks.webhook;
+
+import io.byssus.client.definitions.DefinitionDescription;
+import io.byssus.client.definitions.GenerationDescription;
+import io.byssus.client.definitions.GenerationState;
+import io.byssus.definitions.DefinitionName;
+import io.byssus.definitions.family.ReplayerContext;
+import io.byssus.runtime.kafka.Topics;
+import io.byssus.sinks.SinkSpec;
+import io.byssus.sinks.delivery.HandoverPlanner;
+import io.byssus.sinks.tracking.DueTimes;
+import io.byssus.tables.TableFlow;
+import io.byssus.tables.TableGeneration;
+import io.byssus.tables.TableInput;
+import io.byssus.tables.TopicClock;
+import io.byssus.tables.TopicClock.Stage;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import org.apache.kafka.common.TopicPartition;
+
+/** The offsets and clocks of the trackers of a sink's generations. For one thread. */
+final class TrackerOutputs implements HandoverPlanner.Outputs {
+  /**
+   * Two generations of an input read a database's log and fire timers at slightly different times,
+   * which no clock covers. A handover gives the old one this long to follow the new one.
+   */
+  private static final Duration INPUT_SKEW = Duration.ofSeconds(3);
+
+  private final WebhookNames names;
+  private final int own;
+  private final Topics topics;
+  private final ReplayerContext context;
+  private final Clock time;
+
+  TrackerOutputs(WebhookNames names, int own, Topics topics, ReplayerContext context, Clock time) {
+    this.names = names;
+    this.own = own;
+    this.topics = topics;
+    this.context = context;
+    this.time = time;
+  }
+
+  /** Whether a generation's tracker runs. */
+  static boolean isRunning(GenerationDescription generation) {
+    return generation.state() != GenerationState.REMOVING && !generation.frozen();
+  }
+
+  /** The serving generation according to the control plane, unless it is frozen. */
+  Optional<TableGeneration> serving() {
+    return sink()
+        .serving()
+        .filter(TrackerOutputs::isRunning)
+        .map(it -> TableGeneration.of(name(), it));
+  }
+
+  @Override
+  public List<Long> ends(int generation) {
+    List<TopicPartition> partitions = names.changePartitions(generation);
+    Map<TopicPartition, Long> ends = topics.ends(partitions);
+    return partitions.stream().map(ends::get).toList();
+  }
+
+  @Override
+  public List<Long> loadEnds(int generation) {
+    return new GenerationMarks(names, topics, context.kafka()).loadEnds(generation).orElseThrow();
+  }
+
+  @Override
+  public boolean runs(int generation) {
+    return sink().generations().stream().anyMatch(it -> it.number() == generation && isRunning(it));
+  }
+
+  @Override
+  public OutputClock clock(int generation) {
+    return new OutputClock(generation);
+  }
+
+  /** Passes once an output reflects the input, sweeps and expiries of the clock's start. */
+  final class OutputClock implements BooleanSupplier {
+    private final int number;
+    private final long createdMs = time.millis();
+    private Optional<TopicClock> flow = Optional.empty();
+    private long startMs;
+
+    private OutputClock(int number) {
+      this.number = number;
+    }
+
+    @Override
+    public boolean getAsBoolean() {
+      if (flow.isEmpty()) {
+        startMs = time.millis();
+        flow = start();
+      }
+      return flow.filter(clock -> clock.begun() || clock.step()).isPresent()
+          && DueTimes.passed(names.tracker(number), startMs, topics, context.kafka());
+    }
+
+    long lag() {
+      return flow.map(TopicClock::lag).orElse(0L);
+    }
+
+    private Optional<TopicClock> start() {
+      TableGeneration generation = fetch(number);
+      if (number != own
+          && startMs < createdMs + INPUT_SKEW.toMillis()
+          && !generation.inputs().equals(fetch(own).inputs())) {
+        return Optional.empty();
+      }
+      Stage tracker = stage(names, generation, topics);
+      if (tracker.partitions().isEmpty() || !DueTimes.exist(tracker.group(), topics)) {
+        return Optional.empty();
+      }
+      return new TableFlow(topics, context)
+          .upstream(generation.inputs())
+          .map(
+              upstream -> {
+                List<Stage> stages = new ArrayList<>(upstream);
+                stages.add(tracker);
+                return new TopicClock(topics, context.kafka(), time, stages);
+              });
+    }
+  }
+
+  /** The stage of a generation's tracker. */
+  static Stage stage(WebhookNames names, TableGeneration generation, Topics topics) {
+    String input = names.input((SinkSpec) generation.spec(), generation.inputs());
+    return new Stage(names.tracker(generation.number()), topics.partitions(input));
+  }
+
+  private TableGeneration fetch(int generation) {
+    return TableGeneration.fetch(context.client().definitions(), name(), generation);
+  }
+
+  private DefinitionDescription sink() {
+    return context.client().definitions().get(TableInput.SINK, names.sink());
+  }
+
+  private DefinitionName name() {
+    return new DefinitionName(TableInput.SINK, names.sink());
+  }
+}

@@ -1,0 +1,150 @@
+package io.byssus.sinks.webhook;
+
+import com.google.protobuf.ByteString;
+import io.byssus.expressions.CelExpression;
+import io.byssus.expressions.JsonValues;
+import io.byssus.model.Limits;
+import io.byssus.sinks.WebhookSpec;
+import io.byssus.sinks.delivery.Change;
+import io.byssus.sinks.delivery.Change.Type;
+import io.byssus.sinks.tracking.TrackedChange;
+import io.byssus.sinks.tracking.TrackerFormat;
+import io.byssus.tables.TableRecord;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+
+/**
+ * Computes a row's body, and encodes the changes of bodies. A deletion is a tombstone. Any other
+ * value is a letter for its type, an {@code s} for a snapshot or else a hyphen, and the body.
+ */
+final class WebhookFormat implements TrackerFormat {
+  private static final String LETTERS = "cudlx";
+  private static final List<Type> TYPES =
+      List.of(Type.CREATED, Type.UPDATED, Type.DELETED, Type.TOO_LARGE, Type.UNREADABLE);
+
+  private final Optional<Object> template;
+  private final boolean dropsUntil;
+  private volatile String problem = "";
+
+  /**
+   * Compiles the expressions.
+   *
+   * @param dropsUntil whether the default body omits {@code until}, which every renewal changes
+   */
+  WebhookFormat(Map<String, Object> body, boolean dropsUntil) {
+    this.template = body.isEmpty() ? Optional.empty() : Optional.of(compile(body));
+    this.dropsUntil = dropsUntil;
+  }
+
+  private static Object compile(Object part) {
+    if (part instanceof Map<?, ?> fields) {
+      Map<Object, Object> compiled = new LinkedHashMap<>();
+      fields.forEach((name, field) -> compiled.put(name, compile(field)));
+      return compiled;
+    }
+    return part instanceof List<?> items
+        ? items.stream().map(WebhookFormat::compile).toList()
+        : new CelExpression((String) part, List.of(WebhookSpec.ROW));
+  }
+
+  /** The last failure of an expression; empty if there was none. */
+  String problem() {
+    return problem;
+  }
+
+  @Override
+  public Optional<ByteString> output(TableRecord row, byte[] key, byte[] value) {
+    if (row instanceof TableRecord.TooLarge large) {
+      return Optional.of(tooLarge("row", large.bytes()));
+    }
+    ByteString body = body(((TableRecord.Written) row).row());
+    return Optional.of(body.size() > Limits.MAX_VALUE_BYTES ? tooLarge("body", body.size()) : body);
+  }
+
+  private static ByteString tooLarge(String what, long bytes) {
+    return ByteString.copyFromUtf8(
+        "the " + what + " has " + bytes + " bytes; the limit is " + Limits.MAX_VALUE_BYTES);
+  }
+
+  private ByteString body(ByteString row) {
+    if (template.isEmpty() && !dropsUntil) {
+      return row;
+    }
+    Map<String, Object> fields = JsonValues.readObject(row.toByteArray());
+    if (template.isEmpty()) {
+      fields.remove("until");
+    }
+    Object body =
+        template.map(all -> evaluate(all, Map.of(WebhookSpec.ROW, fields))).orElse(fields);
+    return ByteString.copyFrom(JsonValues.write(body));
+  }
+
+  private Object evaluate(Object part, Map<String, Object> variables) {
+    if (part instanceof Map<?, ?> fields) {
+      Map<Object, Object> values = new LinkedHashMap<>();
+      fields.forEach((name, field) -> values.put(name, evaluate(field, variables)));
+      return values;
+    }
+    if (part instanceof List<?> items) {
+      return items.stream().map(item -> evaluate(item, variables)).toList();
+    }
+    try {
+      return JsonValues.Written.of(((CelExpression) part).evaluate(variables));
+    } catch (IllegalArgumentException e) {
+      problem = e.getMessage();
+      return new JsonValues.Written("null");
+    }
+  }
+
+  @Override
+  public Encoded changed(TrackedChange change) {
+    byte[] key = change.key().toByteArray();
+    if (change.after().isEmpty()) {
+      return new Encoded(key, null);
+    }
+    ByteString body = change.after().get();
+    Type type = change.before().isPresent() ? Type.UPDATED : Type.CREATED;
+    boolean snapshot = change.cause() == TrackedChange.Cause.SNAPSHOT;
+    return new Encoded(key, value(body.byteAt(0) == '{' ? type : Type.TOO_LARGE, snapshot, body));
+  }
+
+  @Override
+  public Optional<Encoded> passed(TableRecord control) {
+    return Optional.empty();
+  }
+
+  @Override
+  public Encoded unreadable(byte[] key, byte[] value, String reason) {
+    return new Encoded(
+        key == null ? new byte[0] : key,
+        value(Type.UNREADABLE, false, ByteString.copyFromUtf8(reason)));
+  }
+
+  @Override
+  public boolean publishesDueTimes() {
+    return true;
+  }
+
+  private static byte[] value(Type type, boolean snapshot, ByteString body) {
+    String head = LETTERS.charAt(TYPES.indexOf(type)) + (snapshot ? "s" : "-");
+    return ByteString.copyFromUtf8(head).concat(body).toByteArray();
+  }
+
+  /** Decodes a record of the output. */
+  static Change read(ConsumerRecord<byte[], byte[]> record) {
+    ByteString key = ByteString.copyFrom(record.key());
+    byte[] value = record.value();
+    return value == null
+        ? Change.deletion(key, record.offset(), record.timestamp())
+        : new Change(
+            key,
+            TYPES.get(LETTERS.indexOf(value[0])),
+            value[1] == 's',
+            ByteString.copyFrom(value, 2, value.length - 2),
+            record.offset(),
+            record.timestamp());
+  }
+}

@@ -1,0 +1,67 @@
+package io.byssus.sinks.webhook;
+
+import io.byssus.runtime.Meters;
+import io.byssus.sinks.delivery.DeliveryQueue;
+import io.byssus.sinks.delivery.Outcome;
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Timer;
+import java.time.Duration;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/** The metrics of a webhook's generation in this process. */
+final class WebhookMeters implements AutoCloseable {
+  private final LongAdder accepted = new LongAdder();
+  private final LongAdder failed = new LongAdder();
+  private final LongAdder letters = new LongAdder();
+  private final Counter lettersOfSink;
+  private final Meters meters;
+  private final Timer latency;
+
+  WebhookMeters(
+      MeterRegistry registry,
+      String sink,
+      int generation,
+      Supplier<DeliveryQueue.Status> status,
+      LongSupplier lag) {
+    lettersOfSink = registry.counter("byssus.sink.dead.letters", "sink", sink);
+    meters = new Meters(registry, "sink", sink, "generation", Integer.toUnsignedString(generation));
+    latency = meters.latency("byssus.webhook.request", "Duration of a webhook's requests");
+    meters
+        .counter("byssus.webhook.accepted", "Requests that the receiver accepted", accepted::sum)
+        .counter("byssus.webhook.failures", "Requests that failed or were rejected", failed::sum)
+        .gauge(
+            "byssus.webhook.failing.keys",
+            "Keys whose request is being retried",
+            () -> (double) status.get().failingKeys())
+        .gauge(
+            "byssus.webhook.lag",
+            "Changes that this replayer has yet to send",
+            () -> (double) lag.getAsLong());
+  }
+
+  void request(Outcome outcome, Duration duration) {
+    (outcome instanceof Outcome.Accepted ? accepted : failed).increment();
+    latency.record(duration);
+  }
+
+  void deadLetter() {
+    letters.increment();
+    lettersOfSink.increment();
+  }
+
+  long accepted() {
+    return accepted.sum();
+  }
+
+  long deadLetters() {
+    return letters.sum();
+  }
+
+  @Override
+  public void close() {
+    meters.close();
+  }
+}

@@ -1,0 +1,296 @@
+package io.byssus.sinks.webhook;
+
+import io.byssus.definitions.family.GenerationRun;
+import io.byssus.definitions.family.ReplayerContext;
+import io.byssus.definitions.family.RunnableGeneration;
+import io.byssus.proto.definitions.v1.GenerationState;
+import io.byssus.proto.definitions.v1.PartStatus;
+import io.byssus.proto.internal.v1.GenerationReport;
+import io.byssus.runtime.ServiceLoop;
+import io.byssus.runtime.kafka.Topics;
+import io.byssus.sinks.NamespaceTarget;
+import io.byssus.sinks.ResultSink;
+import io.byssus.sinks.ResultTopics;
+import io.byssus.sinks.SinkLetters;
+import io.byssus.sinks.SinkSpec;
+import io.byssus.sinks.WebhookSpec;
+import io.byssus.sinks.delivery.Cursor;
+import io.byssus.sinks.delivery.DeliveryQueue;
+import io.byssus.sinks.delivery.HandoverPlanner;
+import io.byssus.sinks.tracking.TrackerPlan;
+import io.byssus.sinks.tracking.TrackerRun;
+import io.byssus.tables.TableGeneration;
+import io.byssus.tables.TableInput;
+import io.byssus.tables.TopicClock.Stage;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.function.IntFunction;
+
+/**
+ * Runs a generation of a webhook. Its tracker always runs. Its sender runs after the first load:
+ * always if it stores responses, and otherwise only while the generation serves. Owns the thread
+ * that decides this and plans handovers.
+ */
+public final class WebhookRun implements GenerationRun {
+  private static final Clock CLOCK = Clock.systemUTC();
+  private static final Duration WAITING = Duration.ofMillis(200);
+  private static final Duration IDLE = Duration.ofMillis(500);
+  private static final Map<String, String> REPLAY_SETTINGS =
+      Map.of("cleanup.policy", "delete", "retention.ms", "" + Duration.ofDays(7).toMillis());
+
+  private final int number;
+  private final WebhookSpec spec;
+  private final WebhookNames names;
+  private final String input;
+  private final ReplayerContext context;
+  private final WebhookFormat format;
+  private final WebhookMeters meters;
+  private final TrackerRun tracker;
+  private final Optional<ResultSink> results;
+  private final ServiceLoop loop;
+  private volatile Optional<SenderLoop> sender = Optional.empty();
+  private volatile GenerationState state;
+  private volatile boolean loaded;
+  private volatile long loadLag;
+  private volatile String progress = "";
+
+  private WebhookRun(RunnableGeneration generation, ReplayerContext context) {
+    var sink = (SinkSpec) generation.spec();
+    this.number = generation.number();
+    this.spec = (WebhookSpec) sink.target();
+    this.names = new WebhookNames(context.clusterName(), generation.definition().name());
+    this.input = names.input(sink, generation.inputs());
+    this.context = context;
+    this.state = generation.state();
+    this.format = new WebhookFormat(spec.body(), sink.from().kind().equals(TableInput.SEGMENT));
+    this.loop =
+        ServiceLoop.named(names.application(number))
+            .backoff(Duration.ofMillis(500), Duration.ofSeconds(5))
+            .onExit(this::stopSender)
+            .closeTimeout(Duration.ofSeconds(15))
+            .build(this::run);
+    this.meters =
+        new WebhookMeters(context.metrics(), names.sink(), number, this::status, this::lag);
+    this.tracker =
+        TrackerRun.start(
+            new TrackerPlan(
+                names.tracker(number),
+                input,
+                sink.derived().isPresent(),
+                names.changes(number),
+                OptionalInt.of(WebhookNames.PARTITIONS),
+                ResultTopics.SETTINGS,
+                format),
+            context);
+    this.results = spec.store() ? Optional.of(serveResults()) : Optional.empty();
+  }
+
+  /** Starts this process's part of a generation; returns at once. */
+  public static WebhookRun start(RunnableGeneration generation, ReplayerContext context) {
+    context.ownership().get().requireTakeOver("the original cluster may call the same webhook");
+    var run = new WebhookRun(generation, context);
+    run.loop.start();
+    return run;
+  }
+
+  /** The stages from the input of a storing generation to the topic of its responses. */
+  public static List<Stage> stages(TableGeneration sink, Topics topics, ReplayerContext context) {
+    var names = new WebhookNames(context.clusterName(), sink.definition().name());
+    return List.of(
+        TrackerOutputs.stage(names, sink, topics),
+        new Stage(names.caller(sink.number()), names.changePartitions(sink.number())));
+  }
+
+  private ResultSink serveResults() {
+    TableInput table = names.results();
+    return ResultSink.start(
+        names.application(number),
+        TableInput.topics(names.cluster(), table.from(), number),
+        Map.of(table.table(), names.resultNamespace(number)),
+        SinkLetters.topic(names.cluster(), names.sink(), number),
+        context);
+  }
+
+  private void run() {
+    try (Topics topics = context.kafka().topics(names.cluster())) {
+      var marks = new GenerationMarks(names, topics, context.kafka());
+      var outputs = new TrackerOutputs(names, number, topics, context, CLOCK);
+      int series = marks.series(number).orElseGet(() -> joinSeries(marks, outputs));
+      if (spec.store()) {
+        ResponseCache.create(context.client(), names.namespace(series));
+        String topic = names.results().topic(names.cluster(), number);
+        topics.create(topic, WebhookNames.PARTITIONS, ResultTopics.SETTINGS);
+      } else {
+        NamespaceTarget.create(context.client(), names.namespace(series));
+      }
+      if (marks.loadEnds(number).isEmpty() && !awaitLoad(marks, outputs)) {
+        return;
+      }
+      loaded = true;
+      do {
+        if (!spec.store() && state != GenerationState.SERVING) {
+          stopSender();
+        } else if (sender.isEmpty()) {
+          var plan = new SenderPlan(names, number, series, spec, input, first(series, marks));
+          topics.create(plan.replays(), WebhookNames.PARTITIONS, REPLAY_SETTINGS);
+          var created =
+              new SenderLoop(plan, meters, () -> state == GenerationState.KEPT, context, CLOCK);
+          sender = Optional.of(created.start());
+        } else {
+          handOver(sender.get(), outputs);
+        }
+        progress = "";
+        loop.succeeded();
+      } while (loop.pause(IDLE));
+    }
+  }
+
+  /** A generation continues the serving one's series. A deleted sink has no serving generation. */
+  private int joinSeries(GenerationMarks marks, TrackerOutputs outputs) {
+    int series =
+        outputs
+            .serving()
+            .filter(
+                serving ->
+                    ((SinkSpec) serving.spec()).target() instanceof WebhookSpec other
+                        && other.store() == spec.store())
+            .flatMap(serving -> marks.series(serving.number()))
+            .orElse(number);
+    return marks.proposeSeries(number, series);
+  }
+
+  /** Returns false if the run was closed meanwhile. */
+  private boolean awaitLoad(GenerationMarks marks, TrackerOutputs outputs) {
+    progress = "reading the first load of " + input;
+    TrackerOutputs.OutputClock clock = outputs.clock(number);
+    while (!clock.getAsBoolean()) {
+      loadLag = clock.lag();
+      loop.succeeded();
+      if (!loop.pause(WAITING)) {
+        return false;
+      }
+    }
+    loadLag = 0;
+    marks.proposeLoadEnds(number, outputs.ends(number));
+    return true;
+  }
+
+  /** A series begins where its first generation's load ends, even if that one sent nothing. */
+  private IntFunction<Cursor> first(int series, GenerationMarks marks) {
+    Optional<List<Long>> ofSeries = spec.store() ? Optional.empty() : marks.loadEnds(series);
+    List<Long> ends = ofSeries.or(() -> marks.loadEnds(number)).orElseThrow();
+    int generation = ofSeries.isPresent() ? series : number;
+    boolean replay = spec.replay() && generation == number;
+    return partition ->
+        spec.store()
+            ? Cursor.storing(number, ends.get(partition))
+            : Cursor.notifying(generation, ends.get(partition), replay, CLOCK.millis());
+  }
+
+  private void handOver(SenderLoop running, TrackerOutputs outputs) {
+    Map<Integer, Cursor> waiting = running.queue().awaitingHandover();
+    // A replayer that has not yet received a later switch must not hand the partitions back.
+    if (waiting.isEmpty() || outputs.serving().filter(it -> it.number() == number).isEmpty()) {
+      return;
+    }
+    int from = waiting.values().iterator().next().generation();
+    waiting.values().removeIf(cursor -> cursor.generation() != from);
+    var planner = new HandoverPlanner(from, number, outputs);
+    for (int awaited = planner.awaited(); !planner.step(); awaited = planner.awaited()) {
+      progress =
+          "handover from generation %d: waiting for generation %d to process its input"
+              .formatted(from, planner.awaited());
+      boolean advanced = awaited != planner.awaited();
+      if (state != GenerationState.SERVING || !(advanced || loop.pause(WAITING))) {
+        return;
+      }
+    }
+    waiting.forEach(
+        (partition, cursor) ->
+            running
+                .queue()
+                .handOver(
+                    partition,
+                    cursor,
+                    planner.plan(partition, cursor, spec.replay(), CLOCK.millis())));
+    running.wakeUp();
+  }
+
+  private void stopSender() {
+    sender.ifPresent(SenderLoop::close);
+    sender = Optional.empty();
+  }
+
+  private DeliveryQueue.Status status() {
+    return sender
+        .map(it -> it.queue().status())
+        .orElseGet(() -> new DeliveryQueue.Status(0, 0, ""));
+  }
+
+  private long lag() {
+    return loadLag + sender.map(SenderLoop::lag).orElse(0L);
+  }
+
+  @Override
+  public void follow(GenerationState newest) {
+    if (newest != state) {
+      state = newest;
+      loop.wakeUp();
+    }
+  }
+
+  @Override
+  public GenerationReport report() {
+    GenerationReport.Builder report =
+        GenerationReport.newBuilder()
+            .setReady(results.map(ResultSink::ready).orElse(loaded))
+            .addParts(tracker.status("rows"))
+            .addParts(requests());
+    results.ifPresent(
+        sink -> {
+          report.addAllParts(sink.parts());
+          if (sink.complete().contains(names.results().table())) {
+            report.putNamespaces(names.sink(), names.resultNamespace(number));
+          }
+        });
+    return report.build();
+  }
+
+  private PartStatus requests() {
+    DeliveryQueue.Status status = status();
+    String problem =
+        sender.map(SenderLoop::problem).filter(it -> !it.isEmpty()).orElseGet(loop::lastError);
+    PartStatus.Builder part =
+        PartStatus.newBuilder()
+            .setPart("webhook " + spec.address())
+            .setRunning(problem.isEmpty())
+            .setError(problem)
+            .setRecords(meters.accepted())
+            .setLagRecords(lag())
+            .setProgress(progress);
+    if (problem.isEmpty() && status.failingKeys() > 0) {
+      part.setError(status.lastFailure() + "; keys being retried: " + status.failingKeys());
+    }
+    if (!format.problem().isEmpty()) {
+      part.addWarnings("a field of 'body' was null, because it failed: " + format.problem());
+    }
+    if (meters.deadLetters() > 0) {
+      part.addWarnings(
+          "%d changes could not be delivered; 'byssus changes dead-letters %s' lists those that remain"
+              .formatted(meters.deadLetters(), names.sink()));
+    }
+    return part.build();
+  }
+
+  @Override
+  public void close() {
+    loop.close();
+    tracker.close();
+    results.ifPresent(ResultSink::close);
+    meters.close();
+  }
+}

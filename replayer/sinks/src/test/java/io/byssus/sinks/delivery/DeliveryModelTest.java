@@ -1,0 +1,48 @@
+package io.byssus.sinks.delivery;
+
+import static org.junit.jupiter.api.Assertions.fail;
+
+import io.byssus.testkit.RandomRuns;
+import java.time.Duration;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Runs the real classes of this package under a random scheduler. */
+@Tag("random")
+class DeliveryModelTest {
+  private static final Duration BUDGET = Duration.ofMillis(500);
+  private static final int MAX_SEARCH = 50_000;
+
+  @Test
+  void everyChangeIsNotifiedOnceAndInOrder() {
+    RandomRuns.of("notifying webhook", 200, BUDGET, 50_000)
+        .run(seed -> new NotifyingModel(seed.value(), DeliveryRule.NONE).run());
+  }
+
+  @Test
+  void everyRowGetsTheResponseToItsLastInput() {
+    RandomRuns.of("storing webhook", 200, BUDGET, 50_000)
+        .run(seed -> new StoringModel(seed.value(), DeliveryRule.NONE).run());
+  }
+
+  /** If a change of the model moves a rule's first failure, the search finds it again. */
+  @ParameterizedTest
+  @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
+  void aRunFailsWithoutTheRule(DeliveryRule rule) {
+    for (int seed = rule.seed; seed < rule.seed + MAX_SEARCH; seed++) {
+      try {
+        if (rule.name().startsWith("STORE_")) {
+          new StoringModel(seed, rule).run();
+        } else {
+          new NotifyingModel(seed, rule).run();
+        }
+      } catch (AssertionError expected) {
+        System.out.println("Without " + rule + ", seed " + seed + ": " + expected.getMessage());
+        return;
+      }
+    }
+    fail("no run fails without " + rule);
+  }
+}

@@ -1,0 +1,126 @@
+package io.byssus.sinks.delivery;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
+import io.byssus.sinks.delivery.Task.Step;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class DeliveryQueueTest {
+  private static final long MINUTE = 60_000;
+  private static final Outcome FAILURE = new Outcome.Failed("status 500", 0, false);
+
+  private final DeliveryQueue queue =
+      new DeliveryQueue(new SenderSettings(1, 4, false, false, 5, 100), new Random(1));
+  private final List<String> log = new ArrayList<>();
+  private long offset;
+
+  @BeforeEach
+  void open() {
+    queue.open(0, Cursor.notifying(1, 0, false, 0));
+    queue.committed(queue.commits(false));
+  }
+
+  @Test
+  void theNextRequestDoesNotWaitForTheLedgerButTheCursorDoes() {
+    add("a", "a");
+    queue.done(only(0), Outcome.DONE, 0);
+    List<Task> next = queue.tasks(0);
+    assertEquals(List.of(Step.SEND, Step.RECORD), next.stream().map(Task::step).toList());
+    assertEquals(0, committedOffset());
+    queue.done(next.get(1), Outcome.DONE, 0);
+    assertEquals(1, committedOffset());
+  }
+
+  @Test
+  void aKeyBecomesADeadLetterAfterAnHourWhileOthersContinue() {
+    add("bad");
+    run(0, "bad");
+    for (int i = 0; i < 20; i++) {
+      add("good");
+      run(1 + i, "bad");
+    }
+    run(59 * MINUTE, "bad");
+    assertEquals(20, log.stream().filter("RECORD good"::equals).count());
+    assertEquals(new DeliveryQueue.Status(1, 1, "status 500"), queue.status());
+    assertEquals(0, committedOffset());
+    run(61 * MINUTE, "bad");
+    assertTrue(log.contains("DEAD_LETTER bad"));
+    assertEquals(21, committedOffset());
+  }
+
+  @Test
+  void anOutageMakesNoDeadLettersAndStopsTheReading() {
+    add("before");
+    run(0, "down");
+    add("down1", "down2", "down3", "down4", "down5");
+    for (int minute = 1; minute < 200; minute++) {
+      run(minute * MINUTE, "down");
+    }
+    assertEquals(Set.of(0), queue.fullPartitions());
+    assertEquals(Map.of(), queue.positions());
+    run(201 * MINUTE, "none");
+    assertTrue(log.stream().noneMatch(line -> line.startsWith("DEAD_LETTER")));
+    assertEquals(6, committedOffset());
+  }
+
+  @Test
+  void aKeyThatFillsItsPartitionIsGivenUpAfterAMinute() {
+    add("bad");
+    run(0, "bad");
+    add("good");
+    run(1, "bad");
+    add("bad", "bad", "bad", "bad");
+    run(2 * MINUTE, "bad");
+    assertTrue(log.contains("DEAD_LETTER bad"));
+    assertEquals(Set.of(), queue.fullPartitions());
+  }
+
+  @Test
+  void retryAfterDelaysOneKeyOrAllOfThem() {
+    add("a");
+    queue.done(only(0), new Outcome.Failed("503", MINUTE, false), 0);
+    add("b");
+    queue.done(only(MINUTE - 1), new Outcome.Failed("429", MINUTE, true), MINUTE);
+    add("c");
+    assertEquals(List.of(), queue.tasks(2 * MINUTE - 1));
+    assertEquals(3, queue.tasks(2 * MINUTE).size());
+  }
+
+  private void add(String... keys) {
+    for (String key : keys) {
+      var change = Change.deletion(ByteString.copyFromUtf8(key), offset, 0);
+      queue.read(0, new ReadPosition(1, offset), List.of(change), offset + 1);
+      offset++;
+    }
+  }
+
+  private Task only(long nowMs) {
+    List<Task> tasks = queue.tasks(nowMs);
+    assertEquals(1, tasks.size());
+    return tasks.get(0);
+  }
+
+  /** Performs all tasks that are due; the requests of keys with a prefix fail. */
+  private void run(long nowMs, String failing) {
+    for (List<Task> tasks = queue.tasks(nowMs); !tasks.isEmpty(); tasks = queue.tasks(nowMs)) {
+      for (Task task : tasks) {
+        String key = task.delivery().change().key().toStringUtf8();
+        log.add(task.step() + " " + key);
+        boolean fails = task.step() == Step.SEND && key.startsWith(failing);
+        queue.done(task, fails ? FAILURE : Outcome.DONE, nowMs);
+      }
+    }
+  }
+
+  private long committedOffset() {
+    return queue.commits(true).get(0).cursor().offset();
+  }
+}

@@ -1,0 +1,134 @@
+package io.byssus.sinks.delivery;
+
+import com.google.protobuf.ByteString;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+
+/**
+ * A table and the tracker outputs of a sink's generations. Each generation lags and may skip
+ * states, as a view does. The time of a change is the version of its row.
+ */
+final class ModelTable {
+  static final int KEYS = 3;
+  static final int PARTITIONS = 2;
+  static final int ABSENT = -1;
+
+  final Row[] rows = new Row[KEYS];
+  final List<Row> changes = new ArrayList<>();
+  final List<Generation> generations = new ArrayList<>();
+  final boolean skipsStates;
+  private final Random random;
+  private final DeliveryRule off;
+
+  record Row(int key, int version, int value) {}
+
+  final class Generation {
+    final int number = generations.size();
+    final Row[] atBuild = rows.clone();
+    final List<List<Change>> output = new ArrayList<>();
+    final List<Long> loadEnds;
+    int shape;
+    int read = changes.size();
+    boolean stopped;
+    private final Row[] last = rows.clone();
+    private final ByteString[] bodies = new ByteString[KEYS];
+
+    /** By key and the number of its changes: the last version that left the body equal. */
+    private final Map<List<Long>, Integer> confirmed = new HashMap<>();
+
+    Generation(int shape) {
+      this.shape = shape;
+      IntStream.range(0, PARTITIONS).forEach(partition -> output.add(new ArrayList<>()));
+      Arrays.fill(bodies, ByteString.EMPTY);
+      boolean quiet = off != DeliveryRule.QUIET_FIRST_LOAD;
+      List<Long> empty = ends();
+      Arrays.stream(rows).forEach(row -> track(row, quiet));
+      loadEnds = quiet ? ends() : empty;
+    }
+
+    List<Long> ends() {
+      return output.stream().map(partition -> (long) partition.size()).toList();
+    }
+
+    ByteString body(Row row) {
+      return ByteString.copyFromUtf8(row.value() == ABSENT ? "" : shape + ":" + row.value());
+    }
+
+    /** The newest version of a row that a change stands for. */
+    int version(Change change) {
+      long count =
+          output.get(key(change.key()) % PARTITIONS).stream()
+              .filter(it -> it.key().equals(change.key()) && it.offset() <= change.offset())
+              .count();
+      return confirmed.get(List.of((long) key(change.key()), count));
+    }
+
+    /** A snapshot after ALTER TABLE. */
+    void alter() {
+      shape += 2;
+      Arrays.stream(last).forEach(row -> track(row, off != DeliveryRule.QUIET_SNAPSHOT));
+    }
+
+    private void track(Row row, boolean snapshot) {
+      ByteString body = body(row);
+      List<Change> partition = output.get(row.key() % PARTITIONS);
+      ByteString key = ByteString.copyFromUtf8("" + row.key());
+      if (!body.equals(bodies[row.key()])) {
+        partition.add(
+            body.isEmpty()
+                ? Change.deletion(key, partition.size(), row.version())
+                : new Change(
+                    key, Change.Type.UPDATED, snapshot, body, partition.size(), row.version()));
+      }
+      bodies[row.key()] = body;
+      long count = partition.stream().filter(change -> change.key().equals(key)).count();
+      confirmed.put(List.of((long) row.key(), count), row.version());
+      last[row.key()] = row;
+    }
+  }
+
+  ModelTable(Random random, DeliveryRule off) {
+    this.random = random;
+    this.off = off;
+    this.skipsStates = random.nextInt(10) < 7;
+    Arrays.setAll(rows, key -> new Row(key, 0, 0));
+  }
+
+  static int key(ByteString key) {
+    return Integer.parseInt(key.toStringUtf8());
+  }
+
+  Generation build(int shape) {
+    var generation = new Generation(shape);
+    generations.add(generation);
+    return generation;
+  }
+
+  Generation any() {
+    return generations.get(random.nextInt(generations.size()));
+  }
+
+  void change() {
+    Row old = rows[Math.max(0, random.nextInt(KEYS + 2) - 2)];
+    int value = Math.floorMod(old.value() + 2 + random.nextInt(2), 3) - 1;
+    rows[old.key()] = new Row(old.key(), old.version() + 1, value);
+    changes.add(rows[old.key()]);
+  }
+
+  /** Lets one generation read on. */
+  void advance() {
+    Generation generation = any();
+    int count = generation.stopped ? 0 : skipsStates && random.nextBoolean() ? 99 : 1;
+    int end = Math.min(changes.size(), generation.read + count);
+    Map<Integer, Row> latest = new TreeMap<>();
+    changes.subList(generation.read, end).forEach(row -> latest.put(row.key(), row));
+    generation.read = end;
+    latest.values().forEach(row -> generation.track(row, false));
+  }
+}

@@ -1,0 +1,337 @@
+package io.byssus.sinks.delivery;
+
+import static io.byssus.sinks.delivery.ModelTable.KEYS;
+import static io.byssus.sinks.delivery.ModelTable.PARTITIONS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
+import io.byssus.sinks.delivery.Delivery.Delivered;
+import io.byssus.sinks.delivery.ModelTable.Generation;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
+
+/** One run of a notifying sink through rebuilds, switches, rollbacks, kills and dead letters. */
+final class NotifyingModel {
+  private static final List<DeliveryRule> CLOCKS =
+      List.of(DeliveryRule.AWAIT_NEW_FIRST, DeliveryRule.AWAIT_OLD, DeliveryRule.AWAIT_NEW_AGAIN);
+
+  private final Random random;
+  private final DeliveryRule off;
+  private final ModelTable table;
+  private final boolean replay;
+  private final List<Cursor> cursors = new ArrayList<>();
+  private final List<List<ByteString>> replays = List.of(new ArrayList<>(), new ArrayList<>());
+  private final List<ByteString> letters = new ArrayList<>();
+  private final Map<Integer, Delivered> ledger = new HashMap<>();
+  private final List<ModelSender> zombies = new ArrayList<>();
+  private ModelSender sender;
+  private Optional<Planning> planning = Optional.empty();
+  private Generation serving;
+  private int rejected = -1;
+  private long nowMs = 1_000_000;
+
+  private final Map<Integer, Received> received = new HashMap<>();
+  private final Map<String, Change> payloads = new HashMap<>();
+
+  /** Keys that changed during a handover, and so may arrive in both shapes. */
+  private final Set<Integer> unsettled = new HashSet<>();
+
+  /** Keys with a dead letter, or a handover without the old tracker: states may repeat. */
+  private final Set<Integer> repeatable = new HashSet<>();
+
+  /** Keys that changed three times during a handover, or are in no output: the documented gaps. */
+  private final Set<Integer> excused = new HashSet<>();
+
+  private record Received(long sequence, ByteString body, long version) {}
+
+  NotifyingModel(long seed, DeliveryRule off) {
+    this.random = new Random(new Random(seed).nextLong());
+    this.off = off;
+    this.table = new ModelTable(random, off);
+    this.replay = random.nextInt(5) == 0;
+    this.serving = table.build(0);
+    serving.loadEnds.forEach(end -> cursors.add(Cursor.notifying(0, end, replay, nowMs)));
+  }
+
+  void run() {
+    restart();
+    int pace = List.of(4, 20, 80).get(random.nextInt(3));
+    double kills = List.of(0.0, 0.1, 0.3).get(random.nextInt(3));
+    boolean rejects = random.nextInt(4) == 0;
+    for (int i = 5 + random.nextInt(26); i > 0; i--) {
+      act(rejects);
+      steps(random.nextInt(pace), List.of(0.02, 0.2, 0.7).get(random.nextInt(3)));
+      if (random.nextDouble() < kills) {
+        restart();
+      }
+    }
+    rejected = -1;
+    settle();
+    if (off != DeliveryRule.REPLAY_DEAD_LETTERS) {
+      replayLetters();
+    }
+    settle();
+    check();
+  }
+
+  private void act(boolean rejects) {
+    double choice = random.nextDouble();
+    if (choice < 0.66) {
+      table.change();
+    } else if (choice < 0.71) {
+      table.any().alter();
+    } else if (choice < 0.78) {
+      table.build(random.nextInt(2));
+    } else if (choice < 0.92) {
+      Generation next = table.any();
+      serving = next.stopped ? serving : next;
+    } else if (choice < 0.93) {
+      Generation retired = table.any();
+      retired.stopped |= retired != serving;
+    } else if (rejects) {
+      rejected = random.nextInt(KEYS + 1) - 1;
+      replayLetters();
+    }
+  }
+
+  private void replayLetters() {
+    letters.forEach(key -> replays.get(ModelTable.key(key) % PARTITIONS).add(key));
+    letters.clear();
+  }
+
+  private void settle() {
+    for (int round = 0; round < 2_000; round++) {
+      steps(20, 0.3);
+      if (serving.read == table.changes.size() && ModelSender.isDone(cursors, serving, replays)) {
+        steps(20, 0.3);
+        if (ModelSender.isDone(cursors, serving, replays)) {
+          return;
+        }
+      }
+    }
+    throw new AssertionError("the sender never finishes");
+  }
+
+  private void restart() {
+    if (sender != null && random.nextBoolean()) {
+      sender.zombie = true;
+      zombies.add(sender);
+    }
+    planning = Optional.empty();
+    SenderSettings settings = ModelSender.settings(serving.number, replay, false, random);
+    sender = new ModelSender(settings, cursors, replays, table, random);
+  }
+
+  private void steps(int count, double upstream) {
+    for (int i = 0; i < count; i++) {
+      nowMs += 200;
+      if (random.nextDouble() < upstream) {
+        table.advance();
+      } else if (sender.settings.generation() != serving.number && random.nextInt(3) == 0) {
+        restart();
+      } else if (random.nextInt(5) == 0) {
+        plan();
+      } else {
+        ModelSender next =
+            zombies.isEmpty() || random.nextInt(10) > 0
+                ? sender
+                : zombies.get(random.nextInt(zombies.size()));
+        next.step(nowMs, this::perform, commits -> commit(next, commits));
+      }
+    }
+  }
+
+  private boolean commit(ModelSender from, List<Commit> commits) {
+    if (from.zombie && off != DeliveryRule.FENCE_CURSOR) {
+      return false;
+    }
+    for (Commit commit : commits) {
+      Cursor cursor = commit.cursor();
+      boolean switches =
+          cursor.handover().filter(it -> it.target() != cursor.generation()).isPresent();
+      if (!switches || off != DeliveryRule.PERSIST_HANDOVER) {
+        cursors.set(commit.partition(), cursor);
+      }
+    }
+    return true;
+  }
+
+  private void plan() {
+    if (planning.isEmpty() && sender.settings.generation() == serving.number) {
+      Map<Integer, Cursor> waiting = sender.queue.awaitingHandover();
+      planning = waiting.isEmpty() ? Optional.empty() : Optional.of(new Planning(waiting));
+    }
+    planning = planning.filter(it -> !it.step());
+  }
+
+  /** The planning of one handover. It also supplies the clocks. */
+  private final class Planning implements HandoverPlanner.Outputs {
+    private final Map<Integer, Cursor> waiting;
+    private final HandoverPlanner planner;
+    private final Generation from;
+    private final Generation to = serving;
+    private final int lagging;
+    private int clocks;
+
+    Planning(Map<Integer, Cursor> waiting) {
+      this.waiting = waiting;
+      from = table.generations.get(waiting.values().iterator().next().generation());
+      waiting.values().removeIf(cursor -> cursor.generation() != from.number);
+      planner = new HandoverPlanner(from.number, to.number, this);
+      lagging = Math.min(from.read, to.read);
+    }
+
+    boolean step() {
+      if (to.stopped || !planner.step()) {
+        return to.stopped;
+      }
+      for (int key = 0; key < KEYS; key++) {
+        if (waiting.containsKey(key % PARTITIONS)) {
+          relax(key);
+        }
+      }
+      waiting.forEach(
+          (partition, cursor) -> {
+            Cursor planned = planner.plan(partition, cursor, replay, nowMs);
+            sender.queue.handOver(partition, cursor, weakened(cursor, planned));
+          });
+      return true;
+    }
+
+    private void relax(int key) {
+      long flips = table.changes.stream().skip(lagging).filter(row -> row.key() == key).count();
+      if (flips > 0) {
+        unsettled.add(key);
+      }
+      if (flips >= 3 && table.skipsStates) {
+        excused.add(key);
+      }
+      if (from.stopped) {
+        repeatable.add(key);
+        boolean inFirstLoad =
+            table.changes.stream().skip(from.read).anyMatch(to.atBuild[key]::equals);
+        if (inFirstLoad || (flips >= 2 && table.skipsStates)) {
+          excused.add(key);
+        }
+      }
+    }
+
+    private Cursor weakened(Cursor cursor, Cursor planned) {
+      Cursor.Handover plan = planned.handover().orElseThrow();
+      return cursor.handingOver(
+          plan.target(),
+          off == DeliveryRule.RECENT_OF_OLD ? plan.oldEnd() : plan.oldRecent(),
+          off == DeliveryRule.RECENT_ONLY ? 0 : plan.newRecent(),
+          plan.oldEnd(),
+          plan.newStart(),
+          plan.allRows(),
+          nowMs);
+    }
+
+    @Override
+    public List<Long> ends(int generation) {
+      return table.generations.get(generation).ends();
+    }
+
+    @Override
+    public List<Long> loadEnds(int generation) {
+      Generation of = table.generations.get(generation);
+      return off == DeliveryRule.LOAD_ENDS_IF_OLD_STOPPED ? of.ends() : of.loadEnds;
+    }
+
+    @Override
+    public boolean runs(int generation) {
+      return !table.generations.get(generation).stopped;
+    }
+
+    @Override
+    public BooleanSupplier clock(int generation) {
+      int now = off == CLOCKS.get(clocks++) ? 0 : table.changes.size();
+      return () -> table.generations.get(generation).read >= now;
+    }
+  }
+
+  private Outcome perform(Task task) {
+    Delivery delivery = task.delivery();
+    int key = ModelTable.key(delivery.change().key());
+    switch (task.step()) {
+      case LOOK_UP -> {
+        Optional<Delivered> last = Optional.ofNullable(ledger.get(key));
+        boolean covered = off != DeliveryRule.LEDGER && delivery.isCoveredBy(last);
+        return covered ? Outcome.DONE : new Outcome.Missing();
+      }
+      case SEND -> {
+        if (key == rejected) {
+          repeatable.add(key);
+          return new Outcome.Rejected("422");
+        }
+        // A request can be lost, and so can its response.
+        boolean arrives = random.nextInt(5) > 0;
+        if (arrives) {
+          receive(key, delivery);
+        }
+        return arrives && random.nextInt(5) > 0
+            ? Outcome.DONE
+            : new Outcome.Failed("503", 0, false);
+      }
+      case RECORD ->
+          ledger.merge(key, delivery.delivered(), (a, b) -> a.sequence() >= b.sequence() ? a : b);
+      case DEAD_LETTER -> {
+        repeatable.add(key);
+        letters.add(delivery.change().key());
+      }
+    }
+    return Outcome.DONE;
+  }
+
+  private void receive(int key, Delivery delivery) {
+    Change change = delivery.change();
+    String id = key + " " + delivery.generation() + " " + delivery.sequence();
+    assertEquals(payloads.computeIfAbsent(id, it -> change), change, "one id has two payloads");
+    Received last = received.getOrDefault(key, new Received(-1, null, 0));
+    if (delivery.sequence() == last.sequence()
+        || (delivery.sequence() < last.sequence() && off != DeliveryRule.SEQUENCE)) {
+      return;
+    }
+    boolean reconciled = delivery.condition() != Delivery.Condition.ALWAYS;
+    long version =
+        reconciled ? table.generations.get(delivery.generation()).version(change) : change.timeMs();
+    received.put(key, new Received(delivery.sequence(), change.body(), version));
+    if (replay || repeatable.contains(key)) {
+      return;
+    }
+    assertTrue(version >= last.version(), "an older state arrives");
+    assertTrue(version > 0 && !change.body().equals(last.body()), "a request without a change");
+    assertTrue(
+        version > last.version() || (reconciled && unsettled.contains(key)),
+        "a change is notified again");
+  }
+
+  private void check() {
+    IntStream.range(0, KEYS)
+        .forEach(
+            key -> {
+              String expected = serving.body(table.rows[key]).toStringUtf8();
+              Optional<String> last =
+                  Optional.ofNullable(received.get(key)).map(it -> it.body().toStringUtf8());
+              if (replay) {
+                assertEquals(expected, last.orElse(""), "the receiver differs from the table");
+              } else if (!excused.contains(key)) {
+                assertEquals(value(expected), value(last.orElse("0:0")), "a change is never sent");
+              }
+            });
+  }
+
+  private static String value(String body) {
+    return body.substring(body.indexOf(':') + 1);
+  }
+}

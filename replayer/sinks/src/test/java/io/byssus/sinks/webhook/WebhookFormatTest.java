@@ -1,0 +1,157 @@
+package io.byssus.sinks.webhook;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
+import io.byssus.sinks.delivery.Change;
+import io.byssus.sinks.delivery.Delivery;
+import io.byssus.sinks.tracking.TrackerPlan;
+import io.byssus.sinks.tracking.TrackerStep;
+import io.byssus.tables.ControlRecords;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.Properties;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.apache.kafka.streams.StreamsConfig;
+import org.apache.kafka.streams.TopologyTestDriver;
+import org.apache.kafka.streams.state.Stores;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class WebhookFormatTest {
+  private static final String KEY = "{\"id\":1}";
+  private static final ByteArrayDeserializer BYTES = new ByteArrayDeserializer();
+
+  @TempDir Path folder;
+  private TopologyTestDriver driver;
+
+  @AfterEach
+  void close() {
+    if (driver != null) {
+      driver.close();
+    }
+  }
+
+  @Test
+  void onlyChangesOfTheBodyAreWritten() {
+    var format = new WebhookFormat(Map.of("n", List.of("row.a + 1", "row.missing")), false);
+    start(format);
+    send(KEY, "{\"op\":\"r\",\"after\":{\"a\":1,\"b\":1}}");
+    send(KEY, "{\"op\":\"u\",\"after\":{\"a\":1,\"b\":2}}");
+    send(KEY, "{\"op\":\"u\",\"after\":{\"a\":2}}");
+    send(KEY, "{\"op\":\"u\",\"after\":null,\"too_large\":2000000}");
+    send(KEY, null);
+    assertEquals(
+        List.of(
+            "CREATED true {\"n\":[2,null]}",
+            "UPDATED false {\"n\":[3,null]}",
+            "TOO_LARGE false the row has 2000000 bytes; the limit is 1048576",
+            "DELETED false "),
+        changes());
+    assertTrue(format.problem().startsWith("row.missing"));
+  }
+
+  @Test
+  void theRenewalOfAMembershipIsNoChange() {
+    start(new WebhookFormat(Map.of(), true));
+    send(KEY, "{\"op\":\"u\",\"after\":{\"since\":1,\"until\":2}}");
+    send(KEY, "{\"op\":\"u\",\"after\":{\"since\":1,\"until\":3}}");
+    assertEquals(List.of("CREATED false {\"since\":1}"), changes());
+  }
+
+  @Test
+  void theDueTimeHoldsAClockBackUntilSweepsAndExpiriesAreWritten() {
+    start(new WebhookFormat(Map.of(), false));
+    driver.advanceWallClockTime(Duration.ofSeconds(1));
+    send(KEY, "{\"op\":\"u\",\"expires_ms\":5000,\"after\":{}}");
+    assertEquals(5_000, lastDueMs());
+    driver.advanceWallClockTime(Duration.ofSeconds(5));
+    // A slow step leaves the search for the next timer to the following one.
+    driver.advanceWallClockTime(Duration.ofSeconds(1));
+    assertTrue(lastDueMs() > 7_000);
+    assertEquals(List.of("CREATED false {}", "DELETED false "), changes());
+
+    int rows = 3_000;
+    for (int id = 0; id < rows; id++) {
+      send("{\"id\":" + id + "}", "{\"op\":\"u\",\"after\":{}}");
+    }
+    assertEquals(rows, changes().size());
+    String truncated = new String(ControlRecords.truncated(), UTF_8);
+    send(truncated, truncated);
+    int swept = changes().size();
+    // How much the first step sweeps depends on the machine.
+    if (swept < rows) {
+      assertEquals(0, lastDueMs());
+    }
+    while (swept < rows) {
+      driver.advanceWallClockTime(Duration.ofMillis(20));
+      swept += changes().size();
+      boolean passed = dueTimes().stream().anyMatch(dueMs -> dueMs > 0);
+      assertFalse(passed && swept < rows);
+    }
+  }
+
+  @Test
+  void anIdDependsOnWhatDeterminesItsPayload() {
+    var names = new WebhookNames("c", "s");
+    ByteString key = ByteString.copyFromUtf8(KEY);
+    var change = new Change(key, Change.Type.CREATED, false, ByteString.copyFromUtf8("{}"), 0, 0);
+    Message first =
+        Message.notification(names, new Delivery(1, 7, change, Delivery.Condition.ALWAYS));
+    assertEquals(
+        "{\"type\":\"row.created\",\"timestamp\":\"1970-01-01T00:00:00Z\",\"key\":{\"id\":1},"
+            + "\"data\":{},\"sequence\":7}",
+        first.payload().toStringUtf8());
+    // A sink that is created again has other generations.
+    assertNotEquals(
+        first.id(),
+        Message.notification(names, new Delivery(2, 7, change, Delivery.Condition.ALWAYS)).id());
+    var later = new Change(key, Change.Type.UPDATED, true, change.body(), 9, 9);
+    assertEquals(Message.call("http://a", change), Message.call("http://a", later));
+    assertNotEquals(Message.call("http://a", change).id(), Message.call("http://b", change).id());
+  }
+
+  private void start(WebhookFormat format) {
+    var settings = new Properties();
+    settings.put(StreamsConfig.STATE_DIR_CONFIG, folder.toString());
+    var plan = new TrackerPlan("app", "table", false, "out", OptionalInt.empty(), Map.of(), format);
+    var topology = TrackerStep.topology(plan, Stores.inMemoryKeyValueStore(TrackerStep.STORE));
+    driver = new TopologyTestDriver(topology, settings, Instant.EPOCH);
+  }
+
+  private void send(String key, String value) {
+    driver
+        .createInputTopic("table", new StringSerializer(), new StringSerializer())
+        .pipeInput(key, value, 0L);
+  }
+
+  private List<String> changes() {
+    return driver.createOutputTopic("out", BYTES, BYTES).readKeyValuesToList().stream()
+        .map(it -> WebhookFormat.read(new ConsumerRecord<>("out", 0, 0, it.key, it.value)))
+        .map(it -> it.type() + " " + it.snapshot() + " " + it.body().toStringUtf8())
+        .toList();
+  }
+
+  private List<Long> dueTimes() {
+    return driver.createOutputTopic("app.due-times", BYTES, BYTES).readValuesToList().stream()
+        .map(value -> ByteBuffer.wrap(value).getLong())
+        .toList();
+  }
+
+  private long lastDueMs() {
+    List<Long> all = dueTimes();
+    return all.get(all.size() - 1);
+  }
+}

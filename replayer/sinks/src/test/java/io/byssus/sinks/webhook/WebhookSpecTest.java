@@ -1,0 +1,64 @@
+package io.byssus.sinks.webhook;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.common.net.InetAddresses;
+import io.byssus.definitions.yaml.Definitions;
+import io.byssus.sinks.SinkSpec;
+import java.net.InetAddress;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Parses definitions and addresses; nothing here connects or resolves a name. */
+class WebhookSpecTest {
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      textBlock =
+          """
+          from: View/v | url: 'ftp://h/' | an http or https URL
+          from: View/v | url: 'https://u:p@h/' | without credentials
+          from: View/v | url: 'http://169.254.1.2/a' | not link-local
+          from: View/v | url: 'http://[fe80::1]:81/' | not link-local
+          from: View/v | url: 'http://h', body: {a: 'other.x'} | undeclared reference
+          from: View/v | url: 'http://h', store: true, replay: true | already sends every row
+          from: shop | url: 'http://h' | exactly one table
+          from: shop, tables: ['a.*'] | url: 'http://h' | exactly one table
+          """)
+  void anInvalidDefinitionIsRefused(String input, String webhook, String problem) {
+    String message = assertThrows(RuntimeException.class, () -> read(input, webhook)).getMessage();
+    assertTrue(message.contains(problem), message);
+  }
+
+  @Test
+  void aWebhookWritesOutsideAndHasATableOnlyIfItStores() {
+    SinkSpec notifying = read("from: Segment/s", "url: 'http://h'");
+    assertTrue(SinkSpec.KIND.writesOutside(notifying));
+    assertEquals(4, SinkSpec.KIND.settingFormats(notifying).get("webhook"));
+    assertTrue(notifying.whyNoTable().isPresent());
+    assertFalse(read("from: Segment/s", "url: 'http://h', store: true").whyNoTable().isPresent());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"169.254.1.2", "fe80::1", "::ffff:169.254.1.2"})
+  void aHostIsRefusedIfAnyOfItsAddressesIsLinkLocal(String address) {
+    InetAddress loopback = InetAddress.getLoopbackAddress();
+    assertTrue(Receiver.refusal(loopback).isEmpty());
+    assertTrue(Receiver.refusal(loopback, InetAddresses.forString(address)).isPresent());
+  }
+
+  private static SinkSpec read(String input, String webhook) {
+    String yaml =
+        "apiVersion: byssus/v1\n"
+            + "kind: Sink\n"
+            + "metadata: {name: x}\n"
+            + "spec: {%s, webhook: {secretFile: k, %s}}";
+    return Definitions.readStored(yaml.formatted(input, webhook), SinkSpec.KIND);
+  }
+}
