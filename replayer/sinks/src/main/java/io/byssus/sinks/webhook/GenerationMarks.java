@@ -41,11 +41,9 @@ record GenerationMarks(WebhookNames names, Topics topics, KafkaClients kafka) {
         .map(text -> Arrays.stream(text.split(",", -1)).map(Long::valueOf).toList());
   }
 
-  /** Returns the offsets that hold. */
-  List<Long> proposeLoadEnds(int generation, List<Long> ends) {
+  void proposeLoadEnds(int generation, List<Long> ends) {
     write(
         generation, LOAD_ENDS, ends.stream().map(String::valueOf).collect(Collectors.joining(",")));
-    return loadEnds(generation).orElseThrow();
   }
 
   private void write(int generation, String key, String value) {

@@ -6,7 +6,6 @@ import io.byssus.expressions.JsonValues;
 import io.byssus.model.Limits;
 import io.byssus.sinks.WebhookSpec;
 import io.byssus.sinks.delivery.Change;
-import io.byssus.sinks.delivery.Change.Type;
 import io.byssus.sinks.tracking.TrackedChange;
 import io.byssus.sinks.tracking.TrackerFormat;
 import io.byssus.tables.TableRecord;
@@ -22,8 +21,13 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
  */
 final class WebhookFormat implements TrackerFormat {
   private static final String LETTERS = "cudlx";
-  private static final List<Type> TYPES =
-      List.of(Type.CREATED, Type.UPDATED, Type.DELETED, Type.TOO_LARGE, Type.UNREADABLE);
+  private static final List<Change.Type> TYPES =
+      List.of(
+          Change.Type.CREATED,
+          Change.Type.UPDATED,
+          Change.Type.DELETED,
+          Change.Type.TOO_LARGE,
+          Change.Type.UNREADABLE);
 
   private final Optional<Object> template;
   private final boolean dropsUntil;
@@ -106,9 +110,10 @@ final class WebhookFormat implements TrackerFormat {
       return new Encoded(key, null);
     }
     ByteString body = change.after().get();
-    Type type = change.before().isPresent() ? Type.UPDATED : Type.CREATED;
+    Change.Type type = change.before().isPresent() ? Change.Type.UPDATED : Change.Type.CREATED;
     boolean snapshot = change.cause() == TrackedChange.Cause.SNAPSHOT;
-    return new Encoded(key, value(body.byteAt(0) == '{' ? type : Type.TOO_LARGE, snapshot, body));
+    return new Encoded(
+        key, value(body.byteAt(0) == '{' ? type : Change.Type.TOO_LARGE, snapshot, body));
   }
 
   @Override
@@ -120,7 +125,7 @@ final class WebhookFormat implements TrackerFormat {
   public Encoded unreadable(byte[] key, byte[] value, String reason) {
     return new Encoded(
         key == null ? new byte[0] : key,
-        value(Type.UNREADABLE, false, ByteString.copyFromUtf8(reason)));
+        value(Change.Type.UNREADABLE, false, ByteString.copyFromUtf8(reason)));
   }
 
   @Override
@@ -128,7 +133,7 @@ final class WebhookFormat implements TrackerFormat {
     return true;
   }
 
-  private static byte[] value(Type type, boolean snapshot, ByteString body) {
+  private static byte[] value(Change.Type type, boolean snapshot, ByteString body) {
     String head = LETTERS.charAt(TYPES.indexOf(type)) + (snapshot ? "s" : "-");
     return ByteString.copyFromUtf8(head).concat(body).toByteArray();
   }

@@ -6,9 +6,20 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.net.InetAddresses;
+import io.byssus.clustermap.Lineage;
+import io.byssus.definitions.DefinitionName;
+import io.byssus.definitions.family.Ownership;
+import io.byssus.definitions.family.ReplayerContext;
+import io.byssus.definitions.family.RunnableGeneration;
+import io.byssus.definitions.family.TakeOverRequiredException;
 import io.byssus.definitions.yaml.Definitions;
+import io.byssus.proto.definitions.v1.GenerationState;
+import io.byssus.proto.internal.v1.Ancestor;
 import io.byssus.sinks.SinkSpec;
 import java.net.InetAddress;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -43,6 +54,36 @@ class WebhookSpecTest {
     assertEquals(4, SinkSpec.KIND.settingFormats(notifying).get("webhook"));
     assertTrue(notifying.whyNoTable().isPresent());
     assertFalse(read("from: Segment/s", "url: 'http://h', store: true").whyNoTable().isPresent());
+  }
+
+  @Test
+  void aRestoredClusterStartsNothingBeforeItsTakeOver() {
+    Ancestor original = Ancestor.newBuilder().setClusterId("original").build();
+    var lineage = new Lineage("restored", List.of(original), List.of(), false, false);
+    var ownership = new Ownership(lineage, "c", Map.of());
+    var context =
+        new ReplayerContext(
+            "c",
+            () -> ownership,
+            null,
+            null,
+            null,
+            null,
+            null,
+            null,
+            Optional.empty(),
+            Optional.empty());
+    SinkSpec spec = read("from: Segment/s", "url: 'http://h'");
+    var generation =
+        new RunnableGeneration(
+            2,
+            new DefinitionName("Sink", "x"),
+            spec,
+            Map.of(spec.from(), 1),
+            GenerationState.SERVING,
+            false,
+            0);
+    assertThrows(TakeOverRequiredException.class, () -> WebhookRun.start(generation, context));
   }
 
   @ParameterizedTest
