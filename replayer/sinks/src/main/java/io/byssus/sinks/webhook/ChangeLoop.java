@@ -44,7 +44,8 @@ final class ChangeLoop implements AutoCloseable {
     this.queue = queue;
     this.kafka = kafka;
     this.read = read;
-    this.loop = ServiceLoop.named(plan.group() + "-reader").build(this::run);
+    // A step ends within a poll. An interrupt would make the consumer's close fail.
+    this.loop = ServiceLoop.named(plan.group() + "-reader").unblockWith(() -> {}).build(this::run);
   }
 
   void start() {
