@@ -14,7 +14,6 @@ import io.byssus.sinks.SinkSpec.OpenSearch;
 import io.byssus.sinks.SinkSpec.Redis;
 import io.byssus.sinks.SinkSpec.Target;
 import io.byssus.tables.ChangeSourceSpec;
-import io.byssus.tables.DerivedTable;
 import io.byssus.tables.TableInput;
 import io.byssus.tables.TableName;
 import io.byssus.tables.TablePattern;
@@ -92,11 +91,6 @@ final class SinkKind implements DefinitionKind<SinkSpec> {
   }
 
   @Override
-  public Map<String, Integer> settingFormats(SinkSpec spec) {
-    return spec.namesKind() ? Map.of("from", TableInput.FORMAT) : Map.of();
-  }
-
-  @Override
   public Needs needs(String name, SinkSpec spec) {
     return SinkNeeds.of(name, spec);
   }
@@ -125,9 +119,14 @@ final class SinkKind implements DefinitionKind<SinkSpec> {
 
   @Override
   public Map<String, Integer> settingFormats(SinkSpec spec) {
-    return spec.target() instanceof WebhookSpec
-        ? Map.of(WebhookSpec.KEY, TableInput.FORMAT)
-        : Map.of();
+    Map<String, Integer> formats = new HashMap<>();
+    if (spec.namesKind()) {
+      formats.put("from", TableInput.FORMAT);
+    }
+    if (spec.target() instanceof WebhookSpec) {
+      formats.put(WebhookSpec.KEY, TableInput.FORMAT);
+    }
+    return formats;
   }
 
   @Override
@@ -176,9 +175,6 @@ final class SinkKind implements DefinitionKind<SinkSpec> {
 
   @Override
   public List<String> warnings(SinkSpec spec, Map<DefinitionName, Object> inputs) {
-    if (inputs.get(spec.from()) instanceof DerivedTable results) {
-      return results.whyNoTable().map(why -> spec.from() + ": " + why).stream().toList();
-    }
     return inputs.get(spec.from()) instanceof ChangeSourceSpec captured
         ? spec.tables().stream()
             .filter(table -> !TablePattern.isPattern(table))

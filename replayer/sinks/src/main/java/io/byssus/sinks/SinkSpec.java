@@ -28,7 +28,8 @@ import java.util.regex.Pattern;
  * @param namesKind whether {@code from} was written as KIND/NAME, which earlier releases cannot
  *     read. Specs that differ only in this are equal
  */
-public record SinkSpec(DefinitionName from, List<String> tables, Target target, boolean namesKind) implements DerivedTable {
+public record SinkSpec(DefinitionName from, List<String> tables, Target target, boolean namesKind)
+    implements DerivedTable {
   /** The kind of definitions whose documents can be carried. */
   public static final String VIEW = TableInput.VIEW;
 

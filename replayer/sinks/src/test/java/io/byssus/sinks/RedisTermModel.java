@@ -60,7 +60,7 @@ final class RedisTermModel {
   private final Set<Rule> off;
   private final List<List<Change>> topics = new ArrayList<>();
   private final int[] committed = new int[GENERATIONS];
-  private final List<Process> processes = new ArrayList<>();
+  private final List<Replayer> processes = new ArrayList<>();
   private Map<Integer, Row> rows = new TreeMap<>();
   private Term term = new Term(0, -1, 0, 0, false);
   private Map<Integer, Row> dumpedRows = new TreeMap<>();
@@ -77,9 +77,9 @@ final class RedisTermModel {
     this.off = off;
     for (int generation = 0; generation < GENERATIONS; generation++) {
       topics.add(new ArrayList<>());
-      processes.add(new Process(generation, Process::carry));
-      processes.add(new Process(generation, Process::check));
-      processes.add(new Process(generation, Process::check));
+      processes.add(new Replayer(generation, Replayer::carry));
+      processes.add(new Replayer(generation, Replayer::check));
+      processes.add(new Replayer(generation, Replayer::check));
     }
   }
 
@@ -92,12 +92,12 @@ final class RedisTermModel {
       act();
       // A process that is not chosen is paused.
       for (int burst = random.nextInt(4); burst > 0; burst--) {
-        Process chosen = processes.get(random.nextInt(processes.size()));
+        Replayer chosen = processes.get(random.nextInt(processes.size()));
         IntStream.rangeClosed(0, random.nextInt(6)).forEach(step -> chosen.step());
       }
     }
     for (int step = 0; step < 400; step++) {
-      processes.forEach(Process::step);
+      processes.forEach(Replayer::step);
     }
     Map<Integer, Integer> visible = new HashMap<>();
     rows.forEach((key, row) -> visible.put(key, row.value()));
@@ -117,9 +117,9 @@ final class RedisTermModel {
       rightful = 0;
     } else if (choice < 37) {
       // A kill, or a former owner that finishes its batch.
-      Process old = processes.get(random.nextInt(processes.size()));
+      Replayer old = processes.get(random.nextInt(processes.size()));
       if (!old.replaced) {
-        processes.add(new Process(old.generation, old.loop));
+        processes.add(new Replayer(old.generation, old.loop));
         old.replaced = true;
         if (random.nextBoolean()) {
           processes.remove(old);
@@ -149,15 +149,15 @@ final class RedisTermModel {
     return table;
   }
 
-  private final class Process {
+  private final class Replayer {
     private final int generation;
-    private final Consumer<Process> loop;
+    private final Consumer<Replayer> loop;
     private final Deque<Runnable> steps = new ArrayDeque<>();
     private boolean replaced;
     private boolean believesServing;
     private Term seen;
 
-    Process(int generation, Consumer<Process> loop) {
+    Replayer(int generation, Consumer<Replayer> loop) {
       this.generation = generation;
       this.loop = loop;
     }
