@@ -9,6 +9,7 @@ import { Forbidden, Loaded } from '../../lib/states.js';
 import { Card, Page, Tabs } from '../../lib/ui.js';
 import { keyOf } from '../pipelines/health.js';
 import { StaleNotices } from '../pipelines/problems.js';
+import { Find } from './find.js';
 import { Namespaces } from './namespaces.js';
 import { Records } from './records.js';
 import { Settings } from './settings.js';
@@ -23,6 +24,7 @@ import { sizeSummary } from './usage.js';
 
 const VIEWS = [
   { id: '', title: 'Records', view: Records },
+  { id: 'find', title: 'Query an index', view: Find, kind: 'View' },
   { id: 'changes', title: 'Live changes', view: Tail },
   { id: 'settings', title: 'Settings and quota', view: Settings },
 ];
@@ -43,7 +45,8 @@ function NamespacePage({ name, query }) {
   const found = useQuery(async (signal) => ({ owner: served ? await findOwner(served, signal) : undefined }), [served]);
   const owner = found.data?.owner;
   const current = VIEWS.find(({ id }) => id === query.get('tab')) ?? { id: '', view: Records };
-  const tabs = VIEWS.map(({ id, title }) => ({ id, title, href: href(['data', name], { tab: id }) }));
+  const offered = VIEWS.filter(({ id, kind }) => !kind || kind === owner?.kind || id === current.id);
+  const tabs = offered.map(({ id, title }) => ({ id, title, href: href(['data', name], { tab: id }) }));
   const summary = html`<span class="muted">${sizeSummary(described.data?.sizes)}</span>`;
   const writer =
     owner &&

@@ -2,9 +2,11 @@ package io.byssus.client;
 
 import io.byssus.client.changes.ChangeOptions;
 import io.byssus.client.changes.DatabaseChange;
+import io.byssus.client.views.IndexPage;
 import io.byssus.client.views.SourceFreshness;
 import io.byssus.proto.changes.v1.SubscriptionStart;
 import io.byssus.proto.views.v1.AwaitChangesRequest;
+import io.byssus.proto.views.v1.FindResponse;
 import io.byssus.proto.views.v1.GetFreshnessRequest;
 import io.byssus.proto.views.v1.SourceChange;
 import io.byssus.proto.views.v1.ViewServiceGrpc;
@@ -68,6 +70,27 @@ public final class ViewsClient {
   }
 
   /**
+   * Reads a page of the documents that an index selects, in the index's order. Every document that
+   * is returned matches the query. A document that changes while the pages are read may be missed
+   * or repeated.
+   *
+   * @throws InvalidRequestException if the view has no such index, a value does not fit the index,
+   *     or the page token belongs to another query
+   * @throws RefusedException if the page token belongs to a generation that was removed
+   */
+  public IndexPage find(String view, IndexQuery query) {
+    FindResponse page = call(ViewServiceGrpc.getFindMethod(), query.toProto(view));
+    return new IndexPage(
+        page.getDocumentsList().stream()
+            .map(
+                found ->
+                    new IndexPage.Document(
+                        Key.of(found.getPartitionKey(), found.getSortKey()), found.getJson()))
+            .toList(),
+        Optional.of(page.getNextPageToken()).filter(token -> !token.isEmpty()));
+  }
+
+  /**
    * Follows documents as they change. Nothing is asked of the cluster before the first batch is
    * taken.
    *
@@ -89,7 +112,7 @@ public final class ViewsClient {
 
   /**
    * Waits until the documents show some changes; who reads {@link Consistency#LINEARIZABLE} then
-   * finds them so, or newer.
+   * finds them so, or newer. The same holds for a {@link IndexQuery#linearizable} query.
    *
    * @param source the change source that captured the changes, or {@code KIND/NAME} if they are
    *     results of another definition

@@ -2,6 +2,8 @@ package io.byssus.dispatcher.reads;
 
 import io.byssus.clustermap.reads.CallDeadline;
 import io.byssus.definitions.family.StoreReads;
+import io.byssus.proto.kv.v1.MultiGetRequest;
+import io.byssus.proto.kv.v1.MultiGetResponse;
 import io.byssus.proto.kv.v1.MultiScanRequest;
 import io.byssus.proto.kv.v1.MultiScanResponse;
 import io.byssus.proto.kv.v1.ScanShardRequest;
@@ -22,6 +24,12 @@ public final class CollectedReads implements StoreReads {
   public CollectedReads(ReadPath reads, LongSupplier nanoTime) {
     this.reads = reads;
     this.nanoTime = nanoTime;
+  }
+
+  @Override
+  public CompletableFuture<MultiGetResponse> multiGet(MultiGetRequest request) {
+    ReadChecks.check(request);
+    return reads.multiGet(request, CallDeadline.of(Context.current(), nanoTime));
   }
 
   @Override

@@ -83,6 +83,16 @@ public record ViewNames(String cluster, String view, int generation) {
     return "_rows-" + view + "-" + Integer.toUnsignedString(generation);
   }
 
+  /** The consumer group that maintains the view's indexes, if it has any. */
+  public String indexGroup() {
+    return prefix() + "indexes";
+  }
+
+  /** The namespace of the entries of all indexes, if the view has any. */
+  public String indexNamespace() {
+    return "_idx-" + view + "-" + Integer.toUnsignedString(generation);
+  }
+
   /** The namespace of the documents. */
   public String documentNamespace() {
     return "_view-" + view + "-" + Integer.toUnsignedString(generation);

@@ -6,17 +6,22 @@ import io.byssus.bench.engine.Conduct;
 import io.byssus.bench.engine.Contender;
 import io.byssus.bench.engine.Running;
 import io.byssus.bench.engine.Target;
+import io.byssus.bench.load.Operation;
 import io.byssus.bench.stage.OrderChanges;
 import io.byssus.bench.stage.OrderChanges.Shape;
 import io.byssus.bench.stage.Stage;
 import io.byssus.bench.stage.ViewCluster;
+import io.byssus.clustermap.Threads;
 import io.byssus.runtime.Await;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
 
 /** Materialised views: from changed rows until their documents can be read. */
 final class Views {
   private static final int CHANGES = 40_000;
+  private static final int READERS = 32;
   private static final Tables TO_ONE = new Tables("one", new Shape(CHANGES, 4_000, false));
   private static final Tables TO_MANY = new Tables("many", new Shape(CHANGES, 4_000, true));
   private static final Tables SMALL = new Tables("small", new Shape(CHANGES, 1, false));
@@ -73,7 +78,33 @@ final class Views {
             "views-to-many",
             "orders with their customer, three items and the items' products",
             TO_MANY,
-            4_000));
+            4_000),
+        new BenchCase(
+            "views-find",
+            "pages of 20 documents from an index of a view, through the dispatcher, "
+                + READERS
+                + " calls in flight",
+            "pages/s",
+            new Contender("a page of 20 from an index", () -> reads(stage.views().indexed()::find)),
+            List.of(
+                new Ceiling(
+                    new Contender(
+                        "MultiGet of the same 20 documents",
+                        () -> reads(stage.views().indexed()::multiGet)),
+                    Target.atLeast(0.4))),
+            new Conduct(4, 1, 1, true)));
+  }
+
+  /** Repeats a blocking read on several threads. */
+  private static Running reads(Runnable read) {
+    ExecutorService threads = Threads.pool("bench-reader", READERS, READERS);
+    Operation operation =
+        done -> {
+          var unused =
+              CompletableFuture.runAsync(read, threads)
+                  .whenComplete((nothing, failure) -> done.accept(failure));
+        };
+    return Running.of(new Loads(operation, 1, READERS, () -> {}), threads::shutdownNow);
   }
 
   private BenchCase againstStreams(String name, String what, Tables tables, int perCore) {

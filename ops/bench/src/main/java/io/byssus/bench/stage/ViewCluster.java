@@ -64,6 +64,7 @@ public final class ViewCluster implements AutoCloseable {
   private final CapturedDatabase database;
   private final Map<String, OrderChanges> views = new HashMap<>();
   private Closing joins = new Closing();
+  private IndexedCustomers indexed;
 
   private ViewCluster(ReplayerCluster cluster, CapturedDatabase database) {
     this.cluster = cluster;
@@ -107,6 +108,14 @@ public final class ViewCluster implements AutoCloseable {
     int source =
         cluster.client().definitions().get("ChangeSource", "bench").generations().get(0).number();
     return loaded(name, "bench.changes.bench." + source + ".bench." + name + "_", true, shape);
+  }
+
+  /** A view with an index, which the first call creates. */
+  public IndexedCustomers indexed() throws Exception {
+    if (indexed == null) {
+      indexed = new IndexedCustomers(cluster, database);
+    }
+    return indexed;
   }
 
   /** Has Kafka Streams' own join keep them, with a sink that writes as a view's does. */

@@ -19,7 +19,7 @@ public final class RecordJson {
   private RecordJson() {}
 
   /** The two parts of a key. */
-  static ObjectNode key(Key key) {
+  public static ObjectNode key(Key key) {
     ObjectNode object = JsonNodeFactory.instance.objectNode();
     BytesJson.put(object, "partition_key", key.partitionKey());
     BytesJson.put(object, "sort_key", key.sortKey());

@@ -14,6 +14,7 @@ import picocli.CommandLine.Command;
     subcommands = {
       ViewsGetCommand.class,
       ViewsScanCommand.class,
+      ViewsFindCommand.class,
       ViewsWatchCommand.class,
       ViewsFreshnessCommand.class,
       ViewsVerifyCommand.class,

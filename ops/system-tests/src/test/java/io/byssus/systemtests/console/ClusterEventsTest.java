@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.client.ByssusClient;
+import io.byssus.client.IndexQuery;
 import io.byssus.client.Key;
 import io.byssus.client.Namespace;
 import io.byssus.client.admin.NamespaceSettings;
@@ -49,6 +50,7 @@ final class ClusterEventsTest {
         table: namespace.orders
         joins: [{name: buyer, from: customers, one: namespace.customers, by: customer}]
         document: {name: row.buyer.name}
+        indexes: [{name: buyers, by: name}]
       ---
       apiVersion: byssus/v1
       kind: Sink
@@ -230,6 +232,19 @@ final class ClusterEventsTest {
     BROWSER.awaitText(".source-row", "namespace.customers c-7", "9007199254740993", HTML);
     BROWSER.awaitCount("#injected", 0);
     BROWSER.screenshot("data-source-rows");
+
+    BROWSER.click("Query an index");
+    BROWSER.type("Index", "buyers");
+    BROWSER.type("Value", HTML);
+    BROWSER.await(
+        () ->
+            assertEquals(
+                1,
+                client.views().find("invoices", IndexQuery.of("buyers", HTML)).documents().size()));
+    BROWSER.click("Find");
+    BROWSER.awaitText("tr", "17", HTML);
+    BROWSER.awaitCount("#injected", 0);
+    BROWSER.screenshot("data-find");
 
     BROWSER.click("Live changes");
     BROWSER.awaitText(".badge", "Live");

@@ -26,8 +26,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Joins on unique, binary and collated keys, and with results, through real capture and a real
- * store.
+ * Joins on unique, binary and collated keys, joins with results, and indexes, through real capture
+ * and a real store.
  */
 @Tag("slow")
 final class JoinKeysTest {
@@ -109,9 +109,12 @@ final class JoinKeysTest {
           "INSERT INTO item SELECT UNHEX(MD5('a')), seq FROM seq_1_to_10500",
           "INSERT INTO item SELECT X'01', seq FROM seq_1_to_3");
       database.execute(BookedTrips.TABLES);
+      var indexed = new IndexedView(cluster, client, database);
       client
           .definitions()
           .apply(DEFINITIONS.formatted(database.port(), EmbeddedMariaDb.CAPTURE_USER));
+      indexed.apply("number");
+      indexed.checkFirstLoad();
       awaitEqual(client, database);
 
       awaitPart(client, "filtered", part -> part.error().contains("documents are omitted"));
@@ -126,6 +129,7 @@ final class JoinKeysTest {
           "UPDATE coupon SET code = 'WINTER'",
           "INSERT INTO invoice VALUES (X'ff00', 3, 'Wínter')",
           "INSERT INTO item VALUES (X'ff00', 5), (X'01', 4)");
+      indexed.change();
       cluster.processes().start(replayer);
       awaitEqual(client, database);
       awaitPart(
@@ -133,6 +137,7 @@ final class JoinKeysTest {
           "filtered",
           part -> (part.error() + part.warnings()).contains("documents are omitted"));
       var results = new ResultViews(cluster, client);
+      indexed.rebuild();
 
       database.execute("SET sql_log_bin = 0", "DELETE FROM shop.item WHERE n IN (2, 5)");
       long repair =
@@ -154,6 +159,7 @@ final class JoinKeysTest {
       BookedTrips.run(client, database);
 
       results.rebuild();
+      indexed.rollBack();
       database.execute("ALTER TABLE shop.coupon DROP percent");
       results.rollBack();
       awaitPart(client, "invoices", part -> part.error().contains("has no column percent"));
@@ -169,6 +175,7 @@ final class JoinKeysTest {
       String report = client.operations().await(check, now -> {}).result();
       assertTrue(report.contains("it is withheld") && !report.contains("SECRET"), report);
       results.awaitRemoved();
+      indexed.awaitRemoved();
     }
   }
 

@@ -63,11 +63,12 @@ public final class Orders implements AutoCloseable {
           revision: row.revision
           name: row.name
           latest: row.latest.map(o, o.id)
+        indexes: [%s]
       ---
       apiVersion: byssus/v1
       kind: View
       metadata: {name: accounts}
-      spec: {from: shop, table: shop.account, partitions: %d}
+      spec: {from: shop, table: shop.account, partitions: %d, indexes: [%s]}
       """;
 
   /** MariaDB's own answer for every document. */
@@ -146,7 +147,17 @@ public final class Orders implements AutoCloseable {
   }
 
   String definitions(int partitions) {
-    return sourceAndOrdersView(partitions) + OTHER_VIEWS.formatted(partitions, partitions);
+    return sourceAndOrdersView(partitions) + OTHER_VIEWS.formatted(partitions, "", partitions, "");
+  }
+
+  /** As {@link #definitions}, with an index on the customers and one on the accounts. */
+  String indexedDefinitions(int partitions) {
+    return sourceAndOrdersView(partitions)
+        + OTHER_VIEWS.formatted(
+            partitions,
+            "{name: named, by: name, orderBy: {revision: number}}",
+            partitions,
+            "{name: balances, orderBy: {balance: number}}");
   }
 
   /** The definitions of the change source {@code shop} and the view {@code orders}. */

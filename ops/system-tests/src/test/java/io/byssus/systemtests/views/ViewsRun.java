@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.ByssusClientException;
 import io.byssus.client.Consistency;
+import io.byssus.client.IndexQuery;
 import io.byssus.client.Key;
 import io.byssus.client.ReadOptions;
 import io.byssus.client.ScanAll;
@@ -28,6 +29,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -98,7 +100,7 @@ final class ViewsRun {
       OrderWriter writer =
           new OrderWriter(database, size.orders, size.perSecond, enough::get, seed.part(0));
       Future<Long> writing = threads.submit(writer);
-      client.definitions().apply(database.definitions(2));
+      client.definitions().apply(database.indexedDefinitions(2));
       kill(0, database, writer);
       int first = awaitServing(client, 0);
       Future<Long> reads = threads.submit(() -> watch(client));
@@ -110,7 +112,7 @@ final class ViewsRun {
             "a verification begins beside a rebuild",
             () -> {
               client.operations().start("verify", "View", "orders", Map.of("repair", "true"));
-              client.definitions().apply(database.definitions(3));
+              client.definitions().apply(database.indexedDefinitions(3));
               return true;
             });
         kill(2, database, writer);
@@ -126,6 +128,7 @@ final class ViewsRun {
       for (String view : VIEWS) {
         documents += compare(client, view, database.documents(view));
       }
+      compareIndexes(client, database);
       requireNothingLost(documents(client, "accounts"));
       ViewOperations.requireNoDifferenceFound(client);
       ViewOperations.check(cluster, client, database);
@@ -270,6 +273,36 @@ final class ViewsRun {
                 found.get(id),
                 () -> view + " " + id + " differs from MariaDB's answer"));
     return expected.size();
+  }
+
+  /** The views have reported that they are fresh, which includes their indexes. */
+  private static void compareIndexes(ByssusClient client, Orders database) throws Exception {
+    assertEquals(
+        ordered(database.documents("accounts"), "balance"),
+        IndexedView.findAll(client, "accounts", IndexQuery.of("balances")),
+        "the index of accounts differs from MariaDB's answer");
+    Map<String, Map<String, JsonNode>> byName = new TreeMap<>();
+    database
+        .documents("customers")
+        .forEach(
+            (id, customer) ->
+                byName
+                    .computeIfAbsent(customer.get("name").asText(), absent -> new TreeMap<>())
+                    .put(id, customer));
+    byName.forEach(
+        (name, customers) ->
+            assertEquals(
+                ordered(customers, "revision"),
+                IndexedView.findAll(client, "customers", IndexQuery.of("named", name)),
+                () -> "the index of customers differs from MariaDB's answer for " + name));
+  }
+
+  private static List<String> ordered(Map<String, JsonNode> documents, String field) {
+    return documents.keySet().stream()
+        .sorted(
+            Comparator.comparingLong((String id) -> documents.get(id).get(field).asLong())
+                .thenComparingLong(Long::parseLong))
+        .toList();
   }
 
   static Map<String, JsonNode> documents(ByssusClient client, String view) {

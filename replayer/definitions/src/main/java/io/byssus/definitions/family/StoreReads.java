@@ -1,5 +1,7 @@
 package io.byssus.definitions.family;
 
+import io.byssus.proto.kv.v1.MultiGetRequest;
+import io.byssus.proto.kv.v1.MultiGetResponse;
 import io.byssus.proto.kv.v1.MultiScanRequest;
 import io.byssus.proto.kv.v1.MultiScanResponse;
 import io.byssus.proto.kv.v1.ScanShardRequest;
@@ -9,6 +11,9 @@ import java.util.concurrent.CompletableFuture;
 
 /** Store reads for the services of families. A read is cancelled with the current gRPC call. */
 public interface StoreReads {
+  /** Reads several records. */
+  CompletableFuture<MultiGetResponse> multiGet(MultiGetRequest request);
+
   /** Reads a page of each of several partition keys. */
   CompletableFuture<MultiScanResponse> multiScan(MultiScanRequest request);
 

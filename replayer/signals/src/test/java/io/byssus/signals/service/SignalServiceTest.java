@@ -16,6 +16,8 @@ import io.byssus.model.ErrorCode;
 import io.byssus.proto.internal.v1.ClusterMap;
 import io.byssus.proto.internal.v1.ListStoredDefinitionsResponse;
 import io.byssus.proto.kv.v1.Key;
+import io.byssus.proto.kv.v1.MultiGetRequest;
+import io.byssus.proto.kv.v1.MultiGetResponse;
 import io.byssus.proto.kv.v1.MultiScanRequest;
 import io.byssus.proto.kv.v1.MultiScanResponse;
 import io.byssus.proto.kv.v1.NamespaceRecord;
@@ -58,6 +60,11 @@ final class SignalServiceTest {
   private static final class FakeReads implements StoreReads {
     private final TreeMap<String, String> records = new TreeMap<>();
     private String member = "{}";
+
+    @Override
+    public CompletableFuture<MultiGetResponse> multiGet(MultiGetRequest request) {
+      throw new AssertionError("queries only scan");
+    }
 
     @Override
     public CompletableFuture<MultiScanResponse> multiScan(MultiScanRequest request) {

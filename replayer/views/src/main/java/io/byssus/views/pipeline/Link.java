@@ -18,7 +18,7 @@ import java.util.Optional;
  * @param orderBy the column of the referring row by which those that refer to one row are ordered;
  *     empty: their primary key
  */
-record Link(
+public record Link(
     int number,
     int from,
     List<String> columns,
@@ -51,25 +51,30 @@ record Link(
   }
 
   /** What the sort keys of all references of this link begin with. */
-  String prefix() {
+  public String prefix() {
     return number + "/";
   }
 
   /** Greater than the sort keys of all references of this link. */
-  String end() {
+  public String end() {
     return number + "0";
   }
 
   /** Finds a row beside another, in the order of this link. */
-  String text(String order, RowKey key) {
+  public String text(String order, RowKey key) {
     return orderBy.isEmpty()
         ? prefix() + OrderedText.ofKey(key)
         : prefix() + order + OrderedText.END + OrderedText.ofKey(key);
   }
 
   /** The key that {@link #text} has. */
-  RowKey key(String text) {
+  public RowKey key(String text) {
     return OrderedText.toKey(text.substring(keyAt(text)));
+  }
+
+  /** Reads {@link Reference#text}. */
+  public Reference parse(String text) {
+    return new Reference(this, order(text), key(text));
   }
 
   /** The order that {@link #text} has. */

@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
  * texts by their bytes. Stored in the references of running views: other texts need new
  * generations.
  */
-final class OrderedText {
+public final class OrderedText {
   /** Between two parts; less than all that follows in either. */
   static final char END = '\0';
 
@@ -114,7 +114,8 @@ final class OrderedText {
         : text;
   }
 
-  private static String escaped(String text) {
+  /** A text without {@link #END}, in the same order. */
+  public static String escaped(String text) {
     return text.indexOf(END) < 0 && text.indexOf(ESCAPE) < 0
         ? text
         : text.replace("" + ESCAPE, ESCAPE + "1").replace("" + END, ESCAPE + "0");
@@ -163,7 +164,12 @@ final class OrderedText {
     return text.substring(0, cuts ? MOST_LETTERS - 1 : MOST_LETTERS);
   }
 
-  private static String ofNumber(BigDecimal number) {
+  /**
+   * A number, as a text that begins with 4, 5 or 6.
+   *
+   * @param number its decimal exponent must be between -4,000 and 4,000, both excluded
+   */
+  public static String ofNumber(BigDecimal number) {
     if (number.signum() == 0) {
       return ZERO;
     }

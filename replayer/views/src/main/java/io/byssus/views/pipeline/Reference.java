@@ -9,14 +9,14 @@ import io.byssus.tables.RowKey;
  * @param order where the referring row stands among those that refer to the same
  * @param target the key of the row that it refers to
  */
-record Reference(Link link, String order, RowKey target) {
+public record Reference(Link link, String order, RowKey target) {
   /** The row that it refers to. */
-  RowId row() {
+  public RowId row() {
     return new RowId(link.to(), target);
   }
 
   /** As it stands in a {@link MirroredRow}. */
-  String text() {
+  public String text() {
     return link.text(order, target);
   }
 }

@@ -23,10 +23,33 @@ import java.util.Set;
 public final class RowIndexer {
   private static final Optional<ByteString> PRESENT = Optional.of(ByteString.EMPTY);
 
-  private final ViewPlan plan;
+  private final Links links;
   private final RowStore store;
-  private final Notifications notifications;
-  private final int pageSize;
+  private final Optional<Joins> joins;
+
+  /** Determines the references that are stored for a row. */
+  public interface Links {
+    /** The references of a row. */
+    Set<Reference> references(int table, ByteString json);
+
+    /** Reads {@link Reference#text}. */
+    Reference reference(String text);
+  }
+
+  /** The references of a view's joins, which lead to the documents that must be notified. */
+  private record Joins(ViewPlan plan, Notifications notifications, int pageSize) implements Links {
+    @Override
+    public Set<Reference> references(int table, ByteString json) {
+      return plan.refers(table)
+          ? plan.references(table, JsonValues.readObject(json.toByteArray()))
+          : Set.of();
+    }
+
+    @Override
+    public Reference reference(String text) {
+      return plan.reference(text);
+    }
+  }
 
   /**
    * A changed row.
@@ -63,10 +86,16 @@ public final class RowIndexer {
    * @param pageSize of the rows that refer to a changed one, so many are followed at once
    */
   public RowIndexer(ViewPlan plan, RowStore store, Notifications notifications, int pageSize) {
-    this.plan = plan;
+    this.joins = Optional.of(new Joins(plan, notifications, pageSize));
+    this.links = joins.get();
     this.store = store;
-    this.notifications = notifications;
-    this.pageSize = pageSize;
+  }
+
+  /** An indexer that only maintains references, and notifies no documents. */
+  public RowIndexer(Links links, RowStore store) {
+    this.joins = Optional.empty();
+    this.links = links;
+    this.store = store;
   }
 
   /**
@@ -86,7 +115,7 @@ public final class RowIndexer {
   public void index(List<Changes> batches) {
     List<Move> moves = read(batches);
     store.write(writes(moves));
-    notifications.send(affected(moves));
+    joins.ifPresent(view -> view.notifications.send(affected(moves)));
     store.write(leftovers(moves));
   }
 
@@ -123,7 +152,7 @@ public final class RowIndexer {
             before.addAll(references(state.row().table(), found.row().row()));
             if (version >= first) {
               // An earlier attempt wrote it, and may not have notified them.
-              found.row().owed().forEach(text -> before.add(plan.reference(text)));
+              found.row().owed().forEach(text -> before.add(links.reference(text)));
             }
           });
       boolean settled = version < first && !skipped.containsKey(state.row());
@@ -156,7 +185,8 @@ public final class RowIndexer {
 
   /** The documents that show the rows, or did. */
   Affected affected(List<Move> moves) {
-    DocumentSearch search = new DocumentSearch(plan, store, pageSize);
+    Joins view = joins.orElseThrow();
+    DocumentSearch search = new DocumentSearch(view.plan, store, view.pageSize);
     for (Move move : moves) {
       if (!move.quiet || move.isDeleted()) {
         Set<Reference> references = new LinkedHashSet<>(move.now);
@@ -183,7 +213,7 @@ public final class RowIndexer {
   }
 
   private Optional<RowWrite> indexEntry(Move move, Optional<ByteString> value) {
-    return plan.layout().keyIndex()
+    return joins.isPresent() && joins.get().plan.layout().keyIndex()
         ? KeyIndex.entry(move.state.row(), move.state.version(), value)
         : Optional.empty();
   }
@@ -193,9 +223,7 @@ public final class RowIndexer {
   }
 
   private Set<Reference> references(int table, Optional<ByteString> json) {
-    return json.filter(row -> plan.refers(table))
-        .map(row -> plan.references(table, JsonValues.readObject(row.toByteArray())))
-        .orElse(Set.of());
+    return json.map(row -> links.references(table, row)).orElse(Set.of());
   }
 
   private static RowWrite write(Move move, Optional<ByteString> value) {

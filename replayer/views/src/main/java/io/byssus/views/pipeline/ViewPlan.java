@@ -217,7 +217,6 @@ public final class ViewPlan {
 
   /** Reads {@link Reference#text}. */
   Reference reference(String text) {
-    Link link = links.get(Integer.parseInt(text.substring(0, text.indexOf('/'))));
-    return new Reference(link, link.order(text), link.key(text));
+    return links.get(Integer.parseInt(text.substring(0, text.indexOf('/')))).parse(text);
   }
 }

@@ -59,6 +59,7 @@ public final class ViewRun implements GenerationRun {
   private final SourceDatabases databases;
   private final ReplayerContext context;
   private final ResultSink sink;
+  private final Optional<IndexRun> indexes;
   private final Meters meters;
   private final ViewProblems problems;
   private final ServiceLoop loop;
@@ -85,6 +86,10 @@ public final class ViewRun implements GenerationRun {
             Map.of(names.documents(), names.documentNamespace()),
             names.deadLetters(),
             context);
+    this.indexes =
+        spec.indexes().isEmpty()
+            ? Optional.empty()
+            : Optional.of(new IndexRun(names, spec.indexes(), context, () -> !isServed()));
     String number = Integer.toUnsignedString(names.generation());
     this.meters = new Meters(context.metrics(), "definition", names.view(), "generation", number);
     this.loop =
@@ -107,18 +112,19 @@ public final class ViewRun implements GenerationRun {
   /** Removes the generation's topics, groups and namespaces. */
   public static void remove(RunnableGeneration generation, ReplayerContext context) {
     ViewNames names = ViewInputs.names(generation, context);
-    List<DefinitionName> inputs =
-        ((ViewSpec) generation.spec()).tables().map(ViewTable::input).distinct().toList();
+    ViewSpec spec = (ViewSpec) generation.spec();
+    List<DefinitionName> inputs = spec.tables().map(ViewTable::input).distinct().toList();
     // Whether an input's rows expire is unknown here, because its generation may be gone.
     inputs.stream()
         .filter(TableInput::isDerived)
         .forEach(input -> TrackerRun.remove(ViewSource.copier(names, input), context));
-    List<String> groups = names.groups(inputs.stream().map(ViewSource::id));
-    StreamsRemoval.remove(
-        context,
-        names.application(),
-        groups,
-        List.of(names.documentNamespace(), names.rowNamespace()));
+    var groups = new ArrayList<>(names.groups(inputs.stream().map(ViewSource::id)));
+    var namespaces = new ArrayList<>(List.of(names.documentNamespace(), names.rowNamespace()));
+    if (!spec.indexes().isEmpty()) {
+      groups.add(names.indexGroup());
+      namespaces.add(names.indexNamespace());
+    }
+    StreamsRemoval.remove(context, names.application(), groups, namespaces);
   }
 
   private void registerMeters() {
@@ -176,8 +182,10 @@ public final class ViewRun implements GenerationRun {
           running.report(documents);
         });
     problems.report(documents);
-    report.addParts(documents).addAllParts(sink.parts()).setReady(sink.ready());
-    if (sink.complete().contains(names.documents())) {
+    boolean indexed = indexes.map(IndexRun::ready).orElse(true);
+    report.addParts(documents).addAllParts(sink.parts()).setReady(sink.ready() && indexed);
+    indexes.ifPresent(running -> report.addAllParts(running.parts()));
+    if (indexed && sink.complete().contains(names.documents())) {
       report.putNamespaces(names.view(), names.documentNamespace());
     }
     return report.build();
@@ -187,6 +195,7 @@ public final class ViewRun implements GenerationRun {
   public void close() {
     meters.close();
     loop.close();
+    indexes.ifPresent(IndexRun::close);
     sink.close();
   }
 
@@ -197,6 +206,7 @@ public final class ViewRun implements GenerationRun {
   private void run() {
     topics = context.kafka().topics(context.clusterName());
     storeLayout();
+    indexes.ifPresent(any -> NamespaceTarget.create(context.client(), names.indexNamespace()));
     refused = false;
     ViewInputs inputs = ViewInputs.of(generation, context);
     int partitions = inputs.partitions();

@@ -11,6 +11,7 @@ import io.byssus.proto.definitions.v1.Generation;
 import io.byssus.proto.internal.v1.ListStoredDefinitionsRequest;
 import io.byssus.views.spec.ViewSource;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** Determines whether the results of a generation expire, which never changes. Thread-safe. */
@@ -41,7 +42,8 @@ final class ExpiringInputs {
     return expires;
   }
 
-  private String yaml(DefinitionName input, int number) {
+  /** The text of a generation; empty if it was removed. Blocks. */
+  static Optional<String> yaml(ControlPlaneClient controlPlane, DefinitionName input, int number) {
     ListStoredDefinitionsRequest request =
         ListStoredDefinitionsRequest.newBuilder()
             .setKind(input.kind())
@@ -51,7 +53,11 @@ final class ExpiringInputs {
         .flatMap(definition -> definition.getGenerationsList().stream())
         .filter(generation -> generation.getNumber() == number)
         .findFirst()
-        .map(Generation::getYaml)
+        .map(Generation::getYaml);
+  }
+
+  private String yaml(DefinitionName input, int number) {
+    return yaml(controlPlane, input, number)
         .orElseThrow(
             () ->
                 new ByssusException(

@@ -13,12 +13,14 @@ import io.byssus.runtime.kafka.Topics;
 import io.byssus.tables.TableInput;
 import io.byssus.tables.TableName;
 import io.byssus.tables.TopicClock;
+import io.byssus.tables.TopicClock.Stage;
 import io.byssus.tables.ViewNames;
 import io.byssus.views.spec.ViewSource;
 import io.byssus.views.spec.ViewSpec;
 import io.byssus.views.spec.ViewTable;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +36,7 @@ final class ViewProgress {
   private final KafkaClients kafka;
   private final Clock clock;
   private final List<ViewSource> sources;
+  private final boolean indexed;
 
   /**
    * Finds the generation of a view that serves.
@@ -62,6 +65,7 @@ final class ViewProgress {
     this.clock = clock;
     var names = new ViewNames(cluster, view, generation.getNumber());
     this.sources = ViewSource.of(names, spec, inputs, expiring::expires);
+    this.indexed = !spec.indexes().isEmpty();
   }
 
   /**
@@ -153,7 +157,12 @@ final class ViewProgress {
   }
 
   private TopicClock clock(ViewSource source, Map<TopicPartition, Long> first) {
-    return new TopicClock(topics, kafka, clock, source.stages(this::partitions), first);
+    List<Stage> stages = new ArrayList<>(source.stages(this::partitions));
+    if (indexed) {
+      ViewNames view = source.view();
+      stages.add(new Stage(view.indexGroup(), partitions(view.topics().topic(view.documents()))));
+    }
+    return new TopicClock(topics, kafka, clock, stages, first);
   }
 
   private List<TopicPartition> partitions(String topic) {

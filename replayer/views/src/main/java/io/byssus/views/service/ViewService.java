@@ -1,6 +1,7 @@
 package io.byssus.views.service;
 
 import io.byssus.clustermap.Threads;
+import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.family.DispatcherContext;
 import io.byssus.definitions.family.StoredGenerations;
 import io.byssus.model.ByssusException;
@@ -11,6 +12,8 @@ import io.byssus.proto.changes.v1.SubscribeRequest;
 import io.byssus.proto.changes.v1.SubscribeResponse;
 import io.byssus.proto.views.v1.AwaitChangesRequest;
 import io.byssus.proto.views.v1.AwaitChangesResponse;
+import io.byssus.proto.views.v1.FindRequest;
+import io.byssus.proto.views.v1.FindResponse;
 import io.byssus.proto.views.v1.GetFreshnessRequest;
 import io.byssus.proto.views.v1.GetFreshnessResponse;
 import io.byssus.proto.views.v1.ViewServiceGrpc;
@@ -20,6 +23,9 @@ import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.tables.ViewNames;
 import io.byssus.tables.subscriptions.SubscriptionHost;
+import io.byssus.views.index.IndexQuery;
+import io.byssus.views.index.IndexSearch;
+import io.byssus.views.index.IndexedGenerations;
 import io.byssus.views.spec.ViewSource;
 import io.byssus.views.spec.ViewSpec;
 import io.grpc.BindableService;
@@ -37,13 +43,14 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.InterruptException;
 
-/** Tells how far views are, and streams their documents. */
+/** Reports the progress of views, streams their documents, and queries their indexes. */
 public final class ViewService implements BindableService, AutoCloseable {
   private static final int MAX_CHANGES = 1_000;
 
   /** Each waits on a thread of its own. */
   private static final int MOST_CALLS = 32;
 
+  private static final int MAX_WAITING_LOOKUPS = 256;
   private static final long USUAL_WAIT_SECONDS = 10;
   private static final long FRESHNESS_WAIT_SECONDS = 3;
 
@@ -53,6 +60,9 @@ public final class ViewService implements BindableService, AutoCloseable {
   private final Supplier<String> cluster;
   private final SubscriptionHost subscriptions;
   private final ExecutorService threads = Threads.pool("view-progress", MOST_CALLS, 0);
+  private final ExecutorService lookups = Threads.pool("view-lookups", 2, MAX_WAITING_LOOKUPS);
+  private final IndexedGenerations indexed;
+  private final IndexSearch search;
   private volatile boolean closed;
 
   // Guarded by this; most dispatchers are never asked.
@@ -65,6 +75,15 @@ public final class ViewService implements BindableService, AutoCloseable {
     this.expiring = new ExpiringInputs(context.controlPlane());
     this.cluster = context::clusterName;
     this.subscriptions = SubscriptionHost.of(context);
+    this.indexed =
+        new IndexedGenerations(
+            context.map(),
+            views::find,
+            (view, number) ->
+                ExpiringInputs.yaml(
+                    context.controlPlane(), new DefinitionName(ViewSpec.NAME, view), number),
+            lookups);
+    this.search = new IndexSearch(context.reads());
   }
 
   @Override
@@ -72,6 +91,7 @@ public final class ViewService implements BindableService, AutoCloseable {
     return Rpcs.of(ViewServiceGrpc.getServiceDescriptor())
         .async(ViewServiceGrpc.getAwaitChangesMethod(), this::awaitChanges)
         .async(ViewServiceGrpc.getGetFreshnessMethod(), this::getFreshness)
+        .async(ViewServiceGrpc.getFindMethod(), this::find)
         .serverStream(ViewServiceGrpc.getWatchDocumentsMethod(), this::watchDocuments)
         .build();
   }
@@ -120,6 +140,15 @@ public final class ViewService implements BindableService, AutoCloseable {
           }
           return answer.build();
         });
+  }
+
+  private CompletableFuture<FindResponse> find(FindRequest request) {
+    IndexQuery query = IndexQuery.of(request);
+    return indexed
+        .find(request.getView(), query.generation())
+        .thenComposeAsync(
+            generation -> search.find(query, generation),
+            Context.current().fixedContextExecutor(Runnable::run));
   }
 
   private void watchDocuments(
@@ -191,6 +220,7 @@ public final class ViewService implements BindableService, AutoCloseable {
   public synchronized void close() {
     closed = true;
     threads.shutdownNow();
+    lookups.shutdownNow();
     if (topics != null) {
       topics.close();
     }

@@ -17,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -29,6 +30,7 @@ import java.util.stream.Stream;
  *     such; empty: the row with all that is joined
  * @param function a class that makes the document, in place of {@code document}
  * @param partitions among how many partitions the documents are divided
+ * @param indexes the indexes on the documents
  */
 public record ViewSpec(
     ViewTable root,
@@ -36,7 +38,8 @@ public record ViewSpec(
     List<ViewJoin> joins,
     Map<String, Object> document,
     Optional<String> function,
-    int partitions)
+    int partitions,
+    List<ViewIndex> indexes)
     implements DerivedTable {
   /** The name of the kind. */
   public static final String NAME = SinkSpec.VIEW;
@@ -44,11 +47,24 @@ public record ViewSpec(
   /** Its kind. */
   public static final DefinitionKind<ViewSpec> KIND = checked(TableCheck.NONE);
 
+  private static final Pattern IDENTIFIERS = Pattern.compile("[\\w.]+");
   private static final int USUAL_PARTITIONS = 4;
   private static final int MOST_PARTITIONS = 256;
 
   public ViewSpec {
     joins = List.copyOf(joins);
+    indexes = List.copyOf(indexes);
+  }
+
+  /** A view without indexes. */
+  public ViewSpec(
+      ViewTable root,
+      String where,
+      List<ViewJoin> joins,
+      Map<String, Object> document,
+      Optional<String> function,
+      int partitions) {
+    this(root, where, joins, document, function, partitions, List.of());
   }
 
   /** The kind whose definitions are also checked by what their tables are like. */
@@ -107,7 +123,27 @@ public record ViewSpec(
               .about(
                   "the number of Kafka partitions over which the documents are distributed; if you"
                       + " change it, all documents are computed again")
-              .orElse(USUAL_PARTITIONS));
+              .orElse(USUAL_PARTITIONS),
+          ViewIndex.readAll(
+              spec,
+              field ->
+                  function.isPresent()
+                      ? Optional.empty()
+                      : fieldProblem(field, document, root, joins)));
+    }
+
+    /** Finds an indexed field that no document can have, as far as that is known. */
+    private Optional<String> fieldProblem(
+        String field, Map<String, Object> document, ViewTable root, List<ViewJoin> joins) {
+      if (!document.isEmpty()) {
+        return document.containsKey(ViewIndex.path(field).get(0))
+            ? Optional.empty()
+            : Optional.of("the document has no field " + field + "; it has " + document.keySet());
+      }
+      String expression = "row." + field;
+      return IDENTIFIERS.matcher(field).matches() && RowExpression.problem(expression).isEmpty()
+          ? check.problem(expression, root, joins)
+          : Optional.empty();
     }
 
     private static ViewTable readRoot(Section spec) {
@@ -144,6 +180,9 @@ public record ViewSpec(
           .filter(join -> join.table().isDerived())
           .map(join -> (join.many() ? "many: " : "one: ") + join.table().table())
           .forEach(setting -> formats.put(setting, TableInput.FORMAT));
+      if (!spec.indexes().isEmpty()) {
+        formats.put("indexes", TableInput.FORMAT);
+      }
       return formats;
     }
 

@@ -1,0 +1,93 @@
+package io.byssus.views.index;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.core.JsonToken;
+import io.byssus.tables.RowKey;
+import io.byssus.views.pipeline.Link;
+import io.byssus.views.pipeline.Reference;
+import io.byssus.views.pipeline.RowId;
+import io.byssus.views.spec.ViewIndex;
+import io.byssus.views.spec.ViewIndex.Order;
+import io.byssus.views.spec.ViewIndex.Type;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The entries of one index. An entry is a {@link Reference} from a document to the text of its
+ * {@code by} field, so the entries with the same text are the records of one partition key. Their
+ * sort keys consist of the ordered value and the document's key.
+ */
+final class DocumentIndex {
+  /** The limit for both fields together. With escapes and the document's key, an entry fits. */
+  static final int MAX_BYTES = 1_024;
+
+  // Documents that are left out have entries under these keys, which no value has. They are
+  // therefore counted exactly, also after restarts and corrections.
+  static final RowKey MISTYPED = new RowKey("omitted", "mistyped");
+  static final RowKey OVERSIZED = new RowKey("omitted", "oversized");
+
+  private static final Optional<FieldValue> CONSTANT =
+      Optional.of(new FieldValue(JsonToken.VALUE_STRING, ""));
+
+  private final ViewIndex spec;
+  private final Link link;
+  private final Optional<List<String>> by;
+  private final Optional<List<String>> orderBy;
+
+  /**
+   * @param number the position in the view's list of indexes
+   */
+  DocumentIndex(int number, ViewIndex spec) {
+    this.spec = spec;
+    Optional<String> ordered = spec.orderBy().map(Order::field);
+    this.link = new Link(number, IndexPlan.DOCUMENTS, List.of(), List.of(), number + 1, ordered);
+    this.by = spec.by().map(ViewIndex::path);
+    this.orderBy = ordered.map(ViewIndex::path);
+  }
+
+  ViewIndex spec() {
+    return spec;
+  }
+
+  Link link() {
+    return link;
+  }
+
+  /** The key under which the entries for a text of {@code by} are stored. */
+  static RowKey target(String by) {
+    return new RowKey(by, "");
+  }
+
+  RowId row(RowKey target) {
+    return new RowId(link.to(), target);
+  }
+
+  /** The entry of a document; empty if an indexed field is missing or null. */
+  Optional<Reference> entry(byte[] document) {
+    Optional<FieldValue> group = by.isEmpty() ? CONSTANT : FieldValue.read(document, by.get());
+    Optional<FieldValue> value =
+        orderBy.isEmpty() ? CONSTANT : FieldValue.read(document, orderBy.get());
+    return group.isEmpty() || value.isEmpty()
+        ? Optional.empty()
+        : Optional.of(entry(group.get(), value.get()));
+  }
+
+  private Reference entry(FieldValue group, FieldValue value) {
+    if (bytes(group.text()) + bytes(value.text()) > MAX_BYTES) {
+      return new Reference(link, "", OVERSIZED);
+    }
+    Type type = spec.orderBy().map(Order::type).orElse(Type.TEXT);
+    boolean fits =
+        group.isScalar()
+            && value.isScalar()
+            && (type != Type.TEXT || value.token() == JsonToken.VALUE_STRING);
+    Optional<String> order = fits ? IndexOrder.encode(type, value.text()) : Optional.empty();
+    return new Reference(
+        link, order.orElse(""), order.isPresent() ? target(group.text()) : MISTYPED);
+  }
+
+  static int bytes(String text) {
+    return text.getBytes(UTF_8).length;
+  }
+}

@@ -1,0 +1,113 @@
+package io.byssus.views.index;
+
+import com.google.protobuf.ByteString;
+import io.byssus.expressions.JsonValues;
+import io.byssus.tables.RowKey;
+import io.byssus.views.pipeline.Reference;
+import io.byssus.views.pipeline.RowId;
+import io.byssus.views.pipeline.RowIndexer;
+import io.byssus.views.pipeline.RowState;
+import io.byssus.views.pipeline.RowStore;
+import io.byssus.views.pipeline.RowStore.Referring;
+import io.byssus.views.spec.ViewIndex;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
+
+/**
+ * The indexes of a view, as a {@link RowIndexer} maintains them. The row that is mirrored for a
+ * document only lists the document's entries.
+ */
+public final class IndexPlan implements RowIndexer.Links {
+  /** The table number of the mirrored rows. The indexes have the following numbers. */
+  static final int DOCUMENTS = 0;
+
+  private static final String ENTRIES = "entries";
+  private static final int MAX_COUNTED = 1_000;
+
+  private final List<DocumentIndex> indexes;
+
+  /** Plans the indexes of a view. */
+  public IndexPlan(List<ViewIndex> specs) {
+    indexes =
+        IntStream.range(0, specs.size()).mapToObj(i -> new DocumentIndex(i, specs.get(i))).toList();
+  }
+
+  List<DocumentIndex> indexes() {
+    return indexes;
+  }
+
+  /**
+   * The row to mirror for a state of a document.
+   *
+   * @param document empty if it was deleted
+   */
+  public RowState row(RowKey key, long version, Optional<ByteString> document) {
+    return new RowState(new RowId(DOCUMENTS, key), version, document.map(this::entries));
+  }
+
+  private ByteString entries(ByteString document) {
+    byte[] json = document.toByteArray();
+    List<String> entries =
+        indexes.stream().flatMap(index -> index.entry(json).stream()).map(Reference::text).toList();
+    return ByteString.copyFrom(JsonValues.write(Map.of(ENTRIES, entries)));
+  }
+
+  @Override
+  public Set<Reference> references(int table, ByteString json) {
+    Set<Reference> references = new LinkedHashSet<>();
+    for (Object entry : (List<?>) JsonValues.readObject(json.toByteArray()).get(ENTRIES)) {
+      references.add(reference((String) entry));
+    }
+    return references;
+  }
+
+  @Override
+  public Reference reference(String text) {
+    return indexes.get(Integer.parseInt(text.substring(0, text.indexOf('/')))).link().parse(text);
+  }
+
+  /** Counts the documents that are currently left out for a mistyped or oversized field. */
+  public List<String> warnings(RowStore store) {
+    List<Referring> scans = new ArrayList<>();
+    for (DocumentIndex index : indexes) {
+      for (RowKey omitted : List.of(DocumentIndex.MISTYPED, DocumentIndex.OVERSIZED)) {
+        scans.add(new Referring(index.row(omitted), index.link(), "", false, MAX_COUNTED + 1));
+      }
+    }
+    List<List<String>> found = store.referring(scans);
+    return IntStream.range(0, scans.size())
+        .filter(i -> !found.get(i).isEmpty())
+        .mapToObj(i -> warning(scans.get(i), found.get(i)))
+        .toList();
+  }
+
+  private String warning(Referring scan, List<String> entries) {
+    ViewIndex index = indexes.get(scan.link().number()).spec();
+    RowKey first = scan.link().key(entries.get(0));
+    List<String> rules = new ArrayList<>();
+    if (scan.target().key().equals(DocumentIndex.OVERSIZED)) {
+      rules.add("the indexed fields may have at most 1 KiB together");
+    } else {
+      index.by().ifPresent(by -> rules.add(by + " must be text, a number or a boolean"));
+      index
+          .orderBy()
+          .ifPresent(by -> rules.add(by.field() + " must be " + IndexOrder.describe(by.type())));
+    }
+    return String.format(
+        Locale.ROOT,
+        "index %s omits %s%,d %s document%s (first key: %s): %s",
+        index.name(),
+        entries.size() > MAX_COUNTED ? "more than " : "",
+        Math.min(entries.size(), MAX_COUNTED),
+        scan.target().key().sortKey(),
+        entries.size() == 1 ? "" : "s",
+        first.partitionKey() + (first.sortKey().isEmpty() ? "" : "/" + first.sortKey()),
+        String.join(", and ", rules));
+  }
+}

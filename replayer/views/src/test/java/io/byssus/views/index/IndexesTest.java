@@ -1,0 +1,199 @@
+package io.byssus.views.index;
+
+import static io.byssus.views.index.MemoryIndex.query;
+import static io.byssus.views.index.MemoryIndex.spec;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.byssus.clustermap.ClusterImage;
+import io.byssus.model.ByssusException;
+import io.byssus.model.ErrorCode;
+import io.byssus.proto.definitions.v1.Generation;
+import io.byssus.proto.definitions.v1.GenerationState;
+import io.byssus.proto.internal.v1.ClusterMap;
+import io.byssus.proto.internal.v1.NamespaceEntry;
+import io.byssus.proto.kv.v1.Consistency;
+import io.byssus.proto.kv.v1.MultiGetRequest;
+import io.byssus.proto.kv.v1.MultiGetResponse;
+import io.byssus.proto.views.v1.FindRequest;
+import io.byssus.runtime.config.ConfigException;
+import io.byssus.tables.RowKey;
+import io.byssus.views.pipeline.RowId;
+import io.byssus.views.spec.ViewSpec;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class IndexesTest {
+  private static final String INDEXES =
+      "[{name: n, by: g, orderBy: {v: number}}, {name: g, by: g}, {name: t, orderBy: {t: time}},"
+          + " {name: s, orderBy: {s: text}}]";
+
+  private final MemoryIndex index = new MemoryIndex(INDEXES);
+
+  @Test
+  void onlyViewsWithIndexesNeedTheNewFormat() {
+    assertEquals(Map.of("indexes", 4), ViewSpec.KIND.settingFormats(spec("indexes: " + INDEXES)));
+    assertEquals(Map.of(), ViewSpec.KIND.settingFormats(spec("indexes: []")));
+    assertEquals(spec("partitions: 4"), spec("indexes: []"));
+  }
+
+  @Test
+  void invalidIndexesAreRefused() {
+    refused("indexes: [{name: a}]", "needs 'by', 'orderBy' or both");
+    refused("indexes: [{by: a}]", "name: missing");
+    refused("indexes: [{name: a, by: a}, {name: a, by: b}]", "two indexes are named a");
+    refused("indexes: [{name: a, by: a..b}]", "is not a field");
+    refused("indexes: [{name: a, orderBy: {a: int}}]", "number, text or time");
+    refused("indexes: [{name: a, orderBy: {a: text, b: text}}]", "one field with its type");
+    refused("indexes: [" + "{name: a, by: a},".repeat(6) + "]", "at most 5 indexes");
+    refused("document: {a: row.a}, indexes: [{name: a, by: b}]", "the document has no field b");
+  }
+
+  private static void refused(String settings, String expected) {
+    String problems =
+        assertThrows(ConfigException.class, () -> spec(settings)).problems().toString();
+    assertTrue(problems.contains(expected), problems);
+  }
+
+  @Test
+  void invalidDatesAndEpochMillisecondsAreOrderedAmongTimes() {
+    List<String> times =
+        List.of(
+            "\"0000-00-00T00:00:00Z\"",
+            "-1",
+            "\"1970-01-01\"",
+            "1",
+            "\"2021-01-31T23:59:59.999999\"",
+            "\"2021-02-00\"",
+            "\"1612137600000\"",
+            "\"2021-02-01 00:00:00.000001\"",
+            "\"2021-02-31\"",
+            "\"2021-03-01T00:00:00Z\"",
+            "\"+10000-01-01T00:00:00Z\"");
+    for (int i = 0; i < times.size(); i++) {
+      index.put(times.size() - i, "{\"t\":" + times.get(i) + "}");
+    }
+    assertEquals(ids(times.size()), index.find(query("t").setReverse(true)));
+    assertEquals(
+        List.of("5"), index.find(query("t").setFrom("2021-02-01").setThrough("2021-02-01")));
+  }
+
+  @Test
+  void omittedDocumentsAreCountedUntilTheyAreCorrected() {
+    index.put(1, "{\"g\":\"a\",\"v\":\"many\"}");
+    index.put(2, "{\"g\":\"a\",\"v\":[1]}");
+    index.put(3, "{\"g\":\"a\",\"v\":null}");
+    index.put(4, "{\"s\":\"" + "é".repeat(513) + "\"}");
+    index.put(5, "{\"t\":\"yesterday\"}");
+    index.put(6, "{\"s\":\"\\ud800\"}");
+    assertEquals(
+        List.of(
+            "index n omits 2 mistyped documents (first key: 1)",
+            "index t omits 1 mistyped document (first key: 5)",
+            "index s omits 1 mistyped document (first key: 6)",
+            "index s omits 1 oversized document (first key: 4)"),
+        index.plan.warnings(index).stream().map(text -> text.replaceAll("\\): .*", ")")).toList());
+    assertEquals(List.of(), index.find(query("n").setBy("a")));
+    IntStream.rangeClosed(1, 6).forEach(id -> index.put(id, id < 3 ? null : "{}"));
+    assertEquals(List.of(), index.plan.warnings(index));
+  }
+
+  @Test
+  void theLongestKeyAndValueFitIntoAnEntry() {
+    String key = "k".repeat(RowId.MOST_KEY_BYTES);
+    index.put(new RowKey(key, ""), "{\"s\":\"" + "\\u0000".repeat(1_024) + "\"}");
+    assertEquals(List.of(key), index.find(query("s")));
+  }
+
+  @Test
+  void documentsThatDoNotFitIntoOneResponseFollowInLaterPages() {
+    String large = "{\"g\":true,\"text\":\"" + "x".repeat(1_000_000) + "\"}";
+    IntStream.rangeClosed(1, 8).forEach(id -> index.put(id, large));
+    assertEquals(ids(8), index.find(query("g").setBy("true")));
+  }
+
+  @Test
+  void anEmptyPageCountsTowardsTheQuotaAndTheReadDefaultsApply() {
+    List<MultiGetRequest> charged = new ArrayList<>();
+    var metered =
+        new MemoryIndex(INDEXES) {
+          @Override
+          public CompletableFuture<MultiGetResponse> multiGet(MultiGetRequest request) {
+            charged.add(request);
+            return super.multiGet(request);
+          }
+        };
+    NamespaceEntry.Builder namespace = NamespaceEntry.newBuilder();
+    namespace.getQuotaBuilder().setUnitsPerSecond(1);
+    namespace.getReadDefaultsBuilder().setConsistency(Consistency.LINEARIZABLE);
+    assertEquals(0, metered.page(query("s"), namespace.build()).join().getDocumentsCount());
+    assertEquals("_view-v-7", charged.get(0).getNamespace());
+    assertEquals(Consistency.LINEARIZABLE, charged.get(0).getOptions().getConsistency());
+  }
+
+  @Test
+  void mistakesInQueriesAreNamed() {
+    index.put(1, "{\"g\":\"a\",\"v\":1}");
+    index.put(2, "{\"g\":\"a\",\"v\":2}");
+    String token = index.page(query("n").setBy("a").setLimit(1)).join().getNextPageToken();
+    assertEquals(
+        Optional.of(7),
+        IndexQuery.of(query("n").setBy("a").setPageToken(token).build()).generation());
+    invalid(query("x"), "whose serving generation has [n, g, t, s]");
+    invalid(query("n"), "by is missing; index n needs a value of g");
+    invalid(query("t").setBy(""), "by is not allowed");
+    invalid(query("g").setBy("a").setTo("1"), "to is not allowed");
+    invalid(query("n").setBy("a").setFrom("ten"), "ordered by v, which is a number");
+    invalid(query("t").setAfter("2026-13-01"), "ordered by t, which is a time");
+    invalid(query("s").setLimit(1_001), "the limit is 1000");
+    invalid(query("s").setFrom("x".repeat(1_025)), "the limit is 1024");
+    invalid(query("s").setPageToken("?"), "does not belong to this query");
+    invalid(query("n").setBy("b").setPageToken(token), "does not belong to this query");
+    invalid(query("n").setBy("a").setReverse(true).setPageToken(token), "does not belong");
+  }
+
+  private void invalid(FindRequest.Builder request, String expected) {
+    ByssusException error = assertThrows(ByssusException.class, () -> index.page(request).join());
+    assertEquals(ErrorCode.INVALID_REQUEST, error.code());
+    assertTrue(error.getMessage().contains(expected), error::getMessage);
+  }
+
+  @Test
+  void aTokenKeepsItsGenerationUntilThatIsRemoved() {
+    ClusterMap.Builder map = ClusterMap.newBuilder();
+    map.addNamespacesBuilder().getRulesBuilder().setNamespaceId(1).setName("_view-v-7");
+    map.addNamespacesBuilder()
+        .setServedAs("v")
+        .getRulesBuilder()
+        .setNamespaceId(2)
+        .setName("_view-v-8");
+    var generations =
+        new IndexedGenerations(
+            () -> ClusterImage.of(map.build()),
+            view -> Generation.newBuilder().setState(GenerationState.BUILDING).build(),
+            (view, number) -> Optional.of(MemoryIndex.yaml("indexes: " + INDEXES)),
+            Runnable::run);
+    assertEquals(8, generations.find("v", Optional.empty()).join().names().generation());
+    assertEquals(7, generations.find("v", Optional.of(7)).join().names().generation());
+    map.removeNamespaces(0);
+    assertEquals(ErrorCode.GENERATION_NOT_KEPT, code(generations.find("v", Optional.of(7))));
+    assertEquals(ErrorCode.NAMESPACE_NOT_FOUND, code(generations.find("new", Optional.empty())));
+  }
+
+  private static ErrorCode code(CompletableFuture<?> failed) {
+    Throwable cause = assertThrows(CompletionException.class, failed::join).getCause();
+    return assertInstanceOf(ByssusException.class, cause).code();
+  }
+
+  private static List<String> ids(int count) {
+    return IntStream.rangeClosed(1, count).mapToObj(String::valueOf).toList();
+  }
+}
