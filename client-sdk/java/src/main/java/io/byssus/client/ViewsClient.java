@@ -2,7 +2,6 @@ package io.byssus.client;
 
 import io.byssus.client.changes.ChangeOptions;
 import io.byssus.client.changes.DatabaseChange;
-import io.byssus.client.views.IndexPage;
 import io.byssus.client.views.SourceFreshness;
 import io.byssus.proto.changes.v1.SubscriptionStart;
 import io.byssus.proto.views.v1.AwaitChangesRequest;

@@ -31,8 +31,8 @@ public final class IndexedCustomers {
         Statement statement = connection.createStatement()) {
       statement.executeUpdate(
           ("CREATE TABLE bench.indexed (id INT PRIMARY KEY, spent DECIMAL(10, 2)) SELECT seq AS id,"
-               + " REPEAT('n', 150) AS note, CONCAT('c', seq MOD %d) AS country, seq DIV %d AS"
-               + " spent FROM bench.seq_0_to_%d")
+                  + " REPEAT('n', 150) AS note, CONCAT('c', seq MOD %d) AS country, seq DIV %d AS"
+                  + " spent FROM bench.seq_0_to_%d")
               .formatted(COUNTRIES, COUNTRIES, COUNTRIES * PER_COUNTRY - 1));
     }
     client.definitions().apply(CapturingCluster.source(cluster, database));

@@ -34,7 +34,7 @@ final class IndexOrder {
       Pattern.compile("(?<minus>-)?(?<hour>\\d{2,3})" + SECONDS_AND_ZONE);
   private static final Pattern EPOCH_MILLIS = Pattern.compile("-?\\d{1,18}");
 
-  /** In PostgreSQL's order, around the texts of finite numbers. */
+  /** In the order that captured tables use, around the texts of finite numbers. */
   private static final Map<String, String> NOT_FINITE =
       Map.of("-Infinity", "3", "Infinity", "7", "NaN", "8");
 
@@ -124,7 +124,7 @@ final class IndexOrder {
         seconds.remainder(BigDecimal.ONE));
   }
 
-  /** Does not use a calendar, because MySQL stores dates such as 2021-02-00 and 2021-02-31. */
+  /** Does not use a calendar, because tables can hold dates such as 2021-02-00 and 2021-02-31. */
   private static String date(long year, int month, int day, long secondOfDay, BigDecimal seconds) {
     long whole = ((year * 13 + month) * 32 + day) * 86_400 + secondOfDay;
     return WITH_DATE + OrderedText.ofNumber(seconds.add(BigDecimal.valueOf(whole)));

@@ -201,7 +201,6 @@ final class IndexModel {
   private final class Indexer implements RowStore {
     private final Deque<Runnable> steps = new ArrayDeque<>();
 
-    @SuppressWarnings("ReferenceEquality")
     void step() {
       if (!steps.isEmpty()) {
         steps.remove().run();

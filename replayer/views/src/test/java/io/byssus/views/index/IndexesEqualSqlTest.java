@@ -69,7 +69,8 @@ class IndexesEqualSqlTest {
 
   private void run(Connection duck, Seed seed) throws SQLException {
     random = new Random(seed.random().nextLong());
-    Column column = Column.values()[Math.floorMod(seed.value(), Column.values().length)];
+    Column column =
+        List.of(Column.values()).get(Math.floorMod(seed.value(), Column.values().length));
     var index =
         new MemoryIndex(
             "[{name: both, by: g, orderBy: {n.v: %s}}, {name: all, orderBy: {n.v: %s}},"

@@ -79,6 +79,16 @@ class CatalogCheckTest {
   }
 
   @Test
+  void anIndexOnAColumnThatIsNotThereIsRefused() {
+    String indexed = "{name: buyer, one: shop.customers, by: customer_id}\n  indexes: ";
+    read(indexed + "[{name: a, by: buyer.name, orderBy: {id: number}}]");
+    ConfigException refused =
+        assertThrows(ConfigException.class, () -> read(indexed + "[{name: a, by: buyer.nam}]"));
+    String problem = refused.problems().get(0).text();
+    assertTrue(problem.matches("spec.indexes\\[0].by: .*did you mean name.*"), problem);
+  }
+
+  @Test
   void eachProblemIsNamedWithItsLineAndANextStep() {
     problems(
         List.of(

@@ -1,6 +1,5 @@
-package io.byssus.client.views;
+package io.byssus.client;
 
-import io.byssus.client.Key;
 import java.util.List;
 import java.util.Optional;
 
