@@ -28,6 +28,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.function.Executable;
 
 /**
  * A view with indexes through its life cycle. The steps are separate, so that its generations are
@@ -127,10 +128,13 @@ final class IndexedView {
 
   void awaitRemoved() {
     await().until(() -> !hasIndexNamespace());
-    var refused =
-        assertThrows(
-            RefusedException.class, () -> client.views().find("buyers", SPENDERS.page(token)));
-    assertEquals(ErrorCode.GENERATION_NOT_KEPT, refused.code());
+    Executable next = () -> client.views().find("buyers", SPENDERS.page(token));
+    await()
+        .untilAsserted(
+            () ->
+                assertEquals(
+                    ErrorCode.GENERATION_NOT_KEPT,
+                    assertThrows(RefusedException.class, next).code()));
   }
 
   private boolean hasIndexNamespace() {

@@ -8,8 +8,8 @@ import io.byssus.views.pipeline.Link;
 import io.byssus.views.pipeline.Reference;
 import io.byssus.views.pipeline.RowId;
 import io.byssus.views.spec.ViewIndex;
+import io.byssus.views.spec.ViewIndex.FieldType;
 import io.byssus.views.spec.ViewIndex.Order;
-import io.byssus.views.spec.ViewIndex.Type;
 import java.util.List;
 import java.util.Optional;
 
@@ -77,11 +77,11 @@ final class DocumentIndex {
     if (bytes(group.text()) + bytes(value.text()) > MAX_BYTES) {
       return new Reference(link, "", OVERSIZED);
     }
-    Type type = spec.orderBy().map(Order::type).orElse(Type.TEXT);
+    FieldType type = spec.orderBy().map(Order::type).orElse(FieldType.TEXT);
     boolean fits =
         group.isScalar()
             && value.isScalar()
-            && (type != Type.TEXT || value.token() == JsonToken.VALUE_STRING);
+            && (type != FieldType.TEXT || value.token() == JsonToken.VALUE_STRING);
     Optional<String> order = fits ? IndexOrder.encode(type, value.text()) : Optional.empty();
     return new Reference(
         link, order.orElse(""), order.isPresent() ? target(group.text()) : MISTYPED);

@@ -1,7 +1,7 @@
 package io.byssus.views.index;
 
 import io.byssus.views.pipeline.OrderedText;
-import io.byssus.views.spec.ViewIndex.Type;
+import io.byssus.views.spec.ViewIndex.FieldType;
 import java.math.BigDecimal;
 import java.time.DateTimeException;
 import java.time.LocalDateTime;
@@ -46,7 +46,7 @@ final class IndexOrder {
   private IndexOrder() {}
 
   /** Encodes a value; empty if it is not of the type. */
-  static Optional<String> encode(Type type, String value) {
+  static Optional<String> encode(FieldType type, String value) {
     return switch (type) {
       case NUMBER -> number(value);
       case TEXT -> Optional.of(OrderedText.escaped(value));
@@ -55,7 +55,7 @@ final class IndexOrder {
   }
 
   /** Describes the values of a type, for errors. */
-  static String describe(Type type) {
+  static String describe(FieldType type) {
     return switch (type) {
       case NUMBER -> "a number, such as 100 or -2.5";
       case TEXT -> "text";

@@ -24,7 +24,7 @@ public record ViewIndex(String name, Optional<String> by, Optional<Order> orderB
   private static final String FIELD_SHAPE = "a field, such as country or customer.country";
 
   /** How the values of a field compare. */
-  public enum Type {
+  public enum FieldType {
     NUMBER,
     TEXT,
     TIME;
@@ -36,7 +36,7 @@ public record ViewIndex(String name, Optional<String> by, Optional<Order> orderB
   }
 
   /** The ordered field. */
-  public record Order(String field, Type type) {}
+  public record Order(String field, FieldType type) {}
 
   /** The names that lead from a document to a field. */
   public static List<String> path(String field) {
@@ -102,7 +102,7 @@ public record ViewIndex(String name, Optional<String> by, Optional<Order> orderB
       return Optional.empty();
     }
     String field = fields.keySet().iterator().next();
-    return Arrays.stream(Type.values())
+    return Arrays.stream(FieldType.values())
         .filter(type -> type.text().equals(fields.get(field)) && FIELD.matcher(field).matches())
         .findFirst()
         .map(type -> new Order(field, type));
