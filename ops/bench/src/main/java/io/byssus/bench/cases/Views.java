@@ -89,8 +89,7 @@ final class Views {
             List.of(
                 new Ceiling(
                     new Contender(
-                        "MultiGet of the same 20 documents",
-                        () -> reads(stage.views().indexed()::multiGet)),
+                        "MultiGet of 20 documents", () -> reads(stage.views().indexed()::multiGet)),
                     Target.atLeast(0.4))),
             new Conduct(4, 1, 1, true)));
   }
