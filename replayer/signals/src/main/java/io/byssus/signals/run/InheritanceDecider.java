@@ -102,7 +102,7 @@ record InheritanceDecider(Topics topics, ReplayerContext context, Clock clock) {
     TableGeneration older = TableGeneration.fetch(definitions(), name, oldNumber);
     TableGeneration newer = TableGeneration.fetch(definitions(), name, newNumber);
     boolean same =
-        older.spec() instanceof SignalSpec before && newer.spec() instanceof SignalSpec after
+        (older.spec() instanceof SignalSpec before && newer.spec() instanceof SignalSpec after)
             ? before.events().equals(after.events())
                 && before.join().equals(after.join())
                 && before.value().equals(after.value())

@@ -96,10 +96,13 @@ class WebhookSpecTest {
 
   private static SinkSpec read(String input, String webhook) {
     String yaml =
-        "apiVersion: byssus/v1\n"
-            + "kind: Sink\n"
-            + "metadata: {name: x}\n"
-            + "spec: {%s, webhook: {secretFile: k, %s}}";
-    return Definitions.readStored(yaml.formatted(input, webhook), SinkSpec.KIND);
+        """
+        apiVersion: byssus/v1
+        kind: Sink
+        metadata: {name: x}
+        spec: {%s, webhook: {secretFile: k, %s}}
+        """
+            .formatted(input, webhook);
+    return Definitions.readStored(yaml, SinkSpec.KIND);
   }
 }
