@@ -83,19 +83,20 @@ final class RowStep implements Processor<byte[], byte[], byte[], byte[]>, RowPro
     environment.refreshForgotten();
     long offset = context.recordMetadata().orElseThrow().offset();
     long nowMs = context.currentSystemTimeMs();
-    if (ControlRecords.isKey(record.key())) {
-      // If it is unknown, it may be a sweep of a newer release, which must not be skipped.
-      tracker.apply(record.key(), record.value(), offset, record.timestamp(), nowMs);
-      work(nowMs);
-      return;
-    }
+    boolean control = ControlRecords.isKey(record.key());
     try {
-      tracker.settle(record.key(), nowMs);
       tracker.apply(record.key(), record.value(), offset, record.timestamp(), nowMs);
-    } catch (IllegalArgumentException e) {
+    } catch (RowTracker.UnreadableException e) {
+      if (control) {
+        // It may be a sweep of a newer release, which must not be skipped.
+        throw e;
+      }
       var headers = new RecordHeaders();
       headers.add(TableRow.UNREADABLE, BadEventException.why(e).getBytes(UTF_8));
       context.forward(record.withHeaders(headers));
+    }
+    if (control) {
+      work(nowMs);
     }
   }
 

@@ -6,7 +6,6 @@ import io.byssus.replayer.streams.Encoder;
 import io.byssus.replayer.streams.Keys;
 import io.byssus.replayer.streams.Timers;
 import io.byssus.sinks.tracking.TrackedChange.Cause;
-import io.byssus.tables.ControlRecords;
 import io.byssus.tables.RowKey;
 import io.byssus.tables.TableRecord;
 import io.byssus.tables.TableRecordReader;
@@ -118,6 +117,7 @@ public final class RowTracker {
             ? Optional.empty()
             : reading(() -> projection.output(record, key, value));
     byte[] at = storeKey(row.get());
+    deleteIfDue(at, row.get(), nowMs);
     TrackedRow old = get(at);
     if (after.isEmpty()) {
       delete(at, old, expiresMs <= nowMs ? Cause.EXPIRY : cause, envelope.timeMs(), offset, nowMs);
@@ -145,17 +145,13 @@ public final class RowTracker {
   }
 
   /**
-   * Reports the deletion of a record's row if {@link #work} has not reached it yet. If this
-   * precedes {@link #apply}, the reported changes do not depend on the speed of sweeps and timers.
-   *
-   * @throws IllegalArgumentException if the key cannot be read
+   * Deletes a row that a pending sweep or timer covers, so that the reported changes do not depend
+   * on how far {@link #work} has progressed.
    */
-  public void settle(byte[] key, long nowMs) {
-    if (!isBehind(nowMs) || ControlRecords.isKey(key)) {
+  private void deleteIfDue(byte[] at, RowKey row, long nowMs) {
+    if (!isBehind(nowMs)) {
       return;
     }
-    RowKey row = rowOf(TableRecordReader.read(key, null)).orElseThrow();
-    byte[] at = storeKey(row);
     TrackedRow old = get(at);
     try (var controls = store.range(CONTROLS, ROWS)) {
       while (controls.hasNext()) {

@@ -7,8 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertThrowsExactly;
 
 import com.google.protobuf.ByteString;
 import io.byssus.sinks.tracking.TrackerModel.Rule;
+import io.byssus.tables.ControlRecords;
+import io.byssus.tables.TableRecord;
 import io.byssus.testkit.RandomRuns;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
@@ -16,6 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RowTrackerTest {
   private static final int ENOUGH_TO_FIND = 2_000;
@@ -41,6 +46,28 @@ class RowTrackerTest {
             });
     System.out.println(
         "Tracker model: without " + rule + ": " + wrong.getMessage().replaceFirst(" ==>.*", ""));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aRowThatReturnsIsDeletedFirstHoweverLateTheSweepOrTimerRuns(boolean truncated) {
+    List<String> changes = new ArrayList<>();
+    var tracker =
+        new RowTracker(
+            new MemoryStore(),
+            false,
+            (row, key, value) -> Optional.of(((TableRecord.Written) row).row()),
+            change -> changes.add(change.cause() + " " + change.after().isPresent()));
+    byte[] key = "{\"id\":1}".getBytes(UTF_8);
+    tracker.apply(key, "{\"expires_ms\":10,\"after\":{}}".getBytes(UTF_8), 0, 0, 0);
+    if (truncated) {
+      tracker.apply(ControlRecords.truncated(), ControlRecords.truncated(), 1, 0, 0);
+    }
+    long nowMs = truncated ? 5 : 15;
+    tracker.apply(key, "{\"after\":{}}".getBytes(UTF_8), 2, nowMs, nowMs);
+    tracker.work(20, () -> true);
+    assertEquals(
+        List.of("CHANGE true", truncated ? "SWEEP false" : "EXPIRY false", "CHANGE true"), changes);
   }
 
   @Test
