@@ -2,6 +2,7 @@ package io.byssus.sinks.webhook;
 
 import com.google.protobuf.ByteString;
 import io.byssus.expressions.CelExpression;
+import io.byssus.expressions.ExpressionTree;
 import io.byssus.expressions.JsonValues;
 import io.byssus.model.Limits;
 import io.byssus.sinks.WebhookSpec;
@@ -9,7 +10,6 @@ import io.byssus.sinks.delivery.Change;
 import io.byssus.sinks.tracking.TrackedChange;
 import io.byssus.sinks.tracking.TrackerFormat;
 import io.byssus.tables.TableRecord;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,7 +29,7 @@ final class WebhookFormat implements TrackerFormat {
           Change.Type.TOO_LARGE,
           Change.Type.UNREADABLE);
 
-  private final Optional<Object> template;
+  private final Optional<ExpressionTree> template;
   private final boolean dropsUntil;
   private volatile String problem = "";
 
@@ -39,19 +39,15 @@ final class WebhookFormat implements TrackerFormat {
    * @param dropsUntil whether the default body omits {@code until}, which every renewal changes
    */
   WebhookFormat(Map<String, Object> body, boolean dropsUntil) {
-    this.template = body.isEmpty() ? Optional.empty() : Optional.of(compile(body));
+    this.template =
+        body.isEmpty()
+            ? Optional.empty()
+            : Optional.of(new ExpressionTree(body, WebhookFormat::compile));
     this.dropsUntil = dropsUntil;
   }
 
-  private static Object compile(Object part) {
-    if (part instanceof Map<?, ?> fields) {
-      Map<Object, Object> compiled = new LinkedHashMap<>();
-      fields.forEach((name, field) -> compiled.put(name, compile(field)));
-      return compiled;
-    }
-    return part instanceof List<?> items
-        ? items.stream().map(WebhookFormat::compile).toList()
-        : new CelExpression((String) part, List.of(WebhookSpec.ROW));
+  private static CelExpression compile(String text) {
+    return new CelExpression(text, List.of(WebhookSpec.ROW)).overColumns(false);
   }
 
   /** The last failure of an expression; empty if there was none. */
@@ -82,25 +78,10 @@ final class WebhookFormat implements TrackerFormat {
       fields.remove("until");
     }
     Object body =
-        template.map(all -> evaluate(all, Map.of(WebhookSpec.ROW, fields))).orElse(fields);
+        template
+            .map(all -> all.evaluate(Map.of(WebhookSpec.ROW, fields), why -> problem = why))
+            .orElse(fields);
     return ByteString.copyFrom(JsonValues.write(body));
-  }
-
-  private Object evaluate(Object part, Map<String, Object> variables) {
-    if (part instanceof Map<?, ?> fields) {
-      Map<Object, Object> values = new LinkedHashMap<>();
-      fields.forEach((name, field) -> values.put(name, evaluate(field, variables)));
-      return values;
-    }
-    if (part instanceof List<?> items) {
-      return items.stream().map(item -> evaluate(item, variables)).toList();
-    }
-    try {
-      return JsonValues.Written.of(((CelExpression) part).evaluate(variables));
-    } catch (IllegalArgumentException e) {
-      problem = e.getMessage();
-      return new JsonValues.Written("null");
-    }
   }
 
   @Override

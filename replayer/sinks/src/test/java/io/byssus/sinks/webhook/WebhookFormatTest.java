@@ -64,6 +64,23 @@ class WebhookFormatTest {
   }
 
   @Test
+  void aBodyCalculatesWithCapturedDecimalsAndBooleans() {
+    List<String> fields =
+        List.of(
+            "row.price",
+            "row.price > 10",
+            "row.price * row.amount",
+            "row.id == 7",
+            "'order:' + row.id",
+            "row.paid ? 'yes' : 'no'");
+    start(new WebhookFormat(Map.of("n", fields), false));
+    send(KEY, "{\"after\":{\"id\":\"7\",\"price\":\"10.50\",\"amount\":3,\"paid\":1}}");
+    assertEquals(
+        List.of("CREATED false {\"n\":[\"10.50\",true,\"31.50\",true,\"order:7\",\"yes\"]}"),
+        changes());
+  }
+
+  @Test
   void theRenewalOfAMembershipIsNoChange() {
     start(new WebhookFormat(Map.of(), true));
     send(KEY, "{\"op\":\"u\",\"after\":{\"since\":1,\"until\":2}}");

@@ -2,7 +2,7 @@ package io.byssus.views.pipeline;
 
 import com.google.protobuf.NullValue;
 import io.byssus.client.views.DocumentFunction;
-import io.byssus.expressions.CelExpression;
+import io.byssus.expressions.ExpressionTree;
 import io.byssus.expressions.JsonValues;
 import io.byssus.expressions.MissingRow;
 import io.byssus.expressions.QuotedNumber;
@@ -22,7 +22,7 @@ import java.util.concurrent.atomic.LongAdder;
  * a marker. For one thread at a time, as such a class is.
  */
 public final class DocumentTemplate {
-  private final Object compiled;
+  private final Optional<ExpressionTree> compiled;
   private final Optional<DocumentFunction> function;
   private final LongAdder failures = new LongAdder();
   private volatile String problem = "";
@@ -37,18 +37,11 @@ public final class DocumentTemplate {
   public DocumentTemplate(
       Map<String, Object> document, Optional<DocumentFunction> function, boolean numbers) {
     this.function = function;
-    this.compiled = document.isEmpty() ? Map.of() : compile(document, numbers);
-  }
-
-  private static Object compile(Object part, boolean numbers) {
-    if (part instanceof Map<?, ?> fields) {
-      Map<Object, Object> compiled = new LinkedHashMap<>();
-      fields.forEach((name, field) -> compiled.put(name, compile(field, numbers)));
-      return compiled;
-    }
-    return part instanceof List<?> items
-        ? items.stream().map(item -> compile(item, numbers)).toList()
-        : RowExpression.of((String) part, numbers, false);
+    this.compiled =
+        document.isEmpty()
+            ? Optional.empty()
+            : Optional.of(
+                new ExpressionTree(document, text -> RowExpression.of(text, numbers, false)));
   }
 
   /** Why an expression or a document came to nothing lately; empty: none did. */
@@ -70,8 +63,10 @@ public final class DocumentTemplate {
     if (function.isPresent()) {
       return apply(function.get(), row);
     }
-    boolean whole = compiled instanceof Map<?, ?> fields && fields.isEmpty();
-    return JsonValues.write(whole ? row : evaluate(compiled, RowExpression.variables(row)));
+    return JsonValues.write(
+        compiled
+            .map(tree -> tree.evaluate(RowExpression.variables(row), this::failed))
+            .orElse(row));
   }
 
   private byte[] apply(DocumentFunction made, Map<String, Object> row) {
@@ -110,26 +105,5 @@ public final class DocumentTemplate {
       return copy;
     }
     return QuotedNumber.asStored(value);
-  }
-
-  private Object evaluate(Object part, Map<String, Object> variables) {
-    if (part instanceof Map<?, ?> fields) {
-      Map<Object, Object> values = new LinkedHashMap<>();
-      fields.forEach((name, field) -> values.put(name, evaluate(field, variables)));
-      return values;
-    }
-    if (part instanceof List<?> items) {
-      return items.stream().map(item -> evaluate(item, variables)).toList();
-    }
-    try {
-      Object value = ((CelExpression) part).evaluate(variables);
-      // Else what JSON has nothing for, such as 1.0 / 0.0, would end all documents with this one.
-      return value instanceof String || value instanceof Long
-          ? value
-          : JsonValues.Written.of(value);
-    } catch (IllegalArgumentException e) {
-      failed(e.getMessage());
-      return NullValue.NULL_VALUE;
-    }
   }
 }

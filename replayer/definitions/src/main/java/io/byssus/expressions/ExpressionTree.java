@@ -1,0 +1,56 @@
+package io.byssus.expressions;
+
+import com.google.protobuf.NullValue;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/** Nested objects and lists whose leaves are expressions, such as a view's {@code document}. */
+public final class ExpressionTree {
+  private final Object root;
+
+  /**
+   * Compiles the leaves.
+   *
+   * @param fields strings, lists and maps, nested to any depth
+   */
+  public ExpressionTree(Map<String, Object> fields, Function<String, CelExpression> compiler) {
+    this.root = mapLeaves(fields, text -> compiler.apply((String) text));
+  }
+
+  /**
+   * Computes the object, for {@link JsonValues#write}. A leaf whose expression fails is null.
+   *
+   * @param failed receives the message of each failure
+   */
+  public Object evaluate(Map<String, Object> variables, Consumer<String> failed) {
+    return mapLeaves(root, leaf -> evaluate((CelExpression) leaf, variables, failed));
+  }
+
+  private static Object evaluate(
+      CelExpression leaf, Map<String, Object> variables, Consumer<String> failed) {
+    try {
+      Object value = leaf.evaluate(variables);
+      // Written here, so that a value that JSON cannot represent fails only its own field.
+      return value instanceof String || value instanceof Long
+          ? value
+          : JsonValues.Written.of(value);
+    } catch (IllegalArgumentException e) {
+      failed.accept(e.getMessage());
+      return NullValue.NULL_VALUE;
+    }
+  }
+
+  private static Object mapLeaves(Object part, Function<Object, Object> mapper) {
+    if (part instanceof Map<?, ?> fields) {
+      Map<Object, Object> mapped = new LinkedHashMap<>();
+      fields.forEach((name, field) -> mapped.put(name, mapLeaves(field, mapper)));
+      return mapped;
+    }
+    return part instanceof List<?> items
+        ? items.stream().map(item -> mapLeaves(item, mapper)).toList()
+        : mapper.apply(part);
+  }
+}
