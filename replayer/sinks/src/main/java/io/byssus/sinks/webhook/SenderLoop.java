@@ -58,7 +58,7 @@ final class SenderLoop implements AutoCloseable {
   SenderLoop(
       SenderPlan plan,
       WebhookMeters meters,
-      BooleanSupplier kept,
+      BooleanSupplier defers,
       ReplayerContext context,
       Clock clock) {
     this.plan = plan;
@@ -66,7 +66,7 @@ final class SenderLoop implements AutoCloseable {
     this.queue = new DeliveryQueue(plan.settings(), new Random());
     this.backup = new OffsetBackup(context.kafka(), context.clusterName(), plan.group());
     this.member = new GroupMember(context.kafka(), plan.group(), plan.group(), RangeAssignor.class);
-    this.tasks = new TaskRunner(plan, queue, meters, kept, this::progressed, context, clock);
+    this.tasks = new TaskRunner(plan, queue, meters, defers, this::progressed, context, clock);
     this.changes = new ChangeLoop(plan, queue, context.kafka(), tasks::pump);
     this.lease = context.kafka().failureTimeout().dividedBy(2);
     // The step ends by itself, so that it can commit what has been delivered.

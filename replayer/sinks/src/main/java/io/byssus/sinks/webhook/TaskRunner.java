@@ -37,7 +37,7 @@ final class TaskRunner implements AutoCloseable {
   private final SenderPlan plan;
   private final DeliveryQueue queue;
   private final WebhookMeters meters;
-  private final BooleanSupplier kept;
+  private final BooleanSupplier defers;
   private final Runnable progressed;
   private final Clock clock;
 
@@ -53,21 +53,21 @@ final class TaskRunner implements AutoCloseable {
   /**
    * Starts no task before {@link #extendLease}.
    *
-   * @param kept whether another generation has taken this one's place
+   * @param defers whether a cache miss waits for the serving generation's response
    * @param progressed called after each task
    */
   TaskRunner(
       SenderPlan plan,
       DeliveryQueue queue,
       WebhookMeters meters,
-      BooleanSupplier kept,
+      BooleanSupplier defers,
       Runnable progressed,
       ReplayerContext context,
       Clock clock) {
     this.plan = plan;
     this.queue = queue;
     this.meters = meters;
-    this.kept = kept;
+    this.defers = defers;
     this.progressed = progressed;
     this.clock = clock;
     this.threads = Threads.perTask("webhook-" + plan.names().sink());
@@ -140,7 +140,7 @@ final class TaskRunner implements AutoCloseable {
   }
 
   private CompletableFuture<Outcome> lookUpAgain(Delivery delivery, Outcome found) {
-    return found instanceof Outcome.Missing && plan.spec().store() && kept.getAsBoolean()
+    return found instanceof Outcome.Missing && plan.spec().store() && defers.getAsBoolean()
         ? run(
             () -> store.lookUp(delivery),
             CompletableFuture.delayedExecutor(KEPT_DELAY_MS, MILLISECONDS, threads))

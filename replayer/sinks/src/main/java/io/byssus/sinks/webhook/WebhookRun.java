@@ -54,6 +54,7 @@ public final class WebhookRun implements GenerationRun {
   private final ServiceLoop loop;
   private volatile Optional<SenderLoop> sender = Optional.empty();
   private volatile GenerationState state;
+  private volatile boolean urlReplaced;
   private volatile boolean loaded;
   private volatile long loadLag;
   private volatile String progress = "";
@@ -131,22 +132,37 @@ public final class WebhookRun implements GenerationRun {
         return;
       }
       loaded = true;
+      boolean wasKept = false;
       do {
+        boolean kept = spec.store() && state == GenerationState.KEPT;
         if (!spec.store() && state != GenerationState.SERVING) {
           stopSender();
         } else if (sender.isEmpty()) {
           var plan = new SenderPlan(names, number, series, spec, input, first(series, marks));
           topics.create(plan.replays(), WebhookNames.PARTITIONS, REPLAY_SETTINGS);
-          var created =
-              new SenderLoop(plan, meters, () -> state == GenerationState.KEPT, context, CLOCK);
+          var created = new SenderLoop(plan, meters, this::defersCalls, context, CLOCK);
           sender = Optional.of(created.start());
         } else {
           handOver(sender.get(), outputs);
+        }
+        if (kept != wasKept) {
+          urlReplaced = kept && outputs.serving().filter(this::hasSameUrl).isEmpty();
+          wasKept = kept;
         }
         progress = "";
         loop.succeeded();
       } while (loop.pause(IDLE));
     }
+  }
+
+  /** Whether to wait for the serving generation's response, which is cached under its URL. */
+  private boolean defersCalls() {
+    return state == GenerationState.KEPT && !urlReplaced;
+  }
+
+  private boolean hasSameUrl(TableGeneration generation) {
+    return ((SinkSpec) generation.spec()).target() instanceof WebhookSpec other
+        && other.url().equals(spec.url());
   }
 
   /** A generation continues the serving one's series. A deleted sink has no serving generation. */
