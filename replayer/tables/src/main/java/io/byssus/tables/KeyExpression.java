@@ -1,5 +1,8 @@
 package io.byssus.tables;
 
+import static io.byssus.tables.namespace.NamespaceOrigin.PARTITION_KEY;
+import static io.byssus.tables.namespace.NamespaceOrigin.SORT_KEY;
+
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
@@ -32,8 +35,6 @@ public final class KeyExpression {
           .setResultType(SimpleType.STRING)
           .build();
 
-  private static final String PARTITION_KEY = "_partition_key";
-  private static final String SORT_KEY = "_sort_key";
   private static final JsonFactory JSON = new JsonFactory();
 
   private final Program program;

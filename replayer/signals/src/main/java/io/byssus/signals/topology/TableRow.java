@@ -1,5 +1,7 @@
 package io.byssus.signals.topology;
 
+import static io.byssus.tables.namespace.NamespaceOrigin.PARTITION_KEY;
+import static io.byssus.tables.namespace.NamespaceOrigin.SORT_KEY;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.protobuf.ByteString;
@@ -142,8 +144,8 @@ record TableRow(Map<String, Object> fields, String id, OptionalLong timeMs, long
               .formatted(fields.get("bytes"), Limits.MAX_VALUE_BYTES));
     }
     if (table.input().isDerived()) {
-      fields.put("_partition_key", RowKey.firstColumn(key.partitionKey()));
-      fields.put("_sort_key", key.sortKey());
+      fields.put(PARTITION_KEY, RowKey.firstColumn(key.partitionKey()));
+      fields.put(SORT_KEY, key.sortKey());
     }
     return fields;
   }
