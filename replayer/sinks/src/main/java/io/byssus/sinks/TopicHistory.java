@@ -65,30 +65,30 @@ record TopicHistory(
 
   @Override
   public void rewrite(TablePartition partition, SinkTarget target) {
-    read(partition, target, new Survivors(row -> true), () -> true);
+    read(partition, target, new LiveRowFilter(row -> true), () -> true);
   }
 
   /** Writes the last record of each of some rows to a target. */
   void rewrite(TablePartition partition, SinkTarget target, Set<RowKey> rows) {
     Set<RowKey> left = new HashSet<>(rows);
-    read(partition, target, new Survivors(left::remove), () -> !left.isEmpty());
+    read(partition, target, new LiveRowFilter(left::remove), () -> !left.isEmpty());
   }
 
   private void read(
-      TablePartition partition, SinkTarget target, Survivors survivors, BooleanSupplier more) {
+      TablePartition partition, SinkTarget target, LiveRowFilter filter, BooleanSupplier more) {
     TopicPartition source = inKafka(partition);
     var carrier = new BatchCarrier(target, deadLetters);
     try (var consumer = kafka.consumer("byssus-sink-rewrite", SETTINGS)) {
       long begin = consumer.beginningOffsets(List.of(source)).get(source);
       long end = consumer.endOffsets(List.of(source)).get(source);
       long size = MAX_RECORDS;
-      while (end > Math.max(begin, survivors.swept()) && more.getAsBoolean()) {
+      while (end > Math.max(begin, filter.swept()) && more.getAsBoolean()) {
         var window = new Window(Math.max(begin, end - size));
         PartitionScan.scan(consumer, source, window.start, end, window::add);
         List<ConsumerRecord<byte[], byte[]>> records = List.copyOf(window.records);
         // An interrupt must end the wait, because a closed target may never complete the future.
         Topics.get(
-            carrier.carry(partition, survivors.of(PartitionBatch.of(records)), records),
+            carrier.carry(partition, filter.of(PartitionBatch.of(records)), records),
             "write " + source + " again");
         // Compaction leaves long gaps between offsets, and rows can be large.
         size = (end - window.start) * (window.isSparse() ? 2 : 1);

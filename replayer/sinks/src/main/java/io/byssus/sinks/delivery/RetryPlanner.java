@@ -8,7 +8,7 @@ import java.util.random.RandomGenerator;
 
 /**
  * Decides when a failed request is repeated, and when it becomes a dead letter. An outage of the
- * receiver makes no dead letters: a key is given up only while other keys succeed.
+ * receiver causes no dead letters: a key is given up only while other keys succeed.
  */
 final class RetryPlanner {
   private static final Duration FIRST_DELAY = Duration.ofMillis(500);

@@ -16,8 +16,8 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * The facts about a generation that are decided once. Every replayer may propose one; the first
- * record of each key in the generation's topic holds.
+ * The write-once metadata of a generation. Every replayer may propose a value; the first record of
+ * each key in the generation's topic wins.
  */
 record GenerationMarks(WebhookNames names, Topics topics, KafkaClients kafka) {
   private static final String CLIENT_ID = "byssus-webhook-marks";
@@ -29,7 +29,7 @@ record GenerationMarks(WebhookNames names, Topics topics, KafkaClients kafka) {
     return read(generation, SERIES).map(Integer::valueOf);
   }
 
-  /** Returns the series that holds. */
+  /** Returns the series that was proposed first. */
   int proposeSeries(int generation, int series) {
     write(generation, SERIES, Integer.toString(series));
     return series(generation).orElseThrow();

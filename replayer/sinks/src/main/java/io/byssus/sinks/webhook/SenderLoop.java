@@ -67,7 +67,7 @@ final class SenderLoop implements AutoCloseable {
     this.backup = new OffsetBackup(context.kafka(), context.clusterName(), plan.group());
     this.member = new GroupMember(context.kafka(), plan.group(), plan.group(), RangeAssignor.class);
     this.tasks = new TaskRunner(plan, queue, meters, defers, this::progressed, context, clock);
-    this.changes = new ChangeLoop(plan, queue, context.kafka(), tasks::pump);
+    this.changes = new ChangeLoop(plan, queue, context.kafka(), tasks::startDueTasks);
     this.lease = context.kafka().failureTimeout().dividedBy(2);
     // The step ends by itself, so that it can commit what has been delivered.
     this.loop = ServiceLoop.named(plan.group()).unblockWith(() -> {}).build(this::run);
@@ -138,7 +138,7 @@ final class SenderLoop implements AutoCloseable {
       refreshedNanos = all ? now : refreshedNanos;
     }
     tasks.extendLease(now, lease);
-    tasks.pump();
+    tasks.startDueTasks();
     if (!consumer.assignment().isEmpty()) {
       loop.pause(queue.isIdle() ? IDLE : BUSY);
     }

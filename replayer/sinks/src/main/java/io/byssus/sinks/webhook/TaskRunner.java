@@ -96,7 +96,7 @@ final class TaskRunner implements AutoCloseable {
   }
 
   /** Starts the tasks that are due. */
-  void pump() {
+  void startDueTasks() {
     if (!hasLease() || threads.isShutdown()) {
       return;
     }
@@ -125,7 +125,7 @@ final class TaskRunner implements AutoCloseable {
       problem = "";
     }
     queue.done(task, outcome, clock.millis());
-    pump();
+    startDueTasks();
     progressed.run();
   }
 
@@ -161,7 +161,7 @@ final class TaskRunner implements AutoCloseable {
             });
   }
 
-  /** The letter has no body, because a replay sends the row as it is then. */
+  /** A dead letter has no body, because a replay sends the row's current state. */
   private CompletableFuture<Outcome> deadLetter(Task task) {
     Change change = task.delivery().change();
     var letter =

@@ -20,7 +20,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
  * value is a letter for its type, an {@code s} for a snapshot or else a hyphen, and the body.
  */
 final class WebhookFormat implements TrackerFormat {
-  private static final String LETTERS = "cudlx";
+  private static final String TYPE_CODES = "cudlx";
   private static final List<Change.Type> TYPES =
       List.of(
           Change.Type.CREATED,
@@ -115,7 +115,7 @@ final class WebhookFormat implements TrackerFormat {
   }
 
   private static byte[] value(Change.Type type, boolean snapshot, ByteString body) {
-    String head = LETTERS.charAt(TYPES.indexOf(type)) + (snapshot ? "s" : "-");
+    String head = TYPE_CODES.charAt(TYPES.indexOf(type)) + (snapshot ? "s" : "-");
     return ByteString.copyFromUtf8(head).concat(body).toByteArray();
   }
 
@@ -127,7 +127,7 @@ final class WebhookFormat implements TrackerFormat {
         ? Change.deletion(key, record.offset(), record.timestamp())
         : new Change(
             key,
-            TYPES.get(LETTERS.indexOf(value[0])),
+            TYPES.get(TYPE_CODES.indexOf(value[0])),
             value[1] == 's',
             ByteString.copyFrom(value, 2, value.length - 2),
             record.offset(),

@@ -28,7 +28,7 @@ import java.util.concurrent.Executor;
  * are written independently, so a document is returned only if it still produces its entry.
  */
 public final class IndexSearch {
-  /** So many documents fit into a response, whatever their sizes. */
+  /** The number of documents of the maximum size that fit into a response. */
   private static final int ALWAYS_FIT = Limits.MAX_RESPONSE_BYTES / Limits.MAX_VALUE_BYTES - 1;
 
   /** Read for an empty page, because only reads of documents count towards the view's quota. */

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.function.Predicate;
 
 /** Reverses the batches of a partition that is read backwards, and drops the swept rows. */
-final class Survivors {
+final class LiveRowFilter {
   private final Predicate<RowKey> wanted;
   private final Map<String, Long> sweptByKey = new HashMap<>();
   private long swept;
@@ -18,7 +18,7 @@ final class Survivors {
    *
    * @param wanted tested with a row's later changes first
    */
-  Survivors(Predicate<RowKey> wanted) {
+  LiveRowFilter(Predicate<RowKey> wanted) {
     this.wanted = wanted;
   }
 
@@ -33,7 +33,7 @@ final class Survivors {
     for (int i = batch.steps().size() - 1; i >= 0; i--) {
       PartitionBatch.Step step = batch.steps().get(i);
       if (step instanceof PartitionBatch.Write write) {
-        List<RowChange> rows = write.changes().latest().stream().filter(this::survives).toList();
+        List<RowChange> rows = write.changes().latest().stream().filter(this::isLive).toList();
         steps.add(new PartitionBatch.Write(new RowChanges(rows)));
       } else if (step instanceof PartitionBatch.Remove remove) {
         Sweep sweep = remove.sweep();
@@ -45,7 +45,7 @@ final class Survivors {
     return new PartitionBatch(steps, false);
   }
 
-  private boolean survives(RowChange row) {
+  private boolean isLive(RowChange row) {
     return row.version() > Math.max(swept, sweptByKey.getOrDefault(row.key().partitionKey(), 0L))
         && wanted.test(row.key());
   }
