@@ -76,6 +76,12 @@ public final class ResultTracker {
           ByteString.copyFrom(position).concat(ByteString.copyFrom(key.user(), UTF_8)));
     }
 
+    /** An event of the captured row with a Kafka key. Several rows can give one event. */
+    public static Result of(SignalKey event, byte[] row) {
+      Result own = of(event);
+      return new Result(own.user, own.timeMs, own.origin.concat(ByteString.copyFrom(row)));
+    }
+
     /** A row of another derived table. Origins order these by sort key and partition key. */
     public static Result of(RowKey key, boolean keyedByUser) {
       return new Result(

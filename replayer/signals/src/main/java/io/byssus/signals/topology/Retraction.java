@@ -2,6 +2,8 @@ package io.byssus.signals.topology;
 
 import io.byssus.signals.spec.EventSource;
 import io.byssus.signals.spec.EventSpec;
+import io.byssus.signals.spec.SignalSpec;
+import io.byssus.signals.spec.TableSource;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -10,7 +12,8 @@ import java.util.stream.Collectors;
  * Whether a generation follows the corrections and deletions of the results that it reads. This
  * determines its topology, and so never changes. See decision 0068.
  *
- * @param enabled false if it reads only topics, or began before cluster format 4
+ * @param enabled false unless it {@linkplain #appliesTo applies}, or if it began before cluster
+ *     format 4
  * @param evicting the signals that it reads and that set {@code keepLast}
  */
 public record Retraction(boolean enabled, Set<String> evicting) {
@@ -38,12 +41,22 @@ public record Retraction(boolean enabled, Set<String> evicting) {
             .collect(Collectors.toSet()));
   }
 
-  /** Whether a definition reads results as events. */
+  /** Whether a definition reads results as events, or joins captured rows by a changeable key. */
   public static boolean appliesTo(EventSpec spec) {
-    return spec.sources().stream().anyMatch(EventSource::readsResults);
+    return spec.sources().stream().anyMatch(source -> isCorrected(spec, source));
   }
 
-  boolean tracks(EventSource source) {
-    return enabled && source.readsResults();
+  boolean tracks(EventSpec spec, EventSource source) {
+    return enabled && isCorrected(spec, source);
+  }
+
+  /** An update of a captured row repeats its event, possibly with another join key. */
+  private static boolean isCorrected(EventSpec spec, EventSource source) {
+    return source.readsResults()
+        || (spec instanceof SignalSpec
+            && source.table().isPresent()
+            && source.mode() == TableSource.Mode.ROWS
+            && !spec.isKeyedByUser()
+            && spec.events().contains(source));
   }
 }

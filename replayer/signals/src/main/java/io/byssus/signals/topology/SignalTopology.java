@@ -84,7 +84,8 @@ public final class SignalTopology {
 
   /** Whether results go through {@link #BY_RESULT}. */
   public static boolean mergesResults(EventSpec spec, Retraction retraction) {
-    return !spec.isKeyedByUser() && spec.events().stream().anyMatch(retraction::tracks);
+    return !spec.isKeyedByUser()
+        && spec.events().stream().anyMatch(source -> retraction.tracks(spec, source));
   }
 
   /**
@@ -196,7 +197,7 @@ public final class SignalTopology {
       KStream<byte[], byte[]> source =
           sources.computeIfAbsent(plan.events().get(i), topic -> source(builder, plan, topic));
       Named name = Named.as("read-" + i);
-      if (plan.retraction().tracks(input.source())) {
+      if (plan.retraction().tracks(plan.spec(), input.source())) {
         ProcessorSupplier<byte[], byte[], byte[], Outgoing> steps =
             () -> {
               TrackStep step = new TrackStep(index, input, plan, environment, counts);

@@ -12,6 +12,7 @@ import io.byssus.signals.state.ResultTracker.KeyedClaim;
 import io.byssus.tables.ControlRecords;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,6 +24,8 @@ import org.apache.kafka.streams.processor.api.Record;
 
 /**
  * Reads the results of another definition, and connects a {@link ResultTracker} to Kafka Streams.
+ * In a join it also reads captured rows. Each of their events counts as a result, so that only a
+ * repetition of the event can retract it, and only from its earlier join key.
  */
 final class TrackStep extends ReadStep {
   /** For each partition of each input; all may share one transaction, which must not time out. */
@@ -45,6 +48,9 @@ final class TrackStep extends ReadStep {
 
   /** The events of the current record. */
   private final List<Event> events = new ArrayList<>();
+
+  /** The same by their identity, if the record is a captured row. A NULL join key has none. */
+  private final Map<SignalKey, List<Event>> captured = new LinkedHashMap<>();
 
   private ProcessorContext<byte[], Outgoing> context;
   private ResultTracker tracker;
@@ -89,8 +95,13 @@ final class TrackStep extends ReadStep {
       throws BadEventException {
     String owner = hasOwner ? event.user() : "";
     Optional<UserComputation.Kept> kept = input.keeper().keep(event);
+    List<Event> to =
+        input.source().readsResults()
+            ? events
+            : captured.computeIfAbsent(
+                SignalKey.of(event.user(), event.timeMs(), event.id()), none -> new ArrayList<>());
     if (kept.isPresent()) {
-      events.add(new Event(kept.get(), owner));
+      to.add(new Event(kept.get(), owner));
       keyLength += kept.get().by().length() + event.id().length() + owner.length();
       keyLength += record.key().length;
     }
@@ -108,6 +119,15 @@ final class TrackStep extends ReadStep {
     List<Event> read = readable ? List.copyOf(events) : List.of();
     events.clear();
     keyLength = 0;
+    if (!input.source().readsResults()) {
+      if (readable) {
+        captured.forEach(
+            (key, own) ->
+                track(ResultTracker.Result.of(key, record.key()), own, record.timestamp()));
+      }
+      captured.clear();
+      return;
+    }
     boolean evicted =
         evicts && record.value() == null && record.headers().lastHeader(Retraction.HEADER) == null;
     if (!evicted) {

@@ -93,8 +93,10 @@ final class TableEventsTest {
       write(run, "c", 6, row.formatted("null", "'2024-03-29'", "10"), 0);
       write(run, "c", 7, row.formatted("7", "null", "10"), 0);
       write(run, "c", 8, row.formatted("7", "'2024-03-29'", "null"), 0);
+      write(run, "c", 9, row.formatted("'007'", "'2024-03-29'", "10"), 0);
       assertEquals(
           List.of(
+              "007 00:00:00.000Z/9 {'value':10}",
               "18446744073709551615 02:30:00.000Z/1 {'value':'10'}",
               "7 02:30:00.123Z/2 {'value':'9.51'}",
               "7 02:30:01.500Z/3 {'value':10}",
@@ -254,6 +256,34 @@ final class TableEventsTest {
       assertEquals(
           List.of("1.0 02:30:00.000Z/1 {'value':0}", "1.0 02:30:00.000Z/2 {'value':1}"),
           results(run, DAY));
+    }
+  }
+
+  @Test
+  void anUpdatedRowLeavesItsEarlierJoinKey() {
+    String join = "join: {topic: items, by: event.id, to: event.item, latest: true}";
+    try (var run = run("Signal", FROM + "value: 'joined[0].price', " + join)) {
+      String item = "{'id':%d,'price':%d,'time':" + BEGIN + "}";
+      String row = "{'user':'ada','time':'2024-03-29T02:30:00','item':%s}";
+      run.add("items", json(item.formatted(1, 10)));
+      run.add("items", json(item.formatted(2, 20)));
+      for (int id = 1; id <= 4; id++) {
+        write(run, "c", id, row.formatted(2), 0);
+      }
+      write(run, "u", 1, row.formatted(1), 0);
+      write(run, "u", 2, row.formatted(3), 0);
+      write(run, "u", 3, row.formatted("null"), 0);
+      write(run, "d", 4, null, 0);
+      run.add("items", json(item.formatted(2, 21)));
+      assertEquals(
+          List.of("ada 02:30:00.000Z/1 {'value':10}", "ada 02:30:00.000Z/4 {'value':21}"),
+          results(run, DAY));
+      run.forget("ada", BEGIN + DAY);
+      run.reach(BEGIN + 2 * DAY);
+      for (String store : List.of(UserStep.USERS, "merged-users", TrackStep.store(0))) {
+        assertEquals(
+            List.of(), stored(run, store).stream().filter(one -> one.contains("ada")).toList());
+      }
     }
   }
 }
