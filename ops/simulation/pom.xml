@@ -76,5 +76,20 @@
       <artifactId>byssus-fakes</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.byssus</groupId>
+      <artifactId>byssus-signals</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.byssus</groupId>
+      <artifactId>byssus-views</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.duckdb</groupId>
+      <artifactId>duckdb_jdbc</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>
