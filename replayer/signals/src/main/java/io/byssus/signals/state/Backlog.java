@@ -22,6 +22,19 @@ record Backlog(Section pending, Section entries, Predicate<Entry> visitor) {
     return pending.get(CURRENT) != null;
   }
 
+  /** The earliest time in a pending range, if keys begin with times; else {@link Step#NEVER}. */
+  long firstMs() {
+    long firstMs = Step.NEVER;
+    for (byte[] slot : new byte[][] {CURRENT, NEXT}) {
+      byte[] stored = pending.get(slot);
+      byte[] from = stored == null ? null : Encoder.getBytes(ByteBuffer.wrap(stored));
+      if (from != null && from.length >= Long.BYTES) {
+        firstMs = Math.min(firstMs, Keys.number(from));
+      }
+    }
+    return firstMs;
+  }
+
   /** Visits the entries from {@code from} up to, but not including, {@code to}. */
   void add(byte[] from, byte[] to, Step step) {
     if (!isPending()) {

@@ -299,12 +299,19 @@ public final class JoinRules extends Rules {
   void advance(KeyState state, long nowMs, Step step) {
     unscrubbed(state).resume(step);
     Section events = state.section(EVENT);
+    Backlog outdated = outdated(state, step);
+    long expiryMs = nowMs;
     if (retention.appliesAt(nowMs)) {
-      events.deleteBefore(Keys.of(retention.horizon(nowMs)), step);
+      if (join.latest()) {
+        // Readers count expired results, so pending corrections come first. A join of lists can
+        // stay behind for good, and only expiry bounds its state.
+        expiryMs = Math.min(retention.horizon(nowMs), outdated.firstMs()) + retention.keepMs();
+      }
+      events.deleteBefore(Keys.of(retention.horizon(expiryMs)), step);
     }
-    joinedEvents.expire(state, nowMs, step);
+    joinedEvents.expire(state, expiryMs, step);
     // After the deletions, which a key that is always behind would otherwise never reach.
-    outdated(state, step).resume(step);
+    outdated.resume(step);
     events.tightenBounds();
     Entry event = events.first();
     if (event != null) {

@@ -286,4 +286,23 @@ final class TableEventsTest {
       }
     }
   }
+
+  @Test
+  void pendingCorrectionsOfALatestJoinPrecedeExpiry() {
+    String join = "join: {" + FROM + "by: event.id, to: event.item, latest: true}";
+    String spec = "topic: clicks, keepFor: 1d, value: 'joined[0].price', " + join;
+    try (var run = new ChainRun(definition("Signal", "test", spec), state, 2)) {
+      write(run, "r", 1, "{'id':'1','price':70}", -1_000);
+      for (int i = 0; i < 10; i++) {
+        run.add("clicks", json("{'user':'ada','item':1,'time':" + (BEGIN + i) + "}"));
+      }
+      write(run, "u", 1, "{'id':'1','price':80}", 0);
+      // As in a rebuild, the first time that the definition reaches is long after the events.
+      List<String> results = results(run, 30 * DAY);
+      assertEquals(10, results.stream().filter(one -> one.endsWith("{'value':80}")).count());
+      assertEquals(
+          List.of(),
+          stored(run, UserStep.USERS).stream().filter(one -> one.contains("ada")).toList());
+    }
+  }
 }
