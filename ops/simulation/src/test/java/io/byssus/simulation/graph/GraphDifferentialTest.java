@@ -50,8 +50,8 @@ final class GraphDifferentialTest {
   @CsvSource({
     "NO_EXPIRING_COPY, 1",
     "NO_RETRACTION, 1",
-    "LOST_SWEEP, 3",
-    "OLD_INPUTS, 3",
+    "LOST_SWEEP, 11",
+    "OLD_INPUTS, 8",
     "KEPT_GENERATION_SKIPS, 2"
   })
   void aPlantedFaultIsDetected(Fault fault, int firstSeed) throws SQLException {

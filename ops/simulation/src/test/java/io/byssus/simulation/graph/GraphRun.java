@@ -67,6 +67,10 @@ final class GraphRun implements AutoCloseable {
     Object spec;
     Computation computation;
     long reachedMs = Long.MIN_VALUE;
+
+    /** The last {@link #reachedMs} at which no background work was pending. */
+    long computedMs = Long.MIN_VALUE;
+
     boolean rolledBack;
   }
 
@@ -229,12 +233,16 @@ final class GraphRun implements AutoCloseable {
     return one.computation.cursors().stream().filter(cursor -> !cursor.isAtEnd()).toList();
   }
 
-  /** As in {@code TopicClock}, the time is T once all records that existed at T have passed. */
+  /**
+   * As in {@code TopicClock}, the time is T once all records that existed at T have passed. Unlike
+   * there, it also waits for the background work of inputs. The scheduler can delay that for hours,
+   * and the manual requires that a correction is computed within its reader's {@code keepFor}.
+   */
   private void work(Running one) {
     if (behind(one).isEmpty() && one.computation.hasCommitted()) {
       long reachedMs = nowMs;
       for (Generation input : one.generation.inputs()) {
-        reachedMs = Math.min(reachedMs, running.get(input.number()).reachedMs);
+        reachedMs = Math.min(reachedMs, running.get(input.number()).computedMs);
       }
       if (one.reachedMs == Long.MIN_VALUE && reachedMs != Long.MIN_VALUE) {
         topic(one.generation.topic()).endFirstLoad(nowMs);
@@ -242,6 +250,9 @@ final class GraphRun implements AutoCloseable {
       one.reachedMs = reachedMs;
     }
     one.computation.work(one.reachedMs);
+    if (!one.computation.isBehind()) {
+      one.computedMs = one.reachedMs;
+    }
   }
 
   /** Runs the generations in rounds, until two rounds in a row have no record to process. */
