@@ -32,6 +32,7 @@ public final class Catalog {
             Captures.on(stage),
             CaptureSnapshots.on(stage),
             Signals.on(stage),
+            Graphs.on(stage),
             Views.on(stage),
             Snapshots.on(stage),
             TlsCosts.on(stage, roundLength),

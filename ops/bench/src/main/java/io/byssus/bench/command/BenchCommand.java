@@ -41,9 +41,10 @@ import picocli.CommandLine.Option;
           + " that are not installed, and removes all its files except the report. The exit code is"
           + " 1 if a case failed with an error, and otherwise 0, even if targets were missed.",
       "",
-      "The cases for change capture, signals and views run only if you select them with --case. So"
-          + " does server-memory, which monitors a server with 10 million records for 10 minutes."
-          + " The case replay uses 5 million records, or 1 million with --quick.",
+      "The cases for change capture, signals, chains, webhooks and views run only if you select"
+          + " them with --case. So does server-memory, which monitors a server with 10 million"
+          + " records for 10 minutes. The case replay uses 5 million records, or 1 million with"
+          + " --quick.",
       "",
       "The cases idle-backup, new-replica and write-during-snapshot also run only if you select"
           + " them. The last two share a cluster with 10 million records, each overwritten three"
@@ -100,8 +101,8 @@ final class BenchCommand extends Subcommand {
       description =
           "The address of a dispatcher. The benchmark measures that dispatcher's cluster instead of"
               + " starting a temporary one. The cases cold-start, replay and server-memory, and"
-              + " those for TLS, snapshots, change capture, signals and views, still start their"
-              + " own processes.")
+              + " those for TLS, snapshots, change capture, signals, chains, webhooks and views,"
+              + " still start their own processes.")
   private HostPort endpoint;
 
   @Option(

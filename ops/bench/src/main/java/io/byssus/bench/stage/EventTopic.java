@@ -80,7 +80,7 @@ public final class EventTopic implements AutoCloseable {
     return count;
   }
 
-  private static String event(long number) {
+  static String event(long number) {
     return "{\"user\":\""
         + user(number)
         + "\",\"time\":\""

@@ -6,7 +6,6 @@ import io.byssus.client.Key;
 import io.byssus.client.MultiGetResult;
 import io.byssus.client.Namespace;
 import io.byssus.client.ReadOptions;
-import io.byssus.client.definitions.GenerationDescription;
 import io.byssus.cluster.ClusterProcesses;
 import io.byssus.cluster.JvmShape;
 import io.byssus.cluster.NodeRole;
@@ -18,7 +17,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
@@ -118,16 +116,16 @@ final class ReplayerCluster implements AutoCloseable {
   void serve(String kind, String name, int namespaces, String definitions)
       throws InterruptedException, TimeoutException {
     client.definitions().apply(definitions);
-    await(() -> served(kind, name).size() >= namespaces, kind + " " + name + " to become readable");
+    await(() -> serves(kind, name, namespaces), kind + " " + name + " to become readable");
   }
 
-  private Map<String, String> served(String kind, String name) {
+  private boolean serves(String kind, String name, int namespaces) {
     return client
         .definitions()
         .get(kind, name)
         .serving()
-        .map(GenerationDescription::namespaces)
-        .orElse(Map.of());
+        .filter(generation -> generation.namespaces().size() >= namespaces)
+        .isPresent();
   }
 
   /** Waits until all of some records can be read; asks seldom, as that costs the cluster, too. */

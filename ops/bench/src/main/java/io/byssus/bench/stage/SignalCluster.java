@@ -3,6 +3,8 @@ package io.byssus.bench.stage;
 import io.byssus.client.Key;
 import io.byssus.client.Namespace;
 import io.byssus.cluster.JvmShape;
+import java.io.IOException;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -22,6 +24,14 @@ public final class SignalCluster implements AutoCloseable {
       kind: Signal
       metadata: {name: pages}
       spec: {topic: requests, id: event.id, where: event.status == 200, value: event.url}
+      """;
+  private static final String WEBHOOK =
+      """
+      {apiVersion: byssus/v1, kind: Signal, metadata: {name: notified}, spec: {topic: notices,
+        id: event.id, value: event.id}}
+      ---
+      {apiVersion: byssus/v1, kind: Sink, metadata: {name: hook}, spec: {from: Signal/notified,
+        webhook: {url: '%s', secretFile: hook, concurrency: %s, body: {number: row.value}}}}
       """;
 
   private final ReplayerCluster cluster;
@@ -54,6 +64,24 @@ public final class SignalCluster implements AutoCloseable {
       stateful.put(name, new StatefulDefinition(cluster, name, computation, keys));
     }
     return stateful.get(name);
+  }
+
+  /** Applies a chain of three definitions. Call it at most once. */
+  public DefinitionChain newChain() throws Exception {
+    return new DefinitionChain(cluster);
+  }
+
+  /** Starts a receiver that is closed with the cluster. */
+  public WebhookReceiver newReceiver(Duration latency, int concurrency) throws IOException {
+    return cluster.add(new WebhookReceiver(latency, concurrency));
+  }
+
+  /** Applies a sink that sends a request for each event of the returned topic. At most once. */
+  public EventTopic newWebhook(WebhookReceiver receiver, int concurrency) throws Exception {
+    EventTopic notices = cluster.add(new EventTopic(cluster.kafka(), "notices", EventTopic::event));
+    cluster.secret("hook", receiver.secret());
+    cluster.serve("Sink", "hook", 0, WEBHOOK.formatted(receiver.url(), concurrency));
+    return notices;
   }
 
   /** What the signal is computed from. */
