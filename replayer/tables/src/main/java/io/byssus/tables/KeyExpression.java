@@ -24,7 +24,7 @@ import java.util.Map;
  * key.order_id}. It knows the texts of the primary key's columns as {@code key}, {@code table} and
  * {@code database}, and nothing else of the row: a deleted row must have the name that it had. An
  * expression that names {@code _partition_key} or {@code _sort_key} also finds these in {@code
- * key}: the two parts of the row's {@link RowKey}.
+ * key}: the two parts of the row's {@link RowKey}, with the partition key unescaped.
  */
 public final class KeyExpression {
   private static final Cel CEL =
@@ -66,7 +66,7 @@ public final class KeyExpression {
       Map<String, String> key = texts(columns);
       if (usesRowKey) {
         RowKey row = RowKey.of(List.copyOf(key.values()));
-        key.putIfAbsent(PARTITION_KEY, row.partitionKey());
+        key.putIfAbsent(PARTITION_KEY, RowKey.firstColumn(row.partitionKey()));
         key.putIfAbsent(SORT_KEY, row.sortKey());
       }
       return name(table, key);
