@@ -101,8 +101,9 @@ public final class SinkLetters {
               letters[0]++;
               String from = header(letter, "topic");
               Optional<String> notifications = DocumentNotifications.beside(from);
-              if (letter.headers().lastHeader(REPLAY_TOPIC) != null) {
-                documents.add(notification(header(letter, REPLAY_TOPIC), letter));
+              Optional<String> webhook = webhookReplays(topic, letter);
+              if (webhook.isPresent()) {
+                documents.add(notification(webhook.get(), letter));
               } else if (notifications.isPresent()) {
                 documents.add(notification(notifications.get(), letter));
               } else if (!from.startsWith(ChangeTopics.ofTable(from).cluster() + ".changes.")) {
@@ -114,6 +115,7 @@ public final class SinkLetters {
     if (letters[0] == 0) {
       return 0;
     }
+    send(documents);
     if (ofResults[0]) {
       requestReplay(topic, reached.next());
       return letters[0];
@@ -130,9 +132,23 @@ public final class SinkLetters {
     for (Map.Entry<ChangeTopics, List<SnapshotRequest>> each : requests.entrySet()) {
       new SnapshotRequests(kafka).add(each.getKey(), each.getValue());
     }
-    send(documents);
     delete(topic, reached.next());
     return letters[0];
+  }
+
+  /**
+   * The topic in which the replay of a webhook's letter is requested; empty for other sinks. A
+   * response that a storing sink's namespace refused is replayed like a request.
+   *
+   * @param topic the topic that holds the letter
+   */
+  public static Optional<String> webhookReplays(String topic, ConsumerRecord<byte[], byte[]> letter) {
+    if (letter.headers().lastHeader(REPLAY_TOPIC) != null) {
+      return Optional.of(header(letter, REPLAY_TOPIC));
+    }
+    // Only a storing sink has a table among its own topics.
+    ChangeTopics own = ChangeTopics.ofTable(topic);
+    return own.table(header(letter, "topic")).map(table -> own.prefix() + "caller.replays");
   }
 
   /** The group whose offset in a topic of dead letters asks the sink to replay the earlier ones. */
