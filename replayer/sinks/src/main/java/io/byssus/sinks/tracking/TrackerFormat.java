@@ -22,6 +22,15 @@ public interface TrackerFormat extends RowProjection {
   /** The record for one that cannot be read. It goes to the input's partition number. */
   Encoded unreadable(byte[] key, byte[] value, String problem);
 
+  /**
+   * Whether the consumer needs every change, and not only each row's last one. Kafka compacts by
+   * timestamps, so the records then have the current time, and {@link TrackerStep#timeMs} returns
+   * the time of their change.
+   */
+  default boolean needsEveryChange() {
+    return false;
+  }
+
   /** Whether the tracker publishes its {@link DueTimes}. */
   default boolean publishesDueTimes() {
     return false;

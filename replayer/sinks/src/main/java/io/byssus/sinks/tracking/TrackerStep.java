@@ -10,6 +10,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntUnaryOperator;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.streams.AutoOffsetReset;
@@ -32,6 +34,7 @@ public final class TrackerStep
   /** For each partition; all may share one transaction, which must not time out. */
   private static final long MAX_WORK_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
+  private static final String TIME_HEADER = "time";
   private static final Duration BEHIND_WAKE = Duration.ofMillis(20);
   private static final Duration WAKE = Duration.ofSeconds(1);
 
@@ -125,7 +128,18 @@ public final class TrackerStep
     // Kafka refuses timestamps in the future, which a database's clock can produce.
     long timestampMs = Math.min(timeMs, context.currentSystemTimeMs());
     var routed = new Routed(plan.output(), partition, record.value());
-    context.forward(new Record<>(record.key(), routed, timestampMs));
+    var output = new Record<>(record.key(), routed, timestampMs);
+    if (plan.format().needsEveryChange()) {
+      output = output.withTimestamp(context.currentSystemTimeMs());
+      output.headers().add(TIME_HEADER, Longs.toByteArray(timestampMs));
+    }
+    context.forward(output);
+  }
+
+  /** The time of the change in a record of the output. */
+  public static long timeMs(ConsumerRecord<?, ?> record) {
+    Header time = record.headers().lastHeader(TIME_HEADER);
+    return time == null ? record.timestamp() : Longs.fromByteArray(time.value());
   }
 
   private void publishDueTime(long nowMs) {

@@ -9,6 +9,7 @@ import io.byssus.sinks.WebhookSpec;
 import io.byssus.sinks.delivery.Change;
 import io.byssus.sinks.tracking.TrackedChange;
 import io.byssus.sinks.tracking.TrackerFormat;
+import io.byssus.sinks.tracking.TrackerStep;
 import io.byssus.tables.TableRecord;
 import java.util.List;
 import java.util.Map;
@@ -110,6 +111,11 @@ final class WebhookFormat implements TrackerFormat {
   }
 
   @Override
+  public boolean needsEveryChange() {
+    return true;
+  }
+
+  @Override
   public boolean publishesDueTimes() {
     return true;
   }
@@ -124,13 +130,13 @@ final class WebhookFormat implements TrackerFormat {
     ByteString key = ByteString.copyFrom(record.key());
     byte[] value = record.value();
     return value == null
-        ? Change.deletion(key, record.offset(), record.timestamp())
+        ? Change.deletion(key, record.offset(), TrackerStep.timeMs(record))
         : new Change(
             key,
             TYPES.get(TYPE_CODES.indexOf(value[0])),
             value[1] == 's',
             ByteString.copyFrom(value, 2, value.length - 2),
             record.offset(),
-            record.timestamp());
+            TrackerStep.timeMs(record));
   }
 }

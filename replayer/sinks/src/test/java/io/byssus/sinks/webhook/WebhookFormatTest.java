@@ -121,6 +121,23 @@ class WebhookFormatTest {
   }
 
   @Test
+  void anOldChangeKeepsItsTimeInARecordThatKafkaDoesNotCompactYet() {
+    start(new WebhookFormat(Map.of(), false));
+    Duration now = Duration.ofDays(30);
+    driver.advanceWallClockTime(now);
+    send(KEY, "{\"source\":{\"ts_ms\":7},\"after\":{}}");
+    send(KEY, null);
+    var records = driver.createOutputTopic("out", BYTES, BYTES).readRecordsToList();
+    assertEquals(2, records.size());
+    for (var written : records) {
+      assertEquals(now.toMillis(), written.timestamp());
+      var read = new ConsumerRecord<>("out", 0, 0, written.key(), written.value());
+      written.headers().forEach(read.headers()::add);
+      assertEquals(7, WebhookFormat.read(read).timeMs());
+    }
+  }
+
+  @Test
   void anIdDependsOnWhatDeterminesItsPayload() {
     var names = new WebhookNames("c", "s");
     ByteString key = ByteString.copyFromUtf8(KEY);
