@@ -32,10 +32,14 @@ public final class DeliveryQueue {
   private static final int MAX_WRITES = 256;
   private static final long MAX_RESULT_BYTES = 16 << 20;
 
+  /** How long a kept generation leaves an input to the serving one, before it calls by itself. */
+  private static final long DEFERRAL_MS = 2_000;
+
   private final SenderSettings settings;
   private final RetryPlanner retries;
   private final Map<Integer, Lane> lanes = new TreeMap<>();
   private final Queue<Row> toLookUp = new ArrayDeque<>();
+  private final Queue<Row> deferred = new ArrayDeque<>();
   private final Queue<Row> toSend = new ArrayDeque<>();
   private final Queue<Task> toWrite = new ArrayDeque<>();
   private final Queue<Row> toRetry = new PriorityQueue<>(Comparator.comparingLong(r -> r.retryMs));
@@ -84,7 +88,7 @@ public final class DeliveryQueue {
   public synchronized void closeAll() {
     lanes.values().forEach(lane -> lane.closed = true);
     lanes.clear();
-    List.of(toLookUp, toSend, toWrite, toRetry).forEach(Queue::clear);
+    List.of(toLookUp, deferred, toSend, toWrite, toRetry).forEach(Queue::clear);
     resultBytes = 0;
     draining = false;
   }
@@ -147,6 +151,9 @@ public final class DeliveryQueue {
     while (!toRetry.isEmpty() && toRetry.peek().retryMs <= nowMs) {
       toSend.add(toRetry.remove());
     }
+    while (!deferred.isEmpty() && deferred.peek().retryMs <= nowMs) {
+      toLookUp.add(deferred.remove());
+    }
     List<Task> tasks = new ArrayList<>();
     boolean open = !draining && resultBytes < MAX_RESULT_BYTES;
     boolean sends = open && toWrite.size() < MAX_WRITES && nowMs >= retries.pausedUntilMs();
@@ -184,13 +191,7 @@ public final class DeliveryQueue {
       return;
     }
     switch (task.step()) {
-      case LOOK_UP -> {
-        task.item.lookedUp = true;
-        if (outcome instanceof Outcome.Accepted known) {
-          finish(row.waiting.remove(), known.response());
-        }
-        release(row);
-      }
+      case LOOK_UP -> lookedUp(task.item, outcome, nowMs);
       case SEND -> responded(task, outcome, nowMs);
       case RECORD, DEAD_LETTER -> {
         row.writes--;
@@ -198,6 +199,21 @@ public final class DeliveryQueue {
         advance(row);
       }
     }
+  }
+
+  private void lookedUp(Item item, Outcome outcome, long nowMs) {
+    Row row = item.row;
+    if (outcome instanceof Outcome.Deferred && !item.deferred) {
+      item.deferred = true;
+      row.retryMs = nowMs + DEFERRAL_MS;
+      deferred.add(row);
+      return;
+    }
+    item.lookedUp = true;
+    if (outcome instanceof Outcome.Accepted known) {
+      finish(row.waiting.remove(), known.response());
+    }
+    release(row);
   }
 
   private void responded(Task task, Outcome outcome, long nowMs) {

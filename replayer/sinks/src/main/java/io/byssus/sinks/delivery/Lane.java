@@ -37,6 +37,7 @@ final class Lane {
     final Cursor checkpoint;
     Delivery delivery;
     boolean lookedUp;
+    boolean deferred;
     boolean superseded;
 
     Item(Row row, Cursor checkpoint, Delivery delivery) {
@@ -106,6 +107,7 @@ final class Lane {
     bytes += bytes(newer) - bytes(item.delivery);
     item.delivery = newer;
     item.lookedUp = false;
+    item.deferred = false;
   }
 
   void remove(Item item) {

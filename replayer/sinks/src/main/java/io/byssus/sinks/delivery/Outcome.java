@@ -17,6 +17,9 @@ public sealed interface Outcome {
   /** The ledger or the cache does not have the delivery. */
   record Missing() implements Outcome {}
 
+  /** Like {@link Missing}, but the first such lookup of an input is repeated after a delay. */
+  record Deferred() implements Outcome {}
+
   /** Repeating the request would not help. */
   record Rejected(String reason) implements Outcome {}
 

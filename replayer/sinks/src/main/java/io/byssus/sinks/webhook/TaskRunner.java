@@ -31,9 +31,6 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 final class TaskRunner implements AutoCloseable {
   private static final long RETRY_MS = 1_000;
 
-  /** How long a kept generation leaves an input to the serving one, before it calls by itself. */
-  private static final long KEPT_DELAY_MS = 2_000;
-
   private final SenderPlan plan;
   private final DeliveryQueue queue;
   private final WebhookMeters meters;
@@ -132,19 +129,17 @@ final class TaskRunner implements AutoCloseable {
   private CompletableFuture<Outcome> perform(Task task) {
     Delivery delivery = task.delivery();
     return switch (task.step()) {
-      case LOOK_UP -> store.lookUp(delivery).thenCompose(found -> lookUpAgain(delivery, found));
+      case LOOK_UP -> store.lookUp(delivery).thenApply(this::deferMiss);
       case SEND -> send(delivery);
       case RECORD -> store.record(delivery, (Outcome.Accepted) task.cause());
       case DEAD_LETTER -> deadLetter(task);
     };
   }
 
-  private CompletableFuture<Outcome> lookUpAgain(Delivery delivery, Outcome found) {
+  private Outcome deferMiss(Outcome found) {
     return found instanceof Outcome.Missing && plan.spec().store() && defers.getAsBoolean()
-        ? run(
-            () -> store.lookUp(delivery),
-            CompletableFuture.delayedExecutor(KEPT_DELAY_MS, MILLISECONDS, threads))
-        : completedFuture(found);
+        ? new Outcome.Deferred()
+        : found;
   }
 
   private CompletableFuture<Outcome> send(Delivery delivery) {
