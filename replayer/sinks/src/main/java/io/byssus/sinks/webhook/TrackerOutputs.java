@@ -20,7 +20,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.TopicPartition;
 
 /** The offsets and clocks of the trackers of a sink's generations. For one thread. */
@@ -81,7 +80,7 @@ final class TrackerOutputs implements HandoverPlanner.Outputs {
   }
 
   /** Passes once an output reflects the input, sweeps and expiries of the clock's start. */
-  final class OutputClock implements BooleanSupplier {
+  final class OutputClock implements HandoverPlanner.Progress {
     private final int number;
     private final long createdMs = time.millis();
     private Optional<TopicClock> flow = Optional.empty();
@@ -101,7 +100,8 @@ final class TrackerOutputs implements HandoverPlanner.Outputs {
           && DueTimes.passed(names.tracker(number), startMs, topics, context.kafka());
     }
 
-    long lag() {
+    @Override
+    public long lag() {
       return flow.map(TopicClock::lag).orElse(0L);
     }
 

@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.IntFunction;
+import java.util.stream.Stream;
 
 /**
  * Runs a generation of a webhook. Its tracker always runs. Its sender runs after the first load:
@@ -39,6 +40,7 @@ public final class WebhookRun implements GenerationRun {
   private static final Clock CLOCK = Clock.systemUTC();
   private static final Duration WAITING = Duration.ofMillis(200);
   private static final Duration IDLE = Duration.ofMillis(500);
+  private static final Duration REPORTED_STALL = Duration.ofSeconds(30);
   private static final Map<String, String> REPLAY_SETTINGS =
       Map.of("cleanup.policy", "delete", "retention.ms", "" + Duration.ofDays(7).toMillis());
 
@@ -58,6 +60,8 @@ public final class WebhookRun implements GenerationRun {
   private volatile boolean loaded;
   private volatile long loadLag;
   private volatile String progress = "";
+  private volatile String handoverProblem = "";
+  private volatile String handoverWarning = "";
 
   private WebhookRun(RunnableGeneration generation, ReplayerContext context) {
     var sink = (SinkSpec) generation.spec();
@@ -150,6 +154,7 @@ public final class WebhookRun implements GenerationRun {
           wasKept = kept;
         }
         progress = "";
+        handoverProblem = "";
         loop.succeeded();
       } while (loop.pause(IDLE));
     }
@@ -216,14 +221,29 @@ public final class WebhookRun implements GenerationRun {
     int from = waiting.values().iterator().next().generation();
     waiting.values().removeIf(cursor -> cursor.generation() != from);
     var planner = new HandoverPlanner(from, number, outputs);
-    for (int awaited = planner.awaited(); !planner.step(); awaited = planner.awaited()) {
+    for (int awaited = planner.awaited();
+        !planner.step(CLOCK.millis());
+        awaited = planner.awaited()) {
       progress =
           "handover from generation %d: waiting for generation %d to process its input"
               .formatted(from, planner.awaited());
+      handoverProblem =
+          planner.stalledFor(CLOCK.millis()).compareTo(REPORTED_STALL) < 0
+              ? ""
+              : ("no requests are sent, because the handover waits for generation %d, which makes"
+                      + " no progress; check its part 'rows' and the definitions that it reads")
+                  .formatted(planner.awaited());
       boolean advanced = awaited != planner.awaited();
       if (state != GenerationState.SERVING || !(advanced || loop.pause(WAITING))) {
         return;
       }
+    }
+    if (planner.abandoned() && !spec.replay()) {
+      handoverWarning =
+          ("generation %d was stopped or stalled at the handover, so changes that it had not read"
+                  + " may not have been sent; to send every row that the receiver lacks, apply the"
+                  + " sink with 'replay: true'")
+              .formatted(from);
     }
     waiting.forEach(
         (partition, cursor) ->
@@ -279,7 +299,10 @@ public final class WebhookRun implements GenerationRun {
   private PartStatus requests() {
     DeliveryQueue.Status status = status();
     String problem =
-        sender.map(SenderLoop::problem).filter(it -> !it.isEmpty()).orElseGet(loop::lastError);
+        Stream.of(sender.map(SenderLoop::problem).orElse(""), loop.lastError(), handoverProblem)
+            .filter(it -> !it.isEmpty())
+            .findFirst()
+            .orElse("");
     PartStatus.Builder part =
         PartStatus.newBuilder()
             .setPart("webhook " + spec.address())
@@ -293,6 +316,9 @@ public final class WebhookRun implements GenerationRun {
     }
     if (!format.problem().isEmpty()) {
       part.addWarnings("a field of 'body' was null, because it failed: " + format.problem());
+    }
+    if (!handoverWarning.isEmpty()) {
+      part.addWarnings(handoverWarning);
     }
     if (meters.deadLetters() > 0) {
       part.addWarnings(

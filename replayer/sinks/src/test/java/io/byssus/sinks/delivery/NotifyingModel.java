@@ -16,7 +16,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
 /** One run of a notifying sink through rebuilds, switches, rollbacks, kills and dead letters. */
@@ -191,7 +190,7 @@ final class NotifyingModel {
     }
 
     boolean step() {
-      if (to.stopped || !planner.step()) {
+      if (to.stopped || !planner.step(from.stopped ? nowMs : 0)) {
         return to.stopped;
       }
       for (int key = 0; key < KEYS; key++) {
@@ -250,11 +249,12 @@ final class NotifyingModel {
 
     @Override
     public boolean runs(int generation) {
-      return !table.generations.get(generation).stopped;
+      // A stopped generation with an odd number stands for one that runs but is stalled.
+      return !table.generations.get(generation).stopped || generation % 2 == 1;
     }
 
     @Override
-    public BooleanSupplier clock(int generation) {
+    public HandoverPlanner.Progress clock(int generation) {
       int now = off == CLOCKS.get(clocks++) ? 0 : table.changes.size();
       return () -> table.generations.get(generation).read >= now;
     }
