@@ -53,6 +53,9 @@ public final class SinkLetters {
   /** The header of a webhook's letter that names the topic in which its replay is requested. */
   public static final String REPLAY_TOPIC = "replay-topic";
 
+  /** The header that names the table's topic, if the letter's record is from another topic. */
+  public static final String TABLE_TOPIC = "table-topic";
+
   private static final String CLIENT_ID = "byssus-dead-letters";
   private static final Duration LIMIT = Duration.ofSeconds(8);
 
@@ -142,7 +145,8 @@ public final class SinkLetters {
    *
    * @param topic the topic that holds the letter
    */
-  public static Optional<String> webhookReplays(String topic, ConsumerRecord<byte[], byte[]> letter) {
+  public static Optional<String> webhookReplays(
+      String topic, ConsumerRecord<byte[], byte[]> letter) {
     if (letter.headers().lastHeader(REPLAY_TOPIC) != null) {
       return Optional.of(header(letter, REPLAY_TOPIC));
     }
@@ -276,7 +280,8 @@ public final class SinkLetters {
     }
   }
 
-  private static ByssusException unavailable(Throwable cause) {
+  /** The error for a failed access to dead letters. */
+  public static ByssusException unavailable(Throwable cause) {
     return new ByssusException(
         ErrorCode.LOG_UNAVAILABLE,
         "failed to read or replay the dead letters: " + cause.getMessage(),
@@ -284,7 +289,8 @@ public final class SinkLetters {
   }
 
   private static DeadLetter letter(ConsumerRecord<byte[], byte[]> record) {
-    String table = header(record, "topic");
+    String table =
+        header(record, record.headers().lastHeader(TABLE_TOPIC) == null ? "topic" : TABLE_TOPIC);
     // The topic of a sink's own copy has a longer prefix than others.
     int name = table.lastIndexOf('.', table.lastIndexOf('.') - 1) + 1;
     return DeadLetter.newBuilder()

@@ -89,16 +89,22 @@ final class WebhookScenario {
     rejects.set(true);
     enter("ada", 1);
     await("the dead letter", () -> client.sink("nudge").deadLetters(9).size() == 1);
+    rejects.set(true);
     assertEquals(1, client.sink("nudge").replayDeadLetters());
-    await("the replay", () -> notifications.size() == 2);
+    await(
+        "the second dead letter",
+        () -> notifications.size() == 2 && client.sink("nudge").deadLetters(9).size() == 1);
 
     apply(url, 2);
     assertEquals(MEMBERS + 1, calls.size(), "a rebuild calls only for changed inputs");
+    assertEquals("members.shoppers", client.sink("nudge").deadLetters(9).get(0).table());
     enter("bob", 2);
+    assertEquals(1, client.sink("nudge").replayDeadLetters(), "a letter outlasts a switch");
+    await("the replay", () -> notifications.size() == 4);
 
     SINKS.forEach(sink -> client.definitions().rollback("Sink", sink));
     client.signals().forget(List.of("ada"));
-    await("the exit", () -> notifications.size() == 4 && records("scores") == MEMBERS + 1);
+    await("the exit", () -> notifications.size() == 5 && records("scores") == MEMBERS + 1);
 
     enter("cy", 3);
     check();
@@ -109,7 +115,7 @@ final class WebhookScenario {
 
   private void check() {
     System.out.printf(
-        "Webhooks, for %d members, 3 entries, 1 exit and 1 replay across a rebuild and a rollback:"
+        "Webhooks, for %d members, 3 entries, 1 exit and 2 replays across a rebuild and a rollback:"
             + " %d notifications, %d calls%n",
         MEMBERS, notifications.size(), calls.size());
     assertTrue(notifications.stream().allMatch(Request::signed));
@@ -119,10 +125,11 @@ final class WebhookScenario {
             "row.created ada",
             "row.created ada",
             "row.created bob",
+            "row.created ada",
             "row.deleted ada",
             "row.created cy"),
         notifications.stream().map(Request::summary).toList());
-    assertTrue(sequence(0) < sequence(3));
+    assertTrue(sequence(0) < sequence(3) && sequence(3) < sequence(4));
     assertEquals(notifications.get(0).id(), notifications.get(1).id());
 
     // Both generations run, so a new input may reach the receiver twice, with one id.

@@ -24,6 +24,7 @@ import io.byssus.runtime.access.Caller;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.sinks.SinkLetters;
 import io.byssus.sinks.SinkSpec;
+import io.byssus.sinks.webhook.WebhookLetters;
 import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.ChangeTopics;
 import io.byssus.tables.SnapshotRequest;
@@ -184,7 +185,9 @@ public final class ChangeService implements BindableService {
     if (sink.isEmpty()) {
       throw ByssusException.invalid("sink", "is missing; set it to the name of a sink");
     }
-    return SinkLetters.topic(cluster.get(), sink, generation.applyAsInt(sink));
+    int number = generation.applyAsInt(sink);
+    return WebhookLetters.topic(kafka, cluster.get(), sink, number)
+        .orElseGet(() -> SinkLetters.topic(cluster.get(), sink, number));
   }
 
   private static ByssusException interrupted(InterruptedException e) {

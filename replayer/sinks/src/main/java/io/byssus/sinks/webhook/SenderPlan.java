@@ -1,5 +1,6 @@
 package io.byssus.sinks.webhook;
 
+import io.byssus.sinks.SinkLetters;
 import io.byssus.sinks.WebhookSpec;
 import io.byssus.sinks.delivery.Cursor;
 import io.byssus.sinks.delivery.SenderSettings;
@@ -24,6 +25,12 @@ record SenderPlan(
 
   String replays() {
     return WebhookNames.replays(group());
+  }
+
+  String deadLetters() {
+    return spec.store()
+        ? SinkLetters.topic(names.cluster(), names.sink(), generation)
+        : names.deadLetters(series);
   }
 
   SenderSettings settings() {

@@ -74,8 +74,7 @@ final class TaskRunner implements AutoCloseable {
         plan.spec().store()
             ? new ResponseCache(namespace, plan.spec().url())
             : new Ledger(namespace);
-    String topic = SinkLetters.topic(context.clusterName(), plan.names().sink(), plan.generation());
-    this.letters = new DeadLetterTopic(context, topic, meters::deadLetter);
+    this.letters = new DeadLetterTopic(context, plan.deadLetters(), meters::deadLetter);
   }
 
   /** Whether tasks may start. A process that was paused may have lost its partitions. */
@@ -159,9 +158,11 @@ final class TaskRunner implements AutoCloseable {
   /** A dead letter has no body, because a replay sends the row's current state. */
   private CompletableFuture<Outcome> deadLetter(Task task) {
     Change change = task.delivery().change();
+    String output = plan.names().changes(task.delivery().generation());
     var letter =
         new ConsumerRecord<byte[], byte[]>(
-            plan.input(), task.partition(), change.offset(), change.key().toByteArray(), null);
+            output, task.partition(), change.offset(), change.key().toByteArray(), null);
+    letter.headers().add(SinkLetters.TABLE_TOPIC, plan.input().getBytes(UTF_8));
     letter.headers().add(SinkLetters.REPLAY_TOPIC, plan.replays().getBytes(UTF_8));
     return letters
         .append(letter, ((Outcome.Rejected) task.cause()).reason())

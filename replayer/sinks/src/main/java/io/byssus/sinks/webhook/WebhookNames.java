@@ -57,6 +57,11 @@ record WebhookNames(String cluster, String sink) {
     return cluster + ".sink." + sink + ".series-" + series;
   }
 
+  /** The dead letters of a notifying series. */
+  String deadLetters(int series) {
+    return sender(series) + ".dead-letters";
+  }
+
   /** A sending group's topic. Its partitions are assigned, and hold requests for replays. */
   static String replays(String group) {
     return group + ".replays";
