@@ -4,6 +4,7 @@ import io.byssus.proto.definitions.v1.PartStatus;
 import io.byssus.replayer.OffsetBackup;
 import io.byssus.runtime.ServiceLoop;
 import io.byssus.runtime.kafka.KafkaClients;
+import io.byssus.sinks.tracking.MissedDeletions;
 import io.byssus.tables.ChangeTopics;
 import io.byssus.tables.TableName;
 import java.time.Clock;

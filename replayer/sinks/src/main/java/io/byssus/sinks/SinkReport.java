@@ -1,6 +1,7 @@
 package io.byssus.sinks;
 
 import io.byssus.proto.definitions.v1.PartStatus;
+import io.byssus.sinks.tracking.MissedDeletions;
 import io.byssus.tables.TableName;
 import java.util.List;
 import java.util.Map;
@@ -61,11 +62,7 @@ record SinkReport(
             part.setRunning(false).setError(partition.error());
           }
           if (unrepaired.test(source) && part.getWarningsCount() == 0) {
-            part.addWarnings(
-                "processing fell more than a week behind, so Kafka may have compacted deletions"
-                    + " before they were read, and deleted rows may remain in the results. To"
-                    + " repair a view, run byssus views verify --repair. To repair a sink of"
-                    + " results, delete the sink and apply it again");
+            part.addWarnings(MissedDeletions.WARNING);
           }
           if (!partition.isComplete()) {
             part.setProgress("first load");

@@ -31,9 +31,26 @@ public final class BackupClients implements KafkaClientSupplier {
   private final KafkaClients kafka;
   private final OffsetBackup backup;
   private final RecordGate gate;
+  private final AssignmentCheck check;
+
+  /** Examines the copies of the offsets from which newly assigned partitions continue. */
+  public interface AssignmentCheck {
+    /** Called on the consumer's thread, before a record is read. A failure replaces the thread. */
+    void assigned(
+        Consumer<?, ?> consumer,
+        Collection<TopicPartition> added,
+        Map<TopicPartition, OffsetBackup.Saved> saved);
+  }
 
   /** Clients whose offsets are copied to {@code backup}, and whose records pass {@code gate}. */
   public BackupClients(KafkaClients kafka, OffsetBackup backup, RecordGate gate) {
+    this(kafka, backup, gate, (consumer, added, saved) -> {});
+  }
+
+  /** Clients that also run a check for each assignment. */
+  public BackupClients(
+      KafkaClients kafka, OffsetBackup backup, RecordGate gate, AssignmentCheck check) {
+    this.check = check;
     this.gate = gate;
     this.kafka = kafka;
     this.backup = backup;
@@ -119,7 +136,7 @@ public final class BackupClients implements KafkaClientSupplier {
     return new ConsumerRebalanceListener() {
       @Override
       public void onPartitionsAssigned(Collection<TopicPartition> partitions) {
-        backup.restore(consumer, partitions);
+        backup.restore(consumer, partitions, saved -> check.assigned(consumer, partitions, saved));
         streams.onPartitionsAssigned(partitions);
       }
 

@@ -8,6 +8,8 @@ import io.byssus.replayer.streams.RecordGate;
 import io.byssus.replayer.streams.StreamsLoop;
 import io.byssus.replayer.streams.StreamsRemoval;
 import io.byssus.runtime.kafka.Topics;
+import io.byssus.tables.ChangeTopics;
+import java.time.Clock;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
@@ -20,6 +22,7 @@ public final class TrackerRun implements StreamsLoop.Application, AutoCloseable 
   private final TrackerPlan plan;
   private final ReplayerContext context;
   private final OffsetBackup backup;
+  private final MissedDeletions missed;
   private final StreamsLoop loop;
   private volatile long lag;
 
@@ -27,6 +30,8 @@ public final class TrackerRun implements StreamsLoop.Application, AutoCloseable 
     this.plan = plan;
     this.context = context;
     this.backup = new OffsetBackup(context.kafka(), context.clusterName(), plan.application());
+    this.missed =
+        new MissedDeletions(context.kafka(), ChangeTopics.ofTable(plan.input()), Clock.systemUTC());
     this.loop = new StreamsLoop(plan.application(), this, context);
   }
 
@@ -57,7 +62,8 @@ public final class TrackerRun implements StreamsLoop.Application, AutoCloseable 
     return new KafkaStreams(
         TrackerStep.topology(plan, Stores.persistentKeyValueStore(TrackerStep.STORE)),
         settings,
-        new BackupClients(context.kafka(), backup, new RecordGate(Map.of())));
+        // A stalled application is restarted, so checking each assignment covers stalls too.
+        new BackupClients(context.kafka(), backup, new RecordGate(Map.of()), missed::assigned));
   }
 
   @Override
@@ -79,6 +85,7 @@ public final class TrackerRun implements StreamsLoop.Application, AutoCloseable 
         .setError(problem)
         .setLagRecords(lag)
         .addAllWarnings(backup.warnings())
+        .addAllWarnings(missed.warnings())
         .build();
   }
 

@@ -1,4 +1,4 @@
-package io.byssus.sinks;
+package io.byssus.sinks.tracking;
 
 import io.byssus.replayer.OffsetBackup.Saved;
 import io.byssus.runtime.kafka.KafkaClients;
@@ -13,6 +13,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.consumer.OffsetAndTimestamp;
@@ -23,9 +24,17 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Detects partitions in which compaction may have removed deletions while their group was stopped
- * or stalled, and requests new snapshots of their tables. For the thread of its {@link SinkLoop}.
+ * or stalled, and requests new snapshots of their tables. For the thread of its consumer, except
+ * {@link #isUnrepaired}.
  */
-final class MissedDeletions {
+public final class MissedDeletions {
+  /** The warning for a partition that {@link #isUnrepaired}. */
+  public static final String WARNING =
+      "processing fell more than a week behind, so Kafka may have compacted deletions before they"
+          + " were read, and deleted rows may remain. If this is a sink that copies results, delete"
+          + " it and apply it again. Rebuild any other definition; a notifying webhook needs"
+          + " 'replay: true' to send the deletions";
+
   private static final Logger log = LoggerFactory.getLogger(MissedDeletions.class);
 
   /** Kafka does not compact records younger than this. */
@@ -34,27 +43,37 @@ final class MissedDeletions {
   private final KafkaClients kafka;
   private final ChangeTopics topics;
   private final Clock clock;
-  private final Set<TopicPartition> unrepaired = new HashSet<>();
+  private final Set<TopicPartition> unrepaired = ConcurrentHashMap.newKeySet();
 
   /** The last commit of each partition. A detected loss counts as one, so it is handled once. */
-  private final Map<TopicPartition, Saved> commits = new HashMap<>();
+  private final Map<TopicPartition, Saved> commits = new ConcurrentHashMap<>();
 
-  MissedDeletions(KafkaClients kafka, ChangeTopics topics, Clock clock) {
+  public MissedDeletions(KafkaClients kafka, ChangeTopics topics, Clock clock) {
     this.kafka = kafka;
     this.topics = topics;
     this.clock = clock;
   }
 
   /** Checks newly assigned partitions, before the restoring of offsets renews their copies. */
-  void assigned(
+  public void assigned(
       Consumer<?, ?> consumer, Collection<TopicPartition> added, Map<TopicPartition, Saved> saved) {
-    added.forEach(commits::remove);
-    commits.putAll(saved);
+    added.stream().filter(partition -> !saved.containsKey(partition)).forEach(commits::remove);
+    // A stalled application is restarted often, and must not request a snapshot each time.
+    saved.forEach(
+        (partition, copy) ->
+            commits.merge(
+                partition,
+                copy,
+                (known, read) ->
+                    known.offset().offset() == read.offset().offset()
+                            && known.timestampMs() > read.timestampMs()
+                        ? known
+                        : read));
     beforeCommit(consumer, added);
   }
 
   /** Takes the offsets of assigned partitions that had no copy as committed now. */
-  void opened(Map<TopicPartition, OffsetAndMetadata> offsets) {
+  public void opened(Map<TopicPartition, OffsetAndMetadata> offsets) {
     offsets.forEach(
         (partition, offset) -> {
           if (offset != null) {
@@ -63,7 +82,8 @@ final class MissedDeletions {
         });
   }
 
-  void committed(Map<TopicPartition, OffsetAndMetadata> offsets) {
+  /** Records a commit. */
+  public void committed(Map<TopicPartition, OffsetAndMetadata> offsets) {
     offsets.forEach(
         (partition, offset) -> commits.put(partition, new Saved(offset, clock.millis())));
   }
@@ -74,7 +94,7 @@ final class MissedDeletions {
    *
    * @throws RuntimeException if a snapshot could not be requested; nothing may be committed then
    */
-  void beforeCommit(Consumer<?, ?> consumer, Collection<TopicPartition> partitions) {
+  public void beforeCommit(Consumer<?, ?> consumer, Collection<TopicPartition> partitions) {
     long weekAgo = clock.millis() - COMPACTION_LAG.toMillis();
     Map<TopicPartition, Long> idle = new HashMap<>();
     for (TopicPartition partition : partitions) {
@@ -126,7 +146,12 @@ final class MissedDeletions {
   }
 
   /** Whether a partition is affected and holds results, of which there are no snapshots. */
-  boolean isUnrepaired(TopicPartition partition) {
+  public boolean isUnrepaired(TopicPartition partition) {
     return unrepaired.contains(partition);
+  }
+
+  /** {@link #WARNING} if any partition {@link #isUnrepaired}; else empty. */
+  List<String> warnings() {
+    return unrepaired.isEmpty() ? List.of() : List.of(WARNING);
   }
 }

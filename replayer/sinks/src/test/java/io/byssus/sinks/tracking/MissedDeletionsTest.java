@@ -1,0 +1,71 @@
+package io.byssus.sinks.tracking;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.byssus.replayer.OffsetBackup.Saved;
+import io.byssus.runtime.kafka.KafkaClients;
+import io.byssus.tables.ChangeTopics;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.consumer.MockConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.consumer.OffsetAndTimestamp;
+import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Test;
+
+/** A tracker's use of the check. {@code SinkLoopTest} runs it against Kafka. */
+class MissedDeletionsTest {
+  private static final TopicPartition INPUT = new TopicPartition("c.signals.s.1.segment.s", 0);
+  private static final Instant NOW = Instant.EPOCH.plus(Duration.ofDays(30));
+  private static final long END = 10;
+
+  private final OldResults consumer = new OldResults();
+
+  // Results have no snapshots to request, so nothing connects to this address.
+  private final MissedDeletions missed =
+      new MissedDeletions(
+          new KafkaClients("127.0.0.1:1"),
+          ChangeTopics.ofTable(INPUT.topic()),
+          Clock.fixed(NOW, ZoneOffset.UTC));
+
+  @Test
+  void aShortStopAndAnIdleTableCauseNoWarning() {
+    assign(3, Duration.ofDays(6));
+    assign(END, Duration.ofDays(8));
+    assertEquals(List.of(), missed.warnings());
+  }
+
+  @Test
+  void aLossIsHandledOnceAlthoughAStalledTrackerIsRestarted() {
+    assign(3, Duration.ofDays(8));
+    assign(3, Duration.ofDays(8));
+    assertEquals(List.of(MissedDeletions.WARNING), missed.warnings());
+    assertEquals(1, consumer.searches);
+  }
+
+  private void assign(long offset, Duration age) {
+    var saved = new Saved(new OffsetAndMetadata(offset), NOW.minus(age).toEpochMilli());
+    missed.assigned(consumer, List.of(INPUT), Map.of(INPUT, saved));
+  }
+
+  /** A partition whose records are all more than a week old. */
+  private static final class OldResults extends MockConsumer<byte[], byte[]> {
+    int searches;
+
+    OldResults() {
+      super("earliest");
+      updateEndOffsets(Map.of(INPUT, END));
+    }
+
+    @Override
+    public synchronized Map<TopicPartition, OffsetAndTimestamp> offsetsForTimes(
+        Map<TopicPartition, Long> times) {
+      searches++;
+      return Map.of();
+    }
+  }
+}
