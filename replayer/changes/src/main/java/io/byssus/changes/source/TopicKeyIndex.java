@@ -5,6 +5,7 @@ import com.google.common.collect.Iterators;
 import com.google.common.primitives.Bytes;
 import com.google.common.primitives.Longs;
 import io.byssus.changes.database.Row;
+import io.byssus.replayer.TemporaryStore;
 import io.byssus.tables.ControlRecords;
 import io.byssus.tables.RowKey;
 import io.byssus.tables.TableName;
@@ -99,16 +100,16 @@ final class TopicKeyIndex implements TopicKeys, AutoCloseable {
       if (!catchUp(behind, ends)) {
         return Optional.empty();
       }
-    } catch (RocksDBException e) {
+    } catch (IOException e) {
       // The consumer has returned records that the store lacks.
       close();
-      throw new IOException(e);
+      throw e;
     }
     return Optional.of(
         Iterators.concat(Iterators.transform(Iterators.concat(pages.iterator()), List::iterator)));
   }
 
-  private boolean catchUp(Set<TopicPartition> behind, List<Long> ends) throws RocksDBException {
+  private boolean catchUp(Set<TopicPartition> behind, List<Long> ends) throws IOException {
     long deadline = System.nanoTime() + MAX_READ_TIME.toNanos();
     while (true) {
       behind.removeIf(name -> partitions.get(name).next >= ends.get(name.partition()));
@@ -126,7 +127,7 @@ final class TopicKeyIndex implements TopicKeys, AutoCloseable {
     }
   }
 
-  private void apply(ConsumerRecord<byte[], byte[]> record) throws RocksDBException {
+  private void apply(ConsumerRecord<byte[], byte[]> record) throws IOException {
     Partition partition = partitions.get(new TopicPartition(record.topic(), record.partition()));
     TableRecord read;
     try {

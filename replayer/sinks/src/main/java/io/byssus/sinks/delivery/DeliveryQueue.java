@@ -37,6 +37,7 @@ public final class DeliveryQueue {
 
   private final SenderSettings settings;
   private final RetryPlanner retries;
+  private final KeyIndexes indexes;
   private final Map<Integer, Lane> lanes = new TreeMap<>();
   private final Queue<Row> toLookUp = new ArrayDeque<>();
   private final Queue<Row> deferred = new ArrayDeque<>();
@@ -62,11 +63,12 @@ public final class DeliveryQueue {
   public DeliveryQueue(SenderSettings settings, RandomGenerator random) {
     this.settings = settings;
     this.retries = new RetryPlanner(random);
+    this.indexes = new KeyIndexes(settings.maxKeys());
   }
 
   /** Adds a partition. It is read once its cursor has been committed. */
   public synchronized void open(int partition, Cursor cursor) {
-    lanes.put(partition, new Lane(partition, cursor, settings, this::advance));
+    lanes.put(partition, new Lane(partition, cursor, settings, indexes, this::advance));
   }
 
   /** Starts no more requests, so that those in flight can be finished and committed. */
@@ -88,6 +90,7 @@ public final class DeliveryQueue {
   public synchronized void closeAll() {
     lanes.values().forEach(lane -> lane.closed = true);
     lanes.clear();
+    indexes.clear();
     List.of(toLookUp, deferred, toSend, toWrite, toRetry).forEach(Queue::clear);
     resultBytes = 0;
     draining = false;

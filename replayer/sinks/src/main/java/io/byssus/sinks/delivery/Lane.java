@@ -71,12 +71,17 @@ final class Lane {
     }
   }
 
-  Lane(int partition, Cursor cursor, SenderSettings settings, Consumer<Row> added) {
+  Lane(
+      int partition,
+      Cursor cursor,
+      SenderSettings settings,
+      KeyIndexes indexes,
+      Consumer<Row> added) {
     this.partition = partition;
     this.settings = settings;
     this.added = added;
     this.committed = cursor;
-    this.reader = new PartitionReader(settings, cursor, this::add);
+    this.reader = new PartitionReader(settings, indexes, cursor, this::add);
   }
 
   private void add(Delivery delivery, Cursor checkpoint) {

@@ -1,31 +1,36 @@
 package io.byssus.sinks.delivery;
 
 import com.google.protobuf.ByteString;
-import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Finds the last change of selected keys before an offset. It holds keys and offsets but no bodies.
- * If there may be too many keys, it divides them by their hash and repeats its passes for each
- * part.
+ * Finds the last change of selected keys before an offset. It indexes keys and offsets but no
+ * bodies, and reads each offset at most twice. A visit may be repeated after the index has failed.
  */
 final class LatestRows {
   private static final long NOT_FOUND = -1;
 
+  /** The key has no change, and its deletion has been output. */
+  private static final long DELETED = -2;
+
   private final Range own;
   private final List<Range> others;
   private final Set<ByteString> requested;
+  private final KeyIndexes.Index index;
   private final long absentMs;
   private final BiConsumer<Change, Boolean> output;
   private final Supplier<Pass> next;
-  private final long parts;
-  private final Map<ByteString, Found> found = new LinkedHashMap<>();
-  private long part;
+
+  /** The number of indexed keys that are {@link #NOT_FOUND}. */
+  private long missing;
+
+  private long firstFound = Long.MAX_VALUE;
 
   /**
    * Offsets whose changes select their keys.
@@ -35,15 +40,13 @@ final class LatestRows {
    */
   record Range(int generation, long from, long to, Predicate<Change> recent, boolean all) {}
 
-  private static final class Found {
-    long offset = NOT_FOUND;
-    boolean recent;
-  }
+  private record Found(long offset, boolean recent) {}
 
   /**
    * Reads nothing yet.
    *
    * @param own rows are taken from this generation, as of this range's end
+   * @param index is closed at the end
    * @param absentMs the time of the deletion that stands for a key without any change
    * @param output receives each key's last change, and whether the key is recent
    */
@@ -51,30 +54,27 @@ final class LatestRows {
       Range own,
       List<Range> others,
       Set<ByteString> requested,
-      int maxKeys,
+      KeyIndexes.Index index,
       long absentMs,
       BiConsumer<Change, Boolean> output,
       Supplier<Pass> next) {
     this.own = own;
     this.others = others;
-    this.requested = requested;
+    this.requested = new LinkedHashSet<>(requested);
+    this.index = index;
     this.absentMs = absentMs;
     this.output = output;
     this.next = next;
-    long offsets = own.to() - own.from() + others.stream().mapToLong(r -> r.to() - r.from()).sum();
-    this.parts = 1 + offsets / maxKeys;
   }
 
   /** The first pass. */
   Pass begin() {
-    found.clear();
-    requested.stream().filter(this::isInPart).forEach(key -> found.put(key, new Found()));
     return select(0);
   }
 
-  private Pass select(int index) {
-    boolean last = index == others.size();
-    Range range = last ? own : others.get(index);
+  private Pass select(int number) {
+    boolean last = number == others.size();
+    Range range = last ? own : others.get(number);
     return new Pass(
         range.generation(),
         range.from(),
@@ -82,61 +82,83 @@ final class LatestRows {
         false,
         change -> {
           boolean recent = range.recent().test(change);
-          if ((recent || range.all()) && isInPart(change.key())) {
-            found.computeIfAbsent(change.key(), key -> new Found()).recent |= recent;
-          }
-          if (last) {
-            locate(change);
-          }
+          visit(change, recent || range.all(), recent, last);
         },
-        () -> last ? searchEarlier() : select(index + 1));
+        () -> last ? searchEarlier() : select(number + 1));
   }
 
   private Pass searchEarlier() {
-    boolean complete = found.values().stream().allMatch(row -> row.offset != NOT_FOUND);
+    boolean complete = missing == 0 && requested.isEmpty();
     return new Pass(
-        own.generation(), 0, complete ? 0 : own.from(), false, this::locate, this::emit);
+        own.generation(),
+        0,
+        complete ? 0 : own.from(),
+        false,
+        change -> visit(change, false, false, true),
+        this::emit);
   }
 
-  private void locate(Change change) {
-    Found row = found.get(change.key());
-    if (row != null) {
-      row.offset = Math.max(row.offset, change.offset());
+  private void visit(Change change, boolean selects, boolean recent, boolean isOwn) {
+    Optional<Found> old = get(change.key());
+    if (old.isEmpty() && !selects && !requested.contains(change.key())) {
+      return;
+    }
+    long before = old.map(Found::offset).orElse(NOT_FOUND);
+    long offset = isOwn ? Math.max(before, change.offset()) : before;
+    put(change.key(), new Found(offset, recent || old.filter(Found::recent).isPresent()));
+    missing += (offset == NOT_FOUND ? 1 : 0) - (old.isPresent() && before == NOT_FOUND ? 1 : 0);
+    requested.remove(change.key());
+    if (offset != before) {
+      firstFound = Math.min(firstFound, offset);
     }
   }
 
   private Pass emit() {
-    long first =
-        found.values().stream()
-            .mapToLong(row -> row.offset)
-            .filter(offset -> offset != NOT_FOUND)
-            .min()
-            .orElse(own.to());
     return new Pass(
         own.generation(),
-        first,
+        Math.min(firstFound, own.to()),
         own.to(),
         false,
-        change -> {
-          Found row = found.get(change.key());
-          if (row != null && row.offset == change.offset()) {
-            output.accept(change, row.recent);
-          }
-        },
-        this::finishPart);
+        change ->
+            get(change.key())
+                .filter(row -> row.offset() == change.offset())
+                .ifPresent(row -> output.accept(change, row.recent())),
+        () -> emitMissing(0));
   }
 
-  private Pass finishPart() {
-    found.forEach(
-        (key, row) -> {
-          if (row.offset == NOT_FOUND) {
-            output.accept(Change.deletion(key, own.to() - 1, absentMs), row.recent);
-          }
-        });
-    return ++part < parts ? begin() : next.get();
+  /** Reads the other ranges again, so that the deletions pause while their partition is full. */
+  private Pass emitMissing(int number) {
+    if (missing == 0 || number == others.size()) {
+      requested.forEach(key -> emitDeletion(key, false));
+      index.close();
+      return next.get();
+    }
+    Range range = others.get(number);
+    return new Pass(
+        range.generation(),
+        range.from(),
+        range.to(),
+        false,
+        change ->
+            get(change.key())
+                .filter(row -> row.offset() == NOT_FOUND)
+                .ifPresent(
+                    row -> {
+                      put(change.key(), new Found(DELETED, row.recent()));
+                      emitDeletion(change.key(), row.recent());
+                    }),
+        () -> emitMissing(number + 1));
   }
 
-  private boolean isInPart(ByteString key) {
-    return Math.floorMod(key.hashCode(), parts) == part;
+  private void emitDeletion(ByteString key, boolean recent) {
+    output.accept(Change.deletion(key, own.to() - 1, absentMs), recent);
+  }
+
+  private Optional<Found> get(ByteString key) {
+    return index.get(key).map(bits -> new Found(bits >> 1, (bits & 1) == 1));
+  }
+
+  private void put(ByteString key, Found row) {
+    index.put(key, (row.offset() << 1) | (row.recent() ? 1 : 0));
   }
 }

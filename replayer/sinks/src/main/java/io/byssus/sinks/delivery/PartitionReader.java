@@ -17,6 +17,7 @@ import java.util.function.BiConsumer;
  */
 final class PartitionReader {
   private final SenderSettings settings;
+  private final KeyIndexes indexes;
   private final BiConsumer<Delivery, Cursor> output;
   private Set<ByteString> replays = new LinkedHashSet<>();
   private long replaysEnd;
@@ -30,8 +31,13 @@ final class PartitionReader {
    *
    * @param output receives each delivery with the cursor from which it would be found again
    */
-  PartitionReader(SenderSettings settings, Cursor cursor, BiConsumer<Delivery, Cursor> output) {
+  PartitionReader(
+      SenderSettings settings,
+      KeyIndexes indexes,
+      Cursor cursor,
+      BiConsumer<Delivery, Cursor> output) {
     this.settings = settings;
+    this.indexes = indexes;
     this.cursor = cursor;
     this.output = output;
   }
@@ -132,7 +138,7 @@ final class PartitionReader {
             recent(plan.target(), plan.newRecent(), plan.newStart(), plan.allRows()),
             List.of(recent(cursor.generation(), plan.oldRecent(), plan.oldEnd(), plan.allRows())),
             Set.of(),
-            settings.maxKeys(),
+            indexes.open(),
             after.base() / 1_000,
             (change, recent) -> {
               Condition condition = recent ? Condition.UNLESS_DELIVERED : Condition.IF_DIFFERENT;
@@ -163,7 +169,7 @@ final class PartitionReader {
             new Range(cursor.generation(), from, to, change -> true, true),
             List.of(),
             requested,
-            settings.maxKeys(),
+            indexes.open(),
             cursor.base() / 1_000,
             (change, recent) -> output.accept(delivery(cursor, change, Condition.ALWAYS), cursor),
             () -> continueAt(after))

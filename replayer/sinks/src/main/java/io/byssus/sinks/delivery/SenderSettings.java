@@ -5,7 +5,7 @@ package io.byssus.sinks.delivery;
  *
  * @param generation the generation that sends
  * @param maxPending the number of unfinished deliveries at which a partition stops reading
- * @param maxKeys the number of keys that a partition searches for at a time
+ * @param maxKeys the number of keys that a partition's search holds in memory; others go to disk
  */
 public record SenderSettings(
     int generation, int concurrency, boolean replay, boolean store, int maxPending, int maxKeys) {

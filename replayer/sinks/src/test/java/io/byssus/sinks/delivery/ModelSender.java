@@ -44,7 +44,7 @@ final class ModelSender {
     }
   }
 
-  /** Small limits, so that full partitions and divided searches occur. */
+  /** Small limits, so that full partitions occur. */
   static SenderSettings settings(int generation, boolean replay, boolean store, Random random) {
     int concurrency = 1 + random.nextInt(3);
     return new SenderSettings(

@@ -1,4 +1,4 @@
-package io.byssus.changes.source;
+package io.byssus.replayer;
 
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -7,6 +7,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Optional;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
@@ -17,7 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** A RocksDB database in the temporary directory, which is deleted when it is closed. */
-final class TemporaryStore implements AutoCloseable {
+public final class TemporaryStore implements AutoCloseable {
   static final String PREFIX = "byssus-topic-keys-";
 
   private static final Logger log = LoggerFactory.getLogger(TemporaryStore.class);
@@ -38,7 +39,8 @@ final class TemporaryStore implements AutoCloseable {
     this.database = database;
   }
 
-  static TemporaryStore open() throws IOException {
+  /** Opens an empty store. */
+  public static TemporaryStore open() throws IOException {
     return open(Path.of(System.getProperty("java.io.tmpdir")));
   }
 
@@ -86,15 +88,35 @@ final class TemporaryStore implements AutoCloseable {
     }
   }
 
-  void put(byte[] key, byte[] value) throws RocksDBException {
-    database.put(writes, key, value);
+  /** The value of a key; empty if it has none. */
+  public Optional<byte[]> get(byte[] key) throws IOException {
+    try {
+      return Optional.ofNullable(database.get(key));
+    } catch (RocksDBException e) {
+      throw new IOException(e);
+    }
   }
 
-  void delete(byte[] key) throws RocksDBException {
-    database.delete(writes, key);
+  /** Sets the value of a key. */
+  public void put(byte[] key, byte[] value) throws IOException {
+    try {
+      database.put(writes, key, value);
+    } catch (RocksDBException e) {
+      throw new IOException(e);
+    }
   }
 
-  RocksIterator iterator() {
+  /** Removes a key. */
+  public void delete(byte[] key) throws IOException {
+    try {
+      database.delete(writes, key);
+    } catch (RocksDBException e) {
+      throw new IOException(e);
+    }
+  }
+
+  /** An iterator, which must be closed before the store. */
+  public RocksIterator iterator() {
     return database.newIterator();
   }
 

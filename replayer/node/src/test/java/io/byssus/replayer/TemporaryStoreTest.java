@@ -1,4 +1,4 @@
-package io.byssus.changes.source;
+package io.byssus.replayer;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;

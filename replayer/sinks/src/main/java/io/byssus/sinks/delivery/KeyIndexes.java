@@ -1,0 +1,92 @@
+package io.byssus.sinks.delivery;
+
+import com.google.common.primitives.Bytes;
+import com.google.common.primitives.Longs;
+import com.google.protobuf.ByteString;
+import io.byssus.replayer.TemporaryStore;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Maps from keys to numbers, for the searches of one sender. The keys that exceed an index's limit
+ * go to a store on local disk, which all indexes share and the last one deletes. Not thread-safe.
+ */
+final class KeyIndexes {
+  private final int maxKeys;
+  private TemporaryStore store;
+  private int users;
+  private long nextId;
+
+  /**
+   * Uses no disk yet.
+   *
+   * @param maxKeys the number of keys that each index holds in memory
+   */
+  KeyIndexes(int maxKeys) {
+    this.maxKeys = maxKeys;
+  }
+
+  Index open() {
+    return new Index();
+  }
+
+  /** Deletes the store. The open indexes must not be used afterwards. */
+  void clear() {
+    users = 0;
+    if (store != null) {
+      store.close();
+      store = null;
+    }
+  }
+
+  /** One map. Its methods throw {@link UncheckedIOException} if the disk fails. */
+  final class Index {
+    private final byte[] prefix = Longs.toByteArray(nextId++);
+    private final Map<ByteString, Long> memory = new HashMap<>();
+    private boolean spilled;
+
+    Optional<Long> get(ByteString key) {
+      Long value = memory.get(key);
+      if (value != null || !spilled) {
+        return Optional.ofNullable(value);
+      }
+      try {
+        return store.get(Bytes.concat(prefix, key.toByteArray())).map(Longs::fromByteArray);
+      } catch (IOException e) {
+        throw failed(e);
+      }
+    }
+
+    void put(ByteString key, long value) {
+      if (memory.size() < maxKeys || memory.containsKey(key)) {
+        memory.put(key, value);
+        return;
+      }
+      try {
+        store = store == null ? TemporaryStore.open() : store;
+        users += spilled ? 0 : 1;
+        spilled = true;
+        store.put(Bytes.concat(prefix, key.toByteArray()), Longs.toByteArray(value));
+      } catch (IOException e) {
+        throw failed(e);
+      }
+    }
+
+    void close() {
+      if (spilled && --users == 0) {
+        clear();
+      }
+      spilled = false;
+    }
+  }
+
+  private static UncheckedIOException failed(IOException cause) {
+    return new UncheckedIOException(
+        "failed to index keys in the temporary directory; check its free space: "
+            + cause.getMessage(),
+        cause);
+  }
+}
