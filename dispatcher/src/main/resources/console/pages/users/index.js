@@ -9,13 +9,14 @@ import { Card, Page } from '../../lib/ui.js';
 import { StaleNotices } from '../pipelines/problems.js';
 import { Directory } from './directory.js';
 import { UserTimeline } from './user.js';
+import { AggregateValues } from './values.js';
 
 /**
  * A definition whose results the caller may read.
  * @typedef {{kind: string, name: string}} Source
  */
 
-const KINDS = ['Segment', 'Session', 'Signal'];
+const KINDS = ['Aggregate', 'Segment', 'Session', 'Signal'];
 const REFRESH_MS = 5000;
 
 /** @param {import('../../lib/router.js').Route} route */
@@ -35,15 +36,22 @@ export default function Users({ path: [user], query }) {
     <${StaleNotices} select=${(/** @type {Source} */ { kind }) => KINDS.includes(kind)} />
     <${Loaded} query=${sources}>
       ${(/** @type {Source[]} */ all) => {
-        if (all.length > 0)
-          return html`<${user ? UserTimeline : Directory} user=${user} sources=${all} query=${query} />`;
+        if (all.length > 0) return html`<${user ? User : Directory} user=${user} sources=${all} query=${query} />`;
         return html`<${Card}><${Empty} title="No signal, segment or session to read" command="byssus apply -f FILE">
-          Definitions of the kinds Signal, Segment and Session compute per-user results from events.
+          Definitions of the kinds Signal, Segment, Session and Aggregate compute per-user results from events.
           A new definition appears here when it is serving; the Pipelines page shows its progress.
         <//><//>`;
       }}
     <//>
   <//>`;
+}
+
+/** @param {{user: string, sources: Source[], query: URLSearchParams}} props */
+function User({ user, sources, query }) {
+  const names = sources.filter(({ kind }) => kind === 'Aggregate').map(({ name }) => name);
+  const timed = sources.filter(({ kind }) => kind !== 'Aggregate');
+  return html`${names.length > 0 && html`<${AggregateValues} user=${user} names=${names} />`}
+    ${timed.length > 0 && html`<${UserTimeline} user=${user} sources=${timed} query=${query} />`}`;
 }
 
 /**

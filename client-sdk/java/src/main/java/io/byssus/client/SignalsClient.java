@@ -1,6 +1,7 @@
 package io.byssus.client;
 
 import com.google.protobuf.ByteString;
+import io.byssus.client.signals.KeyValues;
 import io.byssus.client.signals.Member;
 import io.byssus.client.signals.MemberPage;
 import io.byssus.client.signals.Signal;
@@ -8,6 +9,7 @@ import io.byssus.client.signals.SignalQuery;
 import io.byssus.client.signals.UserSignals;
 import io.byssus.proto.signals.v1.ForgetUsersRequest;
 import io.byssus.proto.signals.v1.GetCurrentRequest;
+import io.byssus.proto.signals.v1.GetValuesRequest;
 import io.byssus.proto.signals.v1.ListMembersRequest;
 import io.byssus.proto.signals.v1.ListMembersResponse;
 import io.byssus.proto.signals.v1.QueryRequest;
@@ -24,8 +26,8 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * What definitions of the kinds Signal, Segment and Session compute from the events of users. From
- * {@link ByssusClient#signals}.
+ * What definitions of the kinds Signal, Segment, Session and Aggregate compute from the events of
+ * users. From {@link ByssusClient#signals}.
  *
  * <p>Every method waits, at most for the client's deadline of reads, and throws {@link
  * NamespaceNotFoundException} where there is no definition of a name, or it does not serve yet.
@@ -87,6 +89,29 @@ public final class SignalsClient {
       // A dispatcher of an earlier release can only return the result that starts last.
       return latest(name, user, 1).stream().findFirst();
     }
+  }
+
+  /** The values of an Aggregate for one key; see {@link #values(List, List)}. */
+  public KeyValues values(String name, String key) {
+    return values(List.of(name), List.of(key)).get(0);
+  }
+
+  /**
+   * Reads the values of aggregates. Their windows end at the moment of the call, also if no event
+   * has arrived since or no replayer is running.
+   *
+   * @param names 1 to 20 definitions of the kind Aggregate
+   * @param keys users or group keys; names times keys must be at most 1,000
+   * @return one for each name and key: all keys of the first name, then of the next
+   */
+  public List<KeyValues> values(List<String> names, List<String> keys) {
+    var request = GetValuesRequest.newBuilder().addAllNames(names).addAllKeys(keys).build();
+    return client
+        .call(client.defaults().readDeadline(), SignalServiceGrpc.getGetValuesMethod(), request)
+        .getResultsList()
+        .stream()
+        .map(one -> new KeyValues(one.getName(), one.getKey(), one.getValues(), one.getStale()))
+        .toList();
   }
 
   /** Whether a user is a member of a segment now. */

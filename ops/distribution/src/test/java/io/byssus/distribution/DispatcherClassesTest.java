@@ -92,6 +92,7 @@ class DispatcherClassesTest {
 
     assertEquals(
         Set.of(
+            "Aggregate",
             "ChangeSource",
             "Connector",
             "MergeQueue",

@@ -12,6 +12,7 @@ import io.byssus.signals.run.SignalRun;
 import io.byssus.signals.run.SignalStages;
 import io.byssus.signals.service.EventTopics;
 import io.byssus.signals.service.SignalService;
+import io.byssus.signals.spec.AggregateSpec;
 import io.byssus.signals.spec.SegmentSpec;
 import io.byssus.signals.spec.SessionSpec;
 import io.byssus.signals.spec.SignalSpec;
@@ -23,14 +24,14 @@ import java.time.Clock;
 import java.util.List;
 import java.util.Set;
 
-/** Registers signals, segments and sessions. */
+/** Registers signals, segments, sessions and aggregates. */
 public final class SignalsFamily implements TableFamily {
   /** Shared by the generations in a replayer. */
   private final ForgottenUsers forgotten = new ForgottenUsers();
 
   @Override
   public List<DefinitionKind<?>> kinds() {
-    return List.of(SignalSpec.KIND, SegmentSpec.KIND, SessionSpec.KIND);
+    return List.of(SignalSpec.KIND, SegmentSpec.KIND, SessionSpec.KIND, AggregateSpec.KIND);
   }
 
   @Override

@@ -18,11 +18,12 @@ public record TableInput(DefinitionName from, TableName table) {
   public static final String SIGNAL = "Signal";
   public static final String SEGMENT = "Segment";
   public static final String SESSION = "Session";
+  public static final String AGGREGATE = "Aggregate";
   public static final String VIEW = "View";
   public static final String SINK = "Sink";
 
   /** The kinds whose results are tables. Their specs implement {@link DerivedTable}. */
-  public static final List<String> KINDS = List.of(SIGNAL, SEGMENT, SESSION, VIEW, SINK);
+  public static final List<String> KINDS = List.of(SIGNAL, SEGMENT, SESSION, AGGREGATE, VIEW, SINK);
 
   /** The cluster format from which a definition may name a table as {@code KIND/NAME}. */
   public static final int FORMAT = 4;
@@ -109,7 +110,7 @@ public record TableInput(DefinitionName from, TableName table) {
           case ChangeTopics.SOURCE_KIND -> "changes";
           case VIEW -> DocumentNotifications.VIEWS;
           case SINK -> "sink";
-          case SIGNAL, SEGMENT, SESSION -> "signals";
+          case SIGNAL, SEGMENT, SESSION, AGGREGATE -> "signals";
           default -> throw new IllegalArgumentException(from + " has no table");
         };
     return new ChangeTopics(

@@ -33,7 +33,8 @@ public final class DefinitionRecovery {
    * The kinds that depend only on the cluster's own Kafka and on each other. A take-over does not
    * freeze them, because a rebuild cannot restore the results of all expired events.
    */
-  private static final Set<String> SELF_CONTAINED = Set.of("Signal", "Session", "Segment");
+  private static final Set<String> SELF_CONTAINED =
+      Set.of("Signal", "Session", "Segment", "Aggregate");
 
   private static final Pattern PATH = Pattern.compile("[^/]{1,100}/[^/]{1,100}");
 

@@ -31,6 +31,17 @@ public record ColumnOptions(
     valueFields = List.copyOf(valueFields);
   }
 
+  /** The options of an input that must have two columns. */
+  public static ColumnOptions ofKey(String first, String second) {
+    return new ColumnOptions(
+        Optional.of(Template.ofField(first)),
+        Optional.of(Template.ofField(second)),
+        Optional.empty(),
+        List.of(),
+        Optional.empty(),
+        Optional.empty());
+  }
+
   /** Every column that is named. */
   Set<String> named() {
     Set<String> named = new TreeSet<>(valueFields);

@@ -17,6 +17,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.Optional;
 import java.util.OptionalInt;
 
@@ -181,6 +182,50 @@ public final class ImportInput implements AutoCloseable {
    */
   public RecordReader records(Optional<ConflictRule> rule, Optional<RejectedRows> rejected) {
     return new RecordReader(rows, new RecordMapping(columns, rows.columns(), rule), rejected);
+  }
+
+  /**
+   * A whole row, with the contents of two of its columns.
+   *
+   * @param place identifies it in a message
+   * @param json all fields as one object
+   */
+  public record KeyedRow(
+      String place, String first, String second, Collection<String> fields, String json) {}
+
+  /**
+   * Reads the next row instead of {@link #records}; empty at the end.
+   *
+   * @throws BadRowException if it cannot be read, or has no value in one of the two columns
+   */
+  public Optional<KeyedRow> next(String first, String second) throws IOException, BadRowException {
+    try {
+      Row row = rows.next().orElse(null);
+      return row == null
+          ? Optional.empty()
+          : Optional.of(
+              new KeyedRow(
+                  rows.place(row.line()),
+                  cell(row, first),
+                  cell(row, second),
+                  row.fields(),
+                  new String(row.object(), StandardCharsets.UTF_8)));
+    } catch (BadRowException e) {
+      throw e.placedIn(rows);
+    }
+  }
+
+  private String cell(Row row, String column) throws BadRowException {
+    byte[] content = row.bytes(rows.columns().find(column).orElse(column));
+    if (content == null || content.length == 0) {
+      throw new BadRowException(
+          row.line(),
+          "it has no value in the column "
+              + column
+              + "; its columns are "
+              + String.join(", ", row.fields()));
+    }
+    return new String(content, StandardCharsets.UTF_8);
   }
 
   /** What must stand before rejected rows, so that they can be imported like this input. */

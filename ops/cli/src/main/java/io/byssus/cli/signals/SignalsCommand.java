@@ -11,6 +11,7 @@ import picocli.CommandLine.Command;
       SignalsSendCommand.class,
       SignalsQueryCommand.class,
       SignalsSessionCommand.class,
+      SignalsValuesCommand.class,
       SignalsMembersCommand.class,
       SignalsForgetCommand.class
     })

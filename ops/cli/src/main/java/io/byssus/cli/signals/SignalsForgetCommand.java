@@ -7,7 +7,9 @@ import io.byssus.client.ByssusClient;
 import io.byssus.client.NamespaceNotFoundException;
 import io.byssus.client.definitions.DefinitionDescription;
 import io.byssus.client.signals.SignalQuery;
+import io.byssus.definitions.yaml.Definitions;
 import io.byssus.runtime.Await;
+import io.byssus.signals.spec.AggregateSpec;
 import io.byssus.signals.spec.SegmentSpec;
 import io.byssus.signals.spec.SessionSpec;
 import io.byssus.signals.spec.SignalKey;
@@ -24,7 +26,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "forget",
     description = {
-      "Erases all data about the given users from all signals, segments and sessions.",
+      "Erases all data about the given users from all signals, segments, sessions and aggregates"
+          + " over events.",
       "Their results and intermediate state are deleted. Their past events are ignored permanently,"
           + " even in a rebuild; later events are processed. The events stay in their topics. This"
           + " cannot be undone."
@@ -89,8 +92,22 @@ final class SignalsForgetCommand extends ClientCommand {
       case SignalSpec.NAME -> List.of(results);
       case SessionSpec.NAME -> List.of(results.where("event.end <= '" + time + "'"));
       case SegmentSpec.NAME -> List.of(results, members.where("event.since <= '" + time + "'"));
+      case AggregateSpec.NAME ->
+          isKeyedByUser(definition)
+              ? List.of(
+                  SignalQuery.of(List.of(AggregateSpec.items(definition.name())), users)
+                      .to(until.plusMillis(1))
+                      .latest(1))
+              : List.of();
       default -> List.of();
     };
+  }
+
+  private static boolean isKeyedByUser(DefinitionDescription aggregate) {
+    return aggregate
+        .serving()
+        .filter(one -> Definitions.readStored(one.yaml(), AggregateSpec.KIND).isKeyedByUser())
+        .isPresent();
   }
 
   private static boolean findsNothing(ByssusClient client, SignalQuery query) {

@@ -35,7 +35,7 @@ import picocli.CommandLine.Option;
     name = "test",
     description = {
       "Runs definitions on sample events, without a cluster.",
-      "Prints the resulting signals, segments and sessions.",
+      "Prints the resulting signals, segments, sessions and aggregates.",
       "Exit code 1 if an event could not be read."
     },
     footer = {

@@ -46,6 +46,7 @@ final class ExamplesTest {
           "ops/docs/definitions.md",
           "ops/docs/signals.md",
           "ops/docs/events.md",
+          "ops/docs/aggregates.md",
           "ops/docs/operations/deploy.md",
           "ops/docs/operations/monitor.md",
           "ops/docs/operations/backup.md",

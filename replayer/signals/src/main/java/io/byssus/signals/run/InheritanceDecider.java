@@ -82,7 +82,8 @@ record InheritanceDecider(Topics topics, ReplayerContext context, Clock clock) {
   private Optional<String> obstacle(SignalNames names, EventSpec spec, int from) {
     if (!(spec instanceof SignalSpec signal) || signal.join().isPresent()) {
       return Optional.of(
-          "A session, segment or join cannot continue from its results; it needs the events");
+          "A session, segment, aggregate or join cannot continue from its results; it needs the"
+              + " events");
     }
     return computeSame(names.definition(), from, names.generation())
         ? Optional.empty()

@@ -9,6 +9,7 @@ import io.byssus.runtime.ServiceLoop;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.signals.forget.ForgottenUsers;
 import io.byssus.signals.forget.ForgottenUsers.Request;
+import io.byssus.signals.spec.AggregateSpec;
 import io.byssus.signals.spec.SessionSpec;
 import io.byssus.signals.spec.SignalKey;
 import io.byssus.signals.state.KeptEvent;
@@ -80,7 +81,7 @@ final class ResultEraser implements AutoCloseable {
 
   /** Reports the application's time. The thread starts only if a user was ever forgotten. */
   synchronized void reached(KafkaStreams streams, long timeMs) {
-    if (forgotten.end() <= done) {
+    if (forgotten.end() <= done || !plan.spec().hasUsers()) {
       return;
     }
     boolean erases =
@@ -119,7 +120,10 @@ final class ResultEraser implements AutoCloseable {
           || Inheritance.of(names, topics, context.kafka()).inherits()) {
         try (var producer = context.kafka().producer(names.forgetGroup(), Map.of())) {
           notifyTasks(due, producer);
-          deleteResults(due, topics, producer);
+          // With 'by', an Aggregate's keys are not users, and its tasks delete their items.
+          if (!(plan.spec() instanceof AggregateSpec) || plan.spec().isKeyedByUser()) {
+            deleteResults(due, topics, producer);
+          }
         }
       }
       long next = due.get(due.size() - 1).offset() + 1;

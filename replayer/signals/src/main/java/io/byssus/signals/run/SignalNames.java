@@ -1,6 +1,7 @@
 package io.byssus.signals.run;
 
 import io.byssus.definitions.DefinitionName;
+import io.byssus.signals.spec.AggregateSpec;
 import io.byssus.signals.spec.EventSource;
 import io.byssus.signals.spec.EventSpec;
 import io.byssus.signals.spec.SegmentSpec;
@@ -49,6 +50,18 @@ record SignalNames(String cluster, DefinitionName definition, int generation) {
     return new ChangeTopics(application() + ".");
   }
 
+  /** The {@link #tables} that a spec needs: an Aggregate over a table has no items. */
+  List<TableName> tables(EventSpec spec) {
+    return spec.hasUsers() ? tables() : tables().subList(0, 1);
+  }
+
+  /** The {@link #namespaces} of {@link #tables(EventSpec)}. */
+  Map<TableName, String> namespaces(EventSpec spec) {
+    Map<TableName, String> namespaces = namespaces();
+    namespaces.keySet().retainAll(tables(spec));
+    return namespaces;
+  }
+
   /** The topic of the first table. */
   String results() {
     return topics().topic(tables().get(0));
@@ -67,6 +80,9 @@ record SignalNames(String cluster, DefinitionName definition, int generation) {
   /** The tables of the results; the first is named like the definition. */
   List<TableName> tables() {
     TableName results = new TableName("results", definition.name());
+    if (isAggregate()) {
+      return List.of(results, items());
+    }
     return isSegment()
         ? List.of(results, members(), new TableName("moves", definition.name()))
         : List.of(results);
@@ -76,6 +92,14 @@ record SignalNames(String cluster, DefinitionName definition, int generation) {
     return definition.kind().equals(SegmentSpec.NAME);
   }
 
+  private boolean isAggregate() {
+    return definition.kind().equals(AggregateSpec.NAME);
+  }
+
+  private TableName items() {
+    return new TableName("items", definition.name());
+  }
+
   private TableName members() {
     return new TableName("members", definition.name());
   }
@@ -83,6 +107,11 @@ record SignalNames(String cluster, DefinitionName definition, int generation) {
   /** The namespaces of the tables that are kept in some. */
   Map<TableName, String> namespaces() {
     Map<TableName, String> namespaces = new LinkedHashMap<>();
+    if (isAggregate()) {
+      namespaces.put(tables().get(0), AggregateSpec.ROWS_PREFIX + suffix());
+      namespaces.put(items(), AggregateSpec.ITEMS_PREFIX + suffix());
+      return namespaces;
+    }
     namespaces.put(
         tables().get(0), "_" + definition.kind().toLowerCase(Locale.ROOT) + "-" + suffix());
     if (isSegment()) {
@@ -97,8 +126,11 @@ record SignalNames(String cluster, DefinitionName definition, int generation) {
 
   /** The name under which a table is served. */
   String served(TableName table) {
-    return table.equals(tables().get(0))
-        ? definition.name()
+    if (table.equals(tables().get(0))) {
+      return definition.name();
+    }
+    return isAggregate()
+        ? AggregateSpec.items(definition.name())
         : SegmentSpec.members(definition.name());
   }
 

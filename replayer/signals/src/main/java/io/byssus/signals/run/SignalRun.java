@@ -100,7 +100,7 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
             spec,
             spec.sources().stream().map(source -> names.events(source, inputs)).toList(),
             names.histories(spec),
-            names.tables().stream().map(names.topics()::topic).toList(),
+            names.tables(spec).stream().map(names.topics()::topic).toList(),
             names.deadLetters(),
             new EventPlugins(context.plugins(), context.secrets()));
     this.backup = new OffsetBackup(context.kafka(), context.clusterName(), names.application());
@@ -119,7 +119,11 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
             Integer.toUnsignedString(names.generation()));
     this.sink =
         ResultSink.start(
-            names.sinkGroup(), names.topics(), names.namespaces(), names.deadLetters(), context);
+            names.sinkGroup(),
+            names.topics(),
+            names.namespaces(spec),
+            names.deadLetters(),
+            context);
   }
 
   /** Starts the generation and returns at once. */
@@ -142,7 +146,7 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
         context,
         names.application(),
         groups,
-        names.namespaces().values(),
+        names.namespaces((EventSpec) generation.spec()).values(),
         SignalTopology.internalTopics((EventSpec) generation.spec()));
   }
 
@@ -335,7 +339,7 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
             .addAllParts(sink.parts())
             .setReady(sink.ready());
     names
-        .namespaces()
+        .namespaces(plan.spec())
         .forEach(
             (table, namespace) -> {
               if (sink.complete().contains(table)) {

@@ -7,6 +7,7 @@ import io.byssus.replayer.streams.StreamsSettings;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.signals.events.HistoryFolder;
 import io.byssus.signals.forget.ForgottenUsers;
+import io.byssus.signals.spec.AggregateSpec;
 import io.byssus.signals.topology.SignalPlan;
 import io.byssus.signals.topology.SignalTopology;
 import io.byssus.sinks.ResultTopics;
@@ -77,8 +78,17 @@ record SignalSetup(SignalNames names, SignalPlan plan, ReplayerContext context, 
     topics.create(names.deadLetters(), 1, StreamsSettings.KEPT);
     Map<String, String> settings =
         ResultTopics.settings(plan.spec().lifetime(plan.spec().events().get(0)));
+    // An Aggregate's rows do not expire; only its items do.
+    String lasting = plan.spec() instanceof AggregateSpec ? names.results() : "";
     return plan.tables().stream()
-        .flatMap(table -> topics.create(table, plan.spec().partitions(), settings).stream())
+        .flatMap(
+            table ->
+                topics
+                    .create(
+                        table,
+                        plan.spec().partitions(),
+                        table.equals(lasting) ? ResultTopics.SETTINGS : settings)
+                    .stream())
         .toList();
   }
 

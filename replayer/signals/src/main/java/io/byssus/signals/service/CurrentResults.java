@@ -2,9 +2,6 @@ package io.byssus.signals.service;
 
 import io.byssus.clustermap.ClusterImage;
 import io.byssus.definitions.family.StoreReads;
-import io.byssus.definitions.yaml.Definitions;
-import io.byssus.model.ByssusException;
-import io.byssus.model.ErrorCode;
 import io.byssus.proto.internal.v1.ListStoredDefinitionsRequest;
 import io.byssus.proto.internal.v1.ListStoredDefinitionsResponse;
 import io.byssus.proto.signals.v1.GetCurrentRequest;
@@ -16,10 +13,8 @@ import io.byssus.signals.spec.SessionSpec;
 import io.byssus.signals.spec.Windows;
 import io.grpc.Context;
 import java.time.Clock;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ForkJoinPool;
 import java.util.function.Function;
@@ -37,13 +32,8 @@ final class CurrentResults {
 
   private final StoreReads reads;
   private final Supplier<ClusterImage> map;
-  private final Function<ListStoredDefinitionsRequest, ListStoredDefinitionsResponse> definitions;
+  private final GenerationSpecs<SessionSpec> specs;
   private final Clock clock;
-
-  /** By the Session's name. A generation never changes, so only a switch replaces an entry. */
-  private final Map<String, Known> known = new ConcurrentHashMap<>();
-
-  private record Known(int generation, Optional<Windows> windows) {}
 
   CurrentResults(
       StoreReads reads,
@@ -52,7 +42,7 @@ final class CurrentResults {
       Clock clock) {
     this.reads = reads;
     this.map = map;
-    this.definitions = definitions;
+    this.specs = new GenerationSpecs<>(SessionSpec.KIND, definitions);
     this.clock = clock;
   }
 
@@ -89,29 +79,7 @@ final class CurrentResults {
     if (!session.matches()) {
       return Optional.empty();
     }
-    String name = session.group(1);
-    int generation = Integer.parseUnsignedInt(session.group(2));
-    Known last = known.get(name);
-    if (last == null || last.generation() != generation) {
-      last = new Known(generation, spec(name, generation).windows());
-      known.put(name, last);
-    }
-    return last.windows();
-  }
-
-  private SessionSpec spec(String name, int number) {
-    var request = ListStoredDefinitionsRequest.newBuilder().setKind(SessionSpec.NAME).setName(name);
-    return definitions.apply(request.build()).getDefinitionsList().stream()
-        .flatMap(definition -> definition.getGenerationsList().stream())
-        .filter(generation -> generation.getNumber() == number)
-        .findFirst()
-        .map(generation -> Definitions.readStored(generation.getYaml(), SessionSpec.KIND))
-        .orElseThrow(
-            () ->
-                new ByssusException(
-                    ErrorCode.NAMESPACE_NOT_FOUND,
-                    "generation %s of Session %s was deleted"
-                        .formatted(Integer.toUnsignedString(number), name)));
+    return specs.get(session.group(1), Integer.parseUnsignedInt(session.group(2))).windows();
   }
 
   private static GetCurrentResponse response(QueryResponse found) {

@@ -9,6 +9,7 @@ import io.byssus.proto.definitions.v1.Generation;
 import io.byssus.proto.definitions.v1.GenerationState;
 import io.byssus.proto.internal.v1.ListStoredDefinitionsRequest;
 import io.byssus.proto.internal.v1.StoredDefinition;
+import io.byssus.signals.spec.AggregateSpec;
 import io.byssus.signals.spec.EventSpec;
 import io.byssus.signals.spec.SegmentSpec;
 import io.byssus.signals.spec.SessionSpec;
@@ -22,7 +23,7 @@ import java.util.function.Function;
 public final class EventTopics {
 
   private static final List<DefinitionKind<? extends EventSpec>> KINDS =
-      List.of(SignalSpec.KIND, SegmentSpec.KIND, SessionSpec.KIND);
+      List.of(SignalSpec.KIND, SegmentSpec.KIND, SessionSpec.KIND, AggregateSpec.KIND);
 
   private final ControlPlaneClient controlPlane;
 

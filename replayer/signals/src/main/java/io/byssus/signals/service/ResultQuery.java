@@ -92,7 +92,7 @@ final class ResultQuery {
     }
   }
 
-  private static ByssusException failure(KeyError error) {
+  static ByssusException failure(KeyError error) {
     return new ByssusException(
         ErrorCode.named(error.getReason()).orElse(ErrorCode.INTERNAL_FAULT), error.getMessage());
   }

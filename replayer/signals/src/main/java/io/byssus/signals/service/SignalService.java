@@ -16,6 +16,8 @@ import io.byssus.proto.signals.v1.ForgetUsersRequest;
 import io.byssus.proto.signals.v1.ForgetUsersResponse;
 import io.byssus.proto.signals.v1.GetCurrentRequest;
 import io.byssus.proto.signals.v1.GetCurrentResponse;
+import io.byssus.proto.signals.v1.GetValuesRequest;
+import io.byssus.proto.signals.v1.GetValuesResponse;
 import io.byssus.proto.signals.v1.ListMembersRequest;
 import io.byssus.proto.signals.v1.ListMembersResponse;
 import io.byssus.proto.signals.v1.QueryRequest;
@@ -48,6 +50,7 @@ public final class SignalService implements BindableService, AutoCloseable {
   private final StoreReads reads;
   private final Supplier<ClusterImage> map;
   private final CurrentResults current;
+  private final AggregateValues values;
   private final EventSender sender;
   private final ForgetRequestWriter forgetRequests;
 
@@ -65,6 +68,9 @@ public final class SignalService implements BindableService, AutoCloseable {
     this.current =
         new CurrentResults(
             reads, map, page -> StoredGenerations.page(controlPlane, page), Clock.systemUTC());
+    this.values =
+        new AggregateValues(
+            reads, map, page -> StoredGenerations.page(controlPlane, page), Clock.systemUTC());
     this.sender = new EventSender(kafka, clusterName, new EventTopics(controlPlane));
   }
 
@@ -73,6 +79,7 @@ public final class SignalService implements BindableService, AutoCloseable {
     return Rpcs.of(SignalServiceGrpc.getServiceDescriptor())
         .async(SignalServiceGrpc.getQueryMethod(), this::query, SignalService::readable)
         .async(SignalServiceGrpc.getGetCurrentMethod(), this::getCurrent, SignalService::readable)
+        .async(SignalServiceGrpc.getGetValuesMethod(), this::getValues, SignalService::readable)
         .async(SignalServiceGrpc.getListMembersMethod(), this::listMembers, SignalService::readable)
         .unary(SignalServiceGrpc.getSendEventsMethod(), this::sendEvents)
         .unary(SignalServiceGrpc.getForgetUsersMethod(), this::forgetUsers)
@@ -90,6 +97,28 @@ public final class SignalService implements BindableService, AutoCloseable {
     users(fields, request.getUsersList());
     fields.finish();
     return current.get(request);
+  }
+
+  private CompletableFuture<GetValuesResponse> getValues(GetValuesRequest request) {
+    FieldChecks fields = new FieldChecks();
+    count(fields, "names", request.getNamesCount(), MOST_NAMES);
+    for (int i = 0; i < request.getNamesCount(); i++) {
+      String field = "names[" + i + "]";
+      NamespaceNames.problem(request.getNames(i)).ifPresent(p -> fields.problem(field, p));
+    }
+    count(fields, "keys", request.getKeysCount(), MAX_USERS);
+    for (int i = 0; i < request.getKeysCount(); i++) {
+      if (request.getKeys(i).isEmpty()) {
+        fields.problem("keys[" + i + "]", "is empty");
+      }
+    }
+    fields.atMost(
+        "names times keys",
+        (long) request.getNamesCount() * request.getKeysCount(),
+        MOST_PAIRS,
+        "pairs in one call");
+    fields.finish();
+    return values.get(request);
   }
 
   CompletableFuture<ListMembersResponse> listMembers(ListMembersRequest request) {

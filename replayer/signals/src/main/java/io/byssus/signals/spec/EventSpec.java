@@ -10,7 +10,7 @@ import java.util.Optional;
 
 /** What the definitions have in common that compute something from events. */
 public sealed interface EventSpec extends ReadsTopics, DerivedTable
-    permits SignalSpec, SegmentSpec, SessionSpec {
+    permits SignalSpec, SegmentSpec, SessionSpec, AggregateSpec {
   /** Where the events come from: one source or several. */
   List<EventSource> events();
 
@@ -38,6 +38,11 @@ public sealed interface EventSpec extends ReadsTopics, DerivedTable
 
   /** Whether the state of a user's events is stored under that user, and not under join keys. */
   default boolean isKeyedByUser() {
+    return true;
+  }
+
+  /** Whether its events belong to users, who can be forgotten. */
+  default boolean hasUsers() {
     return true;
   }
 

@@ -27,13 +27,17 @@ final class Expressions {
   }
 
   static String required(Section spec, String key, String about) {
+    return required(spec, key, about, EVENT);
+  }
+
+  static String required(Section spec, String key, String about, List<String> variables) {
     return checked(
         spec,
         key,
         spec.string(key)
             .about(about + ", as a CEL expression with the variable 'event'")
             .required(),
-        EVENT);
+        variables);
   }
 
   static Optional<String> optional(Section spec, String key, String about) {

@@ -4,11 +4,9 @@ import io.byssus.definitions.DefinitionKind;
 import io.byssus.runtime.config.Section;
 import java.time.Duration;
 import java.time.ZoneOffset;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -38,7 +36,7 @@ public record SessionSpec(
 
   static final Duration SHORTEST = Duration.ofMillis(1);
   static final Duration LONGEST = Duration.ofDays(366);
-  private static final int MOST_VALUES = 20;
+  private static final int FUNCTIONS_FORMAT = 4;
   private static final int CALENDAR_FORMAT = 4;
 
   public SessionSpec {
@@ -94,6 +92,9 @@ public record SessionSpec(
       if (spec.windows().orElse(null) instanceof CalendarWindows) {
         formats.put("calendar", CALENDAR_FORMAT);
       }
+      if (spec.values().stream().anyMatch(value -> value.function().needsFormat4())) {
+        formats.put("compute", FUNCTIONS_FORMAT);
+      }
       return formats;
     }
 
@@ -112,7 +113,7 @@ public record SessionSpec(
               events,
               gap,
               fixed.or(() -> calendar),
-              spec.sections("values", SessionValue::read)
+              spec.sections("values", one -> SessionValue.read(one, Expressions.EVENT))
                   .about("the aggregates to compute, in addition to the number of events")
                   .orElse(List.of()),
               SignalSpec.keepFor(spec, "how long a session is kept after it ends"),
@@ -120,25 +121,7 @@ public record SessionSpec(
       if (Stream.of(gap, fixed, calendar).filter(Optional::isPresent).count() != 1) {
         spec.problem("gap", "exactly one of 'gap', 'windows' and 'calendar' must be set");
       }
-      if (session.values().size() > MOST_VALUES) {
-        spec.problem("values", "has " + session.values().size() + " entries; the limit is 20");
-      }
-      Set<String> names = new HashSet<>(Set.of("end", "open", "count"));
-      session.values().stream()
-          .map(SessionValue::name)
-          .filter(name -> !names.add(name))
-          .forEach(
-              name ->
-                  spec.problem(
-                      "values",
-                      "'"
-                          + name
-                          + "' is already used, by another value or by a built-in field (end, open,"
-                          + " count)"));
-      session
-          .values()
-          .forEach(
-              value -> Expressions.checkSourceNames(spec, "values", value.of(), session.events()));
+      SessionValue.checkAll(spec, session.values(), events, "end", "open", "count");
       return session;
     }
   }

@@ -1,10 +1,13 @@
 package io.byssus.signals.spec;
 
 import io.byssus.runtime.config.Section;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * One thing that is computed of a session's events.
+ * One thing that is computed of a session's events, or of an Aggregate's events or rows.
  *
  * @param name the field that has it
  * @param function what is computed
@@ -14,6 +17,7 @@ import java.util.regex.Pattern;
 public record SessionValue(String name, Aggregate function, String of, int most) {
   private static final Pattern NAME = Pattern.compile("[a-z][a-z0-9_]{0,39}");
   private static final int MOST = 100;
+  private static final int MAX_VALUES = 20;
   private static final int USUAL = 10;
 
   /** What can be computed. */
@@ -25,10 +29,41 @@ public record SessionValue(String name, Aggregate function, String of, int most)
     /** The most frequent values, with their numbers. */
     TOP,
     /** The last values, the newest first. */
-    LAST
+    LAST,
+    /** The number of values that are not null. */
+    COUNT,
+    /** The mean of numbers. */
+    AVG,
+    /** The smallest number or text. */
+    MIN,
+    /** The largest number or text. */
+    MAX;
+
+    /** Whether earlier releases cannot compute it. */
+    boolean needsFormat4() {
+      return compareTo(LAST) > 0;
+    }
   }
 
-  static SessionValue read(Section r) {
+  /** Reports too many values, and names that are used twice or by the built-in fields. */
+  static void checkAll(
+      Section spec, List<SessionValue> values, List<EventSource> sources, String... builtIn) {
+    if (values.size() > MAX_VALUES) {
+      spec.problem("values", "has " + values.size() + " entries; the limit is " + MAX_VALUES);
+    }
+    Set<String> names = new HashSet<>(List.of(builtIn));
+    for (SessionValue value : values) {
+      if (!names.add(value.name())) {
+        spec.problem(
+            "values",
+            "'%s' is already used, by another value or by a built-in field (%s)"
+                .formatted(value.name(), String.join(", ", builtIn)));
+      }
+      Expressions.checkSourceNames(spec, "values", value.of(), sources);
+    }
+  }
+
+  static SessionValue read(Section r, List<String> variables) {
     String name =
         r.matching("name", NAME, "a name of a-z, 0-9 and _")
             .about("the name of the result field that holds this aggregate")
@@ -36,13 +71,14 @@ public record SessionValue(String name, Aggregate function, String of, int most)
     Aggregate function =
         r.oneOf("compute", Aggregate.class)
             .about(
-                "the aggregate: distinct (the number of distinct values), sum, top (the most"
-                    + " frequent) or last (the newest)")
+                "the aggregate: count (the values that are not null), sum, avg, min, max, distinct"
+                    + " (the number of distinct values), top (the most frequent) or last (the"
+                    + " newest)")
             .required();
     return new SessionValue(
         name,
         function,
-        Expressions.required(r, "of", "the value to aggregate"),
+        Expressions.required(r, "of", "the value to aggregate", variables),
         r.integer("most", 1, MOST)
             .about("how many values the aggregates 'top' and 'last' keep")
             .orElse(USUAL));

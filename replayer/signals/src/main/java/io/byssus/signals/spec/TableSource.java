@@ -15,7 +15,8 @@ import java.util.stream.Stream;
  * A table as a source of events. See decision 0074.
  *
  * @param changes the kinds of change that are events; empty unless the mode is {@link Mode#CHANGES}
- * @param condition a segment's {@code while}, in CEL over {@link #ROW_VARIABLES}
+ * @param condition a segment's {@code while}, in CEL over {@link #ROW_VARIABLES}; {@code true} in
+ *     an Aggregate over a table
  */
 public record TableSource(
     TableInput input, Mode mode, Set<String> changes, Optional<String> condition) {
@@ -51,9 +52,24 @@ public record TableSource(
    *
    * @param latest whether it is the source of a join with {@code latest}
    * @param condition the segment's {@code while}
+   * @param refusal the problem of the settings that a condition excludes
    */
-  record Use(boolean latest, Optional<String> condition) {
+  record Use(boolean latest, Optional<String> condition, String refusal) {
     static final Use EVENTS = new Use(false, Optional.empty());
+
+    /** The rows of an Aggregate over a table. */
+    static final Use GROUPS =
+        new Use(
+            false,
+            Optional.of("true"),
+            "is only allowed with 'over'; without it, the table's current rows are aggregated");
+
+    Use(boolean latest, Optional<String> condition) {
+      this(
+          latest,
+          condition,
+          "cannot be combined with 'while', which follows every change of a row");
+    }
   }
 
   public TableSource {
@@ -98,12 +114,7 @@ public record TableSource(
     Mode mode = Mode.ROWS;
     if (use.condition().isPresent()) {
       mode = Mode.VERSIONS;
-      refuse(
-          spec,
-          "cannot be combined with 'while', which follows every change of a row",
-          "changes",
-          "time",
-          "id");
+      refuse(spec, use.refusal(), "changes", "time", "id");
     } else if (!changes.isEmpty()) {
       mode = Mode.CHANGES;
       refuse(

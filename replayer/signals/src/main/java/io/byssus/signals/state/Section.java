@@ -2,11 +2,13 @@ package io.byssus.signals.state;
 
 import io.byssus.replayer.streams.Encoder;
 import io.byssus.replayer.streams.Keys;
+import io.byssus.signals.values.Counts;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
+import java.util.function.BiPredicate;
 import org.apache.kafka.streams.KeyValue;
 
 /**
@@ -16,7 +18,7 @@ import org.apache.kafka.streams.KeyValue;
  * head. With them an event that arrives in order needs no RocksDB iterator, and a scan does not
  * pass the tombstones of expired entries.
  */
-final class Section {
+final class Section implements Counts {
   private static final int FIRST_PAGE = 2;
   private static final int MAX_PAGE = 256;
 
@@ -55,22 +57,33 @@ final class Section {
     return Keys.concat(prefix, key);
   }
 
-  /** Returns null if there is no such entry. */
-  byte[] get(byte[] key) {
+  @Override
+  public byte[] get(byte[] key) {
     return covers(key) ? store.get(storeKey(key)) : null;
   }
 
-  void put(byte[] key, byte[] value) {
+  @Override
+  public void put(byte[] key, byte[] value) {
     store.put(storeKey(key), value);
     min = min == null || Keys.less(key, min) ? key : min;
     max = max == null || Keys.less(max, key) ? key : max;
   }
 
-  void delete(byte[] key) {
+  @Override
+  public void delete(byte[] key) {
     if (covers(key)) {
       store.put(storeKey(key), null);
       if (Arrays.equals(key, min)) {
         raiseMin(Keys.after(key));
+      }
+    }
+  }
+
+  @Override
+  public void scan(byte[] from, byte[] to, BiPredicate<byte[], byte[]> visitor) {
+    for (Entry entry : range(from, to)) {
+      if (!visitor.test(entry.key(), entry.value())) {
+        return;
       }
     }
   }

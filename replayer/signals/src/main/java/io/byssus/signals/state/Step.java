@@ -137,6 +137,15 @@ public final class Step {
     budget -= 1 + bytes / BYTES_PER_UNIT;
   }
 
+  /** As {@link #spend}, unless it {@link #mustYield}; returns whether it has spent. */
+  boolean trySpend(int bytes) {
+    if (mustYield()) {
+      return false;
+    }
+    spend(bytes);
+    return true;
+  }
+
   /** Accounts for the steps of a CEL expression. */
   void spendOnExpression(long steps) {
     budget -= (int) (steps / CEL_STEPS_PER_UNIT);

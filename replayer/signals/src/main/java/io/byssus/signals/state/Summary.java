@@ -5,6 +5,9 @@ import io.byssus.replayer.streams.Keys;
 import io.byssus.signals.spec.SessionValue;
 import io.byssus.signals.spec.SignalKey;
 import io.byssus.signals.state.Section.Entry;
+import io.byssus.signals.values.Aggregate;
+import io.byssus.signals.values.Counted;
+import io.byssus.signals.values.SessionInputs;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -40,7 +43,7 @@ final class Summary {
     this.id = id;
     for (int i = 0; i < values.size(); i++) {
       byte[] prefix = Keys.concat(Keys.of(id), new byte[] {(byte) i});
-      aggregates.add(Aggregate.of(values.get(i), counts, prefix));
+      aggregates.add(Aggregate.of(values.get(i), counts, prefix, null));
     }
   }
 
@@ -178,14 +181,14 @@ final class Summary {
           unmerged.set(0, entry.key());
           return false;
         }
-        var aggregate = (Aggregate.Counted) aggregates.get(entry.key()[Long.BYTES]);
-        aggregate.count(aggregate.input(entry), Keys.number(entry.value()));
+        var aggregate = (Counted) aggregates.get(entry.key()[Long.BYTES]);
+        aggregate.count(aggregate.input(entry.key()), Keys.number(entry.value()));
         counts.delete(entry.key());
         step.spend(entry.key().length);
       }
       unmerged.remove(0);
     }
-    return aggregates.stream().allMatch(aggregate -> aggregate.settle(step));
+    return aggregates.stream().allMatch(aggregate -> aggregate.settle(step::trySpend));
   }
 
   /** Has its counts deleted. */
@@ -195,7 +198,7 @@ final class Summary {
 
   private List<byte[]> countRanges() {
     List<byte[]> ranges = new ArrayList<>(unmerged);
-    if (aggregates.stream().anyMatch(Aggregate.Counted.class::isInstance)) {
+    if (aggregates.stream().anyMatch(Counted.class::isInstance)) {
       ranges.add(Keys.of(id));
     }
     return ranges;

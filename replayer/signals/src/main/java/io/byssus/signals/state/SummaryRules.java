@@ -9,6 +9,7 @@ import io.byssus.signals.spec.SignalKey;
 import io.byssus.signals.state.Section.Entry;
 import io.byssus.signals.state.Step.Result;
 import io.byssus.signals.state.Step.Row;
+import io.byssus.signals.values.SessionInputs;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;

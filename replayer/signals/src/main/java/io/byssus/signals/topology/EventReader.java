@@ -46,6 +46,7 @@ final class EventReader {
   private final Optional<RegistryDecoder> registry;
   private final Optional<EventFunction> function;
   private final List<Condition> conditions;
+  private final String userSetting;
   private final KeyReader user;
   private final CelExpression time;
   private final TimeFormat timeFormat;
@@ -73,7 +74,8 @@ final class EventReader {
             .filter(text -> !text.equals("true"))
             .map(text -> new Condition(text, source))
             .toList();
-    this.user = new KeyReader("user", source.user(), source);
+    this.userSetting = plan.spec().hasUsers() ? "user" : "by";
+    this.user = new KeyReader(plan.spec().hasUsers() ? "user" : "key", source.user(), source);
     this.time = CelExpression.forKey(source.time().expression());
     TimeFormat format = source.time().format();
     // Columns such as DATETIME have no offset.
@@ -87,7 +89,8 @@ final class EventReader {
             .or(() -> source.signal().map(any -> "event.id"))
             .filter(any -> source.mode() != TableSource.Mode.VERSIONS)
             .map(text -> new KeyReader("id", text, source));
-    boolean hasUsers = plan.spec().isKeyedByUser() || events.contains(source);
+    boolean hasUsers =
+        plan.spec().hasUsers() && (plan.spec().isKeyedByUser() || events.contains(source));
     this.forgottenMs = hasUsers ? environment::forgottenMs : key -> Long.MIN_VALUE;
   }
 
@@ -221,7 +224,8 @@ final class EventReader {
     if (whose == null) {
       return List.of();
     } else if (whose.isEmpty()) {
-      throw new BadEventException("its user is empty; check the 'user' expression");
+      throw new BadEventException(
+          "its %s is empty; check the '%s' expression".formatted(user.what(), userSetting));
     }
     Object at =
         timeMs.isPresent() ? Instant.ofEpochMilli(timeMs.getAsLong()) : time.evaluate(variables);

@@ -35,6 +35,10 @@ final class KeyReader {
         overTable && COLUMN.matcher(text).matches() && !text.endsWith("._partition_key");
   }
 
+  String what() {
+    return what;
+  }
+
   /** The text; empty if it is NULL in a table's row. */
   Optional<String> read(Map<String, Object> variables) throws BadEventException {
     Object value = expression.evaluate(variables);

@@ -1,25 +1,33 @@
 package io.byssus.signals.topology;
 
 import io.byssus.expressions.CelExpression;
-import io.byssus.expressions.JsonValues;
+import io.byssus.expressions.CostLimitException;
+import io.byssus.expressions.QuotedNumber;
 import io.byssus.model.Limits;
+import io.byssus.signals.spec.AggregateSpec;
+import io.byssus.signals.spec.EventSource;
 import io.byssus.signals.spec.IdOrder;
+import io.byssus.signals.spec.SessionSpec;
 import io.byssus.signals.spec.SessionValue;
 import io.byssus.signals.spec.SessionValue.Aggregate;
-import io.byssus.signals.state.SessionInputs;
+import io.byssus.signals.spec.TableSource;
+import io.byssus.signals.values.SessionInputs;
+import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Evaluates what an event contributes to the values of its session. An input that is missing, null
- * or unusable is left out of that value alone; the event still counts.
+ * Evaluates what an event contributes to the values of its session or Aggregate. An input that is
+ * missing, null or unusable is left out of that value alone; the event still counts.
  */
 final class SessionValues {
   private static final int MAX_INPUT_BYTES = 16 << 10;
 
-  private static final Pattern DECIMAL = Pattern.compile("-?(0|[1-9]\\d*)([.]\\d+)?");
+  private static final Pattern DECIMAL = Pattern.compile("-?(0|[1-9]\\d{0,199})([.]\\d{1,200})?");
 
   /** Covers the field names and the count of an entry of a list. */
   private static final int ENTRY_BYTES = 64;
@@ -33,63 +41,114 @@ final class SessionValues {
   /** Whether the events are rows, whose BIGINT and DECIMAL columns are strings. */
   private final boolean overTable;
 
-  SessionValues(List<SessionValue> values, boolean overTable) {
+  private final boolean ofSession;
+
+  private SessionValues(
+      List<SessionValue> values, int windows, boolean overTable, boolean ofSession) {
     this.overTable = overTable;
+    this.ofSession = ofSession;
     this.values = List.copyOf(values);
-    this.expressions = values.stream().map(value -> new CelExpression(value.of())).toList();
+    this.expressions =
+        values.stream()
+            .map(
+                value ->
+                    overTable && !ofSession
+                        ? new CelExpression(value.of(), TableSource.ROW_VARIABLES)
+                            .overColumns(false)
+                        : new CelExpression(value.of()))
+            .toList();
     int listed = values.stream().filter(SessionValues::isList).mapToInt(SessionValue::most).sum();
-    this.maxListedBytes = Limits.MAX_VALUE_BYTES / (listed + 1) - ENTRY_BYTES;
+    long extremes = values.stream().filter(SessionValues::isExtreme).count();
+    // The state of a minimum or maximum holds its input twice.
+    this.maxListedBytes =
+        Limits.MAX_VALUE_BYTES / (windows * (listed + 2 * (int) extremes) + 1) - ENTRY_BYTES;
   }
 
-  /** The value of the event's {@code KeptEvent}. */
-  String of(ReadEvent event) {
+  static SessionValues of(SessionSpec spec, EventSource source) {
+    return new SessionValues(spec.values(), 1, source.table().isPresent(), true);
+  }
+
+  static SessionValues of(AggregateSpec spec, EventSource source) {
+    return new SessionValues(
+        spec.values(), spec.suffixes().size(), source.table().isPresent(), false);
+  }
+
+  /** The value of the event's {@code KeptEvent}, which has this id. */
+  String of(ReadEvent event, String id) {
     List<String> lines = new ArrayList<>();
     for (int i = 0; i < values.size(); i++) {
       SessionValue value = values.get(i);
       try {
         lines.add(
-            expressions
-                .get(i)
-                .evaluateIfPresent(event.variables())
-                .map(input -> line(value, summand(value, input), event))
+            input(expressions.get(i), event)
+                .map(input -> checked(value, line(value, input), id))
                 .orElse(SessionInputs.ABSENT));
       } catch (IllegalArgumentException e) {
         lines.add(SessionInputs.problem(value.name() + ": " + BadEventException.why(e)));
       }
     }
-    if (overTable) {
+    if (overTable && ofSession) {
       lines.add(SessionInputs.WHOLE);
     }
     return new SessionInputs(lines).text();
   }
 
-  private Object summand(SessionValue value, Object input) {
-    return overTable
-            && value.function() == Aggregate.SUM
-            && input instanceof String text
-            && DECIMAL.matcher(text).matches()
-        ? JsonValues.read(text.getBytes(StandardCharsets.UTF_8))
-        : input;
+  /** As in SQL, an expression that fails on a row's NULL has no value. */
+  private Optional<Object> input(CelExpression expression, ReadEvent event) {
+    try {
+      return expression.evaluateIfPresent(event.variables());
+    } catch (CostLimitException e) {
+      throw e;
+    } catch (IllegalArgumentException e) {
+      if (overTable && !ofSession && expression.failsOnlyOnNull(event.variables())) {
+        return Optional.empty();
+      }
+      throw e;
+    }
   }
 
-  private String line(SessionValue value, Object input, ReadEvent event) {
-    String line = SessionInputs.line(input);
-    if (value.function() == Aggregate.SUM
-        && !(input instanceof Number)
-        && !line.equals(SessionInputs.ABSENT)) {
-      throw new IllegalArgumentException("sum needs a number, got " + line);
+  private String line(SessionValue value, Object result) {
+    Object input = result instanceof QuotedNumber ? result.toString() : result;
+    boolean adds = value.function() == Aggregate.SUM || value.function() == Aggregate.AVG;
+    // Running sessions have refused the strings of topics in sums, and must continue to.
+    boolean takesDecimals = overTable || !ofSession || value.function() != Aggregate.SUM;
+    if ((adds || isExtreme(value))
+        && takesDecimals
+        && input instanceof String text
+        && DECIMAL.matcher(text).matches()) {
+      return new BigDecimal(text).stripTrailingZeros().toPlainString();
     }
+    String line = SessionInputs.line(input);
+    boolean isNumber = input instanceof Number || line.equals(SessionInputs.ABSENT);
+    if ((adds && !isNumber) || (isExtreme(value) && !isNumber && !line.startsWith("\""))) {
+      throw new IllegalArgumentException(
+          "%s needs a number%s, got %s"
+              .formatted(
+                  value.function().name().toLowerCase(Locale.ROOT),
+                  adds ? "" : " or a string",
+                  line));
+    }
+    return line;
+  }
+
+  private String checked(SessionValue value, String line, String id) {
     int bytes = line.getBytes(StandardCharsets.UTF_8).length;
     // The state of last holds each input with the sort key of its event's id.
-    int idBytes = value.function() == Aggregate.LAST ? IdOrder.key(event.id()).length : 0;
+    int idBytes = value.function() == Aggregate.LAST ? IdOrder.key(id).length : 0;
     int limit =
-        isList(value) ? Math.min(MAX_INPUT_BYTES, maxListedBytes - idBytes) : MAX_INPUT_BYTES;
+        isList(value) || isExtreme(value)
+            ? Math.min(MAX_INPUT_BYTES, maxListedBytes - idBytes)
+            : MAX_INPUT_BYTES;
     if (bytes > limit) {
       throw new IllegalArgumentException(
           "it has %d bytes as JSON; the limit is %d: make 'of' return a shorter value, or lower 'most'"
               .formatted(bytes, limit));
     }
     return line;
+  }
+
+  private static boolean isExtreme(SessionValue value) {
+    return value.function() == Aggregate.MIN || value.function() == Aggregate.MAX;
   }
 
   private static boolean isList(SessionValue value) {

@@ -84,7 +84,8 @@ public final class SignalTopology {
 
   /** Whether results go through {@link #BY_RESULT}. */
   public static boolean mergesResults(EventSpec spec, Retraction retraction) {
-    return !spec.isKeyedByUser()
+    return spec instanceof SignalSpec
+        && !spec.isKeyedByUser()
         && spec.events().stream().anyMatch(source -> retraction.tracks(spec, source));
   }
 

@@ -100,6 +100,11 @@ public final class TopologyTrial implements AutoCloseable {
     add(topic, new TestRecord<>(change.key(), change.value(), change.headers()));
   }
 
+  /** Processes a record of a table's topic that has a timestamp. */
+  public void add(String topic, byte[] key, byte[] value, Headers headers, long timestampMs) {
+    add(topic, new TestRecord<>(key, value, headers, timestampMs));
+  }
+
   /** Processes an event as it stands in a topic, with its headers and timestamp. */
   void add(String topic, TestRecord<byte[], byte[]> event) {
     events.get(topic).pipeInput(event);

@@ -2,6 +2,7 @@ package io.byssus.signals.topology;
 
 import io.byssus.expressions.CelExpression;
 import io.byssus.expressions.MissingFieldException;
+import io.byssus.signals.spec.AggregateSpec;
 import io.byssus.signals.spec.EventSource;
 import io.byssus.signals.spec.EventSpec;
 import io.byssus.signals.spec.SegmentSpec;
@@ -9,6 +10,7 @@ import io.byssus.signals.spec.SessionSpec;
 import io.byssus.signals.spec.SignalJoin;
 import io.byssus.signals.spec.SignalSpec;
 import io.byssus.signals.spec.TableSource;
+import io.byssus.signals.state.AggregateRules;
 import io.byssus.signals.state.ClaimRules;
 import io.byssus.signals.state.JoinRules;
 import io.byssus.signals.state.KeptEvent;
@@ -41,7 +43,7 @@ record UserComputation(List<Input> inputs, Rules rules) {
 
   /** Events of a source. */
   record Input(EventSource source, Keeper keeper) {
-    /** What is kept if the version of a row ends, in a segment with while or a join with latest. */
+    /** What is kept if the version of a row ends, in a segment, an Aggregate or a join. */
     Kept end(ReadEvent version) {
       return source.table().flatMap(TableSource::condition).isPresent()
           ? kept(version, SegmentRules.EXIT, "").orElseThrow()
@@ -65,6 +67,13 @@ record UserComputation(List<Input> inputs, Rules rules) {
   }
 
   private static Optional<UserComputation> of(EventSpec spec, ToLongFunction<String> forgottenMs) {
+    if (spec instanceof AggregateSpec aggregate) {
+      return Optional.of(
+          of(
+              spec,
+              source -> new AggregateItems(aggregate, source),
+              new AggregateRules(aggregate, forgottenMs)));
+    }
     if (spec instanceof SessionSpec session) {
       return Optional.of(session(session));
     }
@@ -84,8 +93,8 @@ record UserComputation(List<Input> inputs, Rules rules) {
     return of(
         spec,
         source -> {
-          SessionValues values = new SessionValues(spec.values(), source.table().isPresent());
-          return event -> kept(event, 0, values.of(event));
+          SessionValues values = SessionValues.of(spec, source);
+          return event -> kept(event, 0, values.of(event, event.id()));
         },
         Rules.of(spec));
   }

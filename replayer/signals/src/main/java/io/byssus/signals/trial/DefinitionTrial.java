@@ -3,6 +3,7 @@ package io.byssus.signals.trial;
 import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.yaml.CheckedDefinition;
 import io.byssus.signals.events.EventPlugins;
+import io.byssus.signals.spec.AggregateSpec;
 import io.byssus.signals.spec.EventSource;
 import io.byssus.signals.spec.EventSpec;
 import io.byssus.signals.spec.IdOrder;
@@ -15,9 +16,11 @@ import io.byssus.signals.topology.SignalPlan;
 import io.byssus.signals.topology.TopologyTrial;
 import io.byssus.signals.topology.TopologyTrial.Change;
 import io.byssus.tables.RowKey;
+import io.byssus.tables.TableInput;
 import io.byssus.tables.TableRecord;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -29,6 +32,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import org.apache.kafka.common.header.internals.RecordHeaders;
 
 /** Runs definitions by the topologies that replayers run, each on what those before it came to. */
 public final class DefinitionTrial {
@@ -81,6 +85,10 @@ public final class DefinitionTrial {
     String name = definition.name().name();
     List<String> sources = spec.sources().stream().map(DefinitionTrial::topic).toList();
     List<String> tables = List.of(results(name), name + "-members", name + "-moves");
+    // An Aggregate's second table has its items, which are no results.
+    int shown = spec instanceof AggregateSpec ? 1 : tables.size();
+    // An event moves an Aggregate's windows to its timestamp, which must not pass the end.
+    long timestampMs = Math.max(0, Math.min(nowMs, Clock.systemUTC().millis()) - 1);
     // Events of samples are JSON, as those from files are.
     Map<String, String> samples = new HashMap<>();
     sampled(spec).forEach(source -> samples.put(source, source + ".samples"));
@@ -98,17 +106,25 @@ public final class DefinitionTrial {
         for (byte[] event : events.getOrDefault(source, List.of())) {
           line++;
           byte[] place = String.valueOf(line).getBytes(StandardCharsets.UTF_8);
-          trial.add(samples.get(source), place, event);
+          if (spec.hasUsers()) {
+            trial.add(samples.get(source), place, event);
+          } else {
+            addRow(trial, source, line, event, timestampMs);
+          }
         }
         if (!samples.containsKey(source)) {
-          sent.getOrDefault(source, List.of()).forEach(change -> trial.add(source, change));
+          sent.getOrDefault(source, List.of())
+              .forEach(
+                  change ->
+                      trial.add(
+                          source, change.key(), change.value(), change.headers(), timestampMs));
         }
       }
       trial.reach(nowMs);
       trial.problems().forEach(why -> problems.accept(name, why));
       sent.put(tables.get(0), trial.changes(0));
       List<TrialResult> results = new ArrayList<>(rows(name, sent.get(tables.get(0))));
-      for (int table = 1; table < tables.size(); table++) {
+      for (int table = 1; table < shown; table++) {
         sent.put(tables.get(table), trial.changes(table));
         results.addAll(rows(tables.get(table), sent.get(tables.get(table))));
       }
@@ -116,9 +132,21 @@ public final class DefinitionTrial {
     }
   }
 
+  /** Each sample is a row of its own, whose primary key is its line number. */
+  private static void addRow(TopologyTrial trial, String table, int line, byte[] row, long timeMs) {
+    String value = "{\"op\":\"r\",\"after\":" + new String(row, StandardCharsets.UTF_8) + "}";
+    trial.add(
+        table,
+        ("{\"line\":" + line + "}").getBytes(StandardCharsets.UTF_8),
+        value.getBytes(StandardCharsets.UTF_8),
+        new RecordHeaders(),
+        timeMs);
+  }
+
   /** Why a definition cannot run on samples, as the rest of a sentence; empty if it can. */
   public static Optional<String> whyNot(EventSpec spec) {
     return spec.tables().stream()
+        .filter(table -> !needsOnlyCurrentRows(spec, table))
         .filter(
             table ->
                 table.mode() != TableSource.Mode.ROWS
@@ -132,16 +160,28 @@ public final class DefinitionTrial {
                     + " 'byssus local'");
   }
 
+  /** Whether it is grouped by an Aggregate or is one, and a trial has its rows. */
+  private static boolean needsOnlyCurrentRows(EventSpec spec, TableSource table) {
+    return table.condition().isPresent()
+        && (table.input().from().kind().equals(AggregateSpec.NAME)
+            || (spec instanceof AggregateSpec
+                && (!table.input().isDerived() || table.isKeyedByUser())));
+  }
+
+  private static boolean isDerived(EventSource source) {
+    return source.input().filter(TableInput::isDerived).isPresent();
+  }
+
   /** The topics and captured tables for which a definition takes samples. */
   public static List<String> sampled(EventSpec spec) {
     return spec.sources().stream()
-        .filter(source -> !source.readsResults())
+        .filter(source -> !isDerived(source))
         .map(EventSource::name)
         .toList();
   }
 
   private static String topic(EventSource source) {
-    if (!source.readsResults()) {
+    if (!isDerived(source)) {
       return source.name();
     }
     DefinitionName from = source.input().orElseThrow().from();

@@ -1,4 +1,4 @@
-package io.byssus.signals.state;
+package io.byssus.signals.values;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -6,11 +6,12 @@ import io.byssus.expressions.JsonNumbers;
 import io.byssus.expressions.JsonValues;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 
 /**
- * What one event contributes to the values of its session: a line for each value. A line is JSON,
- * or {@link #ABSENT}, or a {@link #problem}.
+ * What one event contributes to the values of its session or Aggregate: a line for each value. A
+ * line is JSON, or {@link #ABSENT}, or a {@link #problem}.
  */
 public final class SessionInputs {
   /** The line of a value to which the event contributes nothing. */
@@ -20,6 +21,7 @@ public final class SessionInputs {
   public static final String WHOLE = "";
 
   private static final String SEPARATOR = "\n";
+  private static final String INPUTS = "inputs";
   private static final String PROBLEM = "!";
 
   private final List<String> lines;
@@ -29,12 +31,23 @@ public final class SessionInputs {
     this.lines = lines;
   }
 
-  static SessionInputs parse(String text) {
+  public static SessionInputs parse(String text) {
     return new SessionInputs(Arrays.asList(text.split(SEPARATOR, -1)));
   }
 
-  static SessionInputs read(byte[] stored) {
+  public static SessionInputs read(byte[] stored) {
     return parse(new String(stored, UTF_8));
+  }
+
+  /** Reads the result of {@link #toJson}. */
+  public static SessionInputs fromJson(byte[] json) {
+    List<?> lines = (List<?>) JsonValues.readObject(json).get(INPUTS);
+    return new SessionInputs(lines.stream().map(String.class::cast).toList());
+  }
+
+  /** The value of an Aggregate's item. The lines are strings, so that no number loses a digit. */
+  public String toJson() {
+    return new String(JsonValues.write(Map.of(INPUTS, lines)), UTF_8);
   }
 
   /** The line of an input. Equal numbers have equal lines, whatever their types. */
@@ -47,18 +60,18 @@ public final class SessionInputs {
     return PROBLEM + why.replace(SEPARATOR, " ");
   }
 
-  /** The value of a {@link KeptEvent}. */
+  /** The value of a {@code KeptEvent}. */
   public String text() {
     return String.join(SEPARATOR, lines);
   }
 
   /** The input of a value, or null. */
-  String get(int value) {
+  public String get(int value) {
     String line = lines.get(value);
     return line.equals(ABSENT) || line.startsWith(PROBLEM) ? null : line;
   }
 
-  List<String> problems() {
+  public List<String> problems() {
     return lines.stream()
         .filter(line -> line.startsWith(PROBLEM))
         .map(line -> line.substring(PROBLEM.length()))
@@ -66,7 +79,7 @@ public final class SessionInputs {
   }
 
   /** These inputs, completed by those of an earlier copy of the event. */
-  SessionInputs orElse(SessionInputs earlier) {
+  public SessionInputs orElse(SessionInputs earlier) {
     if (lines.get(lines.size() - 1).equals(WHOLE)) {
       return this;
     }
@@ -76,8 +89,8 @@ public final class SessionInputs {
             .toList());
   }
 
-  /** Rewrites the lines of a {@link LegacyRow}, which distinguish 1 from 1.0. */
-  SessionInputs canonical() {
+  /** Rewrites the lines of a {@code LegacyRow}, which distinguish 1 from 1.0. */
+  public SessionInputs canonical() {
     return new SessionInputs(
         lines.stream().map(line -> line.isEmpty() ? line : line(parseJson(line))).toList());
   }

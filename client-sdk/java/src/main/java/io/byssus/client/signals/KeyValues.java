@@ -1,0 +1,12 @@
+package io.byssus.client.signals;
+
+/**
+ * The values of one Aggregate for one key.
+ *
+ * @param name the definition's name
+ * @param key the user or group key
+ * @param values a JSON object with every field; a key without events or rows has the count 0
+ * @param stale whether the windows end earlier than the call, which is only possible for a key with
+ *     more than 10,000 stored events
+ */
+public record KeyValues(String name, String key, String values, boolean stale) {}

@@ -1,0 +1,230 @@
+package io.byssus.cli.signals;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.util.RawValue;
+import io.byssus.cli.core.ClientCommand;
+import io.byssus.cli.core.ExitCodes;
+import io.byssus.cli.core.Output;
+import io.byssus.cli.core.TransferProgress;
+import io.byssus.cli.imports.BadRowException;
+import io.byssus.cli.imports.ColumnOptions;
+import io.byssus.cli.imports.ImportInput;
+import io.byssus.cli.imports.InputOptions;
+import io.byssus.cli.text.Table;
+import io.byssus.client.ByssusClient;
+import io.byssus.client.Namespace;
+import io.byssus.client.Scan;
+import io.byssus.client.ScanCursor;
+import io.byssus.client.StoredRecord;
+import io.byssus.client.definitions.GenerationDescription;
+import io.byssus.client.signals.KeyValues;
+import io.byssus.definitions.yaml.Definitions;
+import io.byssus.events.TimeFormat;
+import io.byssus.model.ByssusException;
+import io.byssus.model.ErrorCode;
+import io.byssus.signals.spec.AggregateSpec;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code byssus signals values}: the values of aggregates, now or for a training set. */
+@Command(
+    name = "values",
+    description = {
+      "Prints the current values of aggregates, or builds a training set.",
+      "With --labels, prints each row of a file as a JSON line, and appends the values as of the"
+          + " row's time. Events at or after that time are not included."
+    },
+    footer = {
+      "",
+      "Examples:",
+      "  byssus signals values searching ada",
+      "  byssus signals values searching,spending ada bob --json",
+      "  byssus signals values searching --labels labels.csv > training.jsonl"
+    })
+final class SignalsValuesCommand extends ClientCommand {
+  @Mixin private Output output;
+
+  @Parameters(
+      index = "0",
+      paramLabel = "NAME",
+      description = "The name of an Aggregate, or several names separated by commas.")
+  private String namesText;
+
+  @Parameters(index = "1..*", paramLabel = "KEY", description = "The users or group keys.")
+  private List<String> keys = List.of();
+
+  @Option(
+      names = "--labels",
+      paramLabel = "FILE",
+      description =
+          "A CSV, JSON Lines or Parquet file, a directory of Parquet files, or - for standard"
+              + " input. Each row needs a key and a time.")
+  private Path labels;
+
+  @Option(
+      names = "--key-column",
+      paramLabel = "COLUMN",
+      defaultValue = "user",
+      description = "The column of the labels' keys. Default: ${DEFAULT-VALUE}")
+  private String keyColumn;
+
+  @Option(
+      names = "--time-column",
+      paramLabel = "COLUMN",
+      defaultValue = "time",
+      description = "The column of the labels' times. Default: ${DEFAULT-VALUE}")
+  private String timeColumn;
+
+  @Option(
+      names = "--time-unit",
+      paramLabel = "UNIT",
+      description = "The unit of numeric times, such as seconds. Default: milliseconds")
+  private String timeUnit;
+
+  @Option(
+      names = "--time-zone",
+      paramLabel = "ZONE",
+      description = "The time zone, such as UTC, of times that are text without a UTC offset.")
+  private String timeZone;
+
+  private List<String> names;
+  private TimeFormat timeFormat;
+
+  @Override
+  protected void prepare() {
+    names = List.of(namesText.split(",", -1)).stream().distinct().toList();
+    if (keys.isEmpty() == (labels == null)) {
+      throw usage("give either at least one KEY or --labels FILE");
+    }
+    try {
+      timeFormat = TimeFormat.of(timeUnit, timeZone);
+    } catch (IllegalArgumentException e) {
+      throw usage(e.getMessage());
+    }
+  }
+
+  @Override
+  protected int run(ByssusClient client) throws IOException, InterruptedException {
+    if (labels == null) {
+      print(client.signals().values(names, keys));
+    } else {
+      train(names.stream().map(name -> features(client, name)).toList());
+    }
+    return ExitCodes.OK;
+  }
+
+  private void print(List<KeyValues> results) {
+    Table table = new Table("NAME", "KEY", "VALUES");
+    for (KeyValues one : results) {
+      if (output.json()) {
+        Output.print(
+            streams,
+            JsonNodeFactory.instance
+                .objectNode()
+                .put("name", one.name())
+                .put("key", one.key())
+                .put("stale", one.stale())
+                .putRawValue("values", new RawValue(one.values())));
+      } else if (results.size() == 1) {
+        streams.out().println(one.values());
+      } else {
+        table.row(one.name(), one.key(), one.values());
+      }
+      if (one.stale()) {
+        streams.report(
+            ("the values of %s for %s are stale: the key has more than 10,000 events, so they are"
+                    + " those that a replayer last computed")
+                .formatted(one.name(), one.key()));
+      }
+    }
+    if (!output.json() && results.size() > 1) {
+      table.lines().forEach(streams.out()::println);
+    }
+  }
+
+  /** Reads the serving generation's own namespace, so that a switch cannot mix generations. */
+  private static TrainingSet.Features features(ByssusClient client, String name) {
+    GenerationDescription serving =
+        client
+            .definitions()
+            .get(AggregateSpec.NAME, name)
+            .serving()
+            .orElseThrow(
+                () ->
+                    new ByssusException(
+                        ErrorCode.NAMESPACE_NOT_FOUND,
+                        "Aggregate %s is not serving yet; 'byssus describe aggregate %s' shows its progress"
+                            .formatted(name, name)));
+    AggregateSpec spec = Definitions.readStored(serving.yaml(), AggregateSpec.KIND);
+    if (spec.isOverTable()) {
+      throw new ByssusException(
+          ErrorCode.INVALID_REQUEST,
+          ("Aggregate %s is over a table, so it has no past values. For a training set, read the"
+                  + " rows as events by setting 'time' and 'over'")
+              .formatted(name));
+    }
+    Namespace items = client.namespace(serving.namespaces().get(AggregateSpec.items(name)));
+    return new TrainingSet.Features(
+        name,
+        spec,
+        (partitionKey, fold) -> {
+          try (ScanCursor cursor =
+              items.scan(Scan.of(partitionKey).range(fold.from(), fold.to()))) {
+            for (StoredRecord item : cursor) {
+              fold.add(item.key().sortKeyUtf8(), item.value());
+            }
+          }
+        });
+  }
+
+  private void train(List<TrainingSet.Features> features) throws IOException, InterruptedException {
+    var progress = new TransferProgress(streams.err(), System::nanoTime);
+    try (ImportInput input = open();
+        var set = new TrainingSet(features, timeFormat, Clock.systemUTC(), streams.out())) {
+      for (var row = input.next(keyColumn, timeColumn);
+          row.isPresent();
+          row = input.next(keyColumn, timeColumn)) {
+        if (set.add(row.get())) {
+          OptionalInt percent = input.percentRead();
+          progress.report(
+              set.written(),
+              percent.isPresent() ? percent.getAsInt() + " % of " + labels : "from " + labels);
+        }
+      }
+      set.flush();
+      progress.done(set.written(), "written");
+    } catch (BadRowException e) {
+      throw new ByssusException(ErrorCode.INVALID_REQUEST, e.getMessage(), e);
+    }
+  }
+
+  private ImportInput open() throws IOException {
+    var detected =
+        new InputOptions(Optional.empty(), Optional.empty(), Optional.empty(), List.of());
+    ColumnOptions columns = ColumnOptions.ofKey(keyColumn, timeColumn);
+    if (labels.toString().equals("-")) {
+      return ImportInput.open(streams.in(), detected, columns);
+    }
+    Optional<ImportInput> parquet = ImportInput.openParquet(labels, detected, columns);
+    if (parquet.isPresent()) {
+      return parquet.get();
+    }
+    InputStream in = Files.newInputStream(labels);
+    try {
+      return ImportInput.open(in, detected, columns);
+    } catch (IOException | RuntimeException e) {
+      in.close();
+      throw e;
+    }
+  }
+}

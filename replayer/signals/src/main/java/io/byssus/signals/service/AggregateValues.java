@@ -1,0 +1,74 @@
+package io.byssus.signals.service;
+
+import io.byssus.clustermap.ClusterImage;
+import io.byssus.definitions.family.StoreReads;
+import io.byssus.model.ByssusException;
+import io.byssus.proto.internal.v1.ListStoredDefinitionsRequest;
+import io.byssus.proto.internal.v1.ListStoredDefinitionsResponse;
+import io.byssus.proto.signals.v1.GetValuesRequest;
+import io.byssus.proto.signals.v1.GetValuesResponse;
+import io.byssus.proto.signals.v1.KeyValues;
+import io.byssus.signals.spec.AggregateSpec;
+import java.time.Clock;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Serves GetValues: finds the serving generation of each Aggregate, and reads its keys. */
+final class AggregateValues {
+  /** The namespace of a generation's rows, with the name and the number. */
+  private static final Pattern ROWS = Pattern.compile(AggregateSpec.ROWS_PREFIX + "((.+)-(\\d+))");
+
+  private final StoreReads reads;
+  private final Supplier<ClusterImage> map;
+  private final GenerationSpecs<AggregateSpec> specs;
+  private final Clock clock;
+
+  AggregateValues(
+      StoreReads reads,
+      Supplier<ClusterImage> map,
+      Function<ListStoredDefinitionsRequest, ListStoredDefinitionsResponse> definitions,
+      Clock clock) {
+    this.reads = reads;
+    this.map = map;
+    this.specs = new GenerationSpecs<>(AggregateSpec.KIND, definitions);
+    this.clock = clock;
+  }
+
+  /** Blocks for a call to the control plane, once for each generation. */
+  CompletableFuture<GetValuesResponse> get(GetValuesRequest request) {
+    // The windows include the current millisecond.
+    long timeMs = clock.millis() + 1;
+    var room = new ValuesRead.Room();
+    List<ValuesRead> all =
+        request.getNamesList().stream().map(name -> read(name, request, timeMs, room)).toList();
+    var response = CompletableFuture.completedFuture(GetValuesResponse.newBuilder());
+    for (ValuesRead read : all) {
+      CompletableFuture<List<KeyValues>> values = read.run();
+      response = response.thenCombine(values, GetValuesResponse.Builder::addAllResults);
+    }
+    return response.thenApply(GetValuesResponse.Builder::build);
+  }
+
+  /** Uses the generation's own namespaces, so that a switch cannot mix two generations. */
+  private ValuesRead read(
+      String name, GetValuesRequest request, long timeMs, ValuesRead.Room room) {
+    ClusterImage image = map.get();
+    String rows =
+        image.namespace(name).orElseThrow(() -> image.namespaceNotFound(name)).getRules().getName();
+    Matcher parts = ROWS.matcher(rows);
+    if (!parts.matches()) {
+      throw ByssusException.invalid(
+          "names",
+          "contains '%s', which is not an Aggregate; read other results with 'byssus signals query'"
+              .formatted(name));
+    }
+    AggregateSpec spec = specs.get(parts.group(2), Integer.parseUnsignedInt(parts.group(3)));
+    var source =
+        new ValuesRead.Source(name, spec, rows, AggregateSpec.ITEMS_PREFIX + parts.group(1));
+    return new ValuesRead(reads, source, request, timeMs, room);
+  }
+}

@@ -1,0 +1,54 @@
+package io.byssus.signals.service;
+
+import io.byssus.definitions.DefinitionKind;
+import io.byssus.definitions.yaml.Definitions;
+import io.byssus.model.ByssusException;
+import io.byssus.model.ErrorCode;
+import io.byssus.proto.internal.v1.ListStoredDefinitionsRequest;
+import io.byssus.proto.internal.v1.ListStoredDefinitionsResponse;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+
+/** Caches the spec of the generation that was last read of each definition of one kind. */
+final class GenerationSpecs<T> {
+  private final DefinitionKind<T> kind;
+  private final Function<ListStoredDefinitionsRequest, ListStoredDefinitionsResponse> definitions;
+
+  /** By name. A generation never changes, so only a switch replaces an entry. */
+  private final Map<String, Known<T>> known = new ConcurrentHashMap<>();
+
+  private record Known<S>(int generation, S spec) {}
+
+  GenerationSpecs(
+      DefinitionKind<T> kind,
+      Function<ListStoredDefinitionsRequest, ListStoredDefinitionsResponse> definitions) {
+    this.kind = kind;
+    this.definitions = definitions;
+  }
+
+  /** Blocks for a call to the control plane, once for each generation. */
+  T get(String name, int generation) {
+    Known<T> last = known.get(name);
+    if (last == null || last.generation() != generation) {
+      last = new Known<>(generation, fetch(name, generation));
+      known.put(name, last);
+    }
+    return last.spec();
+  }
+
+  private T fetch(String name, int number) {
+    var request = ListStoredDefinitionsRequest.newBuilder().setKind(kind.name()).setName(name);
+    return definitions.apply(request.build()).getDefinitionsList().stream()
+        .flatMap(definition -> definition.getGenerationsList().stream())
+        .filter(generation -> generation.getNumber() == number)
+        .findFirst()
+        .map(generation -> Definitions.readStored(generation.getYaml(), kind))
+        .orElseThrow(
+            () ->
+                new ByssusException(
+                    ErrorCode.NAMESPACE_NOT_FOUND,
+                    "generation %s of %s %s was deleted"
+                        .formatted(Integer.toUnsignedString(number), kind.name(), name)));
+  }
+}

@@ -1,0 +1,48 @@
+package io.byssus.signals.topology;
+
+import io.byssus.model.Limits;
+import io.byssus.signals.spec.AggregateSpec;
+import io.byssus.signals.spec.EventSource;
+import io.byssus.signals.spec.SignalKey;
+import io.byssus.signals.state.AggregateRules;
+import io.byssus.signals.state.KeptEvent;
+import io.byssus.signals.topology.UserComputation.Kept;
+import java.util.Optional;
+
+/** Turns the events or rows of one source of an Aggregate into items. */
+final class AggregateItems implements UserComputation.Keeper {
+  private final SessionValues values;
+  private final Optional<KeyReader> by;
+
+  AggregateItems(AggregateSpec spec, EventSource source) {
+    this.values = SessionValues.of(spec, source);
+    this.by = spec.by().map(text -> new KeyReader("'by'", text, source));
+  }
+
+  @Override
+  public Optional<Kept> keep(ReadEvent event) throws BadEventException {
+    if (by.isEmpty()) {
+      return item(event.user(), event.id(), event);
+    }
+    Optional<String> key = by.get().read(event.variables());
+    if (key.isEmpty()) {
+      return Optional.empty();
+    } else if (key.get().isEmpty()) {
+      throw new BadEventException("its key is empty; check the 'by' expression");
+    }
+    String id = AggregateRules.ownedId(event.user(), event.id());
+    int bytes = SignalKey.of(key.get(), event.timeMs(), id).row().bytes();
+    if (bytes > Limits.MAX_KEY_BYTES) {
+      throw new BadEventException(
+          "its key, user and id together have %d bytes; the limit is %d"
+              .formatted(bytes, Limits.MAX_KEY_BYTES));
+    }
+    return item(key.get(), id, event);
+  }
+
+  private Optional<Kept> item(String key, String id, ReadEvent event) {
+    return Optional.of(
+        new Kept(
+            key, new KeptEvent(event.timeMs(), id, AggregateRules.ITEM, values.of(event, id))));
+  }
+}

@@ -1,0 +1,96 @@
+package io.byssus.signals.values;
+
+import io.byssus.replayer.streams.Encoder;
+import io.byssus.signals.spec.SessionValue;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/** The running totals of the items in one window of an Aggregate, or in one group of rows. */
+public final class Totals {
+  private final List<SessionValue> values;
+  private final List<Aggregate> aggregates = new ArrayList<>();
+  private long count;
+
+  /** Finds the input that takes the place of one that was removed from a list of the newest. */
+  @FunctionalInterface
+  public interface Predecessors {
+    /** If items leave oldest first, no earlier item is left. */
+    Predecessors NONE = (value, position) -> null;
+
+    /** The position and input of the window's newest item before a position; null if none. */
+    Map.Entry<byte[], String> before(int value, byte[] position);
+  }
+
+  /**
+   * The totals of no items.
+   *
+   * @param window begins their keys in {@code counts}
+   */
+  public Totals(List<SessionValue> values, Counts counts, int window) {
+    this.values = values;
+    for (int i = 0; i < values.size(); i++) {
+      byte[] prefix = {(byte) window, (byte) i, 0};
+      byte[] ranks = {(byte) window, (byte) i, 1};
+      aggregates.add(Aggregate.of(values.get(i), counts, prefix, ranks));
+    }
+  }
+
+  /** The number of items. */
+  public long count() {
+    return count;
+  }
+
+  /** Replaces the item at a position; either input is null if there is no item. */
+  public void replace(
+      byte[] position, SessionInputs before, SessionInputs after, Predecessors predecessors) {
+    count += (after == null ? 0 : 1) - (before == null ? 0 : 1);
+    for (int i = 0; i < aggregates.size(); i++) {
+      String removed = before == null ? null : before.get(i);
+      String added = after == null ? null : after.get(i);
+      if (Objects.equals(removed, added)) {
+        continue;
+      }
+      Aggregate aggregate = aggregates.get(i);
+      if (added != null) {
+        aggregate.add(position, added, removed);
+        continue;
+      }
+      byte[] oldest = aggregate.remove(position, removed);
+      Map.Entry<byte[], String> next = oldest == null ? null : predecessors.before(i, oldest);
+      if (next != null) {
+        aggregate.add(next.getKey(), next.getValue(), null);
+      }
+    }
+  }
+
+  /** The JSON object with the fields of all windows, whose names end with their suffixes. */
+  public static String json(List<Totals> windows, List<String> suffixes) {
+    var json = new StringBuilder();
+    for (int w = 0; w < windows.size(); w++) {
+      Totals totals = windows.get(w);
+      String suffix = suffixes.get(w);
+      json.append(w == 0 ? "{\"count" : ",\"count").append(suffix).append("\":");
+      json.append(totals.count);
+      for (int i = 0; i < totals.values.size(); i++) {
+        json.append(",\"").append(totals.values.get(i).name()).append(suffix).append("\":");
+        json.append(totals.aggregates.get(i).json());
+      }
+    }
+    return json.append('}').toString();
+  }
+
+  /** Appends the totals to a stored value. */
+  public void write(Encoder out) {
+    out.putLong(count);
+    aggregates.forEach(aggregate -> aggregate.write(out));
+  }
+
+  /** Reads what {@link #write} wrote. */
+  public void read(ByteBuffer in) {
+    count = in.getLong();
+    aggregates.forEach(aggregate -> aggregate.read(in));
+  }
+}
