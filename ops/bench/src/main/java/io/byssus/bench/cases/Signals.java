@@ -8,6 +8,8 @@ import io.byssus.bench.engine.Conduct;
 import io.byssus.bench.engine.Contender;
 import io.byssus.bench.engine.Running;
 import io.byssus.bench.engine.Target;
+import io.byssus.bench.load.Operation;
+import io.byssus.bench.stage.AggregateReads;
 import io.byssus.bench.stage.EventTopic;
 import io.byssus.bench.stage.ReadyProcess;
 import io.byssus.bench.stage.SignalCluster;
@@ -20,12 +22,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.FutureTask;
+import java.util.function.Function;
 import org.HdrHistogram.Histogram;
 
 /**
  * Events in a topic until their signals can be read from a namespace, against the same job written
- * for Kafka Streams until its results can be read from a topic. Also sessions and joins, and one
- * busy key against many ordinary ones.
+ * for Kafka Streams until its results can be read from a topic. Also sessions, joins and
+ * aggregates, and one busy key against many ordinary ones.
  */
 final class Signals {
   private static final int BATCH = 200_000;
@@ -34,6 +37,7 @@ final class Signals {
   private static final int BUSY_HISTORY = 1_000_000;
   private static final int ORDINARY_HISTORY = 400_000;
   private static final int KEYS = 10_000;
+  private static final int LABELS = 20_000;
   private static final String ORDINARY = "10,000 keys";
   private static final double NANOS_OF_MILLI = 1e6;
   private static final String RESULTS = "results";
@@ -103,7 +107,65 @@ final class Signals {
             "joins",
             "throughput of events that are each joined with the latest matching event of a second"
                 + " topic",
-            Computation.JOIN));
+            Computation.JOIN),
+        new BenchCase(
+            "windows",
+            "throughput of events aggregated over three trailing windows, with the values of the"
+                + " case sessions, measured until all results are readable",
+            "events/s",
+            new Contender("three windows", () -> signals.rate(Computation.WINDOWS, KEYS)),
+            List.of(
+                new Ceiling(
+                    new Contender("sessions", () -> signals.rate(Computation.SESSION, KEYS)),
+                    Target.atLeast(1))),
+            STATE),
+        new BenchCase(
+            "large-group",
+            "throughput of rows that a signal adds to a table, until an aggregate over that table"
+                + " includes them",
+            "rows/s",
+            new Contender("a group of a million rows", () -> signals.rate(Computation.GROUPS, 1)),
+            List.of(
+                new Ceiling(
+                    new Contender(
+                        "groups of ten rows", () -> signals.rate(Computation.GROUPS, KEYS)),
+                    Target.atLeast(0.67))),
+            STATE),
+        signals.reading("values", "GetValues", AggregateReads::values),
+        signals.reading("signal-query", "a signal query", AggregateReads::query),
+        new BenchCase(
+            "training-set",
+            "time that 'signals values --labels' takes with a heap of 128 MiB",
+            "s",
+            new Contender("200,000 labels", () -> signals.training(10 * LABELS)),
+            List.of(
+                new Ceiling(
+                    new Contender("20,000 labels", () -> signals.training(LABELS)),
+                    Target.atMost(12))),
+            SIZES));
+  }
+
+  private BenchCase reading(String name, String what, Function<AggregateReads, Operation> read) {
+    return new BenchCase(
+        name,
+        "throughput of " + what + " for one key of an aggregate over three windows",
+        "ops/s",
+        new Contender(what, () -> reads(read)),
+        List.of(
+            new Ceiling(
+                new Contender("get through a dispatcher", () -> reads(AggregateReads::get)),
+                Target.atLeast(0.7))),
+        RATES);
+  }
+
+  private Running reads(Function<AggregateReads, Operation> read) throws Exception {
+    AggregateReads reads = withHistory(Computation.WINDOWS, KEYS).reads();
+    return new Loads(read.apply(reads), 1, Loads.IN_FLIGHT, reads);
+  }
+
+  private Running training(int labels) throws Exception {
+    AggregateReads reads = withHistory(Computation.WINDOWS, KEYS).reads();
+    return Running.of(length -> reads.trainingSeconds(stage.newFolder("labels"), labels), reads);
   }
 
   private BenchCase stateful(String name, String measured, Computation computation) {

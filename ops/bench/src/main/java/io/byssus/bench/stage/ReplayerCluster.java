@@ -82,6 +82,11 @@ final class ReplayerCluster implements AutoCloseable {
     return client;
   }
 
+  /** The address of a dispatcher. */
+  String endpoint() {
+    return processes.addresses(NodeRole.DISPATCHER).get(0);
+  }
+
   /** Where its Kafka is. */
   String kafka() {
     return String.join(",", processes.addresses(NodeRole.KAFKA));

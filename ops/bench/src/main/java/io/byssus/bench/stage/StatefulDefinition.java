@@ -11,15 +11,23 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongFunction;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.apache.kafka.common.TopicPartition;
 
-/** Sessions or a join on a {@link SignalCluster}, for one key or for many. */
+/** Sessions, an aggregate or a join on a {@link SignalCluster}, for one key or for many. */
 public final class StatefulDefinition {
   private static final int LAST_EVENTS = 200;
   private static final int EVENTS_PER_MILLI = 50;
   private static final int MAX_SENT = 1_000;
+  private static final int SMALL_GROUP = 10;
+  private static final String TOTALS =
+      """
+      {apiVersion: byssus/v1, kind: Aggregate, metadata: {name: %1$s-totals},
+        spec: {from: Signal/%1$s, by: row.listing, values: [{name: mean, compute: avg, of: row.bytes},
+          {name: newest, compute: max, of: row.id}, {name: pages, compute: top, of: row.url, most: 3}]}}
+      """;
 
   /** What is computed. */
   public enum Computation {
@@ -31,6 +39,16 @@ public final class StatefulDefinition {
           {name: pages, compute: distinct, of: event.url},
           {name: recent, compute: last, of: event.url, most: 3}]
         """),
+    /** The values of {@link #SESSION}, over three trailing windows. */
+    WINDOWS(
+        "Aggregate",
+        """
+        over: [1h, 1d, 30d], values: [{name: bytes, compute: sum, of: event.bytes},
+          {name: pages, compute: distinct, of: event.url},
+          {name: recent, compute: last, of: event.url, most: 3}]
+        """),
+    /** A table with a row for each event, in one group or in groups of ten. */
+    GROUPS("Signal", "value: event"),
     /** Each event with the latest value of its listing. */
     JOIN(
         "Signal",
@@ -76,6 +94,9 @@ public final class StatefulDefinition {
         "{apiVersion: byssus/v1, kind: %s, metadata: {name: %s}, spec: {topic: %s, id: event.id, %s}}"
             .formatted(
                 computation.kind, name, name, computation.settings.replace("LISTINGS", joined)));
+    if (computation == Computation.GROUPS) {
+      cluster.serve("Aggregate", name + "-totals", 1, TOTALS.formatted(name));
+    }
     for (int from = 0; computation == Computation.JOIN && from < keys; from += MAX_SENT) {
       List<String> listings =
           IntStream.range(from, Math.min(keys, from + MAX_SENT))
@@ -98,10 +119,14 @@ public final class StatefulDefinition {
         + ",\"id\":"
         + number
         + ",\"listing\":"
-        + number % keys
+        + listing(number)
         + ",\"url\":\"/history/apollo/apollo-"
         + number % 997
         + ".html\",\"bytes\":6245}";
+  }
+
+  private long listing(long number) {
+    return computation == Computation.GROUPS && keys > 1 ? number / SMALL_GROUP : number % keys;
   }
 
   private String user(long number) {
@@ -122,6 +147,15 @@ public final class StatefulDefinition {
       cluster.awaitReadable(cluster.client().namespace(name), last);
       return;
     }
+    if (computation == Computation.WINDOWS) {
+      awaitValues(name, count, this::user, "\"count_30d\":" + count / keys + ",");
+      return;
+    }
+    if (computation == Computation.GROUPS) {
+      String rows = "\"count\":" + (keys == 1 ? count : SMALL_GROUP) + ",";
+      awaitValues(name + "-totals", count, number -> "" + listing(number), rows);
+      return;
+    }
     // Events are written in multiples of the number of keys, so all sessions have the same count.
     List<String> users =
         LongStream.range(count - LAST_EVENTS, count).mapToObj(this::user).distinct().toList();
@@ -135,6 +169,22 @@ public final class StatefulDefinition {
           return missing.isEmpty();
         },
         "the user sessions to include all of the benchmark's events");
+  }
+
+  private void awaitValues(String aggregate, long count, LongFunction<String> key, String complete)
+      throws Exception {
+    List<String> last =
+        LongStream.range(count - LAST_EVENTS, count).mapToObj(key).distinct().toList();
+    ReplayerCluster.await(
+        () ->
+            cluster.client().signals().values(List.of(aggregate), last).stream()
+                .allMatch(one -> one.values().contains(complete)),
+        "the aggregate to include all of the benchmark's events");
+  }
+
+  /** The reads of a definition with {@link Computation#WINDOWS}. */
+  public AggregateReads reads() {
+    return new AggregateReads(cluster, name);
   }
 
   /** Writes events; returns the bytes of keys and values that each adds to the changelogs. */

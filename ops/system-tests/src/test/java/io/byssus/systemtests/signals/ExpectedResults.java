@@ -1,5 +1,6 @@
 package io.byssus.systemtests.signals;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -31,6 +32,45 @@ final class ExpectedResults {
                         rows.put(
                             "%s %s/%07d".formatted(user, time(film.time()), film.id()),
                             "{\"value\":" + film.bytes() + "}")));
+    return rows;
+  }
+
+  /** All visits are older than the short window, and within the long one. */
+  Map<String, String> traffic() {
+    Map<String, String> rows = new TreeMap<>();
+    users.forEach(
+        (user, visits) -> {
+          var bytes = visits.stream().mapToLong(Visit::bytes).summaryStatistics();
+          String until = time(visits.get(0).time() + Duration.ofDays(36_500).toMillis() + 1);
+          rows.put(
+              user + " ",
+              ("{\"count_1d\":0,\"bytes_1d\":0,\"peak_1d\":null,\"count_36500d\":%d,"
+                      + "\"bytes_36500d\":%d,\"peak_36500d\":%d,\"until\":\"%s\"}")
+                  .formatted(bytes.getCount(), bytes.getSum(), bytes.getMax(), until));
+        });
+    return rows;
+  }
+
+  /** The sessions of each user as a table, whose rows late events change and merge. */
+  Map<String, String> stays() {
+    Map<String, String> rows = new TreeMap<>();
+    users.forEach(
+        (user, visits) -> {
+          int sessions = 0;
+          int longest = 0;
+          int start = 0;
+          for (int end = 1; end <= visits.size(); end++) {
+            if (end == visits.size() || visits.get(end).time() - visits.get(end - 1).time() > GAP) {
+              sessions++;
+              longest = Math.max(longest, end - start);
+              start = end;
+            }
+          }
+          rows.put(
+              user + " ",
+              "{\"count\":%d,\"longest\":%d,\"events\":%d}"
+                  .formatted(sessions, longest, visits.size()));
+        });
     return rows;
   }
 

@@ -68,6 +68,22 @@ final class SignalsRun {
         where: event.kind == 'leave'
         join: {topic: visits, id: event.id, where: event.kind == 'film', latest: true}
         value: joined[0].bytes
+      ---
+      apiVersion: byssus/v1
+      kind: Aggregate
+      metadata: {name: traffic}
+      spec:
+        topic: visits
+        id: event.id
+        over: [1d, 36500d]
+        values: [{name: bytes, compute: sum, of: event.bytes}, {name: peak, compute: max, of: event.bytes}]
+      ---
+      apiVersion: byssus/v1
+      kind: Aggregate
+      metadata: {name: stays}
+      spec:
+        from: Session/sessions
+        values: [{name: longest, compute: max, of: row.count}, {name: events, compute: sum, of: row.count}]
       """;
 
   private final TestCluster cluster;
@@ -109,6 +125,8 @@ final class SignalsRun {
       return compare(client, "films", expected.films())
           + compare(client, "sessions", expected.sessions())
           + compare(client, "previous", expected.previous())
+          + compare(client, "traffic", expected.traffic())
+          + compare(client, "stays", expected.stays())
           + compare(client, "fans", expected.fans())
           + compare(client, "fans-members", Map.of());
     } finally {
