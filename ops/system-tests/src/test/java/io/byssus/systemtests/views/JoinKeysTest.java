@@ -11,6 +11,7 @@ import io.byssus.cluster.NodeRole;
 import io.byssus.mariadb.EmbeddedMariaDb;
 import io.byssus.systemtests.TestCluster;
 import io.byssus.systemtests.signals.BookedTrips;
+import io.byssus.systemtests.signals.LiveAggregates;
 import java.nio.file.Files;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -109,6 +110,7 @@ final class JoinKeysTest {
           "INSERT INTO item SELECT UNHEX(MD5('a')), seq FROM seq_1_to_10500",
           "INSERT INTO item SELECT X'01', seq FROM seq_1_to_3");
       database.execute(BookedTrips.TABLES);
+      database.execute(LiveAggregates.TABLES);
       var indexed = new IndexedView(cluster, client, database);
       client
           .definitions()
@@ -157,6 +159,7 @@ final class JoinKeysTest {
               .toList());
 
       BookedTrips.run(client, database);
+      LiveAggregates.run(client, database);
 
       results.rebuild();
       indexed.rollBack();
