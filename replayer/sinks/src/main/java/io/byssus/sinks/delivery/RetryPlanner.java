@@ -8,7 +8,8 @@ import java.util.random.RandomGenerator;
 
 /**
  * Decides when a failed request is repeated, and when it becomes a dead letter. An outage of the
- * receiver causes no dead letters: a key is given up only while other keys succeed.
+ * receiver causes no dead letters: a key is given up only while other keys succeed, and its time
+ * starts again when the receiver recovers.
  */
 final class RetryPlanner {
   private static final Duration FIRST_DELAY = Duration.ofMillis(500);
@@ -18,10 +19,19 @@ final class RetryPlanner {
   /** Applies if the failing keys stop the other keys of their partition. */
   private static final long GIVE_UP_WHEN_FULL_MS = Duration.ofMinutes(1).toMillis();
 
+  /** Failures without any success for this long are an outage. */
+  private static final long MIN_OUTAGE_MS = Duration.ofSeconds(10).toMillis();
+
   private final RandomGenerator random;
 
   /** When the last successful request began; the minimum if another key has failed since. */
   private long healthyMs = Long.MIN_VALUE;
+
+  /** When the first key began to fail after the last success; the maximum if none has. */
+  private long downSinceMs = Long.MAX_VALUE;
+
+  /** When the first successful request after the last outage began. */
+  private long recoveredMs = Long.MIN_VALUE;
 
   private long pausedUntilMs = Long.MIN_VALUE;
 
@@ -37,6 +47,10 @@ final class RetryPlanner {
   void succeeded(Row row, long startMs) {
     row.backoff = null;
     healthyMs = Math.max(healthyMs, startMs);
+    if (startMs >= downSinceMs) {
+      recoveredMs = startMs - downSinceMs >= MIN_OUTAGE_MS ? startMs : recoveredMs;
+      downSinceMs = Long.MAX_VALUE;
+    }
   }
 
   /** Sets the row's {@link Row#retryMs}; returns false if its request is given up instead. */
@@ -45,6 +59,10 @@ final class RetryPlanner {
       row.backoff = new Backoff(FIRST_DELAY, MAX_DELAY, random);
       row.failingSinceMs = nowMs;
       healthyMs = Long.MIN_VALUE;
+      downSinceMs = Math.min(downSinceMs, nowMs);
+    } else if (row.failingSinceMs < recoveredMs) {
+      row.backoff.reset();
+      row.failingSinceMs = nowMs;
     }
     long delayMs = TimeUnit.NANOSECONDS.toMillis(row.backoff.nextNanos());
     row.retryMs = nowMs + Math.max(delayMs, Math.min(failure.retryAfterMs(), GIVE_UP_MS));

@@ -72,6 +72,32 @@ class DeliveryQueueTest {
   }
 
   @Test
+  void aFailureWhileTheReceiverRecoversIsNoDeadLetter() {
+    add("down-a", "down-b", "down-b", "down-b", "down-b");
+    for (int minute = 0; minute < 200; minute++) {
+      run(minute * MINUTE, "down");
+    }
+    run(201 * MINUTE, "down-b");
+    add("down-b");
+    run(202 * MINUTE, "down-b");
+    assertTrue(log.contains("RECORD down-a"));
+    assertTrue(log.stream().noneMatch(line -> line.startsWith("DEAD_LETTER")), log::toString);
+  }
+
+  @Test
+  void aKeyThatStillFailsAnHourAfterAnOutageBecomesADeadLetter() {
+    add("down-a", "down-b");
+    run(0, "down");
+    run(200 * MINUTE, "down-b");
+    run(201 * MINUTE, "down-b");
+    add("good");
+    run(259 * MINUTE, "down-b");
+    assertEquals(1, queue.status().pending());
+    run(262 * MINUTE, "down-b");
+    assertTrue(log.contains("DEAD_LETTER down-b"));
+  }
+
+  @Test
   void aKeyThatFillsItsPartitionIsGivenUpAfterAMinute() {
     add("bad");
     run(0, "bad");
