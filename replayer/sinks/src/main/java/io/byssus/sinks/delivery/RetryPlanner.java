@@ -24,6 +24,9 @@ final class RetryPlanner {
 
   private final RandomGenerator random;
 
+  /** The pauses of all keys after responses with status 429. */
+  private final Backoff throttle;
+
   /** When the last successful request began; the minimum if another key has failed since. */
   private long healthyMs = Long.MIN_VALUE;
 
@@ -37,6 +40,7 @@ final class RetryPlanner {
 
   RetryPlanner(RandomGenerator random) {
     this.random = random;
+    this.throttle = new Backoff(FIRST_DELAY, MAX_DELAY, random);
   }
 
   /** No request may begin before this time. */
@@ -46,6 +50,7 @@ final class RetryPlanner {
 
   void succeeded(Row row, long startMs) {
     row.backoff = null;
+    throttle.reset();
     healthyMs = Math.max(healthyMs, startMs);
     if (startMs >= downSinceMs) {
       recoveredMs = startMs - downSinceMs >= MIN_OUTAGE_MS ? startMs : recoveredMs;
@@ -67,6 +72,10 @@ final class RetryPlanner {
     long delayMs = TimeUnit.NANOSECONDS.toMillis(row.backoff.nextNanos());
     row.retryMs = nowMs + Math.max(delayMs, Math.min(failure.retryAfterMs(), GIVE_UP_MS));
     if (failure.throttled()) {
+      // The requests that were in flight together lengthen the pause only once.
+      if (nowMs >= pausedUntilMs) {
+        pausedUntilMs = nowMs + TimeUnit.NANOSECONDS.toMillis(throttle.nextNanos());
+      }
       pausedUntilMs = Math.max(pausedUntilMs, nowMs + Math.min(failure.retryAfterMs(), GIVE_UP_MS));
       return true;
     }

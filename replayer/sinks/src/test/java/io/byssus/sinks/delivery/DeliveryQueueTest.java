@@ -120,6 +120,22 @@ class DeliveryQueueTest {
     assertEquals(3, queue.tasks(2 * MINUTE).size());
   }
 
+  @Test
+  void status429WithoutRetryAfterDelaysAllKeys() {
+    add("a", "b", "c", "d", "e");
+    int requests = 0;
+    for (long now = 0; now < MINUTE; now += 100) {
+      for (Task task : queue.tasks(now)) {
+        queue.done(task, new Outcome.Failed("429", 0, true), now);
+        assertEquals(List.of(), queue.tasks(now));
+        requests++;
+      }
+    }
+    assertTrue(requests <= 8 * 4, requests + " requests");
+    run(2 * MINUTE, "none");
+    assertEquals(5, committedOffset());
+  }
+
   private void add(String... keys) {
     for (String key : keys) {
       var change = Change.deletion(ByteString.copyFromUtf8(key), offset, 0);
