@@ -17,6 +17,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import redis.clients.jedis.exceptions.JedisAccessControlException;
 
 /**
  * Keeps the rows of a sink's serving generation in Redis. All generations share the keys, so only
@@ -43,6 +44,7 @@ final class RedisRows implements SinkTarget {
   private long nextCheck = System.nanoTime();
   private volatile String problem = "";
   private volatile boolean rewriting;
+  private volatile boolean scanDenied;
   private volatile boolean usesTerms;
   private volatile boolean claimTried;
 
@@ -167,6 +169,10 @@ final class RedisRows implements SinkTarget {
 
   @Override
   public String progress() {
+    if (scanDenied) {
+      return "waiting to delete the rows that only earlier generations had; allow the sink's Redis"
+          + " user to run SCAN";
+    }
     return rewriting ? "rewriting the rows after a switch, or after Redis lost data" : "";
   }
 
@@ -197,23 +203,39 @@ final class RedisRows implements SinkTarget {
   private boolean complete(RedisWriter own) {
     List<TablePartition> all = history.all();
     for (TablePartition partition : all) {
-      if (history.isAssigned(partition)
-          && !terms.fields(own.token()).containsKey(rewritten(partition))) {
+      if (history.isAssigned(partition) && !terms.has(own.token(), List.of(rewritten(partition)))) {
         history.rewrite(partition, own);
         terms.raise(own.token(), rewritten(partition), 1);
       }
     }
-    Set<String> done = terms.fields(own.token()).keySet();
     if (all.isEmpty()
         || !history.isAssigned(all.get(0))
-        || !all.stream().map(RedisRows::rewritten).allMatch(done::contains)) {
+        || !terms.has(own.token(), all.stream().map(RedisRows::rewritten).toList())) {
       return false;
     }
-    RedisKeys.rowSets(redis, names.sink(), ownership.get()).stream()
-        .filter(set -> !set.token().equals(own.token()))
-        .forEach(own::remove);
+    Optional<List<RowSet>> sets = rowSets();
+    if (sets.isEmpty()) {
+      return false;
+    }
+    sets.get().stream().filter(set -> !set.token().equals(own.token())).forEach(own::remove);
     terms.raise(own.token(), RedisTerms.COMPLETE, 1);
     return true;
+  }
+
+  /** Empty if the user may not run SCAN, which earlier releases did not need. */
+  private Optional<List<RowSet>> rowSets() {
+    try {
+      List<RowSet> sets = RedisKeys.rowSets(redis, names.sink(), ownership.get());
+      scanDenied = false;
+      return Optional.of(sets);
+    } catch (IllegalStateException e) {
+      if (!(e.getCause() instanceof JedisAccessControlException denial)
+          || !String.valueOf(denial.getMessage()).startsWith("NOPERM")) {
+        throw e;
+      }
+      scanDenied = true;
+      return Optional.empty();
+    }
   }
 
   private static String rewritten(TablePartition partition) {
@@ -223,8 +245,12 @@ final class RedisRows implements SinkTarget {
   /** Deletes the rows that a frozen generation wrote, and that the rebuild has not replaced. */
   private void sweepFrozen(Set<TableName> complete) {
     if (abandoned == null) {
+      Optional<List<RowSet>> sets = rowSets();
+      if (sets.isEmpty()) {
+        return;
+      }
       Ownership now = ownership.get();
-      abandoned = new ArrayList<>(RedisKeys.rowSets(redis, names.sink(), now));
+      abandoned = new ArrayList<>(sets.get());
       abandoned.removeIf(
           set ->
               set.source() >= termless.source()

@@ -7,11 +7,14 @@ package io.byssus.sinks;
  * (empty if the sink has none), the sink's name, how long to remember a deletion, this cluster's
  * tag, and the tags that it may overwrite between bars. Both return nil without a change if the
  * caller's term has ended.
+ *
+ * <p>All scripts use only the commands that earlier releases used, because a sink's Redis user may
+ * be limited to those.
  */
 final class RedisScripts {
   private static final String PRELUDE =
       """
-      if (redis.call('HGET', KEYS[1], 'token') or '') ~= ARGV[1] then
+      if (redis.call('HMGET', KEYS[1], 'token')[1] or '') ~= ARGV[1] then
         return nil
       end
       local function stamp(token)
@@ -44,7 +47,7 @@ final class RedisScripts {
             end
           end
           local term = stamp(ARGV[1])
-          local swept = tonumber(redis.call('HGET', KEYS[1], ARGV[6]) or '0')
+          local swept = tonumber(redis.call('HMGET', KEYS[1], ARGV[6])[1] or '0')
           local refused = {}
           for i = 3, #KEYS do
             local version = ARGV[3 * i - 2]
@@ -116,8 +119,12 @@ final class RedisScripts {
               return found
             elseif found[1] and not foreign(found) and (found[4] or '') == stamp(ARGV[6])
                 and string.sub(found[1], 1, 11) == ARGV[7] then
-              redis.call('HDEL', KEYS[i], 'row')
-              redis.call('HSET', KEYS[i], 'cluster', ARGV[4])
+              redis.call('DEL', KEYS[i])
+              redis.call('HSET', KEYS[i], 'version', found[1], 'owner', found[2] or '',
+                'cluster', ARGV[4])
+              if found[4] then
+                redis.call('HSET', KEYS[i], 'term', found[4])
+              end
               redis.call('PEXPIRE', KEYS[i], ARGV[3])
             end
             redis.call('ZREM', KEYS[2], KEYS[i])

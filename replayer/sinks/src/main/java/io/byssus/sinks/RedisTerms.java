@@ -1,9 +1,10 @@
 package io.byssus.sinks;
 
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /**
  * The hash in Redis that names the one generation of a sink that may write. A <em>term</em> lasts
@@ -16,7 +17,7 @@ final class RedisTerms {
   /** KEYS: the term. ARGV: the expected token, then fields and values. */
   private static final String CLAIM =
       """
-      if (redis.call('HGET', KEYS[1], 'token') or '') == ARGV[1] then
+      if (redis.call('HMGET', KEYS[1], 'token')[1] or '') == ARGV[1] then
         redis.call('DEL', KEYS[1])
         redis.call('HSET', KEYS[1], unpack(ARGV, 2))
       end
@@ -25,8 +26,8 @@ final class RedisTerms {
   /** KEYS: the term. ARGV: its token, a field, a number. */
   private static final String RAISE =
       """
-      if redis.call('HGET', KEYS[1], 'token') == ARGV[1]
-          and tonumber(redis.call('HGET', KEYS[1], ARGV[2]) or '0') < tonumber(ARGV[3]) then
+      if redis.call('HMGET', KEYS[1], 'token')[1] == ARGV[1]
+          and tonumber(redis.call('HMGET', KEYS[1], ARGV[2])[1] or '0') < tonumber(ARGV[3]) then
         redis.call('HSET', KEYS[1], ARGV[2], ARGV[3])
       end
       """;
@@ -98,9 +99,10 @@ final class RedisTerms {
     redis.call(open -> open.eval(RAISE, List.of(key), List.of(token, field, "" + value)));
   }
 
-  /** All fields of a term; none if it has ended. */
-  Map<String, String> fields(String token) {
-    Map<String, String> fields = redis.call(open -> open.hgetAll(key));
-    return token.equals(fields.get("token")) ? fields : Map.of();
+  /** Whether a term has all these fields; false if it has ended. */
+  boolean has(String token, List<String> fields) {
+    String[] names = Stream.concat(Stream.of("token"), fields.stream()).toArray(String[]::new);
+    List<String> found = redis.call(open -> open.hmget(key, names));
+    return token.equals(found.get(0)) && found.stream().allMatch(Objects::nonNull);
   }
 }

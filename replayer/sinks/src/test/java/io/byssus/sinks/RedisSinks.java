@@ -29,16 +29,21 @@ final class RedisSinks {
   private RedisSinks() {}
 
   static RedisServer server(int port) {
+    return server(port, Optional.empty());
+  }
+
+  /** A user's password is "secret". */
+  static RedisServer server(int port, Optional<String> user) {
     var spec =
         new SinkSpec.Redis(
             new HostPort("127.0.0.1", port),
-            Optional.empty(),
-            Optional.empty(),
+            user,
+            user.map(name -> "password"),
             "",
             SinkSpec.RedisMode.WRITE,
             Duration.ofSeconds(1),
             Optional.empty());
-    return new RedisServer(spec, file -> "", "cache");
+    return new RedisServer(spec, file -> "secret", "cache");
   }
 
   /** A serving generation of captured tables, with the same number as its source. */

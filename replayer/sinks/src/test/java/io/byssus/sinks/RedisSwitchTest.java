@@ -3,6 +3,7 @@ package io.byssus.sinks;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.databases.RedisProcess;
 import io.byssus.definitions.family.Ownership;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import redis.clients.jedis.JedisPooled;
+import redis.clients.jedis.Protocol;
 
 /** Several generations of a sink share one Redis server. Their topics are in memory. */
 @Tag("integration")
@@ -49,6 +51,11 @@ class RedisSwitchTest {
               4, new Ownership.Entry("id", false),
               5, new Ownership.Entry("id", false)));
 
+  /** What release 7d6f1294 runs. All generations log in as a user with these and SCAN. */
+  private static final String RELEASED_COMMANDS =
+      "+eval +hmget +hset +hexists +del +pexpire +persist +zadd +zrem +zscore +zrangebyscore"
+          + " +get +set +setnx +info";
+
   @AutoClose private static RedisProcess server;
   @AutoClose private static JedisPooled direct;
 
@@ -63,6 +70,11 @@ class RedisSwitchTest {
   static void start() throws Exception {
     server = RedisProcess.start(Program.REDIS.require(), anyPort -> List.of());
     direct = new JedisPooled("127.0.0.1", server.port());
+    setUser("on >secret ~* " + RELEASED_COMMANDS + " +scan");
+  }
+
+  private static void setUser(String rules) {
+    direct.sendCommand(Protocol.Command.ACL, ("SETUSER sink " + rules).split(" ", -1));
   }
 
   @AfterEach
@@ -93,6 +105,26 @@ class RedisSwitchTest {
     built.carry(0);
     old.assertVisible();
     assertEquals(1, direct.keys("byssus:cache:[0-9]*").size(), "only the serving set remains");
+  }
+
+  @Test
+  void aUserWithoutScanWritesAllRowsAndIsAskedForIt() {
+    Generation old = new Generation(1, new Topic(1).put(1, "old").put(2, "vanishes"), "a");
+    Generation built = new Generation(3, new Topic(3).put(1, "new"), "a");
+    setUser("-scan");
+    try {
+      old.serve();
+      old.carry(0);
+      old.assertVisible();
+      built.serve();
+      assertEquals(built.topic.table.get(1), direct.hget("row:a1", "row"));
+      assertTrue(built.rows.progress().contains("SCAN"), built.rows.progress());
+    } finally {
+      setUser("+scan");
+    }
+    built.serve();
+    built.assertVisible();
+    assertEquals("", built.rows.progress());
   }
 
   @Test
@@ -256,7 +288,7 @@ class RedisSwitchTest {
       this.prefix = prefix;
       rows =
           new RedisRows(
-              RedisSinks.server(server.port()),
+              RedisSinks.server(server.port(), Optional.of("sink")),
               NAMES.get(prefix),
               new SinkNames("test", "cache", number),
               topic.number,
