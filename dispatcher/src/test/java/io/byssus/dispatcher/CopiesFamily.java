@@ -50,6 +50,13 @@ public final class CopiesFamily implements Family {
     }
 
     @Override
+    public List<String> conflicts(Source source, Source running) {
+      return source.partitions() < running.partitions()
+          ? List.of("partitions: must not decrease")
+          : List.of();
+    }
+
+    @Override
     public Source read(Section spec) {
       return new Source(
           spec.string("table").required(), spec.integer("partitions", 1, 256).orElse(4));

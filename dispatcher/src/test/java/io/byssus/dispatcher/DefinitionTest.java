@@ -107,6 +107,10 @@ class DefinitionTest {
                 RollbackDefinitionRequest.newBuilder().setKind("Source").setName("stock").build())
             .getDefinition();
     assertEquals(GenerationState.SERVING, back.getGenerations(1).getState());
+    // The kept generation has 8 partitions. It conflicts with a change, but not with the same text.
+    assertRefused("partitions: must not decrease", refused(source("stock", "  partitions: 6\n")));
+    assertEquals(1, apply(source("stock", "")).size());
+    assertEquals("Source stock CHANGED", told(apply(source("stock", "  partitions: 9\n")).get(0)));
   }
 
   @Test

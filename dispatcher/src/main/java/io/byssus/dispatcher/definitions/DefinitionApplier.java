@@ -135,6 +135,9 @@ final class DefinitionApplier {
                     problems.add(new ConfigProblem(reference.line(), reference.column(), text)));
       }
       graph
+          .conflicts(definition.name(), definition.spec())
+          .forEach(text -> problems.add(new ConfigProblem(definition.line(), 1, text)));
+      graph
           .strandedReader(definition.name())
           .map(access::hideNames)
           .ifPresent(text -> problems.add(new ConfigProblem(definition.line(), 1, text)));

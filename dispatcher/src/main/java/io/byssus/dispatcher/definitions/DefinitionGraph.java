@@ -4,6 +4,7 @@ import io.byssus.definitions.DefinitionKind;
 import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.NamedTable;
 import io.byssus.proto.definitions.v1.Generation;
+import io.byssus.proto.definitions.v1.GenerationState;
 import io.byssus.proto.internal.v1.StoredDefinition;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -23,10 +24,13 @@ import java.util.stream.Collectors;
  */
 final class DefinitionGraph {
   static final int MAX_CHAIN = 8;
+  private static final Set<GenerationState> RUNNING =
+      Set.of(GenerationState.SERVING, GenerationState.KEPT);
 
   private final Map<DefinitionName, Generation> stored = new HashMap<>();
   private final Map<DefinitionName, List<DefinitionName>> inputs = new LinkedHashMap<>();
   private final Map<DefinitionName, Optional<Object>> specs = new HashMap<>();
+  private final Map<DefinitionName, List<Generation>> generations = new HashMap<>();
   private final Set<DefinitionName> replaced = new HashSet<>();
 
   // The longest paths from each definition; filled only after the last call of put.
@@ -36,6 +40,7 @@ final class DefinitionGraph {
   DefinitionGraph(List<StoredDefinition> definitions) {
     for (StoredDefinition definition : definitions) {
       var name = new DefinitionName(definition.getKind(), definition.getName());
+      generations.put(name, definition.getGenerationsList());
       StoredDefinitions.holding(definition)
           .ifPresent(
               generation -> {
@@ -80,6 +85,21 @@ final class DefinitionGraph {
       readers(found.get(i)).stream().filter(seen::add).forEach(found::add);
     }
     return found.subList(1, found.size());
+  }
+
+  /** Why a changed definition cannot run beside the generations that it leaves running. */
+  List<String> conflicts(DefinitionName name, Object spec) {
+    if (stored(name)
+        .flatMap(held -> StoredDefinitions.spec(name, held))
+        .equals(Optional.of(spec))) {
+      return List.of();
+    }
+    return generations.getOrDefault(name, List.of()).stream()
+        .filter(one -> RUNNING.contains(one.getState()) && !one.getFrozen())
+        .flatMap(one -> StoredDefinitions.spec(name, one).stream())
+        .flatMap(running -> DefinitionAccess.kindOf(name).conflicts(spec, running).stream())
+        .distinct()
+        .toList();
   }
 
   /** Why a definition cannot read one of its inputs. */

@@ -36,6 +36,11 @@ public interface DefinitionKind<T> {
     return List.of();
   }
 
+  /** Like {@link #refusals}, for a spec that would run beside a serving or kept generation. */
+  default List<String> conflicts(T spec, T running) {
+    return List.of();
+  }
+
   /** Like {@link #refusals}, for the settings that only a cluster without security accepts. */
   default List<String> insecureSettings(T spec) {
     return List.of();

@@ -130,6 +130,20 @@ final class SinkKind implements DefinitionKind<SinkSpec> {
   }
 
   @Override
+  public List<String> conflicts(SinkSpec spec, SinkSpec running) {
+    return spec.target() instanceof Redis redis
+            && running.target() instanceof Redis other
+            && redis.mode() != other.mode()
+            && redis.address().equals(other.address())
+            && redis.key().equals(other.key())
+        ? List.of(
+            "redis.mode: a generation of this sink runs with the other mode on the same keys, so"
+                + " one would delete the rows that the other writes; choose another 'key', or"
+                + " delete the sink and its keys first")
+        : List.of();
+  }
+
+  @Override
   public boolean writesOutside(SinkSpec spec) {
     return !(spec.target() instanceof Namespaces);
   }

@@ -65,6 +65,18 @@ class SinkKindTest {
         RedisRole.NONE, role(generation(3, GenerationState.KEPT, REDIS, false), elsewhere));
   }
 
+  @Test
+  void theTwoModesOfRedisCannotShareKeys() {
+    SinkSpec writes = read("from: shop" + REDIS);
+    String other = "from: shop" + REDIS.replace("}", ", mode: invalidate}");
+    assertEquals(1, SinkSpec.KIND.conflicts(writes, read(other)).size());
+    assertEquals(1, SinkSpec.KIND.conflicts(read(other), writes).size());
+    assertEquals(List.of(), SinkSpec.KIND.conflicts(writes, read("from: crm" + REDIS)));
+    assertEquals(List.of(), SinkSpec.KIND.conflicts(writes, read(other.replace("r:1", "q:1"))));
+    assertEquals(
+        List.of(), SinkSpec.KIND.conflicts(writes, read(other.replace("_partition", "_sort"))));
+  }
+
   /** The role of the first. */
   private static RedisRole role(GenerationDescription... all) {
     var target = (SinkSpec.Redis) read("from: shop" + REDIS).target();
