@@ -50,6 +50,15 @@ class DocumentTemplateTest {
   }
 
   @Test
+  void aRowWithANumberOutOfRangeFailsOnlyItsOwnDocument() {
+    var template = template(Map.of(), Optional.empty());
+    byte[] row = "{\"score\":[1e999]}".getBytes(StandardCharsets.UTF_8);
+    String document = text(template.write(JsonValues.readObject(row)));
+    assertTrue(document.startsWith("{\"byssus_error\":\"DOCUMENT_FAILED\""), document);
+    assertEquals(1, template.failures());
+  }
+
+  @Test
   void theColumnsOfAMissingRowAreNull() {
     assertEquals(
         "{\"city\":null,\"none\":true,\"row\":null}",
