@@ -154,7 +154,15 @@ public final class CelExpression {
    * @param condition whether its result is used as a condition
    */
   public CelExpression overColumns(boolean condition) {
-    return withSyntax(ColumnOverloads.rewrite(syntax, condition));
+    return withSyntax(ColumnOverloads.rewrite(syntax, condition, false));
+  }
+
+  /**
+   * As {@link #overColumns}, for rows whose column types are unknown. If two fields are strings
+   * that both have the form of a decimal, they are compared and added as numbers.
+   */
+  public CelExpression overUntypedColumns(boolean condition) {
+    return withSyntax(ColumnOverloads.rewrite(syntax, condition, true));
   }
 
   /** The budget of one evaluation. */

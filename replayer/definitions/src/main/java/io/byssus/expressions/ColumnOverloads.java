@@ -56,6 +56,7 @@ final class ColumnOverloads {
   private static final Set<String> TAKE_INTEGERS = Set.of("charAt", "substring", "timestamp");
 
   private static final String COLUMN = "column_";
+  private static final String UNTYPED = "untyped_";
   private static final String LITERAL = "as_literal";
   private static final String UNWRAPPED = "as_unwrapped";
   private static final String CONDITION = "as_condition";
@@ -66,10 +67,12 @@ final class ColumnOverloads {
   private final CelAbstractSyntaxTree checked;
   private final Map<Long, CelReference> references;
   private final Map<Long, CelType> types;
+  private final boolean untyped;
   private long lastId;
 
-  private ColumnOverloads(CelAbstractSyntaxTree checked) {
+  private ColumnOverloads(CelAbstractSyntaxTree checked, boolean untyped) {
     this.checked = checked;
+    this.untyped = untyped;
     references = new HashMap<>(checked.getReferenceMap());
     types = new HashMap<>(checked.getTypeMap());
     lastId =
@@ -91,8 +94,17 @@ final class ColumnOverloads {
         (function, test) ->
             bind(cel, COLUMN + function, (a, b) -> test.test(ColumnValues.compare(a, b))));
     Class<Object> any = Object.class;
+    Class<String> text = String.class;
     Class<QuotedNumber> quoted = QuotedNumber.class;
+    ORDERINGS.forEach(
+        (function, test) ->
+            cel.addFunctionBindings(
+                CelFunctionBinding.from(
+                    UNTYPED + function, text, text, (a, b) -> test.test(compareUntyped(a, b)))));
     return cel.addFunctionBindings(
+        CelFunctionBinding.from(UNTYPED + "_+_", text, text, ColumnOverloads::addUntyped),
+        CelFunctionBinding.from(UNTYPED + "_==_", any, any, ColumnOverloads::equalUntyped),
+        CelFunctionBinding.from(UNTYPED + "_!=_", any, any, (a, b) -> !equalUntyped(a, b)),
         CelFunctionBinding.from(COLUMN + "any_equals", any, any, ColumnValues::equal),
         CelFunctionBinding.from(
             COLUMN + "any_not_equals", any, any, (a, b) -> !ColumnValues.equal(a, b)),
@@ -133,6 +145,19 @@ final class ColumnOverloads {
         && ColumnValues.concatenates(text, number);
   }
 
+  private static double compareUntyped(String a, String b) {
+    return ColumnValues.areNumberTexts(a, b) ? ColumnValues.compare(a, b) : a.compareTo(b);
+  }
+
+  private static Object addUntyped(String a, String b) {
+    return ColumnValues.areNumberTexts(a, b) ? ColumnValues.ADD.apply(a, b) : a + b;
+  }
+
+  private static boolean equalUntyped(Object a, Object b) {
+    return ColumnValues.equal(a, b)
+        || (ColumnValues.areNumberTexts(a, b) && ColumnValues.compare(a, b) == 0);
+  }
+
   private static boolean contains(Object wanted, List<?> items) {
     return items.stream().anyMatch(item -> ColumnValues.equal(wanted, item));
   }
@@ -147,9 +172,11 @@ final class ColumnOverloads {
    * Rewrites an expression.
    *
    * @param condition whether its result is used as a condition
+   * @param untyped see {@link CelExpression#overUntypedColumns}
    */
-  static CelAbstractSyntaxTree rewrite(CelAbstractSyntaxTree checked, boolean condition) {
-    var rewriter = new ColumnOverloads(checked);
+  static CelAbstractSyntaxTree rewrite(
+      CelAbstractSyntaxTree checked, boolean condition, boolean untyped) {
+    var rewriter = new ColumnOverloads(checked, untyped);
     CelExpr root = rewriter.visit(checked.getExpr());
     return CelAbstractSyntaxTree.newCheckedAst(
         condition ? rewriter.convert(root, CONDITION) : root,
@@ -202,7 +229,8 @@ final class ColumnOverloads {
   private CelCall call(CelExpr node) {
     CelCall call = node.call();
     List<String> overloads = checked.getReferenceOrThrow(node.id()).overloadIds();
-    references.put(node.id(), reference(overloads(call, overloads)));
+    List<String> replaced = overloads(call, overloads);
+    references.put(node.id(), reference(untyped ? untypedOverloads(call, replaced) : replaced));
     var copy =
         call.toBuilder()
             .setTarget(call.target().map(target -> operand(call, overloads, -1, target)));
@@ -243,6 +271,20 @@ final class ColumnOverloads {
       result.add(COLUMN + "int_bool");
     }
     return result;
+  }
+
+  /** Replaces the overload for two strings, unless an operand is a literal or a computed text. */
+  private List<String> untypedOverloads(CelCall call, List<String> overloads) {
+    String function = call.function();
+    if (!call.args().stream().allMatch(one -> SimpleType.DYN.equals(types.get(one.id())))) {
+      return overloads;
+    }
+    if (function.equals("_==_") || function.equals("_!=_")) {
+      return List.of(UNTYPED + function);
+    }
+    return function.equals("_+_") || ORDERINGS.containsKey(function)
+        ? overloads.stream().map(id -> id.endsWith("_string") ? UNTYPED + function : id).toList()
+        : overloads;
   }
 
   /** The conversion that an argument needs. The target of a call has the index -1. */

@@ -84,6 +84,14 @@ final class ColumnValues {
     return value instanceof QuotedNumber quoted ? quoted.value() : FloatOperand.unwrap(value);
   }
 
+  /** Whether both values are strings that have the form of a captured number. */
+  static boolean areNumberTexts(Object a, Object b) {
+    return a instanceof String
+        && b instanceof String
+        && parse(a) instanceof Number
+        && parse(b) instanceof Number;
+  }
+
   /** Whether {@code +} concatenates a string and a number instead of adding them. */
   static boolean concatenates(String text, Number number) {
     return number instanceof QuotedNumber quoted

@@ -123,6 +123,29 @@ class ColumnValuesTest {
   @ParameterizedTest
   @CsvSource(
       delimiter = ';',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          [row.id < row.price, row.id <= row.price]; [true,true]
+          [row.id > row.price, row.id >= row.price]; [false,false]
+          row.id + row.price + row.cost; "19.00"
+          row.max + row.one > row.max; true
+          [row.price == dyn('10.5'), row.price != dyn('10.5'), row.id == row.qty]; [true,false,false]
+          [row.id, row.price].filter(one, one > row.whole); ["7","10.50"]
+          [row.zip < row.name, row.name + row.zip, row.none == row.id]; [true,"Ada12",false]
+          [row.zip < '2', row.price == '10.5', row.zip + '/' + row.id]; [true,false,"12/7"]
+          [string(row.zip) + row.id, string(row.zip) < row.id]; ["127",true]
+          [row.n + row.n, row.list + row.list]; [4,["a","b","a","b"]]
+          """)
+  void twoUntypedFieldsAreNumbersIfBothHaveThatForm(String text, String expected) {
+    var expression = new CelExpression(text, List.of("row")).overUntypedColumns(false);
+    Object value = expression.evaluate(Map.of("row", JsonValues.readObject(ROW.getBytes(UTF_8))));
+    assertEquals(expected, new String(JsonValues.write(value), UTF_8));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = ';',
       textBlock =
           """
           row.price / (row.id - 7); division by zero

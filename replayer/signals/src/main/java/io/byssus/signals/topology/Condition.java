@@ -16,7 +16,7 @@ final class Condition {
     this.overTable = source.table().isPresent();
     this.expression =
         overTable
-            ? new CelExpression(text, TableSource.ROW_VARIABLES).overColumns(true)
+            ? new CelExpression(text, TableSource.ROW_VARIABLES).overUntypedColumns(true)
             : new CelExpression(text);
   }
 

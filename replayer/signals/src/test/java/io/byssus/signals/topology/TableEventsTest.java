@@ -216,6 +216,16 @@ final class TableEventsTest {
   }
 
   @Test
+  void twoDecimalColumnsAreComparedByValue() {
+    try (var run = run("Segment", FROM + "user: row.guest, while: row.paid < row.total")) {
+      write(run, "r", 1, "{'guest':'ada','paid':'9.00','total':'10.00'}", 0);
+      write(run, "r", 2, "{'guest':'bob','paid':'20.00','total':'3.00'}", 0);
+      assertEquals(
+          List.of("ada"), results(run, DAY).stream().map(row -> row.substring(0, 3)).toList());
+    }
+  }
+
+  @Test
   void anExpiredRowEndsAMembership() {
     try (var run = run("Segment", "from: Signal/seen, while: row.n > 0")) {
       String value = json("{'op':'u','expires_ms':" + (BEGIN + 5_000) + ",'after':{'n':1}}");
