@@ -3,6 +3,7 @@ package io.byssus.views.pipeline;
 import io.byssus.expressions.CelExpression;
 import io.byssus.expressions.CostLimitException;
 import io.byssus.views.spec.RowExpression;
+import io.byssus.views.spec.RowExpression.Numbers;
 import java.util.Map;
 import java.util.function.Consumer;
 
@@ -14,10 +15,10 @@ final class RowFilter {
   /**
    * Compiles a filter.
    *
-   * @param numbers see {@link ViewLayout#hasNumbers}
+   * @param numbers see {@link ViewLayout#numbersIn}
    * @param failures receives the reason of each failure
    */
-  RowFilter(String text, boolean numbers, Consumer<String> failures) {
+  RowFilter(String text, Numbers numbers, Consumer<String> failures) {
     this.condition = RowExpression.of(text, numbers, true);
     this.failures = failures;
   }

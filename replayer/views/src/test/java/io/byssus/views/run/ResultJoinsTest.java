@@ -106,6 +106,24 @@ final class ResultJoinsTest {
   }
 
   @Test
+  void theDecimalsOfResultsAreComparedAndAddedByValue() throws IOException {
+    String spec =
+        "from: View/invoices, where: row.paid < row.total,"
+            + " joins: [{many: Signal/fees, where: row.net < row.gross}],"
+            + " document: {sum: row.paid + row.total, fees: size(row.fees)}";
+    try (LocalView view = view(spec)) {
+      view.write(
+          "View/invoices",
+          List.of(
+              row("{'paid':'9.00','total':'10.00'}", "1"),
+              row("{'paid':'20.00','total':'3.00'}", "2")));
+      view.write("Signal/fees", List.of(row("{'net':'9','gross':'11'}", "1", "t1")));
+      assertEquals("{'sum':'19.00','fees':1}", document(view, "1"));
+      assertEquals(1, view.documents().size());
+    }
+  }
+
+  @Test
   void aResultThatIsTooLargeIsReplacedByAMarkerWithItsKey() throws IOException {
     try (LocalView view = view("from: View/users, joins: [{many: View/pages}]")) {
       view.write("View/users", List.of(row("{}", "ada")));
