@@ -48,7 +48,7 @@ final class WebhookFormat implements TrackerFormat {
   }
 
   private static CelExpression compile(String text) {
-    return new CelExpression(text, List.of(WebhookSpec.ROW)).overColumns(false);
+    return new CelExpression(text, List.of(WebhookSpec.ROW)).overUntypedColumns(false);
   }
 
   /** The last failure of an expression; empty if there was none. */

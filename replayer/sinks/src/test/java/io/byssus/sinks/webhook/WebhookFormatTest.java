@@ -81,6 +81,15 @@ class WebhookFormatTest {
   }
 
   @Test
+  void aBodyAddsTwoDecimalColumns() {
+    var fields = List.of("row.id", "row.net > 100", "row.net + row.tax", "row.on ? row.id + 1 : 0");
+    start(new WebhookFormat(Map.of("n", fields), false));
+    send(
+        KEY, "{'op':'u','after':{'id':'7','net':'150.50','tax':'9.00','on':1}}".replace('\'', '"'));
+    assertEquals(List.of("CREATED false {\"n\":[\"7\",true,\"159.50\",\"8\"]}"), changes());
+  }
+
+  @Test
   void theRenewalOfAMembershipIsNoChange() {
     start(new WebhookFormat(Map.of(), true));
     send(KEY, "{\"op\":\"u\",\"after\":{\"since\":1,\"until\":2}}");
