@@ -44,11 +44,27 @@ public final class TopicClock {
    *
    * @param group who reads it
    * @param partitions of its topic
+   * @param deferred ignored by the clock itself, because timers follow the clock
    */
-  public record Stage(String group, List<TopicPartition> partitions) {
+  public record Stage(String group, List<TopicPartition> partitions, Deferred deferred) {
     public Stage {
       partitions = List.copyOf(partitions);
     }
+
+    /** A stage whose offsets cover all of its work. */
+    public Stage(String group, List<TopicPartition> partitions) {
+      this(group, partitions, Deferred.NONE);
+    }
+  }
+
+  /** How a stage reports the work that it does after it has committed its offsets. */
+  public enum Deferred {
+    /** It has no such work. */
+    NONE,
+    /** It publishes when the work is due. */
+    PUBLISHED,
+    /** It responds to a probe in its topic once the work is done. */
+    PROBED
   }
 
   /**

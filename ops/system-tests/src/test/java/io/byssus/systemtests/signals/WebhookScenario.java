@@ -21,20 +21,34 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.awaitility.Awaitility;
 
 /**
  * A notifying and a storing webhook through a rebuild and a rollback. They read the segment {@code
- * shoppers} of {@link ChangedSignalsTest}, which has five members.
+ * shoppers} of {@link ChangedSignalsTest}, which has five members until it is rebuilt.
  */
 final class WebhookScenario {
   private static final int MEMBERS = 5;
+  private static final int CROWD = 3_000;
+  private static final int LEAVERS = 12;
+  private static final Duration LASTS = Duration.ofDays(36_500);
+  private static final String EVENT = "{\"user\":\"%s\",\"time\":\"%s\",\"id\":%d,\"url\":\"%s\"}";
+  private static final String WIDER_SEGMENT =
+      """
+      apiVersion: byssus/v1
+      kind: Segment
+      metadata: {name: shoppers}
+      spec: {signal: pages, enter: "event.page in ['/shop', '/crowd']", lasts: 36500d}
+      """;
   private static final String SECRET = "whsec_" + Base64.getEncoder().encodeToString(new byte[32]);
   private static final List<String> SINKS = List.of("nudge", "scores");
   private static final String DEFINITIONS =
@@ -109,8 +123,67 @@ final class WebhookScenario {
     enter("cy", 3);
     check();
 
-    SINKS.forEach(sink -> client.definitions().delete("Sink", sink));
+    client.definitions().delete("Sink", "scores");
+    rebuildSegment();
+    client.definitions().delete("Sink", "nudge");
     await("the removal of ledger and cache", () -> shared().isEmpty());
+  }
+
+  /** The new generation has thousands of further members, and timers end others meanwhile. */
+  private void rebuildSegment() {
+    notifications.clear();
+    for (int from = 0; from < CROWD; from += 500) {
+      send(
+          IntStream.range(from, from + 500)
+              .mapToObj(i -> EVENT.formatted("crowd-" + i, Instant.now(), i, "/crowd")));
+    }
+    Instant firstExit = Instant.now().plusSeconds(4);
+    send(
+        IntStream.range(0, LEAVERS)
+            .mapToObj(
+                i ->
+                    EVENT.formatted(
+                        "leaver-" + i, firstExit.plusSeconds(i).minus(LASTS), i, "/shop")));
+
+    client.definitions().apply(WIDER_SEGMENT);
+    Awaitility.await("the switch of the segment")
+        .atMost(Duration.ofMinutes(2))
+        .pollInterval(Duration.ofMillis(50))
+        .until(() -> isSwitched("Segment", "shoppers"));
+    // The segment's own name may still resolve to the old generation.
+    int number = client.definitions().get("Segment", "shoppers").serving().orElseThrow().number();
+    String members = "_members-shoppers-" + number;
+    assertEquals(CROWD, records(members, "crowd-"));
+
+    await("the switch of the sink", () -> isSwitched("Sink", "nudge"));
+    await("the exits", () -> records(members, "leaver-") == 0);
+    send(Stream.of(EVENT.formatted("dee", Instant.now(), 0, "/crowd")));
+    await("an entry that only the new generation has", () -> !received("dee").isEmpty());
+    for (int i = 0; i < LEAVERS; i++) {
+      // On a slow machine, a membership can end before it is written.
+      String user = "leaver-" + i;
+      var both = List.of("row.created " + user, "row.deleted " + user);
+      await("the exit of " + user, () -> received(user).isEmpty() || received(user).equals(both));
+    }
+    List<String> all = notifications.stream().map(Request::summary).toList();
+    System.out.printf("Webhook, across a rebuild that adds %d members: %s%n", CROWD, all);
+    assertEquals(0, all.stream().filter(summary -> summary.contains("crowd-")).count());
+  }
+
+  /** The changes of a user that were received, without repetitions of an id. */
+  private List<String> received(String user) {
+    Map<String, String> byId = new LinkedHashMap<>();
+    notifications.forEach(request -> byId.put(request.id(), request.summary()));
+    return byId.values().stream().filter(summary -> summary.endsWith(" " + user)).toList();
+  }
+
+  private void send(Stream<String> events) {
+    client.signals().send("requests", events.toList());
+  }
+
+  private boolean isSwitched(String kind, String name) {
+    DefinitionDescription definition = client.definitions().get(kind, name);
+    return definition.serving().equals(definition.current());
   }
 
   private void check() {
@@ -154,20 +227,14 @@ final class WebhookScenario {
   private void apply(String url, int version) {
     client.definitions().apply(DEFINITIONS.formatted(url, version));
     for (String sink : SINKS) {
-      await(
-          "the switch of " + sink,
-          () -> {
-            DefinitionDescription definition = client.definitions().get("Sink", sink);
-            return definition.serving().equals(definition.current());
-          });
+      await("the switch of " + sink, () -> isSwitched("Sink", sink));
     }
   }
 
   private void enter(String user, int id) {
     int before = notifications.size();
     long rows = records("scores");
-    String event = "{\"user\":\"%s\",\"time\":\"%s\",\"id\":%d,\"url\":\"/shop\"}";
-    client.signals().send("requests", List.of(event.formatted(user, Instant.now(), 1_000 + id)));
+    send(Stream.of(EVENT.formatted(user, Instant.now(), 1_000 + id, "/shop")));
     await("the entry of " + user, () -> notifications.size() > before && records("scores") > rows);
   }
 
@@ -179,8 +246,14 @@ final class WebhookScenario {
   }
 
   private long records(String namespace) {
+    return records(namespace, "");
+  }
+
+  private long records(String namespace, String keyPrefix) {
     try (var all = client.namespace(namespace).scanAll(ScanAll.defaults())) {
-      return StreamSupport.stream(all.spliterator(), false).count();
+      return StreamSupport.stream(all.spliterator(), false)
+          .filter(record -> record.key().partitionKeyUtf8().startsWith(keyPrefix))
+          .count();
     }
   }
 
@@ -192,7 +265,7 @@ final class WebhookScenario {
           .ignoreExceptions()
           .until(condition);
     } catch (RuntimeException e) {
-      List<?> sinks = SINKS.stream().map(sink -> client.definitions().get("Sink", sink)).toList();
+      List<?> sinks = client.definitions().list();
       throw new AssertionError(what + ": " + notifications + calls + sinks, e);
     }
   }

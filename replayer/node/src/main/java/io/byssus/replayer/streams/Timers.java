@@ -79,6 +79,11 @@ public final class Timers {
     return scan(first, nowMs, timer -> firstMs = Math.min(firstMs, timer.dueMs()));
   }
 
+  /** Some timers that are due at a time, in order from a position on. Changes nothing. */
+  public List<Timer> dueFrom(Timer position, long nowMs) {
+    return scan(position.toBytes(), nowMs, timer -> {});
+  }
+
   private List<Timer> scan(byte[] from, long nowMs, Consumer<Timer> seen) {
     List<Timer> due = new ArrayList<>();
     try (KeyValueIterator<byte[], byte[]> all = store.range(from, null)) {

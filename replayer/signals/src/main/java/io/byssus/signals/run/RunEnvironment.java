@@ -7,6 +7,7 @@ import io.byssus.signals.forget.ForgottenUsers;
 import io.byssus.signals.state.Environment;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntToLongFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,14 +27,20 @@ final class RunEnvironment implements Environment {
   private final ReplayerContext context;
   private final ForgottenUsers forgotten;
   private final IntToLongFunction clock;
+  private final BooleanSupplier loading;
   private volatile Topics topics;
   private volatile boolean keepsRows = true;
   private long nextFormatCheck = System.nanoTime();
 
-  RunEnvironment(ReplayerContext context, ForgottenUsers forgotten, IntToLongFunction clock) {
+  RunEnvironment(
+      ReplayerContext context,
+      ForgottenUsers forgotten,
+      IntToLongFunction clock,
+      BooleanSupplier loading) {
     this.context = context;
     this.forgotten = forgotten;
     this.clock = clock;
+    this.loading = loading;
   }
 
   /**
@@ -57,6 +64,11 @@ final class RunEnvironment implements Environment {
   @Override
   public long time(int partition) {
     return clock.applyAsLong(partition);
+  }
+
+  @Override
+  public boolean isLoading() {
+    return loading.getAsBoolean();
   }
 
   @Override

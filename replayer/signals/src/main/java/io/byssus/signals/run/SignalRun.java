@@ -23,6 +23,7 @@ import io.byssus.signals.topology.SignalPlan;
 import io.byssus.signals.topology.SignalTopology;
 import io.byssus.sinks.ResultSink;
 import io.byssus.sinks.ResultTopics;
+import io.byssus.sinks.tracking.FlowBarrier;
 import io.byssus.tables.TopicClock;
 import java.time.Clock;
 import java.util.ArrayList;
@@ -81,10 +82,13 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
   /** Empty while the time is unknown, because an input is still being built. */
   private volatile Optional<TopicClock> clock = Optional.empty();
 
+  private volatile boolean loading = true;
+
   // Only for the loop's thread, and set again for each start of the application.
   private Topics topics;
   private SourceWatcher sources;
   private List<TopicPartition> results;
+  private Optional<FlowBarrier> firstLoad = Optional.empty();
   private boolean markedComplete;
   private long recheckAt = System.nanoTime();
 
@@ -104,7 +108,7 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
             names.deadLetters(),
             new EventPlugins(context.plugins(), context.secrets()));
     this.backup = new OffsetBackup(context.kafka(), context.clusterName(), names.application());
-    this.environment = new RunEnvironment(context, forgotten, this::time);
+    this.environment = new RunEnvironment(context, forgotten, this::time, this::isLoading);
     this.eraser = new ResultEraser(names, plan, context, forgotten);
     this.schemas = new SchemaPrefetch(plan);
     this.loop = new StreamsLoop(names.application(), this, context);
@@ -220,6 +224,7 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
     }
     topics = opened;
     sources = new SourceWatcher(opened, plan, needed, CLOCK);
+    firstLoad = Optional.empty();
     markedComplete = false;
     clock = Optional.empty();
     environment.update(opened);
@@ -236,6 +241,10 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
     return clock.map(known -> known.time(partition)).orElse(Long.MIN_VALUE);
   }
 
+  private boolean isLoading() {
+    return loading;
+  }
+
   @Override
   public void look(KafkaStreams streams) throws ExecutionException, InterruptedException {
     copies.look(streams);
@@ -248,7 +257,8 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
                 .withInputs(names, plan.spec(), plan.retraction(), inputs)
                 .map(stages -> new TopicClock(topics, context.kafka(), CLOCK, stages));
       }
-      if (clock.isPresent() && step(clock.get()) && !markedComplete && !sink.ready()) {
+      loading = !sink.ready();
+      if (clock.isPresent() && step(clock.get()) && !markedComplete && loading) {
         markComplete();
       }
       clock.ifPresent(known -> eraser.reached(streams, known.earliest()));
@@ -273,13 +283,23 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
     return time.begun();
   }
 
-  /** Lets the results be served, unless they lack some that the serving generation has. */
+  /**
+   * Lets the results be served once the timers and sweeps of the first load have written theirs,
+   * unless they lack some that the serving generation has.
+   */
   private void markComplete() throws ExecutionException, InterruptedException {
     if (System.nanoTime() - recheckAt < 0) {
       return;
     }
-    recheckAt = System.nanoTime() + RECHECK_NANOS;
+    if (firstLoad.isEmpty()) {
+      var stages =
+          new SignalStages(topics, context).own(names, plan.spec(), plan.retraction(), inputs);
+      firstLoad = Optional.of(new FlowBarrier(topics, context, CLOCK, stages));
+    }
     try {
+      if (!firstLoad.get().step()) {
+        return;
+      }
       refusal = inheritance.inherits() ? "" : findRefusal().orElse("");
     } catch (ByssusClientException e) {
       refusal =
@@ -287,6 +307,7 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
               + " yet: "
               + e.getMessage();
     }
+    recheckAt = System.nanoTime() + RECHECK_NANOS;
     if (refusal.isEmpty()) {
       ResultTopics.endBeginning(context.kafka(), results);
       markedComplete = true;

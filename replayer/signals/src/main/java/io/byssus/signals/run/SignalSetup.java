@@ -11,6 +11,7 @@ import io.byssus.signals.spec.AggregateSpec;
 import io.byssus.signals.topology.SignalPlan;
 import io.byssus.signals.topology.SignalTopology;
 import io.byssus.sinks.ResultTopics;
+import io.byssus.sinks.tracking.DueTimes;
 import io.byssus.tables.ControlRecords;
 import io.byssus.tables.TableGeneration;
 import java.util.ArrayList;
@@ -76,6 +77,10 @@ record SignalSetup(SignalNames names, SignalPlan plan, ReplayerContext context, 
   /** Creates the topics of results and dead letters, and returns the partitions of the former. */
   List<TopicPartition> prepareTopics() {
     topics.create(names.deadLetters(), 1, StreamsSettings.KEPT);
+    if (SignalTopology.keepsEvents(plan.spec(), plan.retraction())
+        || SignalTopology.tracksRows(plan.spec())) {
+      DueTimes.create(names.application(), topics);
+    }
     Map<String, String> settings =
         ResultTopics.settings(plan.spec().lifetime(plan.spec().events().get(0)));
     // An Aggregate's rows do not expire; only its items do.

@@ -9,6 +9,7 @@ import io.byssus.signals.topology.Retraction;
 import io.byssus.signals.topology.SignalTopology;
 import io.byssus.tables.TableFlow;
 import io.byssus.tables.TableGeneration;
+import io.byssus.tables.TopicClock.Deferred;
 import io.byssus.tables.TopicClock.Stage;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -44,7 +45,8 @@ public record SignalStages(Topics topics, ReplayerContext context) {
                     .toList());
   }
 
-  private List<Stage> own(
+  /** The stages of a generation, without those of its inputs. */
+  List<Stage> own(
       SignalNames names,
       EventSpec spec,
       Retraction retraction,
@@ -57,14 +59,21 @@ public record SignalStages(Topics topics, ReplayerContext context) {
       partitions.addAll(topics.partitions(history));
     }
     List<Stage> stages = new ArrayList<>();
-    stages.add(new Stage(names.application(), List.copyOf(partitions)));
+    Deferred sweeps = SignalTopology.tracksRows(spec) ? Deferred.PUBLISHED : Deferred.NONE;
+    stages.add(new Stage(names.application(), List.copyOf(partitions), sweeps));
     if (SignalTopology.keepsEvents(spec, retraction)) {
       stages.add(
-          new Stage(names.application(), Topics.partitions(names.byUser(), spec.partitions())));
+          new Stage(
+              names.application(),
+              Topics.partitions(names.byUser(), spec.partitions()),
+              Deferred.PROBED));
     }
     if (SignalTopology.mergesResults(spec, retraction)) {
       stages.add(
-          new Stage(names.application(), Topics.partitions(names.byResult(), spec.partitions())));
+          new Stage(
+              names.application(),
+              Topics.partitions(names.byResult(), spec.partitions()),
+              Deferred.PROBED));
     }
     return stages;
   }

@@ -63,6 +63,7 @@ record Backlog(Section pending, Section entries, Predicate<Entry> visitor) {
       if (!visit(Encoder.getBytes(range), Encoder.getBytes(range), step)) {
         return;
       }
+      step.endedPasses++;
     }
   }
 

@@ -17,6 +17,11 @@ public interface Environment {
    */
   boolean keepsRows();
 
+  /** Whether the generation's first load may still be incomplete. */
+  default boolean isLoading() {
+    return false;
+  }
+
   /** Makes {@link #forgottenMs} current. Call it before each record; it rarely blocks. */
   void refreshForgotten();
 

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
@@ -55,6 +56,9 @@ public final class PartitionState {
   private boolean passKeepsRows;
 
   private boolean scrubbing;
+
+  /** Null unless {@link #await} was called and the work is not yet reported as done. */
+  private DueWork awaited;
 
   /**
    * What all partitions of a definition share.
@@ -195,6 +199,21 @@ public final class PartitionState {
         && mayContinue.getAsBoolean());
   }
 
+  /** Begins to follow the present work that is due by a time, unless other work is followed. */
+  public void await(long timeMs) {
+    awaited = awaited == null ? new DueWork(timers, timeMs) : awaited;
+  }
+
+  /** Returns the time passed to {@link #await}, once, if that work is done. */
+  public OptionalLong pollAwaited() {
+    if (awaited == null || isConverting() || !awaited.isDone(scrubbing)) {
+      return OptionalLong.empty();
+    }
+    long timeMs = awaited.timeMs();
+    awaited = null;
+    return OptionalLong.of(timeMs);
+  }
+
   private void fire(Timers.Timer timer, long nowMs, long systemTimeMs) {
     Update update = new Update(timer.key(), systemTimeMs);
     timers.fired(timer);
@@ -243,6 +262,9 @@ public final class PartitionState {
     do {
       byte[] found = firstKey(next, null);
       if (found == null) {
+        if (awaited != null) {
+          awaited.scrubbed();
+        }
         saveScrub(saved.get() == 1 ? KeyState.PREFIX : null, false);
         return;
       }
@@ -280,6 +302,7 @@ public final class PartitionState {
   /** One step of one key. It begins with the key's row converted, and its user forgotten if due. */
   private final class Update {
     private final byte[] key;
+    private final long timerBeforeMs;
     private KeyState state;
     private Step step;
 
@@ -289,6 +312,7 @@ public final class PartitionState {
     Update(byte[] key, long timestampMs) {
       this.key = key;
       begin(timestampMs);
+      timerBeforeMs = state.timerMs;
       long forgottenMs = forgottenMs(key);
       if (hasRows) {
         readRow(timestampMs, forgottenMs != Long.MIN_VALUE);
@@ -343,6 +367,13 @@ public final class PartitionState {
         }
       }
       state.commit();
+      finish(state.timerMs);
+    }
+
+    private void finish(long timerMs) {
+      if (awaited != null) {
+        awaited.stepped(key, timerBeforeMs, timerMs, step);
+      }
       output.accept(state.key, step);
     }
 
@@ -353,7 +384,7 @@ public final class PartitionState {
       } else {
         timers.move(key, state.timerMs, Step.NEVER);
         state.commitEmpty();
-        output.accept(state.key, step);
+        finish(Step.NEVER);
       }
     }
   }

@@ -32,6 +32,9 @@ public final class Step {
   /** Whether {@link #scan} is kept. */
   boolean mayScan;
 
+  /** How many of the pending ranges of a {@link Backlog} this step has visited to their end. */
+  int endedPasses;
+
   private final Map<Row, Result> results = new LinkedHashMap<>();
   private final List<Row> evictions = new ArrayList<>();
   private final List<Problem> problems = new ArrayList<>();

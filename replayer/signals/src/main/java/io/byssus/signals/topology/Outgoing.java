@@ -1,5 +1,6 @@
 package io.byssus.signals.topology;
 
+import io.byssus.sinks.tracking.DueTimes;
 import io.byssus.tables.RowKey;
 import java.util.List;
 import java.util.Optional;
@@ -29,6 +30,11 @@ record Outgoing(String topic, String user, byte[] value) {
           (topic, bytes) -> {
             throw new UnsupportedOperationException("output records cannot be deserialized");
           });
+
+  /** A value for the {@link DueTimes} of an application. */
+  static Outgoing dueTime(String application, byte[] timeMs) {
+    return new Outgoing(DueTimes.topic(application), "", timeMs);
+  }
 
   private static int partition(String user, int partitions) {
     return RowKey.of(List.of(user, "")).partition(partitions);

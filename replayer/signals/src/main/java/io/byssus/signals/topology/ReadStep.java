@@ -2,6 +2,7 @@ package io.byssus.signals.topology;
 
 import io.byssus.events.RegistryUnavailableException;
 import io.byssus.signals.spec.EventSource;
+import io.byssus.signals.spec.TableSource;
 import io.byssus.signals.state.Environment;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
@@ -31,6 +32,10 @@ abstract class ReadStep implements Processor<byte[], byte[], byte[], Outgoing> {
   private final String deadLetters;
   private final Collection<String> histories;
   private final EventCounts counts;
+
+  /** If not, a record's headers are its producer's, and can have any name. */
+  private final boolean followsRowStep;
+
   private ProcessorContext<byte[], Outgoing> context;
 
   ReadStep(EventSource source, SignalPlan plan, Environment environment, EventCounts counts) {
@@ -38,6 +43,7 @@ abstract class ReadStep implements Processor<byte[], byte[], byte[], Outgoing> {
     this.deadLetters = plan.deadLetters();
     this.histories = plan.histories().values();
     this.counts = counts;
+    this.followsRowStep = source.mode() != TableSource.Mode.ROWS;
   }
 
   /** What becomes of an event that counts; empty: nothing. */
@@ -67,6 +73,10 @@ abstract class ReadStep implements Processor<byte[], byte[], byte[], Outgoing> {
 
   @Override
   public final void process(Record<byte[], byte[]> read) {
+    if (followsRowStep && read.headers().lastHeader(RowStep.DUE_TIME) != null) {
+      context.forward(read.withValue(Outgoing.dueTime(context.applicationId(), read.value())));
+      return;
+    }
     counts.read();
     // The deletions of a sweep or an expiry can come from a timer, which has no topic.
     Optional<RecordMetadata> place = context.recordMetadata().filter(at -> at.topic() != null);

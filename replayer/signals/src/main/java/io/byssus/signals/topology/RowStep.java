@@ -2,8 +2,10 @@ package io.byssus.signals.topology;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import io.byssus.replayer.streams.Timers;
 import io.byssus.signals.spec.TableSource;
 import io.byssus.signals.state.Environment;
 import io.byssus.sinks.tracking.RowProjection;
@@ -27,6 +29,9 @@ import org.apache.kafka.streams.processor.api.Record;
  * them.
  */
 final class RowStep implements Processor<byte[], byte[], byte[], byte[]>, RowProjection {
+  /** Marks a record for the {@code DueTimes}, which the {@link ReadStep} passes on. */
+  static final String DUE_TIME = "due-time";
+
   /** For each partition of each table; all may share one transaction, which must not time out. */
   private static final long MAX_WORK_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
@@ -47,6 +52,9 @@ final class RowStep implements Processor<byte[], byte[], byte[], byte[]>, RowPro
   private RowTracker tracker;
   private Cancellable wake;
 
+  /** Negative until this instance of the task has published a time. */
+  private long publishedDueMs;
+
   /** Whether the current record is an update. Compaction may have removed the row's insertion. */
   private boolean updating;
 
@@ -62,6 +70,7 @@ final class RowStep implements Processor<byte[], byte[], byte[], byte[]>, RowPro
   @Override
   public void init(ProcessorContext<byte[], byte[]> opened) {
     context = opened;
+    publishedDueMs = -1;
     tracker =
         new RowTracker(context.getStateStore(store), table.input().isDerived(), this, this::send);
     wake = context.schedule(BEHIND_WAKE, PunctuationType.WALL_CLOCK_TIME, this::work);
@@ -97,6 +106,24 @@ final class RowStep implements Processor<byte[], byte[], byte[], byte[]>, RowPro
     }
     if (control) {
       work(nowMs);
+    } else if (publishedDueMs < 0 || dueMs(nowMs) < publishedDueMs) {
+      publishDueTime(nowMs);
+    }
+  }
+
+  /** After the first load only a backlog counts, so that a step that keeps up publishes nothing. */
+  private long dueMs(long nowMs) {
+    return environment.isLoading() || tracker.isBehind(nowMs) ? tracker.dueMs() : Timers.NEVER;
+  }
+
+  private void publishDueTime(long nowMs) {
+    long dueMs = dueMs(nowMs);
+    if (dueMs != publishedDueMs) {
+      publishedDueMs = dueMs;
+      byte[] key = (store + " " + context.taskId().partition()).getBytes(UTF_8);
+      var record = new Record<>(key, Longs.toByteArray(dueMs), nowMs);
+      record.headers().add(DUE_TIME, new byte[0]);
+      context.forward(record);
     }
   }
 
@@ -118,6 +145,7 @@ final class RowStep implements Processor<byte[], byte[], byte[], byte[]>, RowPro
     environment.refreshForgotten();
     long end = System.nanoTime() + MAX_WORK_NANOS;
     tracker.work(nowMs, () -> System.nanoTime() - end < 0);
+    publishDueTime(nowMs);
     wake =
         context.schedule(
             isBehind() ? BEHIND_WAKE : WAKE, PunctuationType.WALL_CLOCK_TIME, this::work);

@@ -82,6 +82,11 @@ public final class SignalTopology {
     return UserComputation.of(spec, retraction, user -> Long.MIN_VALUE).isPresent();
   }
 
+  /** Whether a {@link RowStep} reads one of the sources. */
+  public static boolean tracksRows(EventSpec spec) {
+    return spec.sources().stream().anyMatch(source -> source.mode() != TableSource.Mode.ROWS);
+  }
+
   /** Whether results go through {@link #BY_RESULT}. */
   public static boolean mergesResults(EventSpec spec, Retraction retraction) {
     return spec instanceof SignalSpec

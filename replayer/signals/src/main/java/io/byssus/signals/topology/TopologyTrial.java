@@ -4,6 +4,7 @@ import io.byssus.signals.forget.ForgottenUsers.Request;
 import io.byssus.signals.state.Environment;
 import io.byssus.signals.state.KeptEvent;
 import io.byssus.signals.state.PartitionState;
+import io.byssus.sinks.tracking.DueTimes;
 import io.byssus.tables.TableRecord;
 import io.byssus.tables.TableRecordReader;
 import java.nio.charset.StandardCharsets;
@@ -17,6 +18,7 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
@@ -37,6 +39,7 @@ public final class TopologyTrial implements AutoCloseable {
   private final Map<String, TestInputTopic<byte[], byte[]>> events = new HashMap<>();
   private final List<TestOutputTopic<byte[], byte[]>> tables;
   private final TestOutputTopic<byte[], byte[]> deadLetters;
+  private final DueTimes dueTimes = new DueTimes();
   private long nowMs = Long.MIN_VALUE;
   private long wallMs;
   private boolean keepsRows;
@@ -155,6 +158,31 @@ public final class TopologyTrial implements AutoCloseable {
     driver
         .createInputTopic(APPLICATION + "-" + topic, bytes, bytes)
         .pipeInput(user.getBytes(StandardCharsets.UTF_8), KeptEvent.FORGET.toBytes());
+  }
+
+  /** Probes the reader of one of the topology's repartition topics. */
+  void probe(String topic, long timeMs) {
+    var bytes = new ByteArraySerializer();
+    var to = new TopicPartition(APPLICATION + "-" + topic, 0);
+    var probe = DueTimes.probe(to, timeMs);
+    driver
+        .createInputTopic(to.topic(), bytes, bytes)
+        .pipeInput(new TestRecord<>(probe.key(), probe.value(), probe.headers()));
+  }
+
+  /** Whether that reader has responded to a probe. */
+  boolean responded(String topic, long timeMs) {
+    return dueTimes().responded(new TopicPartition(APPLICATION + "-" + topic, 0), timeMs);
+  }
+
+  /** The due times that the topology has published. */
+  DueTimes dueTimes() {
+    var bytes = new ByteArrayDeserializer();
+    driver
+        .createOutputTopic(DueTimes.topic(APPLICATION), bytes, bytes)
+        .readKeyValuesToList()
+        .forEach(due -> dueTimes.add(due.key, due.value));
+    return dueTimes;
   }
 
   /** One of the topology's stores; null if it has no state. */

@@ -2,21 +2,26 @@ package io.byssus.signals.topology;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
 import io.byssus.signals.spec.SignalKey;
 import io.byssus.signals.state.Claim;
 import io.byssus.signals.state.KeptEvent;
 import io.byssus.signals.state.PartitionState;
 import io.byssus.signals.state.Step;
+import io.byssus.sinks.tracking.DueTimes;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.streams.processor.Cancellable;
 import org.apache.kafka.streams.processor.PunctuationType;
 import org.apache.kafka.streams.processor.api.Processor;
 import org.apache.kafka.streams.processor.api.ProcessorContext;
 import org.apache.kafka.streams.processor.api.Record;
+import org.apache.kafka.streams.processor.api.RecordMetadata;
 
 /** Connects a {@link PartitionState} to Kafka Streams: its events, its timers and its output. */
 final class UserStep implements Processor<byte[], byte[], byte[], Outgoing> {
@@ -40,6 +45,14 @@ final class UserStep implements Processor<byte[], byte[], byte[], Outgoing> {
   private PartitionState state;
   private Cancellable wake;
   private long wakeMs = Step.NEVER;
+
+  /** The partition in which probes arrive; null before the first. */
+  private TopicPartition probed;
+
+  /** The latest time of a probe, and the latest time that a response has covered. */
+  private long probedMs;
+
+  private long respondedMs;
 
   /** The place of a step in its topology. */
   enum Role {
@@ -82,11 +95,21 @@ final class UserStep implements Processor<byte[], byte[], byte[], Outgoing> {
             this::send);
     // After an aborted transaction, Streams initializes the same instance again.
     wakeMs = Step.NEVER;
+    probedMs = Long.MIN_VALUE;
+    respondedMs = Long.MIN_VALUE;
     scheduleWork(BEHIND_WAKE_MILLIS);
   }
 
   @Override
   public void process(Record<byte[], byte[]> record) {
+    OptionalLong probe = DueTimes.probedMs(record.headers());
+    if (probe.isPresent()) {
+      RecordMetadata place = context.recordMetadata().orElseThrow();
+      probed = new TopicPartition(place.topic(), place.partition());
+      probedMs = Math.max(probedMs, probe.getAsLong());
+      respond();
+      return;
+    }
     ByteBuffer value = ByteBuffer.wrap(record.value());
     KeptEvent event = KeptEvent.read(value);
     if (value.hasRemaining()) {
@@ -95,6 +118,21 @@ final class UserStep implements Processor<byte[], byte[], byte[], Outgoing> {
       state.add(record.key(), event, record.timestamp());
     }
     scheduleWork(MIN_WAKE_MILLIS);
+  }
+
+  /** Responds to the probes whose work is done, in the transaction of that work's last output. */
+  private void respond() {
+    while (respondedMs < probedMs) {
+      state.await(probedMs);
+      OptionalLong done = state.pollAwaited();
+      if (done.isEmpty()) {
+        return;
+      }
+      respondedMs = done.getAsLong();
+      var value = Outgoing.dueTime(context.applicationId(), Longs.toByteArray(respondedMs + 1));
+      byte[] key = DueTimes.responseKey(probed).getBytes(UTF_8);
+      context.forward(new Record<>(key, value, context.currentSystemTimeMs()));
+    }
   }
 
   private void send(String key, Step step) {
@@ -170,6 +208,7 @@ final class UserStep implements Processor<byte[], byte[], byte[], Outgoing> {
     wakeMs = Step.NEVER;
     long end = System.nanoTime() + MAX_WORK_NANOS / plan.spec().partitions();
     state.work(systemTimeMs, () -> System.nanoTime() - end < 0);
+    respond();
     scheduleWork(BEHIND_WAKE_MILLIS);
   }
 

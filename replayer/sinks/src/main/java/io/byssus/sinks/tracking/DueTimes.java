@@ -1,27 +1,43 @@
 package io.byssus.sinks.tracking;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import com.google.common.primitives.Longs;
 import io.byssus.replayer.PartitionScan;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.runtime.kafka.Topics;
-import java.nio.ByteBuffer;
+import io.byssus.tables.ControlRecords;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.Headers;
 
 /**
- * The time of each input partition's next sweep step or expiry. A tracker commits its input's
- * offsets before that work is done, so a {@code TopicClock} alone does not cover it. The times are
- * written in the tracker's transactions, and only if they change.
+ * For each task of an application, the time before which no deferred work is left. A task commits
+ * its input's offsets before it sweeps rows or fires timers, so a {@code TopicClock} alone does not
+ * cover that work. The times are written in the tasks' transactions: by a tracker if its time
+ * changes, and by the reader of a repartition topic only in response to a probe.
  */
 public final class DueTimes {
-  static final Map<String, String> SETTINGS =
+  private static final Map<String, String> SETTINGS =
       Map.of("cleanup.policy", "compact", "retention.ms", "-1", "segment.bytes", "" + (1 << 20));
 
-  private DueTimes() {}
+  private static final String PROBE = "probe";
 
-  static String topic(String application) {
+  private final Map<String, Long> times = new HashMap<>();
+
+  /** The topic of an application's times. */
+  public static String topic(String application) {
     return application + ".due-times";
+  }
+
+  /** Creates that topic unless it exists. */
+  public static void create(String application, Topics topics) {
+    topics.create(topic(application), 1, SETTINGS);
   }
 
   /** Whether a tracker has created its topics, of which this is the last. */
@@ -29,24 +45,63 @@ public final class DueTimes {
     return topics.describe(topic(application)).isPresent();
   }
 
-  /**
-   * Whether a tracker has finished its sweeps, and has expired the rows that were due at a time.
-   */
-  public static boolean passed(String application, long timeMs, Topics topics, KafkaClients kafka) {
-    var only = new TopicPartition(topic(application), 0);
-    long end = topics.ends(List.of(only)).get(only);
-    Map<ByteBuffer, Long> due = new HashMap<>();
-    try (var consumer = kafka.consumer("byssus-due-times", Map.of("fetch.max.wait.ms", 10))) {
-      PartitionScan.scan(
-          consumer,
-          only,
-          0,
-          end,
-          record -> {
-            due.put(ByteBuffer.wrap(record.key()), ByteBuffer.wrap(record.value()).getLong());
-            return true;
-          });
+  /** Asks the reader of a partition to report once it has done the work that is due at a time. */
+  public static ProducerRecord<byte[], byte[]> probe(TopicPartition to, long timeMs) {
+    // With the key of a control record, a probe does not count as a sign of processed events.
+    var probe =
+        new ProducerRecord<>(
+            to.topic(), to.partition(), ControlRecords.watermarkKey(), new byte[0]);
+    probe.headers().add(PROBE, Longs.toByteArray(timeMs));
+    return probe;
+  }
+
+  /** The time of the probe with these headers; empty if the record is not a probe. */
+  public static OptionalLong probedMs(Headers headers) {
+    Header header = headers.lastHeader(PROBE);
+    return header == null
+        ? OptionalLong.empty()
+        : OptionalLong.of(Longs.fromByteArray(header.value()));
+  }
+
+  /** The key of the responses to the probes in a partition. */
+  public static String responseKey(TopicPartition probed) {
+    return PROBE + " " + probed;
+  }
+
+  /** Reads the committed times; there are none if the topic does not exist. */
+  static DueTimes read(String application, Topics topics, KafkaClients kafka) {
+    var due = new DueTimes();
+    for (TopicPartition only : topics.partitions(topic(application))) {
+      long end = topics.ends(List.of(only)).get(only);
+      try (var consumer = kafka.consumer("byssus-due-times", Map.of("fetch.max.wait.ms", 10))) {
+        PartitionScan.scan(
+            consumer,
+            only,
+            0,
+            end,
+            record -> {
+              due.add(record.key(), record.value());
+              return true;
+            });
+      }
     }
-    return due.values().stream().allMatch(dueMs -> dueMs > timeMs);
+    return due;
+  }
+
+  /** Applies the next record of the topic. */
+  public void add(byte[] key, byte[] value) {
+    // The keys of trackers are binary, and this charset maps each byte to its own character.
+    times.put(new String(key, ISO_8859_1), Longs.fromByteArray(value));
+  }
+
+  /** Whether all trackers have finished their sweeps, and expired the rows due at a time. */
+  public boolean passed(long timeMs) {
+    return times.entrySet().stream()
+        .allMatch(due -> due.getKey().startsWith(PROBE) || due.getValue() > timeMs);
+  }
+
+  /** Whether the reader of a partition has responded to a probe with this time or a later one. */
+  public boolean responded(TopicPartition probed, long timeMs) {
+    return times.getOrDefault(responseKey(probed), Long.MIN_VALUE) > timeMs;
   }
 }

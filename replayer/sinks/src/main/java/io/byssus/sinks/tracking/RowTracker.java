@@ -183,7 +183,7 @@ public final class RowTracker {
   }
 
   /** When {@link #work} has something to do next; 0 during a sweep. */
-  long dueMs() {
+  public long dueMs() {
     return hasControls ? 0 : timers.firstMs();
   }
 

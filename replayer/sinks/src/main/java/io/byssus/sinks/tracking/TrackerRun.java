@@ -57,7 +57,7 @@ public final class TrackerRun implements StreamsLoop.Application, AutoCloseable 
     }
     topics.create(plan.output(), plan.partitions().orElse(partitions), plan.settings());
     if (plan.format().publishesDueTimes()) {
-      topics.create(DueTimes.topic(plan.application()), 1, DueTimes.SETTINGS);
+      DueTimes.create(plan.application(), topics);
     }
     return new KafkaStreams(
         TrackerStep.topology(plan, Stores.persistentKeyValueStore(TrackerStep.STORE)),

@@ -9,10 +9,11 @@ import io.byssus.runtime.kafka.Topics;
 import io.byssus.sinks.SinkSpec;
 import io.byssus.sinks.delivery.HandoverPlanner;
 import io.byssus.sinks.tracking.DueTimes;
+import io.byssus.sinks.tracking.FlowBarrier;
 import io.byssus.tables.TableFlow;
 import io.byssus.tables.TableGeneration;
 import io.byssus.tables.TableInput;
-import io.byssus.tables.TopicClock;
+import io.byssus.tables.TopicClock.Deferred;
 import io.byssus.tables.TopicClock.Stage;
 import java.time.Clock;
 import java.time.Duration;
@@ -25,7 +26,7 @@ import org.apache.kafka.common.TopicPartition;
 /** The offsets and clocks of the trackers of a sink's generations. For one thread. */
 final class TrackerOutputs implements HandoverPlanner.Outputs {
   /**
-   * Two generations of an input read a database's log and fire timers at slightly different times,
+   * Two generations of an input read a database's log and expire rows at slightly different times,
    * which no clock covers. A handover gives the old one this long to follow the new one.
    */
   private static final Duration INPUT_SKEW = Duration.ofSeconds(3);
@@ -36,12 +37,32 @@ final class TrackerOutputs implements HandoverPlanner.Outputs {
   private final ReplayerContext context;
   private final Clock time;
 
+  /** Whether the clocks compare generations that read different generations of their input. */
+  private final boolean inputsDiffer;
+
   TrackerOutputs(WebhookNames names, int own, Topics topics, ReplayerContext context, Clock time) {
+    this(names, own, topics, context, time, false);
+  }
+
+  private TrackerOutputs(
+      WebhookNames names,
+      int own,
+      Topics topics,
+      ReplayerContext context,
+      Clock time,
+      boolean inputsDiffer) {
+    this.inputsDiffer = inputsDiffer;
     this.names = names;
     this.own = own;
     this.topics = topics;
     this.context = context;
     this.time = time;
+  }
+
+  /** The outputs for a handover from a generation. */
+  TrackerOutputs handingOver(int from) {
+    boolean differ = runs(from) && !fetch(from).inputs().equals(fetch(own).inputs());
+    return new TrackerOutputs(names, own, topics, context, time, differ);
   }
 
   /** Whether a generation's tracker runs. */
@@ -83,8 +104,7 @@ final class TrackerOutputs implements HandoverPlanner.Outputs {
   final class OutputClock implements HandoverPlanner.Progress {
     private final int number;
     private final long createdMs = time.millis();
-    private Optional<TopicClock> flow = Optional.empty();
-    private long startMs;
+    private Optional<FlowBarrier> flow = Optional.empty();
 
     private OutputClock(int number) {
       this.number = number;
@@ -93,25 +113,21 @@ final class TrackerOutputs implements HandoverPlanner.Outputs {
     @Override
     public boolean getAsBoolean() {
       if (flow.isEmpty()) {
-        startMs = time.millis();
         flow = start();
       }
-      return flow.filter(clock -> clock.begun() || clock.step()).isPresent()
-          && DueTimes.passed(names.tracker(number), startMs, topics, context.kafka());
+      return flow.filter(FlowBarrier::step).isPresent();
     }
 
     @Override
     public long lag() {
-      return flow.map(TopicClock::lag).orElse(0L);
+      return flow.map(FlowBarrier::lag).orElse(0L);
     }
 
-    private Optional<TopicClock> start() {
-      TableGeneration generation = fetch(number);
-      if (number != own
-          && startMs < createdMs + INPUT_SKEW.toMillis()
-          && !generation.inputs().equals(fetch(own).inputs())) {
+    private Optional<FlowBarrier> start() {
+      if (number != own && inputsDiffer && time.millis() < createdMs + INPUT_SKEW.toMillis()) {
         return Optional.empty();
       }
+      TableGeneration generation = fetch(number);
       Stage tracker = stage(names, generation, topics);
       if (tracker.partitions().isEmpty() || !DueTimes.exist(tracker.group(), topics)) {
         return Optional.empty();
@@ -121,8 +137,12 @@ final class TrackerOutputs implements HandoverPlanner.Outputs {
           .map(
               upstream -> {
                 List<Stage> stages = new ArrayList<>(upstream);
+                if (!inputsDiffer) {
+                  // What the input's timers write later reaches every tracker as the same change.
+                  stages.replaceAll(stage -> new Stage(stage.group(), stage.partitions()));
+                }
                 stages.add(tracker);
-                return new TopicClock(topics, context.kafka(), time, stages);
+                return new FlowBarrier(topics, context, time, stages);
               });
     }
   }
@@ -130,7 +150,8 @@ final class TrackerOutputs implements HandoverPlanner.Outputs {
   /** The stage of a generation's tracker. */
   static Stage stage(WebhookNames names, TableGeneration generation, Topics topics) {
     String input = names.input((SinkSpec) generation.spec(), generation.inputs());
-    return new Stage(names.tracker(generation.number()), topics.partitions(input));
+    return new Stage(
+        names.tracker(generation.number()), topics.partitions(input), Deferred.PUBLISHED);
   }
 
   private TableGeneration fetch(int generation) {

@@ -220,7 +220,7 @@ public final class WebhookRun implements GenerationRun {
     }
     int from = waiting.values().iterator().next().generation();
     waiting.values().removeIf(cursor -> cursor.generation() != from);
-    var planner = new HandoverPlanner(from, number, outputs);
+    var planner = new HandoverPlanner(from, number, outputs.handingOver(from));
     for (int awaited = planner.awaited();
         !planner.step(CLOCK.millis());
         awaited = planner.awaited()) {
