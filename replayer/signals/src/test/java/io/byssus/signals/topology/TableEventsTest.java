@@ -98,11 +98,28 @@ final class TableEventsTest {
           List.of(
               "007 00:00:00.000Z/9 {'value':10}",
               "18446744073709551615 02:30:00.000Z/1 {'value':'10'}",
-              "7 02:30:00.123Z/2 {'value':'9.51'}",
               "7 02:30:01.500Z/3 {'value':10}",
+              "7.00 02:30:00.123Z/2 {'value':'9.51'}",
               "7.50 00:00:00.000Z/4 {'value':10}"),
           results(run, DAY));
       assertEquals(List.of(), run.trial("test").problems());
+    }
+  }
+
+  @Test
+  void idsAndJoinKeysThatLookLikeOneNumberStayDifferent() {
+    String join = "join: {" + FROM + "by: event.code, to: event.code, latest: true}";
+    try (var run = run("Signal", "topic: clicks, id: event.code, value: 'joined[0].id', " + join)) {
+      List<String> codes = List.of("1.1", "1.10", "7", "7.0", "7.00");
+      List<String> expected = new ArrayList<>();
+      for (int id = 0; id < codes.size(); id++) {
+        String code = codes.get(id);
+        write(run, "r", id, "{'id':%d,'code':'%s'}".formatted(id, code), 0);
+        run.add(
+            "clicks", json("{'user':'ada','code':'%s','time':%d}".formatted(code, BEGIN + 1_000)));
+        expected.add("ada 02:30:01.000Z/%s {'value':%d}".formatted(code, id));
+      }
+      assertEquals(expected, results(run, DAY));
     }
   }
 
@@ -255,10 +272,11 @@ final class TableEventsTest {
   }
 
   @Test
-  void aNullJoinKeyMatchesNothingAndTextCanKeepItsZeros() {
+  void aNullJoinKeyMatchesNothingAndADecimalCanBeConverted() {
     String join =
-        "join: {topic: items, by: event.id, to: event.item, latest: true, unmatched: true}";
-    String settings = "user: string(event.code), timeZone: Europe/Berlin, value: size(joined), ";
+        "join: {topic: items, by: event.id, to: 'event.item == null ? event.item :"
+            + " double(event.item)', latest: true, unmatched: true}";
+    String settings = "user: event.code, timeZone: Europe/Berlin, value: size(joined), ";
     try (var run = run("Signal", FROM + settings + join)) {
       run.add("items", json("{'id':7,'time':" + BEGIN + "}"));
       write(run, "c", 1, "{'code':'1.0','time':'2024-03-29T03:30:00','item':null}", 0);

@@ -178,7 +178,7 @@ final class TableScenario {
       spec = from + ", user: row.guest, while: row.price > 4";
     } else if (use == Use.LATEST) {
       spec =
-          "topic: Clicks, id: event.id, value: 'joined[0].page + joined[0].id', join: {%s, by: event.item, to: event.item, latest: true}"
+          "topic: Clicks, id: event.id, value: 'joined[0].page + joined[0].id', join: {%s, by: 'event.item == null ? event.item : double(event.item)', to: event.item, latest: true}"
               .formatted(from);
     } else if (kind.equals("Signal")) {
       spec = source + ", value: event.page" + (use == Use.CHANGES ? " + event._change" : "");
