@@ -45,6 +45,10 @@ import picocli.CommandLine.Parameters;
       "With 'views': builds documents from several MariaDB tables, changes rows"
           + " with SQL, and compares every document with the result of an SQL query.",
       "",
+      "With 'planners': computes a user segment from searches in Kafka and bookings in MariaDB,"
+          + " joins it to each customer's document, and sends each entry and exit to a webhook. It"
+          + " kills a replayer, rebuilds and rolls back, and checks all results.",
+      "",
       "With 'backup': overwrites the cities until the log has been trimmed, and restores a"
           + " namespace as it was before a mistake. It then destroys Kafka and every data"
           + " directory, restores the cluster from a backup, and compares every record.",
@@ -69,6 +73,7 @@ final class DemoCommand extends Subcommand {
     signals,
     ingestion,
     views,
+    planners,
     backup,
     console,
     MERGE_QUEUE;
@@ -92,6 +97,7 @@ final class DemoCommand extends Subcommand {
         case MERGE_QUEUE -> new MergeQueueDemo(screen(MergeQueueDemo.STEPS), main, temporary).run();
         case backup -> BackupDemo.run(screen(BackupDemo.STEPS), main, temporary);
         case console -> new ConsoleDemo(screen(ConsoleDemo.STEPS), main).run(temporary);
+        case planners -> PlannersDemo.run(screen(PlannersDemo.STEPS), main, temporary);
         case views -> ViewsDemo.run(screen(ViewsDemo.STEPS), main, temporary);
       }
     } catch (CheckFailed e) {

@@ -2,7 +2,6 @@ package io.byssus.demo;
 
 import io.byssus.client.ByssusClient;
 import io.byssus.cluster.ClusterProcesses;
-import io.byssus.cluster.NodeRole;
 import io.byssus.mariadb.EmbeddedMariaDb;
 import java.io.IOException;
 import java.io.InputStream;
@@ -16,7 +15,6 @@ final class Sakila {
   static final int TABLES = 16;
 
   private static final int SERVERS = 2;
-  private static final int REPLAYERS = 2;
 
   private Sakila() {}
 
@@ -47,25 +45,15 @@ final class Sakila {
    */
   static void demonstrate(DemoScreen screen, String main, Path temporary, Steps steps)
       throws IOException, InterruptedException {
-    try {
-      new DemoCluster(screen, main, temporary)
-          .run(
-              usual -> usual.withNodes(1, SERVERS, 1).withReplayers(REPLAYERS),
-              (cluster, folder) -> {
-                screen.step(
-                    "Start MariaDB with the Sakila sample database, and a cluster with 2"
-                        + " replayers");
-                try (EmbeddedMariaDb database = EmbeddedMariaDb.start(folder.resolve("mariadb"))) {
-                  load(database, folder);
-                  new StartStep(screen).start(cluster, SERVERS);
-                  try (ByssusClient client =
-                      Patience.client(cluster.addresses(NodeRole.DISPATCHER))) {
-                    steps.run(cluster, database, client);
-                  }
-                }
-              });
-    } catch (SQLException e) {
-      throw new CheckFailed("the database refused a statement: " + e.getMessage(), e);
-    }
+    DatabaseCluster.run(
+        screen,
+        main,
+        temporary,
+        usual -> usual.withNodes(1, SERVERS, 1),
+        "the Sakila sample database",
+        (cluster, database, client, folder) -> {
+          load(database, folder);
+          steps.run(cluster, database, client);
+        });
   }
 }

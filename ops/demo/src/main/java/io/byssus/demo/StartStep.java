@@ -22,29 +22,28 @@ final class StartStep {
   /** Returns when every process serves. */
   void start(ClusterProcesses cluster, int servers) throws IOException, InterruptedException {
     long begin = System.nanoTime();
+    int replicas = Math.min(REPLICAS, servers);
     startProcesses(cluster);
     cluster.init(
         InitClusterRequest.newBuilder()
             .setClusterName("demo")
             .setShardCount(SHARDS)
-            .setReplicationFactor(REPLICAS)
+            .setReplicationFactor(replicas)
             .setExpectedServers(servers)
             .setLogReplicationFactor(1)
             .build(),
         Patience.STILL);
     cluster.awaitServing(cluster.nodes(), Patience.STILL);
     long nanos = System.nanoTime() - begin;
-    screen.measured("starting " + cluster.nodes().size() + " processes", nanos);
+    screen.measured("starting " + cluster.nodes().size() + " nodes", nanos);
     screen.line(
         "ready after "
             + DemoScreen.seconds(nanos)
             + ": "
             + SHARDS
-            + " shards, each on "
-            + REPLICAS
-            + " of "
-            + servers
-            + " servers");
+            + (servers == 1
+                ? " shards on 1 server"
+                : " shards, each on " + replicas + " of " + servers + " servers"));
   }
 
   /** Starts every process, and returns when the cluster can be initialised. */

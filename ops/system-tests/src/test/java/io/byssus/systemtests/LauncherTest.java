@@ -192,6 +192,7 @@ class LauncherTest {
         List.of(
             "demo changes",
             "demo console",
+            "demo planners",
             "bench --case=views-fan-out",
             "bench --case capture-snapshot")) {
       assertTrue(
