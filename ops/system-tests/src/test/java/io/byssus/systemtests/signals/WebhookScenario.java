@@ -24,10 +24,12 @@ import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.awaitility.Awaitility;
@@ -39,7 +41,7 @@ import org.awaitility.Awaitility;
 final class WebhookScenario {
   private static final int MEMBERS = 5;
   private static final int CROWD = 3_000;
-  private static final int LEAVERS = 12;
+  private static final int LEAVERS = 90;
   private static final Duration LASTS = Duration.ofDays(36_500);
   private static final String EVENT = "{\"user\":\"%s\",\"time\":\"%s\",\"id\":%d,\"url\":\"%s\"}";
   private static final String WIDER_SEGMENT =
@@ -156,18 +158,27 @@ final class WebhookScenario {
     assertEquals(CROWD, records(members, "crowd-"));
 
     await("the switch of the sink", () -> isSwitched("Sink", "nudge"));
-    await("the exits", () -> records(members, "leaver-") == 0);
-    send(Stream.of(EVENT.formatted("dee", Instant.now(), 0, "/crowd")));
-    await("an entry that only the new generation has", () -> !received("dee").isEmpty());
-    for (int i = 0; i < LEAVERS; i++) {
-      // On a slow machine, a membership can end before it is written.
-      String user = "leaver-" + i;
-      var both = List.of("row.created " + user, "row.deleted " + user);
-      await("the exit of " + user, () -> received(user).isEmpty() || received(user).equals(both));
-    }
+    // An entry that only the new generation has is silent until the handover.
+    await(
+        "the handover",
+        () -> {
+          send(Stream.of(EVENT.formatted("new-" + UUID.randomUUID(), Instant.now(), 0, "/crowd")));
+          return notifications.stream().anyMatch(request -> request.summary().contains("new-"));
+        });
+    long ended = Math.min(LEAVERS, Duration.between(firstExit, Instant.now()).toSeconds());
+    await("the exits", () -> LongStream.range(0, ended).allMatch(i -> hasLeft("leaver-" + i)));
     List<String> all = notifications.stream().map(Request::summary).toList();
-    System.out.printf("Webhook, across a rebuild that adds %d members: %s%n", CROWD, all);
+    System.out.printf(
+        "Webhook, across a rebuild that adds %d members while %d leave: %d exits%n",
+        CROWD, ended, all.stream().filter(summary -> summary.startsWith("row.deleted")).count());
     assertEquals(0, all.stream().filter(summary -> summary.contains("crowd-")).count());
+  }
+
+  /** On a slow machine, a membership can end before it is written, so that nothing is sent. */
+  private boolean hasLeft(String user) {
+    List<String> changes = received(user);
+    return changes.isEmpty()
+        || changes.equals(List.of("row.created " + user, "row.deleted " + user));
   }
 
   /** The changes of a user that were received, without repetitions of an id. */
