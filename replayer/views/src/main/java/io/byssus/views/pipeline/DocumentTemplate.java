@@ -65,10 +65,10 @@ public final class DocumentTemplate {
       return apply(function.get(), row);
     }
     try {
-    return JsonValues.write(
-        compiled
-            .map(tree -> tree.evaluate(RowExpression.variables(row), this::failed))
-            .orElse(row));
+      return JsonValues.write(
+          compiled
+              .map(tree -> tree.evaluate(RowExpression.variables(row), this::failed))
+              .orElse(row));
     } catch (IllegalArgumentException e) {
       // A row can hold a number such as 1e999, which is read as an infinity.
       return marker(e.getMessage() + "; correct the row, or select its other fields in 'document'");
