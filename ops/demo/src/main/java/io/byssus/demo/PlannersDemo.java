@@ -108,9 +108,7 @@ final class PlannersDemo {
     cluster.process(VICTIM).kill();
     screen.line("killed " + VICTIM);
     enterOrExit(3);
-    cluster.start(VICTIM);
     awaitNotifications();
-    cluster.awaitServing(List.of(VICTIM), Patience.STILL);
     screen.line("the receiver has all " + transitions + " entries and exits");
 
     screen.step("Change 'lasts' to 30 days, which rebuilds three definitions, and roll back");

@@ -32,6 +32,7 @@ public final class BackupClients implements KafkaClientSupplier {
   private final OffsetBackup backup;
   private final RecordGate gate;
   private final AssignmentCheck check;
+  private volatile Runnable polled = () -> {};
 
   /** Examines the copies of the offsets from which newly assigned partitions continue. */
   public interface AssignmentCheck {
@@ -54,6 +55,12 @@ public final class BackupClients implements KafkaClientSupplier {
     this.gate = gate;
     this.kafka = kafka;
     this.backup = backup;
+  }
+
+  /** Runs an action on the consumer's thread after each poll. */
+  public BackupClients afterEachPoll(Runnable action) {
+    polled = action;
+    return this;
   }
 
   @Override
@@ -80,7 +87,9 @@ public final class BackupClients implements KafkaClientSupplier {
         Consumer.class,
         (proxy, method, args) -> {
           if (method.getName().equals("poll")) {
-            return poll(consumer, (Duration) args[0]);
+            ConsumerRecords<byte[], byte[]> records = poll(consumer, (Duration) args[0]);
+            polled.run();
+            return records;
           }
           if (method.getName().equals("position") && args.length == 1) {
             return position(consumer, (TopicPartition) args[0]);

@@ -16,12 +16,13 @@ import org.apache.kafka.common.TopicPartition;
  * A replayer's copy of the compacted topic {@code <cluster>.forgotten-users}. A record's key is a
  * user, and its value the time up to which the user's events do not count, as decimal milliseconds.
  *
- * <p>That time is at least {@link #MAX_AGE} after the record was stored, and no event is processed
- * with an older copy. So from that time on, no replayer computes a result from a forgotten event,
- * and a result that is deleted then stays deleted. Thread-safe.
+ * <p>That time is at least {@link #MAX_AGE} after the record was stored, and the copy with which an
+ * event is processed was at most that old when the event was fetched. So no event that is fetched
+ * after that time gives a forgotten result, and a result that is deleted then stays deleted.
+ * Thread-safe.
  */
 public final class ForgottenUsers {
-  /** How old the copy may be when an event is processed. */
+  /** How old the copy may be when an event is fetched. */
   public static final Duration MAX_AGE = Duration.ofSeconds(1);
 
   private final Map<String, Request> requests = new ConcurrentHashMap<>();
@@ -36,9 +37,8 @@ public final class ForgottenUsers {
     return new TopicPartition(clusterName + ".forgotten-users", 0);
   }
 
-  /** Whether the copy was current less than {@code age} ago. */
-  public boolean isYoungerThan(Duration age) {
-    return System.nanoTime() - readAtNanos < age.toNanos();
+  private boolean isYoungerThan(Duration age, long atNanos) {
+    return atNanos - readAtNanos < age.toNanos();
   }
 
   /**
@@ -46,11 +46,26 @@ public final class ForgottenUsers {
    *
    * @throws org.apache.kafka.common.KafkaException if the topic cannot be read
    */
-  public synchronized void refresh(
-      Duration age, KafkaClients kafka, Topics topics, String clusterName) {
-    if (isYoungerThan(age)) {
-      return;
+  public void refresh(Duration age, KafkaClients kafka, Topics topics, String clusterName) {
+    refresh(age, System.nanoTime(), kafka, topics, clusterName);
+  }
+
+  /**
+   * Reads new requests, unless the copy was younger than {@code age} at a past time. However slow
+   * Kafka is, one read satisfies all callers with earlier times.
+   */
+  public void refresh(
+      Duration age, long atNanos, KafkaClients kafka, Topics topics, String clusterName) {
+    if (!isYoungerThan(age, atNanos)) {
+      synchronized (this) {
+        if (!isYoungerThan(age, atNanos)) {
+          read(kafka, topics, clusterName);
+        }
+      }
     }
+  }
+
+  private void read(KafkaClients kafka, Topics topics, String clusterName) {
     long startNanos = System.nanoTime();
     TopicPartition list = partition(clusterName);
     boolean exists = end > 0 || topics.describe(list.topic()).isPresent();

@@ -30,6 +30,7 @@ final class RunEnvironment implements Environment {
   private final BooleanSupplier loading;
   private volatile Topics topics;
   private volatile boolean keepsRows = true;
+  private volatile long polledNanos = System.nanoTime();
   private long nextFormatCheck = System.nanoTime();
 
   RunEnvironment(
@@ -76,11 +77,16 @@ final class RunEnvironment implements Environment {
     return keepsRows;
   }
 
+  /** Records that the application has fetched events. */
+  void polled() {
+    polledNanos = System.nanoTime();
+  }
+
+  /** Reads at most once for each poll. Otherwise a slow Kafka would cost a read for each event. */
   @Override
   public void refreshForgotten() {
-    if (!forgotten.isYoungerThan(ForgottenUsers.MAX_AGE)) {
-      forgotten.refresh(ForgottenUsers.MAX_AGE, context.kafka(), topics, context.clusterName());
-    }
+    forgotten.refresh(
+        ForgottenUsers.MAX_AGE, polledNanos, context.kafka(), topics, context.clusterName());
   }
 
   @Override

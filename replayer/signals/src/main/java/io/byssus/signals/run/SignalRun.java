@@ -234,7 +234,8 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
     return new KafkaStreams(
         SignalTopology.of(plan, environment, counts),
         settings,
-        new BackupClients(context.kafka(), backup, schemas.gate()));
+        new BackupClients(context.kafka(), backup, schemas.gate())
+            .afterEachPoll(environment::polled));
   }
 
   private long time(int partition) {

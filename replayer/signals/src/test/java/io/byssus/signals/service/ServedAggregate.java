@@ -2,6 +2,8 @@ package io.byssus.signals.service;
 
 import com.google.protobuf.ByteString;
 import io.byssus.definitions.family.StoreReads;
+import io.byssus.proto.kv.v1.MultiGetRequest;
+import io.byssus.proto.kv.v1.MultiGetResponse;
 import io.byssus.proto.kv.v1.MultiScanRequest;
 import io.byssus.proto.kv.v1.MultiScanResponse;
 import io.byssus.proto.kv.v1.ScanRecord;
@@ -67,6 +69,11 @@ public final class ServedAggregate implements StoreReads {
         .subMap(fold.from(), fold.to())
         .forEach((at, item) -> fold.add(at, item.toByteArray()));
     return fold.finish();
+  }
+
+  @Override
+  public CompletableFuture<MultiGetResponse> multiGet(MultiGetRequest request) {
+    throw new AssertionError("values are only scanned");
   }
 
   @Override
