@@ -54,7 +54,7 @@ final class SessionValues {
                 value ->
                     overTable && !ofSession
                         ? new CelExpression(value.of(), TableSource.ROW_VARIABLES)
-                            .overColumns(false)
+                            .overUntypedColumns(false)
                         : new CelExpression(value.of()))
             .toList();
     int listed = values.stream().filter(SessionValues::isList).mapToInt(SessionValue::most).sum();

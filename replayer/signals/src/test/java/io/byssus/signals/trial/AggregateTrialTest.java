@@ -113,6 +113,16 @@ final class AggregateTrialTest {
   }
 
   @Test
+  void twoDecimalColumnsAreAddedAsNumbers() {
+    String spec =
+        "from: shop, table: shop.items, by: row.c, values: [{name: total, compute: sum, of: row.net"
+            + " + row.tax}]";
+    assertEquals(
+        List.of("gross 7 {'count':1,'total':12}"),
+        run(yaml("Aggregate", "gross", spec), "shop.items", "{'c':7,'net':'10','tax':'2'}"));
+  }
+
+  @Test
   void sessionsThatMergeKeepTheirAveragesAndExtremes() {
     String spec =
         "topic: t, gap: 10s, values: [{name: n, compute: count, of: event.v},"
