@@ -47,6 +47,13 @@ final class GraphRun {
   private static final Duration BUILD_TIMEOUT = Duration.ofMinutes(10);
   private static final Duration POLL = Duration.ofSeconds(1);
   private static final int SHOWN = 5;
+
+  /** The factor by which the steady flow exceeds the rate of the other phases. */
+  private static final int BURST = 10;
+
+  /** Changes per second between the kills, so that builds catch up on two processors. */
+  private static final int TRICKLE = 5;
+
   private static final String MORE_DEFINITIONS =
       """
       ---
@@ -116,12 +123,13 @@ final class GraphRun {
         var writer =
             new TravelWriter(database, cluster.kafka(), receiver, size.customers, seed.part(0))) {
       var graph = new PlannersGraph(client);
-      Future<?> writing = thread.submit(() -> writer.run(size.perSecond, enough::get));
+      Future<?> writing = thread.submit(() -> writer.run(enough::get));
       client.definitions().apply(definitions(14, receiver, redis));
       kill(Phase.FIRST_LOAD, writer, receiver);
       await("the first load", BUILD_TIMEOUT, graph::unfinished);
       writer.served();
       kill(Phase.STEADY_FLOW, writer, receiver);
+      writeUntil(size.changes * 3 / 4, writer, writing);
       if (size.kills.containsKey(Phase.REBUILD)) {
         int first =
             request(() -> client.definitions().get("Segment", "planners"))
@@ -140,7 +148,7 @@ final class GraphRun {
         kill(Phase.ROLLBACK, writer, receiver);
         await("the rollback", BUILD_TIMEOUT, graph::unfinished);
       }
-      Await.until(BUILD_TIMEOUT, POLL, () -> writer.changes() >= size.changes || writing.isDone());
+      writeUntil(size.changes, writer, writing);
       enough.set(true);
       writing.get();
       try {
@@ -174,6 +182,7 @@ final class GraphRun {
 
   private void kill(Phase phase, TravelWriter writer, WebhookReceiver receiver) throws Exception {
     print(phase + " begins");
+    writer.pace(size.perSecond * (phase == Phase.STEADY_FLOW ? BURST : 1));
     Strike crash =
         choice -> {
           database.close();
@@ -184,6 +193,14 @@ final class GraphRun {
             Map.of(Victim.DATABASE, crash),
             seed.part(1 + phase.ordinal()))
         .run(cluster, () -> writer.changes() + " changes and " + receiver.counts());
+    writer.pace(TRICKLE);
+  }
+
+  private void writeUntil(long changes, TravelWriter writer, Future<?> writing)
+      throws InterruptedException {
+    writer.pace(size.perSecond * BURST);
+    Await.until(BUILD_TIMEOUT, POLL, () -> writer.changes() >= changes || writing.isDone());
+    writer.pace(TRICKLE);
   }
 
   private Report check(

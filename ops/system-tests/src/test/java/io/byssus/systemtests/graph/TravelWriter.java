@@ -39,7 +39,6 @@ import org.awaitility.Awaitility;
  */
 final class TravelWriter implements AutoCloseable {
   private static final int WATCHED = 50;
-  private static final int BATCHES_PER_SECOND = 5;
   private static final Duration OUTAGE_TIMEOUT = Duration.ofMinutes(5);
 
   private final Travellers travellers = new Travellers(Clock.systemUTC());
@@ -52,6 +51,7 @@ final class TravelWriter implements AutoCloseable {
   private final RandomGenerator random;
   private final int customers;
   private int batches;
+  private volatile int perSecond;
   private volatile boolean served;
   private volatile Map<Integer, Instant> firstLoad;
   private Connection connection;
@@ -84,26 +84,30 @@ final class TravelWriter implements AutoCloseable {
   }
 
   /** Writes until there are enough changes, and returns once Kafka has all searches. */
-  Void run(int perSecond, BooleanSupplier enough) throws Exception {
-    long next = System.nanoTime();
+  Void run(BooleanSupplier enough) throws Exception {
     while (!enough.getAsBoolean()) {
+      long next = System.nanoTime() + Duration.ofSeconds(1).toNanos();
       if (served && firstLoad == null) {
         firstLoad = travellers.members();
       }
-      for (int i = 0; i < perSecond / BATCHES_PER_SECOND; i++) {
+      for (int i = perSecond; i > 0; i--) {
         change();
       }
       if (firstLoad != null) {
         transitions.forEach(this::advance);
       }
       write();
-      next += Duration.ofSeconds(1).dividedBy(BATCHES_PER_SECOND).toNanos();
       Await.pauseUntil(next);
     }
     for (Future<?> search : sent) {
       search.get();
     }
     return null;
+  }
+
+  /** Sets the number of changes in each second's batch. */
+  void pace(int changesPerSecond) {
+    perSecond = changesPerSecond;
   }
 
   private void change() {
