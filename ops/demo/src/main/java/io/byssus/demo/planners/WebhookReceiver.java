@@ -63,7 +63,7 @@ public final class WebhookReceiver implements AutoCloseable {
     Files.writeString(
         Files.createDirectories(secrets).resolve("hook"),
         "whsec_" + Base64.getEncoder().encodeToString(secret));
-    server = HttpServer.create(new InetSocketAddress(HOST, 0), 0);
+    server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     server.createContext("/", this::receive);
     server.start();
   }
