@@ -321,7 +321,7 @@ class DefinitionCommandTest {
     run(2, "delete sink");
     run(2, "get t k");
     assertTrue(
-        command.errors().contains("the kinds are ChangeSource, Connector, MergeQueue"),
+        command.errors().contains("the kinds are Aggregate, ChangeSource, Connector"),
         command::errors);
   }
 
