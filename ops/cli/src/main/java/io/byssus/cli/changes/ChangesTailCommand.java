@@ -51,7 +51,7 @@ final class ChangesTailCommand extends ClientCommand {
       paramLabel = "NAME",
       description =
           "The name of a ChangeSource, or KIND/NAME for the table of a Signal, Segment, Session,"
-              + " View or Sink.")
+              + " Aggregate, View or Sink.")
   private String source;
 
   @Override

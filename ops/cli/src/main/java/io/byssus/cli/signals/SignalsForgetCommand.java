@@ -26,8 +26,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "forget",
     description = {
-      "Erases all data about the given users from all signals, segments, sessions and aggregates"
-          + " over events.",
+      "Erases the given users from all signals, segments, sessions and aggregates over events.",
       "Their results and intermediate state are deleted. Their past events are ignored permanently,"
           + " even in a rebuild; later events are processed. The events stay in their topics. This"
           + " cannot be undone."
