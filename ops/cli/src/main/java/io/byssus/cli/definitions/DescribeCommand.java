@@ -26,8 +26,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "describe",
     description = {
-      "Shows the status of a definition: its inputs and readers, where it runs, its progress and"
-          + " its problems.",
+      "Shows the inputs and readers of a definition, where it runs, its progress and problems.",
       "A generation is one build of the definition's results. A PART is one task of a generation,"
           + " such as the work for one table; RECORDS and LAG count the records that the task has"
           + " processed and has yet to process. HELD IN names the namespace that stores the records"
