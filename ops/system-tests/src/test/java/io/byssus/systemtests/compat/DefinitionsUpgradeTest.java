@@ -59,10 +59,11 @@ final class DefinitionsUpgradeTest {
   private static final String CHANGED_RECORD = "\\S+ (1|10|20|40|ann|bob|counter)/.*";
 
   /**
-   * Matches what may be new after the upgrade: the topics of {@code OffsetBackup}, and the group
-   * with which Debezium reads its schema history at a restart.
+   * Matches what may be new after the upgrade: the topics of {@code OffsetBackup} and {@code
+   * DueTimes}, and the group with which Debezium reads its schema history at a restart.
    */
-  private static final String NEW_IDENTITY = "topic \\S+\\.offsets: .*|group \\S+-schemahistory";
+  private static final String NEW_IDENTITY =
+      "topic \\S+\\.(offsets|due-times): .*|group \\S+-schemahistory";
 
   private TestCluster cluster;
   private ByssusClient client;
@@ -105,7 +106,6 @@ final class DefinitionsUpgradeTest {
             .map(DefinitionDescription::kind)
             .collect(Collectors.toSet()),
         "the workload needs a definition of every kind of the release");
-    workload.startWorker(released);
 
     client.admin().createNamespace("plain");
     client.admin().setQuota("plain", QUOTA);
@@ -130,6 +130,9 @@ final class DefinitionsUpgradeTest {
     awaitRecords("fans-members", "bob/", "eve/");
 
     MergeQueueClient queue = client.mergeQueue(Workload.QUEUE);
+    // A released worker exits if no replayer runs the queue yet.
+    await("a replayer runs the queue", queue::status);
+    workload.startWorker(released);
     await("the queue reads the branch", () -> assertFalse(queue.status().tip().isEmpty()));
     workload.enqueue(1);
     workload.awaitLanded(1, TIMEOUT);
