@@ -43,7 +43,7 @@ import org.apache.kafka.common.header.Header;
  *
  * <p>They are replayed by a snapshot of their rows. Written as they stand here, they could bring a
  * row back that was changed or deleted since, and what is too large is not in them at all. Where
- * they are documents of a view, those are computed anew instead. Other results have no snapshots,
+ * they are documents of a view, those are computed again instead. Other results have no snapshots,
  * so the sink is asked to read their rows from its topic again.
  */
 public final class SinkLetters {

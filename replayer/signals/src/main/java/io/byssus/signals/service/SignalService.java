@@ -43,9 +43,9 @@ public final class SignalService implements BindableService, AutoCloseable {
   static final int MAX_RESULTS = 1_000;
   static final int MOST_EVENT_BYTES = 1 << 20;
 
-  private static final int MOST_NAMES = 20;
+  private static final int MAX_NAMES = 20;
   private static final int MAX_USERS = 1_000;
-  private static final int MOST_PAIRS = 1_000;
+  private static final int MAX_PAIRS = 1_000;
 
   private final StoreReads reads;
   private final Supplier<ClusterImage> map;
@@ -101,7 +101,7 @@ public final class SignalService implements BindableService, AutoCloseable {
 
   private CompletableFuture<GetValuesResponse> getValues(GetValuesRequest request) {
     FieldChecks fields = new FieldChecks();
-    count(fields, "names", request.getNamesCount(), MOST_NAMES);
+    count(fields, "names", request.getNamesCount(), MAX_NAMES);
     for (int i = 0; i < request.getNamesCount(); i++) {
       String field = "names[" + i + "]";
       NamespaceNames.problem(request.getNames(i)).ifPresent(p -> fields.problem(field, p));
@@ -115,7 +115,7 @@ public final class SignalService implements BindableService, AutoCloseable {
     fields.atMost(
         "names times keys",
         (long) request.getNamesCount() * request.getKeysCount(),
-        MOST_PAIRS,
+        MAX_PAIRS,
         "pairs in one call");
     fields.finish();
     return values.get(request);
@@ -180,12 +180,12 @@ public final class SignalService implements BindableService, AutoCloseable {
 
   private static Optional<CelExpression> check(QueryRequest request) {
     FieldChecks fields = new FieldChecks();
-    count(fields, "names", request.getNamesCount(), MOST_NAMES);
+    count(fields, "names", request.getNamesCount(), MAX_NAMES);
     users(fields, request.getUsersList());
     fields.atMost(
         "names times users",
         (long) request.getNamesCount() * request.getUsersCount(),
-        MOST_PAIRS,
+        MAX_PAIRS,
         "pairs in one call");
     for (int i = 0; i < request.getNamesCount(); i++) {
       String field = "names[" + i + "]";
