@@ -342,13 +342,13 @@ class RedisSwitchTest {
 
     @Override
     public void rewrite(TablePartition partition, SinkTarget target) {
-      var survivors = new Survivors(row -> true);
-      for (int end = topic.records.size(); end > survivors.swept(); end -= 3) {
+      var filter = new LiveRowFilter(row -> true);
+      for (int end = topic.records.size(); end > filter.swept(); end -= 3) {
         var records = List.copyOf(topic.records.subList(Math.max(0, end - 3), end));
         beforeWindow.run();
         pause.run();
         new BatchCarrier(target, this)
-            .carry(partition, survivors.of(PartitionBatch.of(records)), records)
+            .carry(partition, filter.of(PartitionBatch.of(records)), records)
             .join();
       }
     }
