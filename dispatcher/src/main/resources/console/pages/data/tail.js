@@ -40,7 +40,6 @@ export function Tail({ name, namespace, owner, query }) {
       return html`<${Card}><${Forbidden} permission="read ChangeSource/${input.name}" /><//>`;
     return follow(tableFeed(owner.name, input.name, prefix), `All tables that Sink ${owner.name} copies`);
   }
-  if (input) return html`<${TableTail} kind=${input.kind} name=${input.name} query=${query} />`;
   return html`<${Card}>
     ${
       namespace.servedAs
