@@ -83,11 +83,16 @@ public final class BackupClients implements KafkaClientSupplier {
   @SuppressWarnings("unchecked") // The proxy forwards to a consumer of these types.
   public Consumer<byte[], byte[]> getConsumer(Map<String, Object> config) {
     Consumer<byte[], byte[]> consumer = kafka.consumer(clientId(config), config);
+    var timeout = new PollTimeout();
     return proxy(
         Consumer.class,
         (proxy, method, args) -> {
           if (method.getName().equals("poll")) {
-            ConsumerRecords<byte[], byte[]> records = poll(consumer, (Duration) args[0]);
+            ConsumerRecords<byte[], byte[]> records =
+                poll(consumer, timeout.of((Duration) args[0], System.nanoTime()));
+            if (!records.isEmpty()) {
+              timeout.received(System.nanoTime());
+            }
             polled.run();
             return records;
           }

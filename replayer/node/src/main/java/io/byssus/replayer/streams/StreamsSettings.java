@@ -3,6 +3,7 @@ package io.byssus.replayer.streams;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.runtime.kafka.Replication;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Properties;
@@ -24,6 +25,8 @@ public final class StreamsSettings {
 
   /** The settings of a derived table's topic. */
   public static final Map<String, String> TABLE = table();
+
+  static final Duration COMMIT_INTERVAL = Duration.ofMillis(100);
 
   private StreamsSettings() {}
 
@@ -50,10 +53,10 @@ public final class StreamsSettings {
     ours.put(StreamsConfig.NUM_STREAM_THREADS_CONFIG, 1);
     ours.put(StreamsConfig.NUM_STANDBY_REPLICAS_CONFIG, 1);
     // Results are seen when they are committed. With 25 a fifth fewer events went through.
-    ours.put(StreamsConfig.COMMIT_INTERVAL_MS_CONFIG, 100);
+    ours.put(StreamsConfig.COMMIT_INTERVAL_MS_CONFIG, COMMIT_INTERVAL.toMillis());
     ours.put(StreamsConfig.producerPrefix(ProducerConfig.LINGER_MS_CONFIG), 5);
     // What a definition costs to which nothing happens: it wakes ten times a second, and asks Kafka
-    // twice. Events may wait that long where only some partitions have any.
+    // twice. PollTimeout shortens the polls that follow input.
     ours.put(StreamsConfig.POLL_MS_CONFIG, 100);
     ours.put(StreamsConfig.mainConsumerPrefix(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG), 500);
     // How soon others take over: the session of a dead process, and its open transaction.
