@@ -32,6 +32,13 @@ final class Graphs {
   /** The events of one interval are written together, and the last of them is timed. */
   private static final Duration INTERVAL = Duration.ofMillis(10);
 
+  /**
+   * At this rate, the JIT compilers of six JVMs take almost one of two cores for so long. The
+   * latency is steady meanwhile, so the usual warm-up would end too early.
+   */
+  private static final Duration WARM_UP = Duration.ofMinutes(3);
+
+  private static final Duration WARM_UP_ROUND = Duration.ofSeconds(5);
   private static final Duration ARRIVAL_TIMEOUT = Duration.ofMinutes(2);
 
   private static final int CONCURRENCY = 16;
@@ -67,7 +74,7 @@ final class Graphs {
                 new Ceiling(
                     new Contender("the median of the same events", () -> graphs.percentile(50)),
                     Target.none())),
-            new Conduct(4, 1, 3, true)),
+            new Conduct(0, 1, 3, true)),
         new BenchCase(
             "webhook",
             "rate of requests to a receiver that responds after %d ms, %d in flight"
@@ -88,8 +95,18 @@ final class Graphs {
             new Conduct(2, 1, 2, true)));
   }
 
+  private DefinitionChain warmChain() throws Exception {
+    DefinitionChain served = stage.signals().newChain();
+    stage.report("chain: warming up for " + WARM_UP.toMinutes() + " minutes");
+    long end = System.nanoTime() + WARM_UP.toNanos();
+    while (System.nanoTime() - end < 0) {
+      latencies(served, WARM_UP_ROUND);
+    }
+    return served;
+  }
+
   private Running percentile(int percent) throws Exception {
-    DefinitionChain served = chain.get(() -> stage.signals().newChain());
+    DefinitionChain served = chain.get(this::warmChain);
     AtomicInteger round = new AtomicInteger();
     return length -> {
       Once<Histogram> shared = rounds.computeIfAbsent(round.getAndIncrement(), any -> new Once<>());
@@ -110,8 +127,9 @@ final class Graphs {
             () -> {
               for (long due = begin; due - end < 0; due += INTERVAL.toNanos()) {
                 Await.pauseUntil(due);
-                pending.put(chain.events().write(batch), due);
+                pending.put(chain.events().send(batch), due);
               }
+              chain.events().flush();
             });
     Histogram latencies = new Histogram(3);
     try {

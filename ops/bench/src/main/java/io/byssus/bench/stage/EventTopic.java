@@ -5,12 +5,12 @@ import io.byssus.runtime.kafka.Replication;
 import io.byssus.runtime.kafka.Topics;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.function.LongFunction;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.clients.producer.RecordMetadata;
 
 /** A topic of events of web users, each with the next number. Thread-safe. */
 public final class EventTopic implements AutoCloseable {
@@ -27,6 +27,7 @@ public final class EventTopic implements AutoCloseable {
   private final String name;
   private final LongFunction<String> events;
   private long count;
+  private volatile Future<?> last = CompletableFuture.completedFuture(null);
 
   /** Creates the topic. */
   public EventTopic(String bootstrap) {
@@ -57,7 +58,13 @@ public final class EventTopic implements AutoCloseable {
 
   /** Writes events; returns the number of the last when all are stored. */
   public long write(int events) throws ExecutionException, InterruptedException {
-    Future<RecordMetadata> last = null;
+    long number = send(events);
+    flush();
+    return number;
+  }
+
+  /** Sends events without waiting for Kafka; returns the number of the last. */
+  public long send(int events) {
     long number = 0;
     for (int i = 0; i < events; i++) {
       synchronized (this) {
@@ -68,11 +75,13 @@ public final class EventTopic implements AutoCloseable {
               new ProducerRecord<>(
                   name, this.events.apply(number).getBytes(StandardCharsets.UTF_8)));
     }
-    producer.flush();
-    if (last != null) {
-      last.get();
-    }
     return number;
+  }
+
+  /** Waits until the events that were sent are stored. */
+  public void flush() throws ExecutionException, InterruptedException {
+    producer.flush();
+    last.get();
   }
 
   /** How many events there are. */
