@@ -23,19 +23,39 @@ public record Delivery(int generation, long sequence, Change change, Condition c
   /**
    * The ledger's entry for the last change of a key that the receiver accepted.
    *
-   * @param digest of its body
+   * @param digest of its body, followed by a digest of the URL that accepted it
    */
   public record Delivered(long sequence, ByteString digest) {}
 
-  /** The ledger's entry after this delivery. */
-  public Delivered delivered() {
-    byte[] digest = Hashing.sha256().hashBytes(change.body().toByteArray()).asBytes();
-    return new Delivered(sequence, ByteString.copyFrom(digest, 0, 16));
+  /** The ledger's entry after this delivery to a URL. */
+  public Delivered delivered(String url) {
+    return new Delivered(sequence, bodyDigest().concat(urlDigest(url)));
   }
 
-  /** Whether a conditional delivery is unnecessary, given the ledger's entry for its key. */
-  public boolean isCoveredBy(Optional<Delivered> last) {
-    return last.map(it -> it.sequence() >= sequence || it.digest().equals(delivered().digest()))
-        .orElseGet(() -> condition == Condition.IF_DIFFERENT && change.deleted());
+  /**
+   * Whether a conditional delivery is unnecessary, given the ledger's entry for its key.
+   *
+   * @param replay whether the receiver keeps a copy, so that only entries for its URL count
+   */
+  public boolean isCoveredBy(Optional<Delivered> last, String url, boolean replay) {
+    if (last.isEmpty()) {
+      return condition == Condition.IF_DIFFERENT && change.deleted();
+    }
+    ByteString digest = last.get().digest();
+    return (!replay || digest.endsWith(urlDigest(url)))
+        && (last.get().sequence() >= sequence || digest.startsWith(bodyDigest()));
+  }
+
+  private ByteString bodyDigest() {
+    return digest(change.body(), 16);
+  }
+
+  private static ByteString urlDigest(String url) {
+    return digest(ByteString.copyFromUtf8(url), 8);
+  }
+
+  private static ByteString digest(ByteString bytes, int length) {
+    return ByteString.copyFrom(
+        Hashing.sha256().hashBytes(bytes.toByteArray()).asBytes(), 0, length);
   }
 }

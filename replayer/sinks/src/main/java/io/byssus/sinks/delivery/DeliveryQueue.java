@@ -13,6 +13,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.Set;
@@ -49,15 +50,18 @@ public final class DeliveryQueue {
   private int writes;
   private long resultBytes;
   private boolean draining;
-  private String lastFailure = "";
 
   /**
    * A summary for status reports.
    *
    * @param pending the deliveries that are read and not finished
    * @param failingKeys the keys whose last request failed
+   * @param oldest the key that has been failing for the longest time
    */
-  public record Status(long pending, long failingKeys, String lastFailure) {}
+  public record Status(long pending, long failingKeys, Optional<Failure> oldest) {}
+
+  /** A key whose request is being retried, and the reason of its last failure. */
+  public record Failure(ByteString key, String reason) {}
 
   /** Has no partitions yet. */
   public DeliveryQueue(SenderSettings settings, RandomGenerator random) {
@@ -173,6 +177,9 @@ public final class DeliveryQueue {
         tasks.add(new Task(Step.SEND, first, Outcome.DONE, nowMs));
       }
     }
+    if (sends && requests < settings.concurrency()) {
+      probe(nowMs).ifPresent(tasks::add);
+    }
     for (; open && lookUps < MAX_LOOK_UPS && !toLookUp.isEmpty(); lookUps++) {
       tasks.add(new Task(Step.LOOK_UP, toLookUp.remove().waiting.getFirst(), Outcome.DONE, nowMs));
     }
@@ -180,6 +187,25 @@ public final class DeliveryQueue {
       tasks.add(toWrite.remove());
     }
     return tasks;
+  }
+
+  /**
+   * Repeats an answered request while only failing rows remain, which would otherwise never become
+   * dead letters. Only a storing sink has such a request, because its receiver has no side effects.
+   */
+  private Optional<Task> probe(long nowMs) {
+    if (toRetry.isEmpty()
+        || !retries.needsProbe(toRetry.peek(), toRetry.size() + requests, nowMs)) {
+      return Optional.empty();
+    }
+    for (Lane lane : lanes.values()) {
+      if (lane.canProbe()) {
+        retries.probeStarted(nowMs);
+        requests++;
+        return Optional.of(new Task(Step.SEND, lane.probe(), Outcome.DONE, nowMs));
+      }
+    }
+    return Optional.empty();
   }
 
   /** Reports the end of a task. */
@@ -221,8 +247,9 @@ public final class DeliveryQueue {
 
   private void responded(Task task, Outcome outcome, long nowMs) {
     Row row = task.item.row;
-    if (outcome instanceof Outcome.Failed failure) {
-      lastFailure = failure.reason();
+    if (task.item.probe) {
+      retries.probeEnded(task, outcome, nowMs);
+    } else if (outcome instanceof Outcome.Failed failure) {
       if (retries.retries(row, failure, nowMs)) {
         task.item.superseded = false;
         toRetry.add(row);
@@ -276,7 +303,7 @@ public final class DeliveryQueue {
     item.row.lane.remove(item);
     if (settings.store() && change.type() != Change.Type.UNREADABLE) {
       var result = new Commit.Result(change.key(), response, change.timeMs());
-      item.row.lane.results.add(result);
+      item.row.lane.addResult(result, item.delivery);
       resultBytes += result.bytes();
     }
   }
@@ -317,11 +344,16 @@ public final class DeliveryQueue {
 
   /** The current state. */
   public synchronized Status status() {
-    long failing =
+    List<Row> failing =
         lanes.values().stream()
             .flatMap(lane -> lane.rows.values().stream())
             .filter(row -> row.backoff != null)
-            .count();
-    return new Status(lanes.values().stream().mapToLong(Lane::size).sum(), failing, lastFailure);
+            .toList();
+    return new Status(
+        lanes.values().stream().mapToLong(Lane::size).sum(),
+        failing.size(),
+        failing.stream()
+            .min(Comparator.comparingLong(row -> row.failingSinceMs))
+            .map(row -> new Failure(row.key, row.failure)));
   }
 }

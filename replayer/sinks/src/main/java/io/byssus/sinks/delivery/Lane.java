@@ -23,6 +23,9 @@ final class Lane {
   Cursor committed;
   boolean closed;
 
+  /** With {@code store}: the last input that has a response and is still current; may be null. */
+  Delivery answered;
+
   private final SenderSettings settings;
   private final Consumer<Row> added;
 
@@ -39,6 +42,9 @@ final class Lane {
     boolean lookedUp;
     boolean deferred;
     boolean superseded;
+
+    /** Repeats {@link Lane#answered} to test the receiver. It is in no queue and has no result. */
+    boolean probe;
 
     Item(Row row, Cursor checkpoint, Delivery delivery) {
       this.row = row;
@@ -62,6 +68,7 @@ final class Lane {
     /** Null unless the key's last request failed. */
     Backoff backoff;
 
+    String failure;
     long failingSinceMs;
     long retryMs;
 
@@ -118,6 +125,31 @@ final class Lane {
   void remove(Item item) {
     pending.remove(item);
     bytes -= bytes(item.delivery);
+  }
+
+  /** Adds a result to the next commit. */
+  void addResult(Commit.Result result, Delivery delivery) {
+    results.add(result);
+    if (!result.response().isEmpty()) {
+      answered = delivery;
+    } else if (answered != null && answered.change().key().equals(result.key())) {
+      answered = null;
+    }
+  }
+
+  /** Whether {@link #answered} may be repeated. A full partition may not have read its deletion. */
+  boolean canProbe() {
+    return answered != null && !isFull() && !rows.containsKey(answered.change().key());
+  }
+
+  /** Begins a probe. Later changes of its key wait until the row is no longer busy. */
+  Item probe() {
+    var row = new Row(this, answered.change().key());
+    row.busy = true;
+    rows.put(row.key, row);
+    var item = new Item(row, committed, answered);
+    item.probe = true;
+    return item;
   }
 
   /** Whether reading has to pause. */

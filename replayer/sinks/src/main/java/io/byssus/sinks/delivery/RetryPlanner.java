@@ -22,6 +22,11 @@ final class RetryPlanner {
   /** Failures without any success for this long are an outage. */
   private static final long MIN_OUTAGE_MS = Duration.ofSeconds(10).toMillis();
 
+  private static final long PROBE_INTERVAL_MS = Duration.ofMinutes(1).toMillis();
+
+  /** More failing keys count as an outage, because a receiver may answer probes from a cache. */
+  private static final int MAX_PROBED_KEYS = 100;
+
   private final RandomGenerator random;
 
   /** The pauses of all keys after responses with status 429. */
@@ -37,6 +42,7 @@ final class RetryPlanner {
   private long recoveredMs = Long.MIN_VALUE;
 
   private long pausedUntilMs = Long.MIN_VALUE;
+  private long probedMs = Long.MIN_VALUE;
 
   RetryPlanner(RandomGenerator random) {
     this.random = random;
@@ -58,13 +64,34 @@ final class RetryPlanner {
     }
   }
 
+  /** Whether a probe has to show if the receiver fails only for this row, or for all. */
+  boolean needsProbe(Row failing, int failingKeys, long nowMs) {
+    long sinceMs = Math.max(failing.failingSinceMs, Math.max(healthyMs, probedMs));
+    return failingKeys <= MAX_PROBED_KEYS && nowMs - sinceMs >= PROBE_INTERVAL_MS;
+  }
+
+  void probeStarted(long nowMs) {
+    probedMs = nowMs;
+  }
+
+  void probeEnded(Task probe, Outcome outcome, long nowMs) {
+    if (outcome instanceof Outcome.Accepted) {
+      succeeded(probe.item.row, probe.startMs);
+      return;
+    }
+    unhealthy(nowMs);
+    if (outcome instanceof Outcome.Failed failure && failure.throttled()) {
+      pause(failure, nowMs);
+    }
+  }
+
   /** Sets the row's {@link Row#retryMs}; returns false if its request is given up instead. */
   boolean retries(Row row, Outcome.Failed failure, long nowMs) {
+    row.failure = failure.reason();
     if (row.backoff == null) {
       row.backoff = new Backoff(FIRST_DELAY, MAX_DELAY, random);
       row.failingSinceMs = nowMs;
-      healthyMs = Long.MIN_VALUE;
-      downSinceMs = Math.min(downSinceMs, nowMs);
+      unhealthy(nowMs);
     } else if (row.failingSinceMs < recoveredMs) {
       row.backoff.reset();
       row.failingSinceMs = nowMs;
@@ -72,14 +99,23 @@ final class RetryPlanner {
     long delayMs = TimeUnit.NANOSECONDS.toMillis(row.backoff.nextNanos());
     row.retryMs = nowMs + Math.max(delayMs, Math.min(failure.retryAfterMs(), GIVE_UP_MS));
     if (failure.throttled()) {
-      // The requests that were in flight together lengthen the pause only once.
-      if (nowMs >= pausedUntilMs) {
-        pausedUntilMs = nowMs + TimeUnit.NANOSECONDS.toMillis(throttle.nextNanos());
-      }
-      pausedUntilMs = Math.max(pausedUntilMs, nowMs + Math.min(failure.retryAfterMs(), GIVE_UP_MS));
+      pause(failure, nowMs);
       return true;
     }
     long limitMs = row.lane.isFull() ? GIVE_UP_WHEN_FULL_MS : GIVE_UP_MS;
     return healthyMs <= row.failingSinceMs || nowMs - row.failingSinceMs < limitMs;
+  }
+
+  private void unhealthy(long nowMs) {
+    healthyMs = Long.MIN_VALUE;
+    downSinceMs = Math.min(downSinceMs, nowMs);
+  }
+
+  private void pause(Outcome.Failed failure, long nowMs) {
+    // The requests that were in flight together lengthen the pause only once.
+    if (nowMs >= pausedUntilMs) {
+      pausedUntilMs = nowMs + TimeUnit.NANOSECONDS.toMillis(throttle.nextNanos());
+    }
+    pausedUntilMs = Math.max(pausedUntilMs, nowMs + Math.min(failure.retryAfterMs(), GIVE_UP_MS));
   }
 }

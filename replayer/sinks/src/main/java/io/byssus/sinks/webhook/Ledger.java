@@ -10,8 +10,8 @@ import io.byssus.sinks.delivery.Outcome;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/** The digest of each key's last accepted body. An entry's version is its sequence. */
-record Ledger(Namespace namespace) implements DeliveryStore {
+/** The digests of each key's last accepted body and URL. An entry's version is its sequence. */
+record Ledger(Namespace namespace, String url, boolean replay) implements DeliveryStore {
   /** If a handover takes longer, it may repeat a deletion. */
   private static final Duration DELETION_LIFETIME = Duration.ofDays(7);
 
@@ -21,7 +21,8 @@ record Ledger(Namespace namespace) implements DeliveryStore {
         .getAsync(Key.of(DeliveryStore.partitionKey(delivery)), LINEARIZABLE)
         .thenApply(
             last -> last.map(it -> new Delivered(it.version(), ByteString.copyFrom(it.value()))))
-        .thenApply(last -> delivery.isCoveredBy(last) ? Outcome.DONE : new Outcome.Missing());
+        .thenApply(
+            last -> delivery.isCoveredBy(last, url, replay) ? Outcome.DONE : new Outcome.Missing());
   }
 
   @Override
@@ -30,7 +31,7 @@ record Ledger(Namespace namespace) implements DeliveryStore {
     return namespace
         .putAsync(
             Key.of(DeliveryStore.partitionKey(delivery)),
-            delivery.delivered().digest().toByteArray(),
+            delivery.delivered(url).digest().toByteArray(),
             delivery.change().deleted() ? options.withTtl(DELETION_LIFETIME) : options)
         .thenApply(written -> Outcome.DONE);
   }

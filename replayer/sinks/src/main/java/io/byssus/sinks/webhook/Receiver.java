@@ -1,10 +1,8 @@
 package io.byssus.sinks.webhook;
 
-import com.google.common.base.Suppliers;
 import com.google.protobuf.ByteString;
 import io.byssus.expressions.JsonValues;
 import io.byssus.model.Limits;
-import io.byssus.runtime.certs.TrustedCertificates;
 import io.byssus.runtime.net.HttpCalls;
 import io.byssus.sinks.WebhookSpec;
 import io.byssus.sinks.delivery.Outcome;
@@ -25,7 +23,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
-import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
@@ -35,35 +32,29 @@ import java.util.function.UnaryOperator;
 final class Receiver {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
-  private static final Duration SECRET_LIFETIME = Duration.ofSeconds(10);
   private static final Set<Integer> REJECTIONS = Set.of(400, 413, 422);
   private static final int TOO_MANY_REQUESTS = 429;
 
   private final URI url;
   private final String name;
   private final boolean store;
-  private final Supplier<Signer> signer;
+  private final WebhookSecrets secrets;
   private final Clock clock;
   private final HttpClient http;
 
-  Receiver(WebhookSpec spec, UnaryOperator<String> secrets, Clock clock, Executor executor) {
+  Receiver(WebhookSpec spec, UnaryOperator<String> files, Clock clock, Executor executor) {
     this.url = URI.create(spec.url());
     this.name = "the receiver at " + spec.address();
     this.store = spec.store();
     this.clock = clock;
-    this.signer =
-        Suppliers.memoizeWithExpiration(
-            () -> new Signer(spec.secretFile(), secrets.apply(spec.secretFile())), SECRET_LIFETIME);
+    this.secrets = new WebhookSecrets(spec, files);
     HttpClient.Builder builder =
         HttpClient.newBuilder()
             .version(HttpClient.Version.HTTP_1_1)
             .followRedirects(HttpClient.Redirect.NEVER)
             .connectTimeout(CONNECT_TIMEOUT)
             .executor(executor);
-    spec.certificateFile()
-        .map(secrets)
-        .map(TrustedCertificates::sslContext)
-        .ifPresent(builder::sslContext);
+    secrets.sslContext().ifPresent(builder::sslContext);
     this.http = builder.build();
   }
 
@@ -100,7 +91,7 @@ final class Receiver {
         .header("User-Agent", "Byssus")
         .header("webhook-id", message.id())
         .header("webhook-timestamp", Long.toString(second))
-        .header("webhook-signature", signer.get().sign(message, second))
+        .header("webhook-signature", secrets.signer().sign(message, second))
         .POST(HttpRequest.BodyPublishers.ofByteArray(message.payload().toByteArray()))
         .build();
   }

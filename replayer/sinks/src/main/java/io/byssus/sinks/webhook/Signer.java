@@ -11,6 +11,9 @@ import java.util.stream.Collectors;
 
 /** Computes the header {@code webhook-signature} of Standard Webhooks. */
 final class Signer {
+  /** A shell command that prints a new secret. */
+  static final String COMMAND = "echo whsec_$(openssl rand -base64 32)";
+
   private static final String PREFIX = "whsec_";
   private static final int MIN_KEY_BYTES = 24;
 
@@ -49,7 +52,8 @@ final class Signer {
         "secret file "
             + file
             + " must have one or two lines, each with whsec_ and at least 24 bytes in Base64;"
-            + " create one with: echo whsec_$(openssl rand -base64 32)");
+            + " create one with: "
+            + COMMAND);
   }
 
   /** One signature for each secret. */

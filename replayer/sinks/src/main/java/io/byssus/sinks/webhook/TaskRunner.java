@@ -73,7 +73,7 @@ final class TaskRunner implements AutoCloseable {
     this.store =
         plan.spec().store()
             ? new ResponseCache(namespace, plan.spec().url())
-            : new Ledger(namespace);
+            : new Ledger(namespace, plan.spec().url(), plan.spec().replay());
     this.letters = new DeadLetterTopic(context, plan.deadLetters(), meters::deadLetter);
   }
 

@@ -1,5 +1,6 @@
 package io.byssus.sinks.webhook;
 
+import com.google.common.base.Ascii;
 import io.byssus.definitions.family.GenerationRun;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.RunnableGeneration;
@@ -41,6 +42,7 @@ public final class WebhookRun implements GenerationRun {
   private static final Duration WAITING = Duration.ofMillis(200);
   private static final Duration IDLE = Duration.ofMillis(500);
   private static final Duration REPORTED_STALL = Duration.ofSeconds(30);
+  private static final int MAX_SHOWN_KEY_LENGTH = 200;
   private static final Map<String, String> REPLAY_SETTINGS =
       Map.of("cleanup.policy", "delete", "retention.ms", "" + Duration.ofDays(7).toMillis());
 
@@ -50,6 +52,7 @@ public final class WebhookRun implements GenerationRun {
   private final String input;
   private final ReplayerContext context;
   private final WebhookFormat format;
+  private final WebhookSecrets secrets;
   private final WebhookMeters meters;
   private final TrackerRun tracker;
   private final Optional<ResultSink> results;
@@ -72,6 +75,7 @@ public final class WebhookRun implements GenerationRun {
     this.context = context;
     this.state = generation.state();
     this.format = new WebhookFormat(spec.body(), sink.from().kind().equals(TableInput.SEGMENT));
+    this.secrets = new WebhookSecrets(spec, context.secrets());
     this.loop =
         ServiceLoop.named(names.application(number))
             .backoff(Duration.ofMillis(500), Duration.ofSeconds(5))
@@ -264,7 +268,7 @@ public final class WebhookRun implements GenerationRun {
   private DeliveryQueue.Status status() {
     return sender
         .map(it -> it.queue().status())
-        .orElseGet(() -> new DeliveryQueue.Status(0, 0, ""));
+        .orElseGet(() -> new DeliveryQueue.Status(0, 0, Optional.empty()));
   }
 
   private long lag() {
@@ -297,9 +301,12 @@ public final class WebhookRun implements GenerationRun {
   }
 
   private PartStatus requests() {
-    DeliveryQueue.Status status = status();
     String problem =
-        Stream.of(sender.map(SenderLoop::problem).orElse(""), loop.lastError(), handoverProblem)
+        Stream.of(
+                secrets.problem(),
+                sender.map(SenderLoop::problem).orElse(""),
+                loop.lastError(),
+                handoverProblem)
             .filter(it -> !it.isEmpty())
             .findFirst()
             .orElse("");
@@ -311,8 +318,8 @@ public final class WebhookRun implements GenerationRun {
             .setRecords(meters.accepted())
             .setLagRecords(lag())
             .setProgress(progress);
-    if (problem.isEmpty() && status.failingKeys() > 0) {
-      part.setError(status.lastFailure() + "; keys being retried: " + status.failingKeys());
+    if (problem.isEmpty()) {
+      part.setError(retries(status()));
     }
     if (!format.problem().isEmpty()) {
       part.addWarnings("a field of 'body' was null, because it failed: " + format.problem());
@@ -326,6 +333,21 @@ public final class WebhookRun implements GenerationRun {
               .formatted(meters.deadLetters(), names.sink()));
     }
     return part.build();
+  }
+
+  /** Names the row that has been failing for the longest time; empty if none fails. */
+  static String retries(DeliveryQueue.Status status) {
+    return status
+        .oldest()
+        .map(
+            failure ->
+                ("%s; keys being retried: %d, the oldest is %s. Fix the receiver, or have it"
+                        + " respond to a row with status 422, which makes that row a dead letter")
+                    .formatted(
+                        failure.reason(),
+                        status.failingKeys(),
+                        Ascii.truncate(failure.key().toStringUtf8(), MAX_SHOWN_KEY_LENGTH, "…")))
+        .orElse("");
   }
 
   @Override

@@ -8,6 +8,7 @@ import io.byssus.sinks.delivery.Task.Step;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
@@ -49,11 +50,24 @@ class DeliveryQueueTest {
     }
     run(59 * MINUTE, "bad");
     assertEquals(20, log.stream().filter("RECORD good"::equals).count());
-    assertEquals(new DeliveryQueue.Status(1, 1, "status 500"), queue.status());
+    var failure = new DeliveryQueue.Failure(ByteString.copyFromUtf8("bad"), "status 500");
+    assertEquals(new DeliveryQueue.Status(1, 1, Optional.of(failure)), queue.status());
     assertEquals(0, committedOffset());
     run(61 * MINUTE, "bad");
     assertTrue(log.contains("DEAD_LETTER bad"));
     assertEquals(21, committedOffset());
+  }
+
+  @Test
+  void anAcceptedNotificationIsNeverRepeatedAsAProbe() {
+    add("good");
+    run(0, "bad");
+    add("bad");
+    for (int minute = 1; minute < 200; minute++) {
+      run(minute * MINUTE, "bad");
+    }
+    assertEquals(1, log.stream().filter("SEND good"::equals).count());
+    assertEquals(1, queue.status().failingKeys());
   }
 
   @Test

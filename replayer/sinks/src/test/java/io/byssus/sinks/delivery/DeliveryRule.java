@@ -11,6 +11,7 @@ enum DeliveryRule {
   RECENT_OF_OLD(6_631),
   RECENT_ONLY(0),
   LEDGER(0),
+  LEDGER_URL(1_290),
   SEQUENCE(0),
   PERSIST_HANDOVER(0),
   FENCE_CURSOR(0),
@@ -19,6 +20,7 @@ enum DeliveryRule {
   STORE_CACHE(0),
   STORE_READ_TO(0),
   STORE_FENCE(0),
+  STORE_PROBE(0),
   STORE_CLEAR(0);
 
   final int seed;

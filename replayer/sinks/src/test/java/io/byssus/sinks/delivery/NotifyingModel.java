@@ -27,6 +27,10 @@ final class NotifyingModel {
   private final DeliveryRule off;
   private final ModelTable table;
   private final boolean replay;
+
+  /** Whether generations alternate between two URLs, each with its own receiver. */
+  private final boolean moves;
+
   private final List<Cursor> cursors = new ArrayList<>();
   private final List<List<ByteString>> replays = List.of(new ArrayList<>(), new ArrayList<>());
   private final List<ByteString> letters = new ArrayList<>();
@@ -38,7 +42,8 @@ final class NotifyingModel {
   private int rejected = -1;
   private long nowMs = 1_000_000;
 
-  private final Map<Integer, Received> received = new HashMap<>();
+  private final Map<String, Map<Integer, Received>> receivers =
+      Map.of("url-0", new HashMap<>(), "url-1", new HashMap<>());
   private final Map<String, Change> payloads = new HashMap<>();
 
   /** Keys that changed during a handover, and so may arrive in both shapes. */
@@ -50,6 +55,9 @@ final class NotifyingModel {
   /** Keys that changed three times during a handover, or are in no output: the documented gaps. */
   private final Set<Integer> excused = new HashSet<>();
 
+  /** Partitions whose handover to one URL was finished by the sender of the other. */
+  private final Set<Integer> diverted = new HashSet<>();
+
   private record Received(long sequence, ByteString body, long version) {}
 
   NotifyingModel(long seed, DeliveryRule off) {
@@ -57,6 +65,7 @@ final class NotifyingModel {
     this.off = off;
     this.table = new ModelTable(random, off);
     this.replay = random.nextInt(5) == 0;
+    this.moves = replay && seed % 2 == 0;
     this.serving = table.build(0);
     serving.loadEnds.forEach(end -> cursors.add(Cursor.notifying(0, end, replay, nowMs)));
   }
@@ -144,7 +153,10 @@ final class NotifyingModel {
             zombies.isEmpty() || random.nextInt(10) > 0
                 ? sender
                 : zombies.get(random.nextInt(zombies.size()));
-        next.step(nowMs, this::perform, commits -> commit(next, commits));
+        next.step(
+            nowMs,
+            task -> perform(task, url(next.settings.generation())),
+            commits -> commit(next, commits));
       }
     }
   }
@@ -155,6 +167,12 @@ final class NotifyingModel {
     }
     for (Commit commit : commits) {
       Cursor cursor = commit.cursor();
+      if (cursor.handover().isEmpty() && cursors.get(commit.partition()).handover().isPresent()) {
+        diverted.remove(commit.partition());
+        if (!url(cursor.generation()).equals(url(from.settings.generation()))) {
+          diverted.add(commit.partition());
+        }
+      }
       boolean switches =
           cursor.handover().filter(it -> it.target() != cursor.generation()).isPresent();
       if (!switches || off != DeliveryRule.PERSIST_HANDOVER) {
@@ -260,13 +278,18 @@ final class NotifyingModel {
     }
   }
 
-  private Outcome perform(Task task) {
+  private String url(int generation) {
+    return "url-" + (moves ? generation % 2 : 0);
+  }
+
+  private Outcome perform(Task task, String url) {
     Delivery delivery = task.delivery();
     int key = ModelTable.key(delivery.change().key());
     switch (task.step()) {
       case LOOK_UP -> {
         Optional<Delivered> last = Optional.ofNullable(ledger.get(key));
-        boolean covered = off != DeliveryRule.LEDGER && delivery.isCoveredBy(last);
+        boolean byUrl = replay && off != DeliveryRule.LEDGER_URL;
+        boolean covered = off != DeliveryRule.LEDGER && delivery.isCoveredBy(last, url, byUrl);
         return covered ? Outcome.DONE : new Outcome.Missing();
       }
       case SEND -> {
@@ -277,14 +300,15 @@ final class NotifyingModel {
         // A request can be lost, and so can its response.
         boolean arrives = random.nextInt(5) > 0;
         if (arrives) {
-          receive(key, delivery);
+          receive(receivers.get(url), key, delivery);
         }
         return arrives && random.nextInt(5) > 0
             ? Outcome.DONE
             : new Outcome.Failed("503", 0, false);
       }
       case RECORD ->
-          ledger.merge(key, delivery.delivered(), (a, b) -> a.sequence() >= b.sequence() ? a : b);
+          ledger.merge(
+              key, delivery.delivered(url), (a, b) -> a.sequence() >= b.sequence() ? a : b);
       case DEAD_LETTER -> {
         repeatable.add(key);
         letters.add(delivery.change().key());
@@ -293,7 +317,7 @@ final class NotifyingModel {
     return Outcome.DONE;
   }
 
-  private void receive(int key, Delivery delivery) {
+  private void receive(Map<Integer, Received> received, int key, Delivery delivery) {
     Change change = delivery.change();
     String id = key + " " + delivery.generation() + " " + delivery.sequence();
     assertEquals(payloads.computeIfAbsent(id, it -> change), change, "one id has two payloads");
@@ -317,6 +341,7 @@ final class NotifyingModel {
   }
 
   private void check() {
+    Map<Integer, Received> received = receivers.get(url(serving.number));
     IntStream.range(0, KEYS)
         .forEach(
             key -> {
@@ -324,7 +349,10 @@ final class NotifyingModel {
               Optional<String> last =
                   Optional.ofNullable(received.get(key)).map(it -> it.body().toStringUtf8());
               if (replay) {
-                assertEquals(expected, last.orElse(""), "the receiver differs from the table");
+                // A URL that is used again may keep a row whose deletion is in neither output.
+                boolean gap = diverted.contains(key % PARTITIONS) || (moves && expected.isEmpty());
+                assertTrue(
+                    gap || expected.equals(last.orElse("")), "the receiver differs from the table");
               } else if (!excused.contains(key)) {
                 assertEquals(value(expected), value(last.orElse("0:0")), "a change is never sent");
               }

@@ -24,6 +24,8 @@ final class StoringModel {
   private final Map<Integer, Map<ByteString, ByteString>> cache = new HashMap<>();
   private boolean hadZombies;
   private int rejected = -1;
+  private int broken = -1;
+  private boolean down;
   private int calls;
   private long nowMs;
 
@@ -136,6 +138,41 @@ final class StoringModel {
       }
     }
     checkRebuild();
+    checkLoneFailure();
+  }
+
+  /** In a rebuild, one row always fails, and the cache has all others. An outage comes first. */
+  private void checkLoneFailure() {
+    List<Integer> keys = cache.keySet().stream().sorted().filter(this::exists).toList();
+    if (keys.stream().map(key -> key % PARTITIONS).distinct().count() < PARTITIONS) {
+      return;
+    }
+    broken = keys.get(random.nextInt(keys.size()));
+    cache.remove(broken);
+    var caller = new Caller(table.build(0));
+    down = true;
+    for (int i = 0; i < 200; i++) {
+      nowMs += 60_000;
+      caller.step();
+    }
+    assertEquals(List.of(), caller.letters, "an outage makes a dead letter");
+    down = false;
+    for (int i = 0; !caller.isDone(); i++) {
+      assertTrue(i < 20_000, "a failing row stalls the first load");
+      nowMs += 10_000;
+      caller.step();
+    }
+    assertEquals(List.of(broken), caller.letters.stream().map(ModelTable::key).toList());
+    broken = -1;
+    callers.clear();
+    callers.add(caller);
+    caller.replayLetters();
+    settle();
+    check(caller);
+  }
+
+  private boolean exists(int key) {
+    return table.rows[key].value() != ModelTable.ABSENT;
   }
 
   private void checkRebuild() {
@@ -187,6 +224,11 @@ final class StoringModel {
         return misses ? new Outcome.Missing() : new Outcome.Accepted(known);
       }
       case SEND -> {
+        if (down || key == broken || (task.item.probe && off == DeliveryRule.STORE_PROBE)) {
+          return new Outcome.Failed("500", 0, false);
+        } else if (task.item.probe) {
+          return new Outcome.Accepted(ByteString.copyFromUtf8("must not be stored"));
+        }
         ByteString response = change.body().concat(ByteString.copyFromUtf8("#" + calls++));
         if (key == rejected) {
           return new Outcome.Rejected("422");

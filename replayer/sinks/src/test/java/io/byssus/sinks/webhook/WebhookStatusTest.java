@@ -1,0 +1,57 @@
+package io.byssus.sinks.webhook;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
+import io.byssus.replayer.connect.SecretFiles;
+import io.byssus.sinks.WebhookSpec;
+import io.byssus.sinks.delivery.DeliveryQueue;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Base64;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class WebhookStatusTest {
+  private static final String COMMAND = "with: echo whsec_$(openssl rand -base64 32)";
+
+  @TempDir Path directory;
+
+  @Test
+  void anUnusableFileIsNamedWithoutARequest() throws IOException {
+    assertProblem("secret file hook cannot be read", COMMAND);
+    Files.writeString(directory.resolve("hook"), "not a signing secret");
+    assertProblem("secret file hook must have one or two lines", COMMAND);
+    Files.writeString(
+        directory.resolve("hook"), "whsec_" + Base64.getEncoder().encodeToString(new byte[32]));
+    assertEquals("", problem(Optional.empty()));
+    assertProblem("secret file ca cannot be read", "in PEM, on every replayer");
+    Files.writeString(directory.resolve("ca"), "text without PEM blocks");
+    assertProblem("secret file ca has no certificate", "in PEM, on every replayer");
+  }
+
+  @Test
+  void theOldestFailingRowIsNamedWithTheNextStep() {
+    var failure = new DeliveryQueue.Failure(ByteString.copyFromUtf8("{\"id\":7}"), "status 500");
+    assertEquals(
+        "status 500; keys being retried: 2, the oldest is {\"id\":7}. Fix the receiver, or have it"
+            + " respond to a row with status 422, which makes that row a dead letter",
+        WebhookRun.retries(new DeliveryQueue.Status(3, 2, Optional.of(failure))));
+    assertEquals("", WebhookRun.retries(new DeliveryQueue.Status(3, 0, Optional.empty())));
+  }
+
+  private void assertProblem(String start, String end) {
+    String problem = problem(Optional.of("ca"));
+    assertTrue(problem.startsWith(start) && problem.endsWith(end), problem);
+  }
+
+  private String problem(Optional<String> certificate) {
+    var spec = new WebhookSpec("http://127.0.0.1/", "hook", certificate, Map.of(), 1, false, false);
+    return new WebhookSecrets(spec, file -> SecretFiles.read(Optional.of(directory), file))
+        .problem();
+  }
+}
