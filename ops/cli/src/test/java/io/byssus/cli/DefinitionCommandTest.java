@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.byssus.model.ErrorCode;
 import io.byssus.proto.admin.v1.GetBackupStatusResponse;
 import io.byssus.proto.admin.v1.RebuildDefinitionsResponse;
 import io.byssus.proto.definitions.v1.GenerationProblemKind;
@@ -12,6 +13,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -142,6 +144,19 @@ class DefinitionCommandTest {
     command.input((ORDERS + "  tables: [shop.a]\n").getBytes(StandardCharsets.UTF_8));
     run(4, "apply --wait 1ms -f -");
     assertTrue(command.errors().contains("Sink orders is not serving yet"), command::errors);
+  }
+
+  @Test
+  void waitingOutlastsAnUnavailableStatus() {
+    // Has the exit code of a timeout, but the SDK does not retry it until the deadline of the call.
+    dispatcher.definitions.failures.add(ErrorCode.REPLICA_HALTED);
+    run(0, "apply --wait -f " + shop);
+    assertTrue(command.errors().startsWith("warning: failed to get the status"), command::errors);
+    dispatcher.definitions.failures.add(ErrorCode.PERMISSION_DENIED);
+    run(9, "apply --wait -f " + shop);
+    dispatcher.definitions.failures.addAll(Collections.nCopies(1_000, ErrorCode.REPLICA_HALTED));
+    run(4, "apply --wait 1ms -f " + shop);
+    assertTrue(command.errors().contains("--wait has timed out"), command::errors);
   }
 
   @Test

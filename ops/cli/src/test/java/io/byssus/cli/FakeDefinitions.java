@@ -44,6 +44,9 @@ final class FakeDefinitions extends DefinitionServiceImplBase {
   /** What is reported of the newest generation before it serves. */
   final Queue<PartStatus> reports = new ArrayDeque<>();
 
+  /** The errors with which the next status calls fail. */
+  final Queue<ErrorCode> failures = new ArrayDeque<>();
+
   /** The part that the next generation to serve reports; null for none. */
   volatile PartStatus servingReport;
 
@@ -104,6 +107,10 @@ final class FakeDefinitions extends DefinitionServiceImplBase {
   @Override
   public synchronized void getDefinition(
       GetDefinitionRequest request, StreamObserver<GetDefinitionResponse> caller) {
+    if (!failures.isEmpty()) {
+      caller.onError(GrpcErrors.toGrpc(new ByssusException(failures.remove(), "no status")));
+      return;
+    }
     Definition found = definitions.get(request.getKind() + " " + request.getName());
     if (found == null) {
       notFound(caller);

@@ -6,6 +6,7 @@ import io.byssus.cli.core.ClientCommand;
 import io.byssus.cli.core.DurationConverter;
 import io.byssus.cli.core.ExitCodes;
 import io.byssus.cli.core.Output;
+import io.byssus.cli.core.StatusPoll;
 import io.byssus.cli.core.Streams;
 import io.byssus.cli.text.Table;
 import io.byssus.client.ByssusClient;
@@ -15,6 +16,7 @@ import io.byssus.runtime.Await;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -119,8 +121,15 @@ final class AdminMembersCommand {
 
     int await(Streams streams, ByssusClient client, String id, State pending, String done)
         throws InterruptedException {
-      List<MemberDescription> members =
-          Await.value(wait, POLL_INTERVAL, client.members()::list, all -> !has(all, id, pending));
+      var poll = new StatusPoll(streams.err());
+      Optional<List<MemberDescription>> last =
+          Await.value(
+              wait,
+              POLL_INTERVAL,
+              () -> poll.call(client.members()::list),
+              all -> all.isPresent() && !has(all.get(), id, pending));
+      poll.requireStatus();
+      List<MemberDescription> members = last.orElseThrow();
       if (has(members, id, pending)) {
         streams
             .err()

@@ -1,6 +1,7 @@
 package io.byssus.cli.definitions;
 
 import io.byssus.cli.core.ExitCodes;
+import io.byssus.cli.core.StatusPoll;
 import io.byssus.cli.core.TransferProgress;
 import io.byssus.client.DefinitionsClient;
 import io.byssus.client.definitions.DefinitionDescription;
@@ -71,10 +72,17 @@ public final class GenerationWait {
     long end = begin + patience.toNanos();
     List<Awaited> waiting = new ArrayList<>();
     applied.forEach(each -> waiting.add(new Awaited(each, nanos.getAsLong())));
+    var poll = new StatusPoll(err);
     int exit = ExitCodes.OK;
     while (true) {
       for (Awaited each : List.copyOf(waiting)) {
-        DefinitionDescription now = definitions.get(each.kind, each.name);
+        Optional<DefinitionDescription> status =
+            poll.call(() -> definitions.get(each.kind, each.name));
+        if (status.isEmpty()) {
+          // Each further call could take its whole timeout, and overrun the deadline.
+          break;
+        }
+        DefinitionDescription now = status.get();
         if (!number(now).equals(each.generation)) {
           err.println(
               each
@@ -112,6 +120,7 @@ public final class GenerationWait {
         return exit;
       }
       if (nanos.getAsLong() - end >= 0) {
+        poll.requireStatus();
         waiting.forEach(
             each ->
                 err.println(

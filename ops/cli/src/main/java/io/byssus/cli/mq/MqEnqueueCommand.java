@@ -5,6 +5,7 @@ import io.byssus.cli.core.ClientCommand;
 import io.byssus.cli.core.DurationConverter;
 import io.byssus.cli.core.ExitCodes;
 import io.byssus.cli.core.Output;
+import io.byssus.cli.core.StatusPoll;
 import io.byssus.cli.text.MergeQueueText;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.ByssusClientException;
@@ -17,6 +18,7 @@ import io.byssus.mergequeue.state.ChangeFields;
 import io.byssus.mergequeue.worker.CheckLogs;
 import io.byssus.mergequeue.worker.GitException;
 import io.byssus.mergequeue.worker.LocalCommit;
+import io.byssus.runtime.Await;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -140,12 +142,26 @@ final class MqEnqueueCommand extends ClientCommand {
     }
     if (wait != null && change.state() == ChangeState.WAITING) {
       streams.err().println("#" + change.number() + " is waiting in " + queue);
-      change = target.awaitEnd(change.number(), wait);
+      change = awaitEnd(target, change.number());
     }
     if (wait != null && change.state() == ChangeState.EVICTED) {
       printFailure(new CheckLogs(client, queue), change);
     }
     return print(change, wait != null);
+  }
+
+  private QueuedChange awaitEnd(MergeQueueClient target, long number) throws InterruptedException {
+    long start = System.nanoTime();
+    var poll = new StatusPoll(streams.err());
+    Optional<QueuedChange> last =
+        Await.present(
+            wait,
+            Duration.ofSeconds(1),
+            () ->
+                poll.call(
+                    () -> target.awaitEnd(number, wait.minusNanos(System.nanoTime() - start))));
+    poll.requireStatus();
+    return last.orElseThrow();
   }
 
   private void warnOfUnknownStack(QueuedChange change) {

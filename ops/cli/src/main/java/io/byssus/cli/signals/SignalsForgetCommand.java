@@ -3,6 +3,7 @@ package io.byssus.cli.signals;
 import io.byssus.cli.core.ClientCommand;
 import io.byssus.cli.core.DurationConverter;
 import io.byssus.cli.core.ExitCodes;
+import io.byssus.cli.core.StatusPoll;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.NamespaceNotFoundException;
 import io.byssus.client.definitions.DefinitionDescription;
@@ -18,6 +19,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -55,13 +57,14 @@ final class SignalsForgetCommand extends ClientCommand {
     Await.pause(ahead.compareTo(wait) < 0 ? ahead : wait);
     List<SignalQuery> remaining = new ArrayList<>();
     client.definitions().list().forEach(one -> remaining.addAll(queries(one, until)));
-    Await.until(
-        wait,
-        POLL_INTERVAL,
+    var poll = new StatusPoll(streams.err());
+    Supplier<Boolean> forgotten =
         () -> {
           remaining.removeIf(query -> findsNothing(client, query));
           return remaining.isEmpty();
-        });
+        };
+    Await.until(wait, POLL_INTERVAL, () -> poll.call(forgotten).orElse(false));
+    poll.requireStatus();
     if (!remaining.isEmpty()) {
       streams
           .err()
