@@ -148,6 +148,20 @@ class DefinitionTest {
   }
 
   @Test
+  void aNameOfAnotherKindIsSuggestedIfItCanBeRead() {
+    String stored = source("lets", "") + copy("renting", "lets", "  store: true\n");
+    String reader = copy("tenants", "renting", "");
+    String inFile = refused(stored + reader).getMessage();
+    assertTrue(inFile.contains("no Source renting (did you mean Copy/renting?)"), inFile);
+    apply(stored + copy("unstored", "lets", ""));
+    assertTrue(refused(reader).getMessage().contains("(did you mean Copy/renting?)"));
+    assertTrue(refused(copy("tenants", "unstored", "")).getMessage().contains("unstored; declare"));
+    assertEquals(
+        "there is no Source renting; did you mean Copy/renting?",
+        TestCluster.failure(() -> get("Source", "renting")).getMessage());
+  }
+
+  @Test
   void asManyProblemsAreNamedAsAClientTakes() {
     ByssusException refused = refused(source("a", "  é: 1\n".repeat(5_000)));
     int told = refused.problems().size();

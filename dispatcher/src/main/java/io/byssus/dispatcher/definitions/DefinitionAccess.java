@@ -2,6 +2,7 @@ package io.byssus.dispatcher.definitions;
 
 import io.byssus.definitions.DefinitionKind;
 import io.byssus.definitions.DefinitionName;
+import io.byssus.definitions.DefinitionSuggestion;
 import io.byssus.definitions.Needs;
 import io.byssus.definitions.yaml.CheckedDefinition;
 import io.byssus.definitions.yaml.DefinitionKinds;
@@ -14,11 +15,12 @@ import io.byssus.proto.definitions.v1.Generation;
 import io.byssus.proto.internal.v1.StoredDefinition;
 import io.byssus.runtime.SecurityMode;
 import io.byssus.runtime.access.Caller;
-import io.byssus.runtime.config.Spelling;
 import io.byssus.runtime.kafka.Topics;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -126,10 +128,11 @@ final class DefinitionAccess {
         definitions, each -> new Permission(Level.DESCRIBE, each.getKind(), each.getName()));
   }
 
-  /** The visible definition whose name is probably meant by a misspelt one. */
-  Optional<String> nearest(String name, List<StoredDefinition> definitions) {
-    return Spelling.nearest(
-        name, visible(definitions).stream().map(StoredDefinition::getName).toList());
+  /** A {@link DefinitionSuggestion} that names no hidden definition. */
+  Optional<String> suggestion(
+      DefinitionName missing, Collection<DefinitionName> all, Predicate<DefinitionName> usable) {
+    return DefinitionSuggestion.of(
+        missing, caller.filter(all, name -> on(Level.DESCRIBE, name)), usable);
   }
 
   /** A definition without the credentials in its texts and without hidden names in its status. */

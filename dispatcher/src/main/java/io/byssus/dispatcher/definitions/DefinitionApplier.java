@@ -152,7 +152,10 @@ final class DefinitionApplier {
       DefinitionName reader, DefinitionName input, DefinitionGraph graph) {
     if (!graph.contains(input)) {
       return Optional.of(
-          "there is no " + input + near(input) + "; declare it in this file, or apply it first");
+          "there is no "
+              + input
+              + near(reader, input, graph)
+              + "; declare it in this file, or apply it first");
     }
     return graph
         .unreadable(reader, input)
@@ -160,10 +163,11 @@ final class DefinitionApplier {
         .map(access::hideNames);
   }
 
-  private String near(DefinitionName missing) {
+  private String near(DefinitionName reader, DefinitionName missing, DefinitionGraph graph) {
+    List<DefinitionName> others = graph.names().stream().filter(it -> !it.equals(reader)).toList();
     return access
-        .nearest(missing.name(), stored.all(missing.kind()))
-        .map(name -> " (did you mean " + name + "?)")
+        .suggestion(missing, others, other -> graph.unreadable(reader, other).isEmpty())
+        .map(question -> " (" + question + ")")
         .orElse("");
   }
 

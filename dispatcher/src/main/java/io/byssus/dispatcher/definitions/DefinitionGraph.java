@@ -57,6 +57,10 @@ final class DefinitionGraph {
     inputs.put(name, from);
   }
 
+  List<DefinitionName> names() {
+    return List.copyOf(inputs.keySet());
+  }
+
   boolean contains(DefinitionName name) {
     return inputs.containsKey(name);
   }

@@ -214,8 +214,9 @@ public final class DefinitionService implements BindableService {
                     "there is no "
                         + name
                         + access()
-                            .nearest(name.name(), stored.all(name.kind()))
-                            .map(near -> "; did you mean " + near + "?")
+                            .suggestion(
+                                name, new DefinitionGraph(stored.all("")).names(), any -> true)
+                            .map(question -> "; " + question)
                             .orElse("")));
   }
 

@@ -166,6 +166,11 @@ final class DefinitionAccessTest {
     String kind =
         user.error(client -> firstChange(client, "Segmnet/taps"), ErrorCode.INVALID_REQUEST);
     assertTrue(kind.contains("did you mean Segment/taps?"), kind);
+
+    user.grant("read ChangeSource/taps", "describe Signal/taps");
+    assertEquals(
+        "there is no ChangeSource 'taps'; did you mean Signal/taps?",
+        user.error(client -> firstChange(client, "taps"), ErrorCode.DEFINITION_NOT_FOUND));
   }
 
   private static DatabaseChange firstChange(ByssusClient client, String table) {

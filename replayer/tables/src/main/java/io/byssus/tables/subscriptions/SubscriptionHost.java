@@ -1,14 +1,21 @@
 package io.byssus.tables.subscriptions;
 
+import io.byssus.clustermap.Pages;
 import io.byssus.clustermap.Threads;
+import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.family.DispatcherContext;
 import io.byssus.definitions.family.ServedGenerations;
+import io.byssus.definitions.family.StoredGenerations;
 import io.byssus.definitions.family.StreamHost;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.model.GrpcErrors;
 import io.byssus.proto.changes.v1.SubscribeRequest;
 import io.byssus.proto.changes.v1.SubscribeResponse;
+import io.byssus.proto.internal.v1.ListStoredDefinitionsRequest;
+import io.byssus.proto.internal.v1.ListStoredDefinitionsResponse;
+import io.byssus.proto.internal.v1.StoredDefinition;
+import io.byssus.runtime.access.Caller;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.tables.ChangeTopics;
 import io.byssus.tables.TableInput;
@@ -30,6 +37,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.IntFunction;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,6 +52,7 @@ public final class SubscriptionHost implements StreamHost, AutoCloseable {
   private static final int MIN_SUBSCRIBERS = 4;
 
   private final KafkaClients kafka;
+  private final Supplier<List<StoredDefinition>> definitions;
   private final int maxSubscribers;
   private final ThreadPoolExecutor threads;
   private final Set<OpenSubscription> open = ConcurrentHashMap.newKeySet();
@@ -51,6 +60,12 @@ public final class SubscriptionHost implements StreamHost, AutoCloseable {
 
   /** Creates a host whose subscribers together hold at most {@code memoryBytes}. */
   public SubscriptionHost(KafkaClients kafka, long memoryBytes) {
+    this(kafka, memoryBytes, List::of);
+  }
+
+  SubscriptionHost(
+      KafkaClients kafka, long memoryBytes, Supplier<List<StoredDefinition>> definitions) {
+    this.definitions = definitions;
     this.kafka = kafka;
     this.maxSubscribers = (int) Math.max(MIN_SUBSCRIBERS, memoryBytes / SUBSCRIBER_BYTES);
     this.threads = Threads.pool("subscriber", maxSubscribers, 0);
@@ -61,7 +76,11 @@ public final class SubscriptionHost implements StreamHost, AutoCloseable {
     return context.streamHost(
         SubscriptionHost.class,
         () -> {
-          var host = new SubscriptionHost(context.kafka(), Runtime.getRuntime().maxMemory() / 8);
+          var host =
+              new SubscriptionHost(
+                  context.kafka(),
+                  Runtime.getRuntime().maxMemory() / 8,
+                  () -> definitions(context));
           Gauge.builder("byssus.dispatcher.subscribers", host, SubscriptionHost::subscribers)
               .description(
                   "Open client subscriptions to captured changes or to the results of definitions")
@@ -70,13 +89,20 @@ public final class SubscriptionHost implements StreamHost, AutoCloseable {
         });
   }
 
+  private static List<StoredDefinition> definitions(DispatcherContext context) {
+    return Pages.items(
+        ListStoredDefinitionsRequest.getDefaultInstance(),
+        request -> StoredGenerations.page(context.controlPlane(), request),
+        ListStoredDefinitionsResponse::getDefinitionsList);
+  }
+
   /** The number of open subscriptions. */
   public int subscribers() {
     return open.size();
   }
 
   /**
-   * Streams a definition's topics, which must have the format of change topics.
+   * Streams a view's topics, which must have the format of change topics.
    *
    * @param request its source is the definition's name
    * @param served which generation of the definition serves
@@ -87,11 +113,12 @@ public final class SubscriptionHost implements StreamHost, AutoCloseable {
       StreamObserver<SubscribeResponse> caller,
       ServedGenerations served,
       IntFunction<ChangeTopics> topics) {
-    subscribe(request, caller, served, topics, tables -> List.of());
+    var view = new DefinitionName(TableInput.VIEW, request.getSource());
+    start(view, request, caller, served, topics, tables -> List.of(), Optional.empty());
   }
 
   /**
-   * Streams a definition's topics to a caller who has chosen among its tables.
+   * Streams a change source's topics to a caller who has chosen among its tables.
    *
    * @param warnings what the caller is warned of, given the tables of a generation
    */
@@ -101,7 +128,8 @@ public final class SubscriptionHost implements StreamHost, AutoCloseable {
       ServedGenerations served,
       IntFunction<ChangeTopics> topics,
       Function<Set<TableName>, List<String>> warnings) {
-    start(request, caller, served, topics, warnings, Optional.empty());
+    var source = new DefinitionName(ChangeTopics.SOURCE_KIND, request.getSource());
+    start(source, request, caller, served, topics, warnings, Optional.empty());
   }
 
   /** Streams the table of a definition. The request's source is ignored. */
@@ -115,6 +143,7 @@ public final class SubscriptionHost implements StreamHost, AutoCloseable {
       throw ByssusException.invalid("tables", "must be empty, because " + input + " is one table");
     }
     start(
+        source.definition(),
         request.toBuilder().addTables(input.table().toString()).build(),
         caller,
         name -> source.serving(),
@@ -124,6 +153,7 @@ public final class SubscriptionHost implements StreamHost, AutoCloseable {
   }
 
   private void start(
+      DefinitionName source,
       SubscribeRequest request,
       StreamObserver<SubscribeResponse> caller,
       ServedGenerations served,
@@ -140,8 +170,10 @@ public final class SubscriptionHost implements StreamHost, AutoCloseable {
             warnings,
             derived,
             Clock.systemUTC());
+    // The caller is known only on the handler's thread.
+    var missing = new MissingSource(source, definitions, Caller.current()::may);
     try {
-      threads.execute(() -> run(subscription, subscriber));
+      threads.execute(() -> run(subscription, subscriber, missing));
     } catch (RejectedExecutionException e) {
       throw closed
           ? stopping()
@@ -154,7 +186,7 @@ public final class SubscriptionHost implements StreamHost, AutoCloseable {
     }
   }
 
-  private void run(Subscription subscription, OpenSubscription subscriber) {
+  private void run(Subscription subscription, OpenSubscription subscriber, MissingSource missing) {
     open.add(subscriber);
     try {
       subscription.run();
@@ -164,7 +196,7 @@ public final class SubscriptionHost implements StreamHost, AutoCloseable {
         subscriber.endReason.ifPresent(subscriber::fail);
       }
     } catch (ByssusException e) {
-      subscriber.fail(e);
+      subscriber.fail(missing.explain(e));
     } catch (InterruptedException e) {
       subscriber.fail(stopping());
     } catch (RuntimeException e) {
