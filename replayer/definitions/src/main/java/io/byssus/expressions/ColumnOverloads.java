@@ -91,8 +91,7 @@ final class ColumnOverloads {
         (function, operator) ->
             bind(cel, COLUMN + function, (a, b) -> apply(function, operator, a, b)));
     ORDERINGS.forEach(
-        (function, test) ->
-            bind(cel, COLUMN + function, (a, b) -> test.test(ColumnValues.compare(a, b))));
+        (function, test) -> bind(cel, COLUMN + function, (a, b) -> test.test(compare(a, b))));
     Class<Object> any = Object.class;
     Class<String> text = String.class;
     Class<QuotedNumber> quoted = QuotedNumber.class;
@@ -121,7 +120,7 @@ final class ColumnOverloads {
         CelFunctionBinding.from(CONDITION, any, ColumnValues::asCondition),
         CelFunctionBinding.from(TEXT, any, QuotedNumber::asStored),
         CelFunctionBinding.from(TEXTS, any, ColumnOverloads::asTexts),
-        CelFunctionBinding.from(NUMBER, any, ColumnValues::unquote));
+        CelFunctionBinding.from(NUMBER, any, ColumnOverloads::asNumber));
   }
 
   private static void bind(
@@ -143,6 +142,17 @@ final class ColumnOverloads {
     return a instanceof String text
         && b instanceof Number number
         && ColumnValues.concatenates(text, number);
+  }
+
+  private static double compare(Object a, Object b) {
+    boolean texts =
+        (a instanceof String && QuotedNumber.isInferred(b))
+            || (b instanceof String && QuotedNumber.isInferred(a));
+    return texts ? a.toString().compareTo(b.toString()) : ColumnValues.compare(a, b);
+  }
+
+  private static Object asNumber(Object value) {
+    return QuotedNumber.isInferred(value) ? value.toString() : ColumnValues.unquote(value);
   }
 
   private static double compareUntyped(String a, String b) {

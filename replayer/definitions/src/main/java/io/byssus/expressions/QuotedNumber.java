@@ -17,14 +17,21 @@ public final class QuotedNumber extends Number {
   /** The special values of PostgreSQL's {@code numeric} and floating-point types. */
   private static final Set<String> NOT_FINITE = Set.of("NaN", "Infinity", "-Infinity");
 
+  private enum Origin {
+    COLUMN,
+    OPERATOR,
+    /** A field without a type, whose string may also be meant as text. */
+    UNTYPED_FIELD
+  }
+
   private final String text;
   private final boolean integer;
-  private final boolean computed;
+  private final Origin origin;
 
-  private QuotedNumber(String text, boolean integer, boolean computed) {
+  private QuotedNumber(String text, boolean integer, Origin origin) {
     this.text = text;
     this.integer = integer;
-    this.computed = computed;
+    this.origin = origin;
   }
 
   /**
@@ -33,9 +40,26 @@ public final class QuotedNumber extends Number {
    * @param integer whether a text without a decimal point is an integer rather than a decimal
    */
   public static Object parse(String text, boolean integer) {
-    return DECIMAL.matcher(text).matches() || NOT_FINITE.contains(text)
-        ? new QuotedNumber(text, integer && text.indexOf('.') < 0, false)
+    return isNumber(text)
+        ? new QuotedNumber(text, integer && text.indexOf('.') < 0, Origin.COLUMN)
         : text;
+  }
+
+  /**
+   * Returns the string of a field without a type as a decimal, or unchanged if it has another form.
+   * Unlike a column's number, the result is text beside a string, as a key and as a timestamp.
+   */
+  public static Object infer(String text) {
+    return isNumber(text) ? new QuotedNumber(text, false, Origin.UNTYPED_FIELD) : text;
+  }
+
+  private static boolean isNumber(String text) {
+    return DECIMAL.matcher(text).matches() || NOT_FINITE.contains(text);
+  }
+
+  /** Whether a value is a number that {@link #infer} has returned. */
+  static boolean isInferred(Object value) {
+    return value instanceof QuotedNumber number && number.origin == Origin.UNTYPED_FIELD;
   }
 
   /**
@@ -47,14 +71,14 @@ public final class QuotedNumber extends Number {
   }
 
   static QuotedNumber computed(BigDecimal value) {
-    return new QuotedNumber(value.toPlainString(), false, true);
+    return new QuotedNumber(value.toPlainString(), false, Origin.OPERATOR);
   }
 
   /** Quotes NaN and the infinities, which JSON numbers cannot represent. */
   static Number computed(double value) {
     return Double.isFinite(value)
         ? (Number) value
-        : new QuotedNumber(Double.toString(value), false, true);
+        : new QuotedNumber(Double.toString(value), false, Origin.OPERATOR);
   }
 
   /** Whether a value is a quoted NaN or infinity. */
@@ -64,7 +88,7 @@ public final class QuotedNumber extends Number {
 
   /** Whether it is the result of an operator. */
   boolean isComputed() {
-    return computed;
+    return origin == Origin.OPERATOR;
   }
 
   /**

@@ -7,7 +7,6 @@ import io.byssus.expressions.JsonValues;
 import io.byssus.expressions.MissingRow;
 import io.byssus.expressions.QuotedNumber;
 import io.byssus.views.spec.RowExpression;
-import io.byssus.views.spec.RowExpression.Numbers;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -33,10 +32,10 @@ public final class DocumentTemplate {
    *
    * @param document as the definition has it; empty: the row with all that is joined
    * @param function makes documents in place of it
-   * @param numbers see {@link ViewLayout#numbersIn}
+   * @param numbers see {@link ViewLayout#hasNumbers}
    */
   public DocumentTemplate(
-      Map<String, Object> document, Optional<DocumentFunction> function, Numbers numbers) {
+      Map<String, Object> document, Optional<DocumentFunction> function, boolean numbers) {
     this.function = function;
     this.compiled =
         document.isEmpty()

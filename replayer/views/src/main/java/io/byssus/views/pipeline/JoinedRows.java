@@ -107,7 +107,7 @@ final class JoinedRows {
             .map(json -> JsonValues.readObject(json.toByteArray()))
             .orElse(null);
     if (row != null) {
-      plan.numbers(id.table()).parse(row);
+      plan.parseNumbers(id.table(), row);
     }
     if (row != null
         && hasWeights.computeIfAbsent(id.table(), table -> !plan.weighted(table).isEmpty())) {

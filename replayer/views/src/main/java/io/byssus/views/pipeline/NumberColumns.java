@@ -2,6 +2,7 @@ package io.byssus.views.pipeline;
 
 import io.byssus.expressions.FloatOperand;
 import io.byssus.expressions.QuotedNumber;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -31,6 +32,21 @@ public record NumberColumns(Set<String> integers, Set<String> decimals, Set<Stri
         parse(row, column, false);
       }
     }
+  }
+
+  /** Turns the strings of a row without column types into numbers by their form, at any depth. */
+  static void infer(Map<String, Object> row) {
+    row.replaceAll((field, value) -> inferred(value));
+  }
+
+  @SuppressWarnings("unchecked") // The types that JsonValues reads.
+  private static Object inferred(Object value) {
+    if (value instanceof Map<?, ?> fields) {
+      infer((Map<String, Object>) fields);
+    } else if (value instanceof List<?> items) {
+      ((List<Object>) items).replaceAll(NumberColumns::inferred);
+    }
+    return value instanceof String text ? QuotedNumber.infer(text) : value;
   }
 
   private static void parse(Map<String, Object> row, String column, boolean integer) {

@@ -3,7 +3,6 @@ package io.byssus.views.pipeline;
 import io.byssus.expressions.CelExpression;
 import io.byssus.expressions.CostLimitException;
 import io.byssus.views.spec.RowExpression;
-import io.byssus.views.spec.RowExpression.Numbers;
 import java.util.Map;
 import java.util.function.Consumer;
 
@@ -15,10 +14,10 @@ final class RowFilter {
   /**
    * Compiles a filter.
    *
-   * @param numbers see {@link ViewLayout#numbersIn}
+   * @param numbers see {@link ViewLayout#hasNumbers}
    * @param failures receives the reason of each failure
    */
-  RowFilter(String text, Numbers numbers, Consumer<String> failures) {
+  RowFilter(String text, boolean numbers, Consumer<String> failures) {
     this.condition = RowExpression.of(text, numbers, true);
     this.failures = failures;
   }

@@ -1,7 +1,6 @@
 package io.byssus.views.pipeline;
 
 import io.byssus.expressions.JsonValues;
-import io.byssus.views.spec.RowExpression.Numbers;
 import io.byssus.views.spec.ViewSpec;
 import io.byssus.views.spec.ViewTable;
 import java.util.HashMap;
@@ -44,14 +43,6 @@ public record ViewLayout(
   /** Whether expressions compute with {@code BIGINT} and {@code DECIMAL} values. */
   public boolean hasNumbers() {
     return !numbers.isEmpty();
-  }
-
-  /** How the expressions over a table's rows recognize numbers. */
-  public Numbers numbersIn(ViewTable table) {
-    if (!hasNumbers()) {
-      return Numbers.NONE;
-    }
-    return table.isDerived() ? Numbers.UNTYPED : Numbers.TYPED;
   }
 
   /** The numeric columns of a table. */

@@ -48,7 +48,7 @@ public final class ViewPlan {
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
-            filter(spec.root(), spec.where(), "documents are omitted because the view's"));
+            filter(spec.where(), "documents are omitted because the view's"));
     nodes.add(root);
     Iterator<JoinKey> keys = layout.joins().iterator();
     spec.joins().forEach(join -> add(root, join, keys));
@@ -82,12 +82,12 @@ public final class ViewPlan {
             Optional.of(above),
             Optional.of(link),
             Optional.of(join),
-            filter(join.table(), where, "joined rows are omitted because the join's"));
+            filter(where, "joined rows are omitted because the join's"));
     nodes.add(node);
     return node;
   }
 
-  private Optional<RowFilter> filter(ViewTable table, String where, String consequence) {
+  private Optional<RowFilter> filter(String where, String consequence) {
     Consumer<String> failures =
         reason -> {
           filterProblem = consequence + " 'where' filter failed on them: " + reason;
@@ -95,7 +95,7 @@ public final class ViewPlan {
         };
     return where.equals(JoinNode.ALL)
         ? Optional.empty()
-        : Optional.of(new RowFilter(where, layout.numbersIn(table), failures));
+        : Optional.of(new RowFilter(where, layout.hasNumbers(), failures));
   }
 
   private int table(ViewTable table) {
@@ -127,8 +127,13 @@ public final class ViewPlan {
     return layout;
   }
 
-  NumberColumns numbers(int table) {
-    return layout.numbers(tables.get(table));
+  /** Marks the numbers in a row. The results of definitions have no column types. */
+  void parseNumbers(int table, Map<String, Object> row) {
+    if (layout.hasNumbers() && tables.get(table).isDerived()) {
+      NumberColumns.infer(row);
+    } else {
+      layout.numbers(tables.get(table)).parse(row);
+    }
   }
 
   /** The columns of a table that are joined by their weights. */

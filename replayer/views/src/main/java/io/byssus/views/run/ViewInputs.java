@@ -68,7 +68,7 @@ record ViewInputs(ViewNames names, ViewSpec spec, ViewPlan plan, List<ViewSource
   DocumentTemplate template(ReplayerContext context) {
     var plugins = new PluginClasses<>(context.plugins(), DocumentFunction.class);
     return new DocumentTemplate(
-        spec.document(), spec.function().map(plugins::make), plan.layout().numbersIn(spec.root()));
+        spec.document(), spec.function().map(plugins::make), plan.layout().hasNumbers());
   }
 
   int partitions() {

@@ -13,16 +13,6 @@ public final class RowExpression {
 
   private static final List<String> VARIABLES = List.of(ROW);
 
-  /** How an expression recognizes {@code BIGINT} and {@code DECIMAL} values, which are strings. */
-  public enum Numbers {
-    /** They remain strings, as in generations that were begun before format 4. */
-    NONE,
-    /** By the types of their columns. */
-    TYPED,
-    /** By their form, because the results of a definition have no types. */
-    UNTYPED
-  }
-
   private RowExpression() {}
 
   /** Compiles an expression that was checked before. */
@@ -33,14 +23,11 @@ public final class RowExpression {
   /**
    * Compiles an expression for a generation.
    *
+   * @param numbers whether the generation computes with {@code BIGINT} and {@code DECIMAL} values
    * @param condition whether the expression is a filter
    */
-  public static CelExpression of(String text, Numbers numbers, boolean condition) {
-    return switch (numbers) {
-      case NONE -> of(text);
-      case TYPED -> of(text).overColumns(condition);
-      case UNTYPED -> of(text).overUntypedColumns(condition);
-    };
+  public static CelExpression of(String text, boolean numbers, boolean condition) {
+    return numbers ? of(text).overColumns(condition) : of(text);
   }
 
   /** What such an expression computes with. */

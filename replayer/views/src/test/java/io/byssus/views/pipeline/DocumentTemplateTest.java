@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.byssus.client.views.DocumentFunction;
 import io.byssus.expressions.JsonValues;
 import io.byssus.expressions.MissingRow;
-import io.byssus.views.spec.RowExpression.Numbers;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -125,7 +124,7 @@ class DocumentTemplateTest {
 
   private static DocumentTemplate template(
       Map<String, Object> document, Optional<DocumentFunction> function) {
-    return new DocumentTemplate(document, function, Numbers.TYPED);
+    return new DocumentTemplate(document, function, true);
   }
 
   private static Map<String, Object> small() {

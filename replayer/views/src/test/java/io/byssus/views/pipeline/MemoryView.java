@@ -9,7 +9,6 @@ import io.byssus.views.pipeline.RowIndexer.Changes;
 import io.byssus.views.pipeline.RowStore.Referring;
 import io.byssus.views.pipeline.RowStore.RowWrite;
 import io.byssus.views.pipeline.RowStore.StoredRow;
-import io.byssus.views.spec.RowExpression.Numbers;
 import io.byssus.views.spec.ViewSpec;
 import io.byssus.views.spec.ViewTable;
 import java.nio.charset.StandardCharsets;
@@ -75,7 +74,7 @@ final class MemoryView implements RowStore {
 
   DocumentBuilder builder() {
     return new DocumentBuilder(
-        plan, this, new DocumentTemplate(spec.document(), Optional.empty(), Numbers.NONE));
+        plan, this, new DocumentTemplate(spec.document(), Optional.empty(), false));
   }
 
   String document(long id) {

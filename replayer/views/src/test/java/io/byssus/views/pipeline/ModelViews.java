@@ -1,6 +1,5 @@
 package io.byssus.views.pipeline;
 
-import io.byssus.views.spec.RowExpression.Numbers;
 import io.byssus.views.spec.ViewJoin;
 import io.byssus.views.spec.ViewSpec;
 import io.byssus.views.spec.ViewTable;
@@ -76,7 +75,7 @@ final class ModelViews {
       this(
           spec,
           new ViewPlan(spec, layout(spec)),
-          new DocumentTemplate(spec.document(), Optional.empty(), Numbers.NONE));
+          new DocumentTemplate(spec.document(), Optional.empty(), false));
     }
   }
 

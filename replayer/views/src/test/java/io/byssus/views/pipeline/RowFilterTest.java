@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.byssus.expressions.JsonValues;
-import io.byssus.views.spec.RowExpression.Numbers;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -49,7 +48,7 @@ class RowFilterTest {
           1; sum([row.none, row.text]) > 7
           """)
   void aFailureIsReportedUnlessItsOperandIsNull(int reported, String where) {
-    for (Numbers numbers : Numbers.values()) {
+    for (boolean numbers : List.of(false, true)) {
       List<String> failures = new ArrayList<>();
       var filter = new RowFilter(where, numbers, failures::add);
       assertFalse(filter.holds(JsonValues.readObject(ROW.getBytes(UTF_8))));

@@ -63,8 +63,7 @@ final class LocalView implements AutoCloseable {
     ViewLayout layout = ViewCatalog.read(spec, databases).layout(yaml, format);
     plan = new ViewPlan(spec, ViewLayout.fromJson(layout.toJson()));
     pages = new PageFollower(plan, store, this::take, PAGE_SIZE);
-    template =
-        new DocumentTemplate(spec.document(), Optional.empty(), layout.numbersIn(spec.root()));
+    template = new DocumentTemplate(spec.document(), Optional.empty(), layout.hasNumbers());
     builder = new DocumentBuilder(plan, store, template);
     weights = new SourceWeights(databases);
     var indexer = new RowIndexer(plan, store, this::take, PAGE_SIZE);

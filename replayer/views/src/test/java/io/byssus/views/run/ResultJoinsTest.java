@@ -124,6 +124,38 @@ final class ResultJoinsTest {
   }
 
   @Test
+  void joinedResultsHaveDecimalsWhileTheStringsOfACapturedTableRemainText() throws IOException {
+    String spec =
+        "from: shop, table: namespace.shop, joins: [{name: bill, one: View/bills, by: id},"
+            + " {many: Signal/fees}], document: {numbers: [row.bill.paid < row.bill.total,"
+            + " row.bill.paid == row.bill.last.paid, row.bill.paid + row.bill.total,"
+            + " 'row.fees.filter(f, f.net < row.bill.total).size()',"
+            + " 'row.bill.parts[0] > row.bill.parts[1]'],"
+            + " texts: [row.area + row.phone, row.area < row.phone, row.area + row.bill.paid,"
+            + " row.bill.paid < row.bill.note, row.bill.total < row.area,"
+            + " 'row.bill.names[row.bill.paid]', string(row.bill.paid) + row.bill.total],"
+            + " copy: row.bill.last}";
+    try (LocalView view = view(spec)) {
+      view.write(
+          "namespace.shop",
+          List.of(row("{'_partition_key':'1','id':1,'area':'9','phone':'10'}", "1")));
+      view.write(
+          "View/bills",
+          List.of(
+              row(
+                  "{'paid':'9.00','total':'10.00','note':'open','last':{'paid':'9.0'},"
+                      + "'parts':['11','2'],'names':{'9.00':'nine'}}",
+                  "1")));
+      view.write(
+          "Signal/fees", List.of(row("{'net':'9'}", "1", "t1"), row("{'net':'2'}", "1", "t2")));
+      assertEquals(
+          "{'numbers':[true,true,'19.00',2,true],"
+              + "'texts':['910',false,'99.00',true,true,'nine','9.0010.00'],'copy':{'paid':'9.0'}}",
+          document(view, "1"));
+    }
+  }
+
+  @Test
   void aResultThatIsTooLargeIsReplacedByAMarkerWithItsKey() throws IOException {
     try (LocalView view = view("from: View/users, joins: [{many: View/pages}]")) {
       view.write("View/users", List.of(row("{}", "ada")));
