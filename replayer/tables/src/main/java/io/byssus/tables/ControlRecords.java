@@ -19,6 +19,12 @@ public final class ControlRecords {
    */
   public static final String FIELD = "byssus";
 
+  /**
+   * A field of a snapshot's rows and of its end. If two snapshots have the same value, they encode
+   * equal rows alike. Earlier releases do not write it, and skip it when they read.
+   */
+  public static final String SCHEMA_DIGEST = "schema_digest";
+
   static final String END_OF_SNAPSHOT = "end-of-snapshot";
   static final String TRUNCATED = "truncated";
   static final String WATERMARK = "watermark";
@@ -51,7 +57,12 @@ public final class ControlRecords {
 
   /** The value of {@link TableRecord.EndOfSnapshot}. */
   public static byte[] endOfSnapshot(long begin, List<String> partitionKeys) {
-    return json(END_OF_SNAPSHOT, begin, partitionKeys);
+    return endOfSnapshot(begin, partitionKeys, "");
+  }
+
+  /** The same with a {@link #SCHEMA_DIGEST}, unless that is empty. */
+  public static byte[] endOfSnapshot(long begin, List<String> partitionKeys, String schemaDigest) {
+    return json(END_OF_SNAPSHOT, begin, partitionKeys, SCHEMA_DIGEST, schemaDigest);
   }
 
   /** Key and value alike of {@link TableRecord.Truncated}. */
@@ -66,15 +77,15 @@ public final class ControlRecords {
 
   /** The value of {@link TableRecord.Watermark}. */
   public static byte[] watermark(String text) {
-    return json(WATERMARK, -1, List.of(), text);
+    return json(WATERMARK, -1, List.of(), TEXT, text);
   }
 
   private static byte[] json(String what, long begin, List<String> partitionKeys) {
-    return json(what, begin, partitionKeys, "");
+    return json(what, begin, partitionKeys, TEXT, "");
   }
 
   private static byte[] json(
-      String what, long begin, List<String> partitionKeys, String watermark) {
+      String what, long begin, List<String> partitionKeys, String field, String value) {
     var text = new StringWriter();
     try (JsonGenerator json = JSON.createGenerator(text)) {
       json.writeStartObject();
@@ -89,8 +100,8 @@ public final class ControlRecords {
         }
         json.writeEndArray();
       }
-      if (!watermark.isEmpty()) {
-        json.writeStringField(TEXT, watermark);
+      if (!value.isEmpty()) {
+        json.writeStringField(field, value);
       }
       json.writeEndObject();
     } catch (IOException e) {

@@ -1,6 +1,7 @@
 package io.byssus.changes.binlog;
 
 import com.google.common.hash.Hashing;
+import io.byssus.changes.columns.Widening;
 import io.byssus.changes.database.ChunkedCopy;
 import io.byssus.changes.database.CopyRequest;
 import io.byssus.changes.database.DatabaseException;
@@ -248,6 +249,13 @@ final class BinlogTableCopy extends ChunkedCopy {
   @Override
   public boolean hasKey() {
     return schema.keySchema() != null;
+  }
+
+  @Override
+  public String schema() {
+    return table.primaryKeyColumnNames()
+        + " "
+        + columns.stream().map(c -> c + " " + Widening.form(table.columnWithName(c))).toList();
   }
 
   @Override

@@ -47,6 +47,17 @@ public final class Widening {
         };
   }
 
+  /** Describes how a column's values are written. A conversion that keeps the values keeps it. */
+  public static String form(Column column) {
+    MySqlType type = ColumnTypes.of(column);
+    return switch (type) {
+      case TINYINT, SMALLINT, MEDIUMINT, INT -> MySqlType.INT.name();
+      case BIGINT, TEXT, BLOB, ENUM, SET -> type.name();
+      case DECIMAL -> type.name() + " " + column.scale().orElse(0);
+      default -> type.name() + " " + column.length() + " " + column.scale().orElse(0);
+    };
+  }
+
   private static boolean sameSign(Column from, Column to) {
     return from.typeName().contains("UNSIGNED") == to.typeName().contains("UNSIGNED");
   }

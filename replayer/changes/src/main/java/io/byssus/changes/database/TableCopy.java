@@ -13,6 +13,13 @@ public interface TableCopy extends AutoCloseable {
   /** Whether the table has a key. Rows of a table without one are not read. */
   boolean hasKey();
 
+  /**
+   * Describes the key and the captured columns, as far as they determine the JSON of a row. DDL
+   * that needs no snapshot should keep it, because the changes that a snapshot finds are reported
+   * only if it equals that of the previous one.
+   */
+  String schema();
+
   /** Reads the next chunk, unless rows are waiting or the stream reads the chunks itself. */
   default void read() throws DatabaseException {}
 

@@ -189,6 +189,11 @@ final class TableScan implements TableCopy {
   }
 
   @Override
+  public String schema() {
+    return format.keyNames().toString();
+  }
+
+  @Override
   public boolean isReached(int taken) {
     return true;
   }

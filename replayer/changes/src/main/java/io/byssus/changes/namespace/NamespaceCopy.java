@@ -196,6 +196,12 @@ final class NamespaceCopy implements TableCopy {
     return true;
   }
 
+  /** All namespaces have the same key columns, and no others are declared. */
+  @Override
+  public String schema() {
+    return "";
+  }
+
   @Override
   public boolean isStreamed() {
     return true;

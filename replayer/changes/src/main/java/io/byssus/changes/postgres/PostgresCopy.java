@@ -25,6 +25,16 @@ final class PostgresCopy extends ChunkedCopy {
       WHERE attrelid = ?::oid AND attname = ANY (?)
       """;
 
+  /** The length of a varchar and the precision of a numeric do not affect a value's text. */
+  private static final String COLUMNS =
+      """
+      SELECT string_agg(attname || ' ' || CASE atttypid
+          WHEN 'varchar'::regtype THEN 'text'
+          WHEN 'numeric'::regtype THEN 'numeric ' || ((atttypmod - 4) & 2047)
+          ELSE format_type(atttypid, atttypmod) END, ', ' ORDER BY attnum)
+      FROM pg_attribute WHERE attrelid = ?::oid AND attname = ANY (?)
+      """;
+
   private final WalFollower stream;
   private final Catalog catalog;
   private final TableDefinition table;
@@ -33,6 +43,7 @@ final class PostgresCopy extends ChunkedCopy {
   private final boolean whole;
   private String condition = TableQuery.ALL;
   private Session session;
+  private String schema;
 
   PostgresCopy(CopyRequest request, WalFollower stream, Catalog catalog, TableDefinition table) {
     super(request);
@@ -49,6 +60,9 @@ final class PostgresCopy extends ChunkedCopy {
     if (!whole) {
       condition = query.hasKey(query.valid(session(), firstKeys.stream().map(List::of).toList()));
     }
+    String[] captured =
+        query.columns().stream().map(TableDefinition.Column::name).toArray(String[]::new);
+    schema = table.keyNames() + " " + session().text(COLUMNS, table.oid(), captured);
     if (!catalog.isNow(session(), table, table::hasVersionOf)) {
       throw notReady();
     }
@@ -147,6 +161,11 @@ final class PostgresCopy extends ChunkedCopy {
   @Override
   public boolean hasKey() {
     return true;
+  }
+
+  @Override
+  public String schema() {
+    return schema;
   }
 
   @Override

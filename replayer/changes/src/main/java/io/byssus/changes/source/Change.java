@@ -5,9 +5,11 @@ import io.byssus.changes.database.Row;
 import io.byssus.changes.database.RowChange;
 import io.byssus.changes.database.RowJson;
 import io.byssus.model.Limits;
+import io.byssus.tables.ControlRecords;
 import io.byssus.tables.TableName;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.function.Supplier;
 
 /**
  * The value of a record in a table's topic.
@@ -24,8 +26,17 @@ record Change(String op, byte[] before, Row row, Source source, long millis) {
    * Where in the database a change comes from.
    *
    * @param millis when the change was made, according to the database
+   * @param schemaDigest that of the snapshot that read the row; empty for a change from the log
    */
-  record Source(TableName table, LogPosition position, long millis, boolean snapshot) {
+  record Source(TableName table, LogPosition position, long millis, String schemaDigest) {
+    Source(TableName table, LogPosition position, long millis) {
+      this(table, position, millis, "");
+    }
+
+    boolean snapshot() {
+      return !schemaDigest.isEmpty();
+    }
+
     private byte[] json() {
       return RowJson.object(
           json -> {
@@ -33,12 +44,12 @@ record Change(String op, byte[] before, Row row, Source source, long millis) {
             json.writeStringField("table", table.table());
             position.write(json);
             json.writeNumberField("ts_ms", millis);
-            json.writeBooleanField("snapshot", snapshot);
+            json.writeBooleanField("snapshot", snapshot());
           });
     }
   }
 
-  static Change of(RowChange change, long millis) {
+  static Change of(RowChange change, long millis, Supplier<String> schemaDigest) {
     String op =
         switch (change.op()) {
           case CREATE -> "c";
@@ -46,8 +57,8 @@ record Change(String op, byte[] before, Row row, Source source, long millis) {
           case DELETE -> "d";
           case READ -> "r";
         };
-    boolean snapshot = change.op() == RowChange.Op.READ;
-    var source = new Source(change.table(), change.position(), change.millis(), snapshot);
+    String digest = change.op() == RowChange.Op.READ ? schemaDigest.get() : "";
+    var source = new Source(change.table(), change.position(), change.millis(), digest);
     return new Change(op, change.before(), change.row(), source, millis);
   }
 
@@ -57,13 +68,17 @@ record Change(String op, byte[] before, Row row, Source source, long millis) {
     byte[] after = row.columns() == null ? NULL : row.columns();
     byte[] origin = source.json();
     boolean tooLarge = after.length > Limits.MAX_VALUE_BYTES;
-    var json = new ByteArrayOutputStream(old.length + after.length + origin.length + 100);
+    var json = new ByteArrayOutputStream(old.length + after.length + origin.length + 120);
     json.writeBytes(utf8("{\"op\":\"" + op + "\",\"before\":"));
     json.writeBytes(old);
     json.writeBytes(utf8(",\"after\":"));
     json.writeBytes(tooLarge ? NULL : after);
     if (tooLarge) {
       json.writeBytes(utf8(",\"too_large\":" + after.length));
+    }
+    if (source.snapshot()) {
+      json.writeBytes(
+          utf8(",\"" + ControlRecords.SCHEMA_DIGEST + "\":\"" + source.schemaDigest + "\""));
     }
     json.writeBytes(utf8(",\"source\":"));
     json.writeBytes(origin);

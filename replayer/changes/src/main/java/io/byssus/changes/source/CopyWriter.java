@@ -1,5 +1,8 @@
 package io.byssus.changes.source;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.common.hash.Hashing;
 import io.byssus.changes.database.DatabaseException;
 import io.byssus.changes.database.Row;
 import io.byssus.changes.database.TableCopy;
@@ -34,6 +37,7 @@ final class CopyWriter implements AutoCloseable {
   private final TableCopy copy;
   private final TopicRecords out;
   private final Cascade cascade;
+  private final String schemaDigest;
 
   /** The keys whose last record is current, so that the copy must neither write nor delete them. */
   private final ChangedKeys current = new ChangedKeys();
@@ -51,6 +55,12 @@ final class CopyWriter implements AutoCloseable {
     this.copy = copy;
     this.out = out;
     this.cascade = cascade;
+    schemaDigest = Hashing.sha256().hashString(copy.schema(), UTF_8).toString().substring(0, 16);
+  }
+
+  /** The digest of {@link TableCopy#schema}. */
+  String schemaDigest() {
+    return schemaDigest;
   }
 
   /** Records a change from the stream. */
@@ -72,7 +82,7 @@ final class CopyWriter implements AutoCloseable {
    */
   boolean write(long millis, Position position, List<SourceRecord> records)
       throws DatabaseException, IOException {
-    var source = new Change.Source(table, copy.position(), millis, true);
+    var source = new Change.Source(table, copy.position(), millis, schemaDigest);
     int bytes = 0;
     while (bytes < MAX_BYTES && copy.isNextReady()) {
       Row row = copy.next();
@@ -98,7 +108,7 @@ final class CopyWriter implements AutoCloseable {
         return false;
       }
     }
-    var source = new Change.Source(table, copy.position(), millis, false);
+    var source = new Change.Source(table, copy.position(), millis);
     try {
       for (int i = 0; i < MAX_COMPARED_ROWS && published.hasNext(); i++) {
         Row row = published.next();

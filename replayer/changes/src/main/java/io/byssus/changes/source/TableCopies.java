@@ -170,6 +170,11 @@ final class TableCopies implements AutoCloseable {
     due.discard(table);
   }
 
+  /** The digest of the open copy's schema. */
+  String schemaDigest() {
+    return writer.schemaDigest();
+  }
+
   private boolean isCopying(TableName table) {
     return copy != null && table.equals(current.table());
   }
@@ -301,7 +306,8 @@ final class TableCopies implements AutoCloseable {
       if (current.isWatermark()) {
         out.watermark(current.table(), request.watermark(), position, records);
       } else {
-        out.endOfSnapshot(current.table(), begin, request.partitionKeys(), position, records);
+        out.endOfSnapshot(
+            current.table(), begin, request.partitionKeys(), schemaDigest(), position, records);
       }
       TopicRecords.commit(done(), records);
     }

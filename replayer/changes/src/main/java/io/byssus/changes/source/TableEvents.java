@@ -67,7 +67,7 @@ final class TableEvents {
   void change(RowChange change, Position position, List<SourceRecord> records) {
     copies.passed(change.position());
     if (!status.isLeftOut(change.table())) {
-      add(Change.of(change, clock.millis()), position, records);
+      add(Change.of(change, clock.millis(), copies::schemaDigest), position, records);
     }
   }
 
@@ -89,7 +89,7 @@ final class TableEvents {
               value.getString("op"),
               format.columns(value.getStruct("before")),
               format.row(key, value.getStruct("after")),
-              new Change.Source(table, logged, source.getInt64("ts_ms"), false),
+              new Change.Source(table, logged, source.getInt64("ts_ms")),
               value.getInt64("ts_ms")),
           position,
           records);

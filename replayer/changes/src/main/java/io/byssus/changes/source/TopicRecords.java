@@ -72,7 +72,7 @@ final class TopicRecords {
     if (topics.tables().contains(table)) {
       truncated(table, position, records);
       var begin = Collections.nCopies(topics.partitions(), 0L);
-      endOfSnapshot(table, begin, List.of(), position, records);
+      endOfSnapshot(table, begin, List.of(), "", position, records);
       topics.forget(table);
     }
   }
@@ -90,18 +90,20 @@ final class TopicRecords {
    * Adds to every partition that a snapshot has ended.
    *
    * @param begin where each partition ended when it began
+   * @param schemaDigest empty if the table is gone
    */
   void endOfSnapshot(
       TableName table,
       List<Long> begin,
       List<String> partitionKeys,
+      String schemaDigest,
       Position position,
       List<SourceRecord> records) {
     records.addAll(
         everywhere(
             table,
             ControlRecords.endOfSnapshotKey(partitionKeys),
-            p -> ControlRecords.endOfSnapshot(begin.get(p), partitionKeys),
+            p -> ControlRecords.endOfSnapshot(begin.get(p), partitionKeys, schemaDigest),
             position));
   }
 

@@ -3,13 +3,17 @@ package io.byssus.changes.postgres;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.byssus.changes.source.Capture;
 import io.byssus.databases.PostgresProcess;
 import io.byssus.ports.FreePorts;
 import io.byssus.tables.ChangeSourceSpec;
+import io.byssus.tables.SnapshotRequest;
+import io.byssus.tables.TableName;
 import io.byssus.testkit.Program;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -134,6 +138,14 @@ class PostgresSchemaTest {
       assertEquals(id, mirrors.changes("kept.t").stream().filter(c -> c.startsWith("c")).count());
       assertEquals(1, mirrors.snapshots("kept.t"));
       mirrors.assertVerified("kept.t");
+
+      var table = TableName.parse("kept.t");
+      mirrors.capture.request(new SnapshotRequest(Optional.of(table), List.of()));
+      mirrors.untilEquals(2L, () -> mirrors.snapshots("kept.t"));
+      assertEquals(1, Capture.schemas(mirrors.records, table));
+      server.execute("ALTER TABLE kept.t ALTER n TYPE numeric(20, 2)");
+      mirrors.untilEquals(3L, () -> mirrors.snapshots("kept.t"));
+      assertEquals(2, Capture.schemas(mirrors.records, table));
     }
   }
 

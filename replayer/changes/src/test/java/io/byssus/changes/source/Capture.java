@@ -25,6 +25,7 @@ import java.util.SortedMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -121,6 +122,19 @@ public final class Capture implements AutoCloseable {
             Map.of("bootstrap.servers", kafka, "max.request.size", TableTopics.MOST_RECORD_BYTES),
             new ByteArraySerializer(),
             new ByteArraySerializer());
+  }
+
+  /**
+   * Counts the different schema digests in a table's snapshots, whose records must all have one.
+   */
+  public static long schemas(List<Written> records, TableName table) {
+    Pattern digest = Pattern.compile("\"schema_digest\":\"\\p{XDigit}{16}\"");
+    return records.stream()
+        .filter(r -> r.table().equals(table) && r.value() != null)
+        .filter(r -> r.isEnd() || r.value().startsWith("{\"op\":\"r\""))
+        .map(r -> digest.matcher(r.value()).results().findFirst().orElseThrow().group())
+        .distinct()
+        .count();
   }
 
   /** The configuration of the next task; may be changed. */

@@ -268,7 +268,7 @@ final class CopyModel {
     private void translate(ModelDatabase.Event event, List<SourceRecord> records) {
       out.position(position(), records);
       if (event.row() != null) {
-        var source = new Change.Source(TABLE, new ModelDatabase.Position(streamed), 0, false);
+        var source = new Change.Source(TABLE, new ModelDatabase.Position(streamed), 0);
         String op = event.row().columns() == null ? "d" : "u";
         out.row(new Change(op, null, event.row(), source, 0), position(), records);
         if (!omitted.contains(CopyRule.CHANGED_KEYS)) {

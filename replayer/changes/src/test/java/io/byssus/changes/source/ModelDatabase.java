@@ -137,6 +137,11 @@ final class ModelDatabase {
     }
 
     @Override
+    public String schema() {
+      return "";
+    }
+
+    @Override
     protected String order() {
       maybeWrite(6);
       return descending && !omitted.contains(CopyRule.ORDER_CHECKED) ? "down" : "up";

@@ -152,6 +152,11 @@ final class Scenario implements AutoCloseable {
         .count();
   }
 
+  /** The number of different schema digests in the table's snapshot rows and ends. */
+  long schemas(String table) {
+    return Capture.schemas(written, new TableName(name, table));
+  }
+
   Set<String> mirror(String table) throws IOException {
     Set<String> rows = new TreeSet<>();
     for (String json : Mirror.byKey(new TableName(name, table), written).values()) {

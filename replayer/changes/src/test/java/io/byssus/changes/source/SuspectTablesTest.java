@@ -125,6 +125,7 @@ class SuspectTablesTest {
             "c{\"id\":\"2\",\"t\":\"ü\",\"v\":\"\"}",
             "c{\"id\":\"3\",\"t\":null,\"v\":\"x\"}"),
         db.changes("made"));
+    assertEquals(List.of(2L, 2L), List.of(db.schemas("größe"), db.schemas("rekeyed")));
     assertEquals(DatabaseCheck.NO_KEY, db.error("keyless"));
     assertEquals("", db.error("keyed") + db.error("s"));
     assertEquals(1, db.rowsRead("bystander"));
@@ -190,6 +191,7 @@ class SuspectTablesTest {
       db.execute("UPDATE user SET name = 'renamed'");
       db.settle();
       assertEquals(4, db.rowsRead("post"), "no referenced column has changed");
+      db.execute("ALTER TABLE user MODIFY name CHAR(20) NOT NULL");
       for (String statement :
           List.of(
               "UPDATE user SET id = 20 WHERE id = 2",
@@ -204,6 +206,7 @@ class SuspectTablesTest {
       db.settle();
       db.assertMirrored();
       assertEquals(1, db.rowsRead("bystander"));
+      assertEquals(List.of(1L, 1L), List.of(db.schemas("user"), db.schemas("post")));
     }
   }
 

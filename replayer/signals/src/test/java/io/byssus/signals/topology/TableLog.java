@@ -13,9 +13,16 @@ final class TableLog {
 
   /** A change as capture writes it; {@code row} is null for a deletion. */
   static TestRecord<byte[], byte[]> change(String op, int id, String row, long timeMs) {
+    return change(op, id, row, timeMs, "");
+  }
+
+  /** The same with the digest of a snapshot's schema. */
+  static TestRecord<byte[], byte[]> change(
+      String op, int id, String row, long timeMs, String schema) {
+    String digest = schema.isEmpty() ? "" : ",\"schema_digest\":\"" + schema + "\"";
     String value =
-        "{\"op\":\"%s\",\"before\":null,\"after\":%s,\"source\":{\"ts_ms\":%d}}"
-            .formatted(op, row, timeMs);
+        "{\"op\":\"%s\",\"before\":null,\"after\":%s%s,\"source\":{\"ts_ms\":%d}}"
+            .formatted(op, row, digest, timeMs);
     // Capture is behind the database.
     return record(key(id), value.getBytes(UTF_8), timeMs + 7);
   }
@@ -27,9 +34,13 @@ final class TableLog {
   }
 
   static TestRecord<byte[], byte[]> endOfSnapshot(long begin, long timeMs) {
+    return endOfSnapshot(begin, timeMs, "");
+  }
+
+  static TestRecord<byte[], byte[]> endOfSnapshot(long begin, long timeMs, String schema) {
     return record(
         ControlRecords.endOfSnapshotKey(List.of()),
-        ControlRecords.endOfSnapshot(begin, List.of()),
+        ControlRecords.endOfSnapshot(begin, List.of(), schema),
         timeMs);
   }
 

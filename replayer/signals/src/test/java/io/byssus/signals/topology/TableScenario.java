@@ -28,8 +28,13 @@ final class TableScenario {
    *
    * @param op that of its envelope, or "tombstone", "end" or "truncated"
    * @param begin of an end-of-snapshot
+   * @param schema the digest in a snapshot's records
    */
-  record Logged(String op, int id, String row, long timeMs, long begin) {}
+  record Logged(String op, int id, String row, long timeMs, long begin, String schema) {
+    Logged(String op, int id, String row, long timeMs, long begin) {
+      this(op, id, row, timeMs, begin, "");
+    }
+  }
 
   final Use use;
   final String kind;
@@ -137,13 +142,14 @@ final class TableScenario {
       change(new ArrayList<>());
     }
     long begin = derived ? 0 : log.size();
+    String schema = derived ? "" : random.nextInt(4) == 0 ? "migrated" : "usual";
     List<Logged> records = new ArrayList<>();
-    rows.forEach((id, row) -> records.add(new Logged("r", id, row, tick(), 0)));
+    rows.forEach((id, row) -> records.add(new Logged("r", id, row, tick(), 0, schema)));
     for (int count = derived ? 0 : random.nextInt(3); count > 0; count--) {
       change(records);
     }
     append(records);
-    log.add(new Logged("end", 0, null, tick(), begin));
+    log.add(new Logged("end", 0, null, tick(), begin, schema));
   }
 
   /** Rows are in different partitions, so only the records of one row keep their order. */
@@ -157,13 +163,13 @@ final class TableScenario {
 
   TestRecord<byte[], byte[]> record(Logged one) {
     return switch (one.op()) {
-      case "end" -> TableLog.endOfSnapshot(one.begin(), one.timeMs());
+      case "end" -> TableLog.endOfSnapshot(one.begin(), one.timeMs(), one.schema());
       case "truncated" -> TableLog.truncated(one.timeMs());
       case "tombstone" -> TableLog.result(one.id(), null, one.timeMs());
       default ->
           derived
               ? TableLog.result(one.id(), one.row(), one.timeMs())
-              : TableLog.change(one.op(), one.id(), one.row(), one.timeMs());
+              : TableLog.change(one.op(), one.id(), one.row(), one.timeMs(), one.schema());
     };
   }
 

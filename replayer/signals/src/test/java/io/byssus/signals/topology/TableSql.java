@@ -19,7 +19,7 @@ record TableSql(SqlResults sql, TableScenario scenario) {
         FROM arrivals WHERE topic = 'Clicks'),
       records AS (
         SELECT n, j->>'op' AS op, (j->>'id')::BIGINT AS id, j->>'row' AS r, (j->>'t')::BIGINT AS t,
-          (j->>'begin')::BIGINT AS first
+          (j->>'begin')::BIGINT AS first, j->>'schema' AS digest
         FROM arrivals WHERE topic = 'table'),
       states AS (
         SELECT n, op, id, r, t FROM records WHERE id > 0
@@ -28,7 +28,7 @@ record TableSql(SqlResults sql, TableScenario scenario) {
         WHERE c.id = 0 AND w.id > 0 GROUP BY c.n, w.id, c.t, c.first HAVING max(w.n) < c.first),
       changes AS (
         SELECT *, lead(t, 1, 1::BIGINT << 60) OVER (PARTITION BY id ORDER BY n) AS ends,
-          CASE WHEN r IS NULL THEN 'delete' WHEN prior IS NULL AND ($DERIVED OR op = 'c')
+          CASE WHEN r IS NULL THEN 'delete' WHEN prior IS NULL AND ($DERIVED OR op <> 'u')
             THEN 'insert' ELSE 'update' END AS change
         FROM (SELECT *, lag(r) OVER (PARTITION BY id ORDER BY n) AS prior FROM states)
         WHERE r IS DISTINCT FROM prior)
@@ -50,7 +50,9 @@ record TableSql(SqlResults sql, TableScenario scenario) {
       """
       , own AS (
         SELECT id, n, id || '/' || n AS name, coalesce(r, prior) AS r, change, t FROM changes
-        WHERE op <> 'r' AND contains('$KINDS', change))
+        WHERE contains('$KINDS', change) AND (op <> 'r' OR n IN (
+          SELECT w.n FROM records w JOIN records e ON e.op = 'end' AND e.n < w.n
+          GROUP BY w.n, w.digest HAVING w.digest = arg_max(e.digest, e.n) AND w.digest <> '')))
       """;
 
   private static final String EVENTS =
@@ -95,8 +97,8 @@ record TableSql(SqlResults sql, TableScenario scenario) {
     List<Arrival> arrivals = new ArrayList<>();
     for (Logged one : scenario.log) {
       String json =
-          "{\"op\":\"%s\",\"id\":%d,\"row\":%s,\"t\":%d,\"begin\":%d}"
-              .formatted(one.op(), one.id(), one.row(), one.timeMs(), one.begin());
+          "{\"op\":\"%s\",\"id\":%d,\"row\":%s,\"t\":%d,\"begin\":%d,\"schema\":\"%s\"}"
+              .formatted(one.op(), one.id(), one.row(), one.timeMs(), one.begin(), one.schema());
       arrivals.add(new Arrival("table", one.timeMs(), json));
     }
     arrivals.addAll(scenario.clicks);

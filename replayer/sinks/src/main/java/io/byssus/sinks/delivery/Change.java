@@ -6,7 +6,7 @@ import com.google.protobuf.ByteString;
  * A record in the output of a generation's tracker.
  *
  * @param key the row's Kafka key, a JSON object
- * @param snapshot whether a snapshot or a first load read the row
+ * @param snapshot whether a first load, or a snapshot after a schema change, read the row
  * @param body a JSON object; empty for a deletion, and the reason if the row cannot be sent
  */
 public record Change(

@@ -3,6 +3,7 @@ package io.byssus.sinks.tracking;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import io.byssus.tables.ControlRecords;
 import java.io.IOException;
 
 /**
@@ -10,16 +11,18 @@ import java.io.IOException;
  *
  * @param snapshot whether a snapshot read the row
  * @param timeMs the commit time in the source, or the record's timestamp if there is none
+ * @param schemaDigest see {@link ControlRecords#SCHEMA_DIGEST}; empty if there is none
  */
-record Envelope(boolean snapshot, long timeMs) {
+record Envelope(boolean snapshot, long timeMs, String schemaDigest) {
   private static final JsonFactory JSON = new JsonFactory();
 
   /** Reads a value that {@code TableRecordReader} has accepted, or a tombstone. */
   static Envelope read(byte[] value, long timestampMs) {
     boolean snapshot = false;
     long timeMs = timestampMs;
+    String schemaDigest = "";
     if (value == null) {
-      return new Envelope(snapshot, timeMs);
+      return new Envelope(snapshot, timeMs, schemaDigest);
     }
     try (JsonParser parser = JSON.createParser(value)) {
       parser.nextToken();
@@ -30,13 +33,15 @@ record Envelope(boolean snapshot, long timeMs) {
           snapshot = "r".equals(parser.getValueAsString());
         } else if (field.equals("source") && token == JsonToken.START_OBJECT) {
           timeMs = commitMs(parser, timeMs);
+        } else if (field.equals(ControlRecords.SCHEMA_DIGEST)) {
+          schemaDigest = parser.getValueAsString("");
         }
         parser.skipChildren();
       }
     } catch (IOException e) {
       throw new IllegalArgumentException("not a valid change record: " + e.getMessage(), e);
     }
-    return new Envelope(snapshot, timeMs);
+    return new Envelope(snapshot, timeMs, schemaDigest);
   }
 
   private static long commitMs(JsonParser source, long fallbackMs) throws IOException {

@@ -38,7 +38,7 @@ public final class MissedDeletions {
   private static final Logger log = LoggerFactory.getLogger(MissedDeletions.class);
 
   /** Kafka does not compact records younger than this. */
-  private static final Duration COMPACTION_LAG = Duration.ofDays(7);
+  static final Duration COMPACTION_LAG = Duration.ofDays(7);
 
   private final KafkaClients kafka;
   private final ChangeTopics topics;

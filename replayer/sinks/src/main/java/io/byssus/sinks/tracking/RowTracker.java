@@ -1,5 +1,7 @@
 package io.byssus.sinks.tracking;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import io.byssus.replayer.streams.Encoder;
@@ -27,7 +29,7 @@ import org.apache.kafka.streams.state.KeyValueStore;
  *
  * <pre>
  * due time (8), key of a row                          a timer
- * NEVER (8), LOADED                                   the first end-of-snapshot was read
+ * NEVER (8), LOADED                                   the schema digest; absent until a snapshot ends
  * NEVER (8), CONTROLS, offset (8)                     a {@link PendingControl}
  * NEVER (8), ROWS, partition key, sort key            a {@link TrackedRow}
  * </pre>
@@ -49,6 +51,9 @@ public final class RowTracker {
   private final Output output;
   private boolean firstLoad;
   private boolean hasControls;
+
+  /** That of the last snapshot of the whole table; empty if a row may have another schema. */
+  private String schemaDigest;
 
   /** A record, or the row in it, cannot be read. The state is unchanged. */
   public static final class UnreadableException extends IllegalArgumentException {
@@ -82,7 +87,9 @@ public final class RowTracker {
     this.timers = new Timers(store);
     this.projection = projection;
     this.output = output;
-    this.firstLoad = derived && store.get(LOADED) == null;
+    byte[] loaded = store.get(LOADED);
+    this.firstLoad = derived && loaded == null;
+    this.schemaDigest = loaded == null ? "" : new String(loaded, UTF_8);
     this.hasControls = firstControl().isPresent();
   }
 
@@ -96,18 +103,15 @@ public final class RowTracker {
   public void apply(byte[] key, byte[] value, long offset, long timestampMs, long nowMs) {
     TableRecord record = reading(() -> TableRecordReader.read(key, value));
     Optional<RowKey> row = rowOf(record);
+    Envelope envelope = reading(() -> Envelope.read(value, timestampMs));
     if (row.isEmpty()) {
-      if (firstLoad
-          && record instanceof TableRecord.EndOfSnapshot end
-          && end.partitionKeys().isEmpty()) {
+      if (record instanceof TableRecord.EndOfSnapshot end && end.partitionKeys().isEmpty()) {
         firstLoad = false;
-        store.put(LOADED, new byte[0]);
+        saveSchemaDigest(envelope.schemaDigest());
       }
       save(new PendingControl(key, value, offset, timestampMs, Keys.FIRST));
       return;
     }
-    Envelope envelope = reading(() -> Envelope.read(value, timestampMs));
-    Cause cause = firstLoad || envelope.snapshot() ? Cause.SNAPSHOT : Cause.CHANGE;
     long expiresMs =
         record instanceof TableRecord.Written written
             ? written.expires().map(Instant::toEpochMilli).orElse(Timers.NEVER)
@@ -119,6 +123,12 @@ public final class RowTracker {
     byte[] at = storeKey(row.get());
     deleteIfDue(at, row.get(), nowMs);
     TrackedRow old = get(at);
+    if (envelope.snapshot()
+        && !schemaDigest.isEmpty()
+        && !schemaDigest.equals(envelope.schemaDigest())) {
+      saveSchemaDigest("");
+    }
+    Cause cause = cause(envelope, old, nowMs - timestampMs);
     if (after.isEmpty()) {
       delete(at, old, expiresMs <= nowMs ? Cause.EXPIRY : cause, envelope.timeMs(), offset, nowMs);
       return;
@@ -142,6 +152,23 @@ public final class RowTracker {
           new TrackedChange(
               now.key(), row.get(), before, after, cause, now.timeMs(), offset, old.timeMs()));
     }
+  }
+
+  /**
+   * A row that differs in a snapshot with the previous one's schema has changed in the database.
+   */
+  private Cause cause(Envelope envelope, TrackedRow old, long ageMs) {
+    if (!envelope.snapshot()) {
+      return firstLoad ? Cause.SNAPSHOT : Cause.CHANGE;
+    }
+    // An unknown row need not be new if compaction may have removed its earlier records.
+    boolean comparable = old.exists() || ageMs < MissedDeletions.COMPACTION_LAG.toMillis();
+    return comparable && !schemaDigest.isEmpty() ? Cause.CHANGE : Cause.SNAPSHOT;
+  }
+
+  private void saveSchemaDigest(String digest) {
+    schemaDigest = digest;
+    store.put(LOADED, digest.getBytes(UTF_8));
   }
 
   /**

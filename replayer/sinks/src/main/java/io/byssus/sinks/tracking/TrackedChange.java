@@ -27,9 +27,9 @@ public record TrackedChange(
     long beforeMs) {
   /** Why an output changed. */
   public enum Cause {
-    /** The row was inserted, updated or deleted. */
+    /** The row was inserted, updated or deleted, according to the log or to a later snapshot. */
     CHANGE,
-    /** A snapshot read the row, or it belongs to the first load of a derived table. */
+    /** The row belongs to a first load, or to a snapshot after its table's schema changed. */
     SNAPSHOT,
     /** The table was truncated, or a snapshot did not find the row. */
     SWEEP,

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertThrowsExactly;
 
 import com.google.protobuf.ByteString;
+import io.byssus.sinks.tracking.TrackedChange.Cause;
 import io.byssus.sinks.tracking.TrackerModel.Rule;
 import io.byssus.tables.ControlRecords;
 import io.byssus.tables.TableRecord;
@@ -68,6 +69,26 @@ class RowTrackerTest {
     tracker.work(20, () -> true);
     assertEquals(
         List.of("CHANGE true", truncated ? "SWEEP false" : "EXPIRY false", "CHANGE true"), changes);
+  }
+
+  @Test
+  void anUnknownRowOfASnapshotIsNewOnlyIfCompactionCannotHaveRemovedItsRecords() {
+    List<Cause> causes = new ArrayList<>();
+    var tracker =
+        new RowTracker(
+            new MemoryStore(),
+            false,
+            (row, key, value) -> Optional.of(((TableRecord.Written) row).row()),
+            change -> causes.add(change.cause()));
+    long nowMs = Duration.ofDays(8).toMillis();
+    byte[] end = ControlRecords.endOfSnapshot(0, List.of(), "a");
+    tracker.apply(ControlRecords.endOfSnapshotKey(List.of()), end, 0, 0, nowMs);
+    String row = "{\"op\":\"r\",\"after\":{\"n\":%d},\"schema_digest\":\"a\"}";
+    byte[] key = "{\"id\":1}".getBytes(UTF_8);
+    tracker.apply(key, row.formatted(1).getBytes(UTF_8), 1, 0, nowMs);
+    tracker.apply(key, row.formatted(2).getBytes(UTF_8), 2, 0, nowMs);
+    tracker.apply("{\"id\":2}".getBytes(UTF_8), row.formatted(1).getBytes(UTF_8), 3, nowMs, nowMs);
+    assertEquals(List.of(Cause.SNAPSHOT, Cause.CHANGE, Cause.CHANGE), causes);
   }
 
   @Test

@@ -11,6 +11,7 @@ import io.byssus.tables.ControlRecords;
 import io.byssus.tables.TableRecord;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,8 +20,9 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Runs a {@link RowTracker} on a table with snapshots, missed changes, truncations, expiry and
- * compaction. Kills lose what is not committed. A consumer checks each change that it reports.
+ * Runs a {@link RowTracker} on a table with snapshots, missed changes, migrations, truncations,
+ * expiry and compaction. Kills lose what is not committed. A consumer checks each change that it
+ * reports.
  */
 final class TrackerModel implements RowProjection, RowTracker.Output {
   /** The model breaks a rule by withholding from the tracker what the rule needs. */
@@ -40,15 +42,19 @@ final class TrackerModel implements RowProjection, RowTracker.Output {
     /** Rows are deleted when they expire. */
     EXPIRY,
     /** The consumer gets the tracker's times, not the records'. */
-    TIMES_NEVER_DECREASE
+    TIMES_NEVER_DECREASE,
+    /** A snapshot with the schema of the previous one reports the changes that it finds. */
+    SAME_SCHEMA_REPORTS,
+    /** A snapshot with another schema reports none. */
+    OTHER_SCHEMA_IS_QUIET
   }
 
   private static final long NEVER = Long.MAX_VALUE;
   private static final int PARTITION_KEYS = 3;
 
-  private record Row(int value, long expiresMs) {
+  private record Row(int value, long expiresMs, int schema) {
     String json() {
-      return "{\"n\":" + value + "}";
+      return "{\"n" + schema + "\":" + value + "}";
     }
   }
 
@@ -65,6 +71,10 @@ final class TrackerModel implements RowProjection, RowTracker.Output {
   /** Compaction leaves nulls. */
   private final List<Entry> topic = new ArrayList<>();
 
+  /** The schemas of the snapshots that have ended, by the offsets of their ends. */
+  private final Map<Integer, Integer> endSchemas = new HashMap<>();
+
+  private int schema;
   private long nowMs = 1_000;
   private MemoryStore store = new MemoryStore();
   private MemoryStore committedStore = new MemoryStore();
@@ -124,7 +134,9 @@ final class TrackerModel implements RowProjection, RowTracker.Output {
   private void act() {
     nowMs += random.nextInt(20);
     int choice = random.nextInt(20);
-    if (choice < 14) {
+    if (choice < 1 && !derived) {
+      migrate();
+    } else if (choice < 14) {
       change(false);
     } else if (choice < 16) {
       change(true);
@@ -139,11 +151,26 @@ final class TrackerModel implements RowProjection, RowTracker.Output {
     }
   }
 
+  private void migrate() {
+    toggleSchema();
+    if (random.nextBoolean()) {
+      // The migration is undone before its snapshot ends.
+      table.forEach((key, row) -> topic.add(new Entry(key, row, null, true, nowMs, null)));
+      toggleSchema();
+    }
+    snapshot(List.of());
+  }
+
+  private void toggleSchema() {
+    schema = 1 - schema;
+    table.replaceAll((key, row) -> new Row(row.value(), row.expiresMs(), schema));
+  }
+
   private void change(boolean missed) {
     int partitionKey = random.nextInt(PARTITION_KEYS);
     String key = "{\"a\":%d,\"b\":%d}".formatted(partitionKey, random.nextInt(sortKeys));
     long expiresMs = random.nextInt(3) == 0 ? nowMs - 10 + random.nextInt(100) : NEVER;
-    Row row = random.nextInt(4) == 0 ? null : new Row(random.nextInt(3), expiresMs);
+    Row row = random.nextInt(4) == 0 ? null : new Row(random.nextInt(3), expiresMs, schema);
     Row before = row == null ? table.remove(key) : table.put(key, row);
     if (missed) {
       snapshot(random.nextBoolean() ? List.of() : List.of("" + partitionKey, "0"));
@@ -161,6 +188,7 @@ final class TrackerModel implements RowProjection, RowTracker.Output {
             topic.add(new Entry(key, row, null, true, nowMs, null));
           }
         });
+    endSchemas.put(topic.size(), schema);
     topic.add(new Entry(null, null, null, false, nowMs, end));
   }
 
@@ -289,15 +317,30 @@ final class TrackerModel implements RowProjection, RowTracker.Output {
       assertTrue(entry.row().expiresMs() <= reportedMs, "a row expires early");
       return Cause.EXPIRY;
     }
-    boolean loaded =
-        on(Rule.SWEEP_RETRACTS)
-            && topic.subList(0, (int) change.offset()).stream()
-                .anyMatch(
-                    one ->
-                        one != null
-                            && one.control() instanceof TableRecord.EndOfSnapshot end
-                            && end.partitionKeys().isEmpty());
-    return entry.snapshot() || (derived && !loaded) ? Cause.SNAPSHOT : Cause.CHANGE;
+    // The schemas of the last whole snapshot, and of the snapshot rows since then.
+    Set<Integer> schemas = new HashSet<>();
+    boolean loaded = false;
+    for (int at = (int) change.offset(); at >= 0 && !loaded && on(Rule.SWEEP_RETRACTS); at--) {
+      Entry one = topic.get(at);
+      if (one != null && one.snapshot()) {
+        schemas.add(one.row().schema());
+      } else if (one != null
+          && one.control() instanceof TableRecord.EndOfSnapshot end
+          && end.partitionKeys().isEmpty()) {
+        schemas.add(endSchemas.get(at));
+        loaded = true;
+      }
+    }
+    boolean real =
+        entry.snapshot() ? !derived && loaded && schemas.size() == 1 : !derived || loaded;
+    return real ? Cause.CHANGE : Cause.SNAPSHOT;
+  }
+
+  private String digest(int of) {
+    if (derived || !on(Rule.SAME_SCHEMA_REPORTS)) {
+      return "";
+    }
+    return on(Rule.OTHER_SCHEMA_IS_QUIET) ? "d" + of : "d";
   }
 
   private static byte[] key(Entry entry) {
@@ -307,9 +350,10 @@ final class TrackerModel implements RowProjection, RowTracker.Output {
     return entry.control() == null ? entry.key().getBytes(UTF_8) : ControlRecords.truncated();
   }
 
-  private static byte[] value(Entry entry) {
+  private byte[] value(Entry entry) {
     if (entry.control() instanceof TableRecord.EndOfSnapshot end) {
-      return ControlRecords.endOfSnapshot(end.begin(), end.partitionKeys());
+      return ControlRecords.endOfSnapshot(
+          end.begin(), end.partitionKeys(), digest(endSchemas.get(offset)));
     } else if (entry.control() != null) {
       return ControlRecords.truncated();
     } else if (entry.row() == null) {
@@ -317,7 +361,7 @@ final class TrackerModel implements RowProjection, RowTracker.Output {
     }
     String expires =
         entry.row().expiresMs() == NEVER ? "" : ",\"expires_ms\":" + entry.row().expiresMs();
-    String op = entry.snapshot() ? "r" : "u";
+    String op = entry.snapshot() ? "r\",\"schema_digest\":\"" + digest(entry.row().schema()) : "u";
     return ("{\"op\":\"" + op + "\"" + expires + ",\"after\":" + entry.row().json() + "}")
         .getBytes(UTF_8);
   }

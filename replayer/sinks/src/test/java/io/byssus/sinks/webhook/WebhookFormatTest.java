@@ -36,6 +36,7 @@ class WebhookFormatTest {
 
   @TempDir Path folder;
   private TopologyTestDriver driver;
+  private long sent;
 
   @AfterEach
   void close() {
@@ -61,6 +62,33 @@ class WebhookFormatTest {
             "DELETED false "),
         changes());
     assertTrue(format.problem().startsWith("row.missing"));
+  }
+
+  @Test
+  void aSnapshotReportsChangesUnlessItIsTheFirstOrHasAnotherSchema() {
+    start(new WebhookFormat(Map.of(), false));
+    snapshot("a", "{'n':1}", "{'n':1}");
+    changes();
+    snapshot("a", "{'n':1}", "{'n':null}", "{'n':3}");
+    assertEquals(List.of("UPDATED false {\"n\":null}", "CREATED false {\"n\":3}"), changes());
+    snapshot("b", "{'n':'1'}");
+    assertEquals("UPDATED true {\"n\":\"1\"}", changes().get(0));
+    // The table is dropped, and created again.
+    snapshot("");
+    changes();
+    snapshot("b", "{'n':'2'}");
+    assertEquals(List.of("CREATED true {\"n\":\"2\"}"), changes());
+  }
+
+  private void snapshot(String digest, String... rows) {
+    long begin = sent;
+    for (int id = 0; id < rows.length; id++) {
+      String value = "{'op':'r','after':%s,'schema_digest':'%s'}".formatted(rows[id], digest);
+      send("{\"id\":" + id + "}", value.replace('\'', '"'));
+    }
+    send(
+        new String(ControlRecords.endOfSnapshotKey(List.of()), UTF_8),
+        new String(ControlRecords.endOfSnapshot(begin, List.of(), digest), UTF_8));
   }
 
   @Test
@@ -175,6 +203,7 @@ class WebhookFormatTest {
   }
 
   private void send(String key, String value) {
+    sent++;
     driver
         .createInputTopic("table", new StringSerializer(), new StringSerializer())
         .pipeInput(key, value, 0L);
