@@ -6,6 +6,7 @@ import com.google.rpc.BadRequest;
 import com.google.rpc.ErrorInfo;
 import com.google.rpc.QuotaFailure;
 import com.google.rpc.RetryInfo;
+import io.byssus.proto.kv.v1.KeyError;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
@@ -124,6 +125,12 @@ public final class GrpcErrors {
       status.addDetails(Any.pack(bad.build()));
     }
     return status.build();
+  }
+
+  /** The failure of one key or scan of a read. */
+  public static ByssusException fromKeyError(KeyError error) {
+    return new ByssusException(
+        ErrorCode.named(error.getReason()).orElse(ErrorCode.INTERNAL_FAULT), error.getMessage());
   }
 
   /**

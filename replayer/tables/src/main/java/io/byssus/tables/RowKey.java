@@ -40,7 +40,7 @@ public record RowKey(String partitionKey, String sortKey) {
       columns.add(sortKey);
     } else if (count > 2) {
       for (String text : sortKey.split("/", -1)) {
-        columns.add(text.replace("~1", "/").replace("~0", "~"));
+        columns.add(unescaped(text));
       }
     }
     return columns;
@@ -74,7 +74,13 @@ public record RowKey(String partitionKey, String sortKey) {
     return text.isEmpty() || (text.charAt(0) == '~' && text.chars().allMatch(c -> c == '~'));
   }
 
-  private static String escaped(String text) {
+  /** Reverses {@link #escaped}. */
+  public static String unescaped(String text) {
+    return text.replace("~1", "/").replace("~0", "~");
+  }
+
+  /** A text without slashes, escaped as in a JSON pointer. */
+  public static String escaped(String text) {
     return text.replace("~", "~0").replace("/", "~1");
   }
 }

@@ -3,9 +3,7 @@ package io.byssus.signals.service;
 import io.byssus.definitions.family.StoreReads;
 import io.byssus.expressions.CelExpression;
 import io.byssus.expressions.CostBudget;
-import io.byssus.model.ByssusException;
-import io.byssus.model.ErrorCode;
-import io.byssus.proto.kv.v1.KeyError;
+import io.byssus.model.GrpcErrors;
 import io.byssus.proto.kv.v1.MultiScanRequest;
 import io.byssus.proto.kv.v1.MultiScanResponse;
 import io.byssus.proto.kv.v1.ScanResult;
@@ -86,14 +84,9 @@ final class ResultQuery {
     for (int i = 0; i < open.size() && bytes < MOST_BYTES; i++) {
       ScanResult result = answer.getResults(i);
       if (result.hasError()) {
-        throw failure(result.getError());
+        throw GrpcErrors.fromKeyError(result.getError());
       }
       bytes += open.get(i).add(result.getPage(), MOST_BYTES - bytes, budget);
     }
-  }
-
-  static ByssusException failure(KeyError error) {
-    return new ByssusException(
-        ErrorCode.named(error.getReason()).orElse(ErrorCode.INTERNAL_FAULT), error.getMessage());
   }
 }

@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import io.byssus.definitions.family.StoreReads;
 import io.byssus.expressions.JsonValues;
 import io.byssus.model.ByssusException;
+import io.byssus.model.GrpcErrors;
 import io.byssus.proto.kv.v1.MultiScanRequest;
 import io.byssus.proto.kv.v1.MultiScanResponse;
 import io.byssus.proto.kv.v1.ScanRecord;
@@ -114,7 +115,7 @@ final class ValuesRead {
               for (int i = 0; i < open.size(); i++) {
                 ScanResult result = response.getResults(i);
                 if (result.hasError()) {
-                  throw ResultQuery.failure(result.getError());
+                  throw GrpcErrors.fromKeyError(result.getError());
                 }
                 add.accept(open.get(i), result.getPage());
               }

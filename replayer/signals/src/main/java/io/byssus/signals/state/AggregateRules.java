@@ -12,6 +12,7 @@ import io.byssus.signals.state.Step.Result;
 import io.byssus.signals.state.Step.Row;
 import io.byssus.signals.values.AggregateRow;
 import io.byssus.signals.values.SessionInputs;
+import io.byssus.tables.RowKey;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -73,11 +74,11 @@ public final class AggregateRules extends Rules {
 
   /** The id of an event under a key that is not its user. Users can have events with equal ids. */
   public static String ownedId(String user, String id) {
-    return user.replace("~", "~0").replace("/", "~1") + "/" + id;
+    return RowKey.escaped(user) + "/" + id;
   }
 
   private static String owner(String id) {
-    return id.substring(0, id.indexOf('/')).replace("~1", "/").replace("~0", "~");
+    return RowKey.unescaped(id.substring(0, id.indexOf('/')));
   }
 
   @Override

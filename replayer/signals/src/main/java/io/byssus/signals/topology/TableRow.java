@@ -151,7 +151,7 @@ record TableRow(Map<String, Object> fields, String id, OptionalLong timeMs, long
   }
 
   private static String id(RowKey key) {
-    String first = key.partitionKey().replace("~", "~0").replace("/", "~1");
+    String first = RowKey.escaped(key.partitionKey());
     return key.sortKey().isEmpty() ? first : first + "/" + key.sortKey();
   }
 }

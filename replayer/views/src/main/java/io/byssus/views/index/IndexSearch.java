@@ -4,10 +4,10 @@ import com.google.protobuf.ByteString;
 import io.byssus.definitions.family.StoreReads;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
+import io.byssus.model.GrpcErrors;
 import io.byssus.model.Limits;
 import io.byssus.proto.kv.v1.Consistency;
 import io.byssus.proto.kv.v1.Key;
-import io.byssus.proto.kv.v1.KeyError;
 import io.byssus.proto.kv.v1.KeyResult;
 import io.byssus.proto.kv.v1.MultiGetRequest;
 import io.byssus.proto.kv.v1.MultiScanRequest;
@@ -58,11 +58,6 @@ public final class IndexSearch {
         .build();
   }
 
-  private static ByssusException failure(KeyError error) {
-    return new ByssusException(
-        ErrorCode.named(error.getReason()).orElse(ErrorCode.INTERNAL_FAULT), error.getMessage());
-  }
-
   private static boolean didNotFit(KeyResult result) {
     return result.getError().getReason().equals(ErrorCode.OVERLOADED.name());
   }
@@ -104,7 +99,7 @@ public final class IndexSearch {
 
     private CompletableFuture<FindResponse> scanned(ScanRequest scan, ScanResult result) {
       if (result.hasError()) {
-        throw failure(result.getError());
+        throw GrpcErrors.fromKeyError(result.getError());
       }
       ScanResponse page = result.getPage();
       ByteString next = page.getNextPageToken();
@@ -153,7 +148,7 @@ public final class IndexSearch {
       for (; done < entries.size() && (done == 0 || !didNotFit(results.get(done))); done++) {
         KeyResult result = results.get(done);
         if (result.hasError()) {
-          throw failure(result.getError());
+          throw GrpcErrors.fromKeyError(result.getError());
         }
         ByteString json = result.getRecord().getValue();
         if (result.hasRecord()
