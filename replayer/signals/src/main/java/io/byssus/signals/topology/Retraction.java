@@ -2,7 +2,6 @@ package io.byssus.signals.topology;
 
 import io.byssus.signals.spec.EventSource;
 import io.byssus.signals.spec.EventSpec;
-import io.byssus.signals.spec.SignalSpec;
 import io.byssus.signals.spec.TableSource;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -41,7 +40,7 @@ public record Retraction(boolean enabled, Set<String> evicting) {
             .collect(Collectors.toSet()));
   }
 
-  /** Whether a definition reads results as events, or joins captured rows by a changeable key. */
+  /** Whether a definition reads results as events, or captured rows under a changeable key. */
   public static boolean appliesTo(EventSpec spec) {
     return spec.sources().stream().anyMatch(source -> isCorrected(spec, source));
   }
@@ -50,11 +49,10 @@ public record Retraction(boolean enabled, Set<String> evicting) {
     return enabled && isCorrected(spec, source);
   }
 
-  /** An update of a captured row repeats its event, possibly with another join key. */
+  /** An update of a captured row repeats its event, possibly with another join key or 'by'. */
   private static boolean isCorrected(EventSpec spec, EventSource source) {
     return source.readsResults()
-        || (spec instanceof SignalSpec
-            && source.table().isPresent()
+        || (source.table().isPresent()
             && source.mode() == TableSource.Mode.ROWS
             && !spec.isKeyedByUser()
             && spec.events().contains(source));

@@ -24,8 +24,9 @@ import org.apache.kafka.streams.processor.api.Record;
 
 /**
  * Reads the results of another definition, and connects a {@link ResultTracker} to Kafka Streams.
- * In a join it also reads captured rows. Each of their events counts as a result, so that only a
- * repetition of the event can retract it, and only from its earlier join key.
+ * In a join, and in an Aggregate with {@code by}, it also reads captured rows. Each of their events
+ * counts as a result, so that only a repetition of the event can retract it, and only from its
+ * earlier key.
  */
 final class TrackStep extends ReadStep {
   /** For each partition of each input; all may share one transaction, which must not time out. */

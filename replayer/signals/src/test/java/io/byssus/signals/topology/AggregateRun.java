@@ -58,8 +58,8 @@ final class AggregateRun implements AutoCloseable {
   }
 
   static String json(String key, String user, long timeMs, long id, String price, String page) {
-    return "{\"key\":\"%s\",\"user\":\"%s\",\"time\":%d,\"id\":%d,%s}"
-        .formatted(key, user, timeMs, id, fields(price, page));
+    return "{\"key\":%s,\"user\":\"%s\",\"time\":%d,\"id\":%d,%s}"
+        .formatted(quoted(key), user, timeMs, id, fields(price, page));
   }
 
   /** Processes an event that Kafka received at {@code arrivedMs}. */

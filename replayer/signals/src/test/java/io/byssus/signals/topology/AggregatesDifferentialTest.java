@@ -62,6 +62,65 @@ final class AggregatesDifferentialTest {
     }
   }
 
+  @Test
+  void anUpdatedRowCountsOnlyUnderItsLatestKey() throws SQLException {
+    String source = "from: shop, table: shop.orders, user: event.user, time: event.time";
+    try (var sql = new AggregateSql();
+        var run = new AggregateRun(source + ", by: event.key, over: [1m]", sql, folder, 2)) {
+      long nowMs = BEGIN_MS;
+      for (String change : List.of("1a", "2a", "1b", "2c", "1a", "2-", "2b", "1c")) {
+        int id = change.charAt(0) - '0';
+        String key = change.endsWith("-") ? null : change.substring(1);
+        String row = AggregateRun.json(key, "u" + id, BEGIN_MS, id, id + ".50", "p");
+        nowMs += 1_000;
+        run.trial.add(AggregateRun.TOPIC, TableLog.change("u", id, row, nowMs));
+        sql.arrive(key, "u" + id, BEGIN_MS, id, id + ".50", "p");
+        run.rows(KEYS, nowMs + 10);
+      }
+      run.trial.forget("u2", nowMs + 10);
+      sql.arrive(null, "u2", BEGIN_MS, 2, null, null);
+      run.rows(KEYS, nowMs + 10_000);
+      KEYS.forEach(key -> run.labels(key, List.of(BEGIN_MS + 1)));
+      run.verify();
+    }
+  }
+
+  /** The manual states this limit: the tasks of different keys do not share their events. */
+  @Test
+  void anEventOfATopicThatIsRepeatedWithAnotherKeyCountsUnderBoth() throws SQLException {
+    try (var sql = new AggregateSql();
+        var run = new AggregateRun(EVENTS + "[1m], by: event.key", sql, folder, 2)) {
+      for (String key : List.of("a", "a", "b")) {
+        run.event(key, "ada", BEGIN_MS, 1, "1", "p", BEGIN_MS);
+        run.rows(List.of(key), BEGIN_MS + 1);
+      }
+      // To SQL, the copy under the first key is another event.
+      sql.arrive("a", "ada", BEGIN_MS, 2, "1", "p");
+      run.rows(KEYS, BEGIN_MS + 1);
+      run.verify();
+    }
+  }
+
+  /** ResultEraser deletes the served items, and LiveAggregates checks that in a cluster. */
+  @Test
+  void aForgottenUsersRowIsDeletedAndBeginsAgainWithLaterEvents() throws SQLException {
+    try (var sql = new AggregateSql();
+        var run = new AggregateRun(EVENTS + "[1m]", sql, folder, 2)) {
+      List<Long> timesMs = List.of(BEGIN_MS - 1_000, BEGIN_MS, BEGIN_MS + 5_000);
+      for (String user : KEYS) {
+        timesMs.forEach(timeMs -> run.event(user, user, timeMs, 1, "9", "old", BEGIN_MS));
+      }
+      run.rows(KEYS, BEGIN_MS + 1);
+      run.trial.forget("b", BEGIN_MS + 1);
+      run.event("b", "b", BEGIN_MS, 1, "9", "old", BEGIN_MS + 2);
+      timesMs.forEach(timeMs -> sql.arrive(null, "b", timeMs, 1, null, null));
+      run.rows(KEYS, BEGIN_MS + 3);
+      run.event("b", "b", BEGIN_MS + 9_000, 2, "1", "new", BEGIN_MS + 9_000);
+      run.rows(KEYS, BEGIN_MS + 10_000);
+      run.verify();
+    }
+  }
+
   private static String price(Random random) {
     int cents = random.nextInt(-6, 12) * (random.nextBoolean() ? 25 : 1_000);
     return random.nextInt(5) == 0 ? null : BigDecimal.valueOf(cents, 2).toPlainString();

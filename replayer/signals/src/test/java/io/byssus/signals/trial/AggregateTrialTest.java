@@ -90,6 +90,20 @@ final class AggregateTrialTest {
   }
 
   @Test
+  void anAggregateOfASignalCountsARepeatedEventUnderItsLatestKey() {
+    List<String> lines =
+        run(
+            yaml("Signal", "seen", "topic: t, id: event.user, value: event")
+                + yaml("Aggregate", "keyed", "signal: seen, by: event.v, over: [1m]"),
+            "t",
+            event("ada", 1, "'old'"),
+            event("ada", 1, "'new'"));
+    assertEquals(
+        List.of("keyed new {'count_1m':1,'until':'2023-11-14T22:14:19.001Z'}"),
+        lines.stream().filter(line -> line.startsWith("keyed ")).toList());
+  }
+
+  @Test
   void rowsAreComputedWithExactDecimalsAndAggregatedAgain() {
     assertEquals(
         List.of(
