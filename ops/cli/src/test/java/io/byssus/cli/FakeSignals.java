@@ -1,6 +1,10 @@
 package io.byssus.cli;
 
 import com.google.protobuf.ByteString;
+import io.byssus.proto.signals.v1.ForgetUsersRequest;
+import io.byssus.proto.signals.v1.ForgetUsersResponse;
+import io.byssus.proto.signals.v1.GetValuesRequest;
+import io.byssus.proto.signals.v1.GetValuesResponse;
 import io.byssus.proto.signals.v1.ListMembersRequest;
 import io.byssus.proto.signals.v1.ListMembersResponse;
 import io.byssus.proto.signals.v1.QueryRequest;
@@ -22,6 +26,28 @@ final class FakeSignals extends SignalServiceImplBase {
 
   volatile int members;
 
+  /** The count of every key of an Aggregate. */
+  volatile int count;
+
+  /** Whether every key of an Aggregate has an item, which is later than any request to forget. */
+  volatile boolean hasLaterItem;
+
+  @Override
+  public void forgetUsers(ForgetUsersRequest request, StreamObserver<ForgetUsersResponse> caller) {
+    caller.onNext(ForgetUsersResponse.newBuilder().setUntilMs(1).build());
+    caller.onCompleted();
+  }
+
+  @Override
+  public void getValues(GetValuesRequest request, StreamObserver<GetValuesResponse> caller) {
+    GetValuesResponse.Builder response = GetValuesResponse.newBuilder();
+    for (String key : request.getKeysList()) {
+      response.addResultsBuilder().setKey(key).setValues("{\"count_1h\":" + count + "}");
+    }
+    caller.onNext(response.build());
+    caller.onCompleted();
+  }
+
   @Override
   public void sendEvents(SendEventsRequest request, StreamObserver<SendEventsResponse> caller) {
     if (events.size() >= maxEvents) {
@@ -37,7 +63,10 @@ final class FakeSignals extends SignalServiceImplBase {
   @Override
   public void query(QueryRequest request, StreamObserver<QueryResponse> caller) {
     QueryResponse.Builder response = QueryResponse.newBuilder();
-    response.addResultsBuilder().addResultsBuilder().setValue("{\"count\":1}");
+    var results = response.addResultsBuilder().setUser(request.getUsers(0));
+    if (!request.getNames(0).endsWith("-items") || (hasLaterItem && request.getToMs() == 0)) {
+      results.addResultsBuilder().setValue("{\"count\":1}");
+    }
     if (!request.getFilter().isEmpty()) {
       response.addWarnings("the filter failed");
     }

@@ -64,6 +64,25 @@ class SignalsCommandTest {
   }
 
   @Test
+  void forgetWaitsForTheValuesOfAUserAndNamesAggregatesWithOtherKeys() throws IOException {
+    String aggregate =
+        "---\n{apiVersion: byssus/v1, kind: Aggregate, metadata: {name: %s},"
+            + " spec: {topic: t, over: [1h], by: event.%s}}\n";
+    String yaml = aggregate.formatted("own", "user") + aggregate.formatted("listed", "listing");
+    expect(ExitCodes.OK, "apply", "-f", Files.writeString(folder.resolve("a"), yaml).toString());
+
+    dispatcher.signals.count = 1;
+    expect(ExitCodes.UNAVAILABLE, "signals", "forget", "ada", "--wait", "10ms");
+    assertError("can still be read from own.");
+    dispatcher.signals.hasLaterItem = true;
+    expect(ExitCodes.OK, "signals", "forget", "ada");
+    dispatcher.signals.hasLaterItem = false;
+    dispatcher.signals.count = 0;
+    expect(ExitCodes.OK, "signals", "forget", "ada");
+    assertError("not waiting for Aggregate listed");
+  }
+
+  @Test
   void aTruncatedListOfMembersIsMarked() {
     dispatcher.signals.members = 100;
     expect(ExitCodes.OK, "signals", "members", "fans", "--json");
