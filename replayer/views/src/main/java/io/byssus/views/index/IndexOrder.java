@@ -34,6 +34,9 @@ final class IndexOrder {
       Pattern.compile("(?<minus>-)?(?<hour>\\d{2,3})" + SECONDS_AND_ZONE);
   private static final Pattern EPOCH_MILLIS = Pattern.compile("-?\\d{1,18}");
 
+  /** As milliseconds, these are times before March 1973. */
+  private static final Pattern YEAR_OR_SECONDS = Pattern.compile("[1-9]\\d{0,10}");
+
   /** In the order that captured tables use, around the texts of finite numbers. */
   private static final Map<String, String> NOT_FINITE =
       Map.of("-Infinity", "3", "Infinity", "7", "NaN", "8");
@@ -52,6 +55,13 @@ final class IndexOrder {
       case TEXT -> Optional.of(OrderedText.escaped(value));
       case TIME -> time(value);
     };
+  }
+
+  /**
+   * Whether a bound would be read as milliseconds, but is more likely 2026, 20260329 or seconds.
+   */
+  static boolean isAmbiguous(FieldType type, String bound) {
+    return type == FieldType.TIME && YEAR_OR_SECONDS.matcher(bound).matches();
   }
 
   /** Describes the values of a type, for errors. */

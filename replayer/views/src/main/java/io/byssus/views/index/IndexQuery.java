@@ -202,6 +202,13 @@ public final class IndexQuery {
           field, "is not allowed, because index " + spec.name() + " has no 'orderBy' field");
     }
     Order order = spec.orderBy().get();
+    if (IndexOrder.isAmbiguous(order.type(), value)) {
+      throw ByssusException.invalid(
+          field,
+          ("is '%s', which is too small for milliseconds since 1970; write %s. If %s holds years or"
+                  + " seconds, change its type in index %s to number")
+              .formatted(value, IndexOrder.describe(order.type()), order.field(), spec.name()));
+    }
     Optional<String> encoded = IndexOrder.encode(order.type(), value);
     if (encoded.isEmpty()) {
       throw ByssusException.invalid(

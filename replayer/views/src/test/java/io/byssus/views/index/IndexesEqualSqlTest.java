@@ -9,27 +9,41 @@ import io.byssus.proto.views.v1.FindRequest;
 import io.byssus.proto.views.v1.FindResponse;
 import io.byssus.testkit.RandomRuns;
 import io.byssus.testkit.Seed;
+import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
-/** Every page of generated queries on generated documents equals DuckDB's answer. */
+/** Every page of generated queries on generated and real documents equals DuckDB's answer. */
 class IndexesEqualSqlTest {
+  /** Names a folder with the NASA log and Sakila. */
+  private static final String DATA = "byssus.data";
+
   private static final List<String> GROUPS = List.of("NL", "", "~", "a/b", "7", "07", "\0é");
 
   /** An index type, and the SQL that converts the same text independently. */
@@ -58,24 +72,119 @@ class IndexesEqualSqlTest {
   @Test
   @Tag("random")
   void pagesEqualDuckDb() throws SQLException {
-    try (Connection duck = DriverManager.getConnection("jdbc:duckdb:")) {
-      update(duck, "SET threads = 1", List.of());
-      update(duck, "SET TimeZone = 'UTC'", List.of());
+    try (Connection duck = connect()) {
       RandomRuns.of("IndexesEqualSqlTest", 18, Duration.ofSeconds(1), 1_000)
           .run(seed -> run(duck, seed));
     }
     assertTrue(compared > 0);
   }
 
+  @Test
+  @EnabledIfSystemProperty(named = DATA, matches = ".+")
+  void theNasaLogEqualsDuckDb() throws Exception {
+    List<String[]> lines =
+        data("nasa-http-1995-08-01.tsv.gz").lines().skip(1).map(l -> l.split("\t", -1)).toList();
+    assertEquals(30_969, lines.size());
+    compareReal(Column.DECIMAL, lines, cells -> cells[0], cells -> cells[6]);
+    compareReal(Column.TEXT, lines, cells -> cells[5], cells -> cells[4]);
+    compareReal(
+        Column.TIMESTAMP,
+        lines,
+        cells -> cells[4],
+        cells -> Instant.ofEpochSecond(Long.parseLong(cells[2])).toString());
+  }
+
+  @Test
+  @EnabledIfSystemProperty(named = DATA, matches = ".+")
+  void sakilaEqualsDuckDb() throws Exception {
+    String dump = data("sakila-data.sql.gz");
+    List<MatchResult> payments = rows(dump, "payment", "(\\d+),\\d+,\\w+,'([\\d.]+)'");
+    List<MatchResult> rentals = rows(dump, "rental", "'[^']+',\\d+,(\\d+),(?:NULL|'([^']+)')");
+    List<MatchResult> films = rows(dump, "film", "'([^']+)',.*?,'(G|PG|PG-13|R|NC-17)'");
+    assertEquals(
+        List.of(16_049, 16_044, 1_000), List.of(payments.size(), rentals.size(), films.size()));
+    compareReal(Column.DECIMAL, payments, row -> row.group(1), row -> row.group(2));
+    compareReal(Column.TIMESTAMP, rentals, row -> row.group(1), row -> row.group(2));
+    compareReal(Column.TEXT, films, row -> row.group(2), row -> row.group(1));
+  }
+
+  private static String data(String file) throws IOException {
+    try (var in =
+        new GZIPInputStream(Files.newInputStream(Path.of(System.getProperty(DATA), file)))) {
+      return new String(in.readAllBytes(), UTF_8);
+    }
+  }
+
+  /** The rows of a table in a dump; the pattern matches the columns after the primary key. */
+  private static List<MatchResult> rows(String dump, String table, String columns) {
+    int start = dump.indexOf("INSERT INTO " + table + " ");
+    return Pattern.compile("\\(\\d+," + columns)
+        .matcher(dump)
+        .region(start, dump.indexOf("COMMIT", start))
+        .results()
+        .toList();
+  }
+
+  private <T> void compareReal(
+      Column column, List<T> records, Function<T, String> group, Function<T, String> value)
+      throws SQLException {
+    random = new Random(records.size());
+    MemoryIndex index = index(column);
+    List<List<String>> rows = new ArrayList<>();
+    for (T one : records) {
+      index.put(rows.size(), document(column, group.apply(one), value.apply(one)));
+      rows.add(Arrays.asList("" + rows.size(), group.apply(one), value.apply(one)));
+    }
+    assertEquals(List.of(), index.plan.warnings(index));
+    List<String> groups = records.stream().map(group).toList();
+    List<String> values = records.stream().map(value).filter(Objects::nonNull).toList();
+    compared = 0;
+    try (Connection duck = connect()) {
+      load(duck, column, rows);
+      for (int query = 0; query < 30; query++) {
+        compare(duck, index, column, groups, values);
+      }
+    }
+    assertTrue(compared > rows.size(), compared + " documents were compared");
+  }
+
+  private static Connection connect() throws SQLException {
+    Connection duck = DriverManager.getConnection("jdbc:duckdb:");
+    update(duck, "SET threads = 1", List.of());
+    update(duck, "SET TimeZone = 'UTC'", List.of());
+    return duck;
+  }
+
+  private static MemoryIndex index(Column column) {
+    return new MemoryIndex(
+        "[{name: both, by: g, orderBy: {n.v: %s}}, {name: all, orderBy: {n.v: %s}},"
+                .formatted(column.type, column.type)
+            + " {name: equal, by: g}]");
+  }
+
+  /** Replaces the table t; each row has an id, a group and a value. */
+  private static void load(Connection duck, Column column, List<List<String>> rows)
+      throws SQLException {
+    String statement = "CREATE OR REPLACE TABLE t AS";
+    for (int from = 0; from < rows.size(); from += 500) {
+      List<List<String>> batch = rows.subList(from, Math.min(rows.size(), from + 500));
+      update(
+          duck,
+          "%s SELECT CAST(id AS INT) AS id, g, %s AS v FROM (VALUES %s) r(id, g, text)"
+              .formatted(
+                  statement,
+                  column.sql.formatted("text"),
+                  String.join(", ", Collections.nCopies(batch.size(), "(?, ?, CAST(? AS TEXT))"))),
+          batch.stream().flatMap(List::stream).toList());
+      statement = "INSERT INTO t";
+    }
+  }
+
   private void run(Connection duck, Seed seed) throws SQLException {
     random = new Random(seed.random().nextLong());
     Column column =
         List.of(Column.values()).get(Math.floorMod(seed.value(), Column.values().length));
-    var index =
-        new MemoryIndex(
-            "[{name: both, by: g, orderBy: {n.v: %s}}, {name: all, orderBy: {n.v: %s}},"
-                    .formatted(column.type, column.type)
-                + " {name: equal, by: g}]");
+    MemoryIndex index = index(column);
     List<String> values = Stream.generate(() -> value(column)).limit(25).toList();
     Map<Integer, List<String>> rows = new TreeMap<>();
     for (int change = 0; change < 80; change++) {
@@ -91,15 +200,9 @@ class IndexesEqualSqlTest {
         index.put(id, null);
       }
     }
-    update(
-        duck,
-        "CREATE OR REPLACE TABLE t AS SELECT CAST(id AS INT) AS id, g, %s AS v FROM (VALUES %s) r(id, g, text)"
-            .formatted(
-                column.sql.formatted("text"),
-                String.join(", ", Collections.nCopies(rows.size(), "(?, ?, CAST(? AS TEXT))"))),
-        rows.values().stream().flatMap(List::stream).toList());
+    load(duck, column, List.copyOf(rows.values()));
     for (int query = 0; query < 6; query++) {
-      compare(duck, index, column, values);
+      compare(duck, index, column, GROUPS, values);
     }
   }
 
@@ -117,7 +220,8 @@ class IndexesEqualSqlTest {
                 : "{\"v\":" + (bare ? value : json(value)) + "}");
   }
 
-  private void compare(Connection duck, MemoryIndex index, Column column, List<String> values)
+  private void compare(
+      Connection duck, MemoryIndex index, Column column, List<String> groups, List<String> values)
       throws SQLException {
     FindRequest.Builder request =
         MemoryIndex.query(pick(List.of("both", "all", "all", "equal")))
@@ -127,7 +231,7 @@ class IndexesEqualSqlTest {
     List<String> parameters = new ArrayList<>();
     if (!request.getIndex().equals("all")) {
       conditions.add("g = ?");
-      parameters.add(request.setBy(pick(GROUPS)).getBy());
+      parameters.add(request.setBy(pick(groups)).getBy());
     }
     String direction = request.getReverse() ? " DESC" : "";
     String order = "id" + direction;

@@ -84,6 +84,8 @@ class IndexesTest {
     assertEquals(ids(times.size()), index.find(query("t").setReverse(true)));
     assertEquals(
         List.of("5"), index.find(query("t").setFrom("2021-02-01").setThrough("2021-02-01")));
+    assertEquals(
+        List.of("9", "8", "7", "6"), index.find(query("t").setFrom("0").setTo("1612137600000")));
   }
 
   @Test
@@ -153,6 +155,9 @@ class IndexesTest {
     invalid(query("g").setBy("a").setTo("1"), "to is not allowed");
     invalid(query("n").setBy("a").setFrom("ten"), "ordered by v, which is a number");
     invalid(query("t").setAfter("2026-13-01"), "ordered by t, which is a time");
+    invalid(query("t").setTo("2026"), "to is '2026', which is too small for milliseconds");
+    invalid(query("t").setFrom("20260329"), "write a time, such as 2026-03-29");
+    invalid(query("t").setThrough("1774751400"), "If t holds years or seconds");
     invalid(query("s").setLimit(1_001), "the limit is 1000");
     invalid(query("s").setFrom("x".repeat(1_025)), "the limit is 1024");
     invalid(query("s").setPageToken("?"), "does not belong to this query");
