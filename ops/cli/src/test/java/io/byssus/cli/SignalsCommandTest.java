@@ -69,7 +69,8 @@ class SignalsCommandTest {
         "---\n{apiVersion: byssus/v1, kind: Aggregate, metadata: {name: %s},"
             + " spec: {topic: t, over: [1h], by: event.%s}}\n";
     String yaml = aggregate.formatted("own", "user") + aggregate.formatted("listed", "listing");
-    expect(ExitCodes.OK, "apply", "-f", Files.writeString(folder.resolve("a"), yaml).toString());
+    Path file = Files.writeString(folder.resolve("a"), yaml);
+    expect(ExitCodes.OK, "apply", "-f", file.toString(), "--wait", "1m");
 
     dispatcher.signals.count = 1;
     expect(ExitCodes.UNAVAILABLE, "signals", "forget", "ada", "--wait", "10ms");
