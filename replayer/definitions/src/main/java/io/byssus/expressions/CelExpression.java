@@ -24,9 +24,11 @@ import dev.cel.runtime.CelRuntime;
 import dev.cel.runtime.CelVariableResolver;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -230,6 +232,24 @@ public final class CelExpression {
    */
   public FieldCheck.Result check(Map<String, ValueShape> variables, boolean condition) {
     return FieldCheck.of(syntax.getExpr(), variables, condition);
+  }
+
+  /** The fields of a variable that it reads by name, except those that it tests with has(). */
+  public Set<String> requiredFields(String variable) {
+    Set<String> read = new HashSet<>();
+    Set<String> tested = new HashSet<>();
+    for (var node : CelNavigableExpr.fromExpr(syntax.getExpr()).allNodes().toList()) {
+      CelExpr.CelSelect select = node.expr().selectOrDefault();
+      CelExpr.CelCall call = node.expr().callOrDefault();
+      if (path(select.operand()).equals(List.of(variable))) {
+        (select.testOnly() ? tested : read).add(select.field());
+      } else if (call.function().equals("_[_]")
+          && path(call.args().get(0)).equals(List.of(variable))) {
+        FieldCheck.text(call.args().get(1)).ifPresent(read::add);
+      }
+    }
+    read.removeAll(tested);
+    return read;
   }
 
   /** The string literals that it compares a variable with, by ==, != or in. */

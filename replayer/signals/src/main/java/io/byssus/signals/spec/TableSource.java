@@ -5,6 +5,8 @@ import io.byssus.expressions.CelExpression;
 import io.byssus.runtime.config.Section;
 import io.byssus.tables.TableInput;
 import io.byssus.tables.TableName;
+import io.byssus.tables.dynamodb.DynamoDbOrigin;
+import io.byssus.tables.namespace.NamespaceOrigin;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -144,6 +146,13 @@ public record TableSource(
 
   private static boolean hasTimeInKey(TableInput input) {
     return List.of(TableInput.SIGNAL, TableInput.SESSION).contains(input.from().kind());
+  }
+
+  /** Whether every row has every column, as in a SQL database. */
+  public boolean hasFixedColumns() {
+    return !input.isDerived()
+        && !List.of(NamespaceOrigin.DATABASE, DynamoDbOrigin.DATABASE)
+            .contains(input.table().database());
   }
 
   /** Whether the partition key of each row is its user. */

@@ -17,12 +17,15 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Evaluates what an event contributes to the values of its session or Aggregate. An input that is
- * missing, null or unusable is left out of that value alone; the event still counts.
+ * missing, null or unusable is left out of that value alone; the event still counts. A column that
+ * a SQL table lacks is reported too, because it is misspelt or was renamed.
  */
 final class SessionValues {
   private static final int MAX_INPUT_BYTES = 16 << 10;
@@ -43,9 +46,12 @@ final class SessionValues {
 
   private final boolean ofSession;
 
+  /** For each value, the columns that a row must have; none unless the source is a SQL table. */
+  private final List<List<String>> columns;
+
   private SessionValues(
-      List<SessionValue> values, int windows, boolean overTable, boolean ofSession) {
-    this.overTable = overTable;
+      List<SessionValue> values, int windows, EventSource source, boolean ofSession) {
+    this.overTable = source.table().isPresent();
     this.ofSession = ofSession;
     this.values = List.copyOf(values);
     this.expressions =
@@ -57,6 +63,9 @@ final class SessionValues {
                             .overUntypedColumns(false)
                         : new CelExpression(value.of()))
             .toList();
+    boolean fixed = source.table().filter(TableSource::hasFixedColumns).isPresent();
+    this.columns =
+        values.stream().map(value -> fixed ? columns(value) : List.<String>of()).toList();
     int listed = values.stream().filter(SessionValues::isList).mapToInt(SessionValue::most).sum();
     long extremes = values.stream().filter(SessionValues::isExtreme).count();
     // The state of a minimum or maximum holds its input twice.
@@ -65,12 +74,11 @@ final class SessionValues {
   }
 
   static SessionValues of(SessionSpec spec, EventSource source) {
-    return new SessionValues(spec.values(), 1, source.table().isPresent(), true);
+    return new SessionValues(spec.values(), 1, source, true);
   }
 
   static SessionValues of(AggregateSpec spec, EventSource source) {
-    return new SessionValues(
-        spec.values(), spec.suffixes().size(), source.table().isPresent(), false);
+    return new SessionValues(spec.values(), spec.suffixes().size(), source, false);
   }
 
   /** The value of the event's {@code KeptEvent}, which has this id. */
@@ -79,8 +87,12 @@ final class SessionValues {
     for (int i = 0; i < values.size(); i++) {
       SessionValue value = values.get(i);
       try {
+        Optional<Object> result = input(expressions.get(i), event);
+        if (result.isEmpty()) {
+          requireColumns(columns.get(i), event);
+        }
         lines.add(
-            input(expressions.get(i), event)
+            result
                 .map(input -> checked(value, line(value, input), id))
                 .orElse(SessionInputs.ABSENT));
       } catch (IllegalArgumentException e) {
@@ -91,6 +103,25 @@ final class SessionValues {
       lines.add(SessionInputs.WHOLE);
     }
     return new SessionInputs(lines).text();
+  }
+
+  private static List<String> columns(SessionValue value) {
+    var expression = new CelExpression(value.of(), TableSource.ROW_VARIABLES);
+    return Stream.of(TableSource.ROW, CelExpression.EVENT)
+        .flatMap(variable -> expression.requiredFields(variable).stream())
+        .sorted()
+        .toList();
+  }
+
+  private static void requireColumns(List<String> columns, ReadEvent event) {
+    for (String column : columns) {
+      if (event.variables().get(CelExpression.EVENT) instanceof Map<?, ?> row
+          && !row.containsKey(column)) {
+        throw new IllegalArgumentException(
+            "the row has no column '%s'; correct 'of', or test the column with has()"
+                .formatted(column));
+      }
+    }
   }
 
   /** As in SQL, an expression that fails on a row's NULL has no value. */

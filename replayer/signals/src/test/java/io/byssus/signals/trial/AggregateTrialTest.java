@@ -136,6 +136,48 @@ final class AggregateTrialTest {
         run(yaml("Aggregate", "gross", spec), "shop.items", "{'c':7,'net':'10','tax':'2'}"));
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      textBlock =
+          """
+          shop.items | row.amout | true
+          shop.items | row['amout'] * 2 | true
+          shop.items | event.amout + row.amount | true
+          shop.items | row.details.amout | false
+          shop.items | row.discount * 2 | false
+          shop.items | has(row.amout) ? row.amout : row.details.amout | false
+          namespace.items | row.amout | false
+          dynamodb.items | row.amout | false
+          """)
+  void aColumnThatASqlTableLacksIsReported(String table, String of, boolean reported) {
+    String spec =
+        "from: shop, table: %s, by: row.c, values: [{name: total, compute: sum, of: \"%s\"}]"
+            .formatted(table, of);
+    List<String> expected = new ArrayList<>();
+    if (reported) {
+      expected.add(
+          "it is counted, but is left out of these values: total: the row has no column 'amout';"
+              + " correct 'of', or test the column with has()");
+    }
+    expected.add("spending 7 {'count':1,'total':0}");
+    assertEquals(
+        expected,
+        run(
+            yaml("Aggregate", "spending", spec),
+            table,
+            "{'c':7,'amount':'2.50','discount':null,'details':{}}"));
+  }
+
+  @Test
+  void aSessionReportsAColumnThatASqlTableLacks() {
+    String spec =
+        "from: shop, table: shop.items, gap: 10s, values: [{name: n, compute: sum, of: event.w}]";
+    String first = run(yaml("Session", "visits", spec), "shop.items", event("ada", 1, "2")).get(0);
+    assertTrue(first.contains("n: the row has no column 'w'"), first);
+  }
+
   @Test
   void sessionsThatMergeKeepTheirAveragesAndExtremes() {
     String spec =
