@@ -3,6 +3,7 @@ package io.byssus.signals.service;
 import io.byssus.clustermap.ClusterImage;
 import io.byssus.definitions.family.StoreReads;
 import io.byssus.model.ByssusException;
+import io.byssus.model.ErrorCode;
 import io.byssus.proto.internal.v1.ListStoredDefinitionsRequest;
 import io.byssus.proto.internal.v1.ListStoredDefinitionsResponse;
 import io.byssus.proto.signals.v1.GetValuesRequest;
@@ -57,8 +58,7 @@ final class AggregateValues {
   private ValuesRead read(
       String name, GetValuesRequest request, long timeMs, ValuesRead.Room room) {
     ClusterImage image = map.get();
-    String rows =
-        image.namespace(name).orElseThrow(() -> image.namespaceNotFound(name)).getRules().getName();
+    String rows = image.namespace(name).orElseThrow(() -> notServing(name)).getRules().getName();
     Matcher parts = ROWS.matcher(rows);
     if (!parts.matches()) {
       throw ByssusException.invalid(
@@ -70,5 +70,13 @@ final class AggregateValues {
     var source =
         new ValuesRead.Source(name, spec, rows, AggregateSpec.ITEMS_PREFIX + parts.group(1));
     return new ValuesRead(reads, source, request, timeMs, room);
+  }
+
+  private static ByssusException notServing(String name) {
+    return new ByssusException(
+        ErrorCode.NAMESPACE_NOT_FOUND,
+        ("Aggregate %1$s does not exist or is not serving yet; 'byssus describe Aggregate %1$s'"
+                + " shows its status")
+            .formatted(name));
   }
 }

@@ -99,7 +99,7 @@ public final class SignalService implements BindableService, AutoCloseable {
     return current.get(request);
   }
 
-  private CompletableFuture<GetValuesResponse> getValues(GetValuesRequest request) {
+  CompletableFuture<GetValuesResponse> getValues(GetValuesRequest request) {
     FieldChecks fields = new FieldChecks();
     count(fields, "names", request.getNamesCount(), MAX_NAMES);
     for (int i = 0; i < request.getNamesCount(); i++) {

@@ -30,6 +30,7 @@ import io.byssus.proto.kv.v1.ScanShardRequest;
 import io.byssus.proto.kv.v1.ScanShardResponse;
 import io.byssus.proto.signals.v1.ForgetUsersRequest;
 import io.byssus.proto.signals.v1.GetCurrentRequest;
+import io.byssus.proto.signals.v1.GetValuesRequest;
 import io.byssus.proto.signals.v1.ListMembersRequest;
 import io.byssus.proto.signals.v1.ListMembersResponse;
 import io.byssus.proto.signals.v1.QueryRequest;
@@ -141,6 +142,14 @@ final class SignalServiceTest {
   void close() {
     service.close();
     unreachable.close();
+  }
+
+  @Test
+  void theValuesOfAnAggregateThatIsNotServingFailWithTheNextStep() {
+    var request = GetValuesRequest.newBuilder().addNames("searching").addKeys("ada").build();
+    var error = assertThrows(ByssusException.class, () -> service.getValues(request).join());
+    assertEquals(ErrorCode.NAMESPACE_NOT_FOUND, error.code());
+    assertTrue(error.getMessage().contains("'byssus describe Aggregate searching'"));
   }
 
   private List<String> query(QueryRequest.Builder request) {

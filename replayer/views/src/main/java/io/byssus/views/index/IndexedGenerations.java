@@ -100,7 +100,7 @@ public final class IndexedGenerations {
     if (generation.getState() != GenerationState.SERVING) {
       throw new ByssusException(
           ErrorCode.NAMESPACE_NOT_FOUND,
-          "View %s is still being built; see 'byssus describe View/%s'".formatted(view, view));
+          "View %s is still being built; see 'byssus describe View %s'".formatted(view, view));
     }
     return generation.getNumber();
   }
