@@ -1,16 +1,26 @@
 package io.byssus.sinks.delivery;
 
 import com.google.protobuf.ByteString;
+import io.byssus.tables.RowKey;
+import io.byssus.tables.TableRecord;
+import io.byssus.tables.TableRecordReader;
 
 /**
  * A record in the output of a generation's tracker.
  *
  * @param key the row's Kafka key, a JSON object
+ * @param row identifies the row, also if a migration renames its key columns or changes their type
  * @param snapshot whether a first load, or a snapshot after a schema change, read the row
  * @param body a JSON object; empty for a deletion, and the reason if the row cannot be sent
  */
 public record Change(
-    ByteString key, Type type, boolean snapshot, ByteString body, long offset, long timeMs) {
+    ByteString key,
+    ByteString row,
+    Type type,
+    boolean snapshot,
+    ByteString body,
+    long offset,
+    long timeMs) {
   /** What happened to the row. */
   public enum Type {
     CREATED,
@@ -20,6 +30,26 @@ public record Change(
     TOO_LARGE,
     /** The input record is invalid, possibly also its key. */
     UNREADABLE
+  }
+
+  /** A change of the row with this Kafka key. */
+  public Change(
+      ByteString key, Type type, boolean snapshot, ByteString body, long offset, long timeMs) {
+    this(key, rowOf(key), type, snapshot, body, offset, timeMs);
+  }
+
+  /** The {@link RowKey} of a Kafka key as text. An invalid key stands for itself. */
+  static ByteString rowOf(ByteString key) {
+    if (key.isEmpty() || key.byteAt(0) != '{') {
+      return key;
+    }
+    try {
+      RowKey row = ((TableRecord.Deleted) TableRecordReader.read(key.toByteArray(), null)).key();
+      return ByteString.copyFromUtf8(
+          "/" + RowKey.escaped(row.partitionKey()) + "/" + row.sortKey());
+    } catch (IllegalArgumentException unreadable) {
+      return key;
+    }
   }
 
   /** A deletion. */

@@ -289,7 +289,7 @@ public final class DeliveryQueue {
       }
     }
     if (row.waiting.isEmpty() && row.writes == 0) {
-      row.lane.rows.remove(row.key);
+      row.lane.rows.remove(row.id);
     }
   }
 

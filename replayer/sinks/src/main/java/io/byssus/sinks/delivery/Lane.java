@@ -56,6 +56,7 @@ final class Lane {
   /** The deliveries of one key. */
   static final class Row {
     final Lane lane;
+    final ByteString id;
     final ByteString key;
     final Deque<Item> waiting = new ArrayDeque<>(2);
 
@@ -72,9 +73,10 @@ final class Lane {
     long failingSinceMs;
     long retryMs;
 
-    Row(Lane lane, ByteString key) {
+    Row(Lane lane, Change first) {
       this.lane = lane;
-      this.key = key;
+      this.id = first.row();
+      this.key = first.key();
     }
   }
 
@@ -92,7 +94,7 @@ final class Lane {
   }
 
   private void add(Delivery delivery, Cursor checkpoint) {
-    Row row = rows.computeIfAbsent(delivery.change().key(), key -> new Row(this, key));
+    Row row = rows.computeIfAbsent(delivery.change().row(), id -> new Row(this, delivery.change()));
     if (settings.store()
         && row.waiting.size() > 1
         && !row.waiting.getLast().delivery.change().deleted()) {
@@ -132,21 +134,21 @@ final class Lane {
     results.add(result);
     if (!result.response().isEmpty()) {
       answered = delivery;
-    } else if (answered != null && answered.change().key().equals(result.key())) {
+    } else if (answered != null && answered.change().row().equals(delivery.change().row())) {
       answered = null;
     }
   }
 
   /** Whether {@link #answered} may be repeated. A full partition may not have read its deletion. */
   boolean canProbe() {
-    return answered != null && !isFull() && !rows.containsKey(answered.change().key());
+    return answered != null && !isFull() && !rows.containsKey(answered.change().row());
   }
 
   /** Begins a probe. Later changes of its key wait until the row is no longer busy. */
   Item probe() {
-    var row = new Row(this, answered.change().key());
+    var row = new Row(this, answered.change());
     row.busy = true;
-    rows.put(row.key, row);
+    rows.put(row.id, row);
     var item = new Item(row, committed, answered);
     item.probe = true;
     return item;

@@ -1,8 +1,9 @@
 package io.byssus.sinks.delivery;
 
 import com.google.protobuf.ByteString;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
@@ -21,7 +22,10 @@ final class LatestRows {
 
   private final Range own;
   private final List<Range> others;
-  private final Set<ByteString> requested;
+
+  /** From {@link Change#row} to the key, for the requested rows that have not been found. */
+  private final Map<ByteString, ByteString> requested = new LinkedHashMap<>();
+
   private final KeyIndexes.Index index;
   private final long absentMs;
   private final BiConsumer<Change, Boolean> output;
@@ -60,7 +64,7 @@ final class LatestRows {
       Supplier<Pass> next) {
     this.own = own;
     this.others = others;
-    this.requested = new LinkedHashSet<>(requested);
+    requested.forEach(key -> this.requested.put(Change.rowOf(key), key));
     this.index = index;
     this.absentMs = absentMs;
     this.output = output;
@@ -99,15 +103,15 @@ final class LatestRows {
   }
 
   private void visit(Change change, boolean selects, boolean recent, boolean isOwn) {
-    Optional<Found> old = get(change.key());
-    if (old.isEmpty() && !selects && !requested.contains(change.key())) {
+    Optional<Found> old = get(change.row());
+    if (old.isEmpty() && !selects && !requested.containsKey(change.row())) {
       return;
     }
     long before = old.map(Found::offset).orElse(NOT_FOUND);
     long offset = isOwn ? Math.max(before, change.offset()) : before;
-    put(change.key(), new Found(offset, recent || old.filter(Found::recent).isPresent()));
+    put(change.row(), new Found(offset, recent || old.filter(Found::recent).isPresent()));
     missing += (offset == NOT_FOUND ? 1 : 0) - (old.isPresent() && before == NOT_FOUND ? 1 : 0);
-    requested.remove(change.key());
+    requested.remove(change.row());
     if (offset != before) {
       firstFound = Math.min(firstFound, offset);
     }
@@ -120,7 +124,7 @@ final class LatestRows {
         own.to(),
         false,
         change ->
-            get(change.key())
+            get(change.row())
                 .filter(row -> row.offset() == change.offset())
                 .ifPresent(row -> output.accept(change, row.recent())),
         () -> emitMissing(0));
@@ -129,7 +133,7 @@ final class LatestRows {
   /** Reads the other ranges again, so that the deletions pause while their partition is full. */
   private Pass emitMissing(int number) {
     if (missing == 0 || number == others.size()) {
-      requested.forEach(key -> emitDeletion(key, false));
+      requested.values().forEach(key -> emitDeletion(key, false));
       index.close();
       return next.get();
     }
@@ -140,11 +144,11 @@ final class LatestRows {
         range.to(),
         false,
         change ->
-            get(change.key())
+            get(change.row())
                 .filter(row -> row.offset() == NOT_FOUND)
                 .ifPresent(
                     row -> {
-                      put(change.key(), new Found(DELETED, row.recent()));
+                      put(change.row(), new Found(DELETED, row.recent()));
                       emitDeletion(change.key(), row.recent());
                     }),
         () -> emitMissing(number + 1));

@@ -21,6 +21,6 @@ interface DeliveryStore {
 
   /** A digest of the row's key, which may be long and may name a user. */
   static byte[] partitionKey(Delivery delivery) {
-    return Hashing.sha256().hashBytes(delivery.change().key().toByteArray()).asBytes();
+    return Hashing.sha256().hashBytes(delivery.change().row().toByteArray()).asBytes();
   }
 }
