@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.UnaryOperator;
 
 /**
@@ -66,9 +67,18 @@ final class Receiver {
       if (refusal.isPresent()) {
         return CompletableFuture.completedFuture(failed(refusal.get()));
       }
-      return HttpCalls.send(
-              http, request(message), info -> new LimitedBody(Limits.MAX_VALUE_BYTES), TIMEOUT)
-          .handle((response, failure) -> failure == null ? read(response) : unreachable(failure));
+      var head = new AtomicReference<HttpResponse.ResponseInfo>();
+      HttpResponse.BodyHandler<Optional<ByteString>> body =
+          info -> {
+            head.set(info);
+            return new LimitedBody(Limits.MAX_VALUE_BYTES);
+          };
+      return HttpCalls.send(http, request(message), body, TIMEOUT)
+          .handle(
+              (response, failure) ->
+                  byStatus(head.get())
+                      .orElseGet(
+                          () -> failure == null ? stored(response.body()) : unreachable(failure)));
     } catch (UnknownHostException e) {
       return CompletableFuture.completedFuture(unreachable(e));
     } catch (RuntimeException e) {
@@ -96,11 +106,18 @@ final class Receiver {
         .build();
   }
 
-  private Outcome read(HttpResponse<Optional<ByteString>> response) {
-    int status = response.statusCode();
-    if (status / 100 == 2) {
-      return store ? stored(response.body()) : Outcome.DONE;
+  /** Empty if no status arrived, or the body is needed. Otherwise a broken body does not matter. */
+  private Optional<Outcome> byStatus(HttpResponse.ResponseInfo response) {
+    if (response == null) {
+      return Optional.empty();
+    } else if (response.statusCode() / 100 == 2) {
+      return store ? Optional.empty() : Optional.of(Outcome.DONE);
     }
+    return Optional.of(unsuccessful(response));
+  }
+
+  private Outcome unsuccessful(HttpResponse.ResponseInfo response) {
+    int status = response.statusCode();
     String reason = name + " returned status " + status;
     if (REJECTIONS.contains(status)) {
       return new Outcome.Rejected(reason);

@@ -41,6 +41,7 @@ class ReceiverTest {
   private String name;
   private volatile String received;
   private volatile int status = 200;
+  private volatile int declaredBytes;
   private volatile String response = "{}";
   private volatile Map<String, String> headers = Map.of();
 
@@ -54,8 +55,9 @@ class ReceiverTest {
             received = new String(exchange.getRequestBody().readAllBytes(), UTF_8);
             requests.add(HttpHeaders.of(exchange.getRequestHeaders(), (header, value) -> true));
             headers.forEach(exchange.getResponseHeaders()::add);
-            exchange.sendResponseHeaders(status, 0);
+            exchange.sendResponseHeaders(status, declaredBytes);
             exchange.getResponseBody().write(response.getBytes(UTF_8));
+            exchange.getResponseBody().flush();
           }
         });
     server.start();
@@ -109,6 +111,15 @@ class ReceiverTest {
       assertInstanceOf(Outcome.Rejected.class, send(receiver));
     }
     assertEquals(Outcome.DONE, send(receiver(secret('a'), false)));
+  }
+
+  @Test
+  void anIncompleteBodyMattersOnlyIfItIsStored() {
+    declaredBytes = 100;
+    assertEquals(Outcome.DONE, send(receiver(secret('a'), false)));
+    assertInstanceOf(Outcome.Failed.class, send(receiver(secret('a'), true)));
+    status = 422;
+    assertInstanceOf(Outcome.Rejected.class, send(receiver(secret('a'), true)));
   }
 
   @Test
