@@ -78,6 +78,11 @@ final class TrackerOutputs implements HandoverPlanner.Outputs {
         .map(it -> TableGeneration.of(name(), it));
   }
 
+  /** Whether a generation is still served from before a restore or a log recovery. */
+  boolean servingIsFrozen() {
+    return sink().serving().filter(GenerationDescription::frozen).isPresent();
+  }
+
   @Override
   public List<Long> ends(int generation) {
     List<TopicPartition> partitions = names.changePartitions(generation);

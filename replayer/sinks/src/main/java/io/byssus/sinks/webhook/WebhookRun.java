@@ -128,6 +128,9 @@ public final class WebhookRun implements GenerationRun {
     try (Topics topics = context.kafka().topics(names.cluster())) {
       var marks = new GenerationMarks(names, topics, context.kafka());
       var outputs = new TrackerOutputs(names, number, topics, context, CLOCK);
+      if (!spec.store() && outputs.servingIsFrozen()) {
+        handoverWarning = recoveryWarning(spec.replay());
+      }
       int series = marks.series(number).orElseGet(() -> joinSeries(marks, outputs));
       if (spec.store()) {
         ResponseCache.create(context.client(), names.namespace(series));
@@ -162,6 +165,16 @@ public final class WebhookRun implements GenerationRun {
         loop.succeeded();
       } while (loop.pause(IDLE));
     }
+  }
+
+  /** The successor of a frozen generation begins a new series, so it has no handover. */
+  private static String recoveryWarning(boolean replay) {
+    return "this generation replaces a frozen one, so "
+        + (replay
+            ? "it sends all rows, but not the deletions since the frozen one stopped. When it has"
+                  + " no lag, remove the rows that it has not sent from the receiver's copy"
+            : "the changes between the frozen one's stop and this one's first load are not sent. To"
+                  + " send the current rows, apply the sink with 'replay: true'");
   }
 
   /** Whether to wait for the serving generation's response, which is cached under its URL. */
