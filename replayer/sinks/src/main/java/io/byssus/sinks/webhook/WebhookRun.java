@@ -172,9 +172,9 @@ public final class WebhookRun implements GenerationRun {
     return "this generation replaces a frozen one, so "
         + (replay
             ? "it sends all rows, but not the deletions since the frozen one stopped. When it has"
-                  + " no lag, remove the rows that it has not sent from the receiver's copy"
+                + " no lag, remove the rows that it has not sent from the receiver's copy"
             : "the changes between the frozen one's stop and this one's first load are not sent. To"
-                  + " send the current rows, apply the sink with 'replay: true'");
+                + " send the current rows, apply the sink with 'replay: true'");
   }
 
   /** Whether to wait for the serving generation's response, which is cached under its URL. */
