@@ -4,6 +4,7 @@ import java.util.Map;
 import org.apache.kafka.streams.state.RocksDBConfigSetter;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.Cache;
+import org.rocksdb.IndexType;
 import org.rocksdb.LRUCache;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
@@ -12,6 +13,12 @@ import org.rocksdb.WriteBufferManager;
 /** One cache and one budget of write buffers for all stores of a process. */
 public final class SharedRocks implements RocksDBConfigSetter {
   private static final long CACHE_BYTES = 96L << 20;
+
+  /** Few threads use the cache. Small shards would each be filled by a few write buffers. */
+  private static final int CACHE_SHARD_BITS = 2;
+
+  /** The part of the cache in which data blocks do not displace indexes and filters. */
+  private static final double INDEX_SHARE = 0.25;
 
   /**
    * Part of the cache. Beyond it RocksDB flushes the store that writes, not the idle ones that hold
@@ -34,7 +41,7 @@ public final class SharedRocks implements RocksDBConfigSetter {
 
     static {
       RocksDB.loadLibrary();
-      CACHE = new LRUCache(CACHE_BYTES, -1, false, 0.1);
+      CACHE = new LRUCache(CACHE_BYTES, CACHE_SHARD_BITS, false, INDEX_SHARE);
       BUFFERS = new WriteBufferManager(BUFFER_BYTES, CACHE);
     }
   }
@@ -44,6 +51,9 @@ public final class SharedRocks implements RocksDBConfigSetter {
     var table = (BlockBasedTableConfig) options.tableFormatConfig();
     table.setBlockCache(Shared.CACHE);
     table.setCacheIndexAndFilterBlocks(true);
+    // Unpartitioned, the filter of a large file has megabytes, which every cache miss reads again.
+    table.setIndexType(IndexType.kTwoLevelIndexSearch);
+    table.setPartitionFilters(true);
     table.setPinTopLevelIndexAndFilter(true);
     options.setTableFormatConfig(table);
     options.setWriteBufferManager(Shared.BUFFERS);
