@@ -83,9 +83,10 @@ final class ItemWindows {
     this.off = off;
     this.state = state;
     this.items = state.section(ITEMS);
-    for (int w = 0; w < Math.max(1, spec.over().size()); w++) {
+    int windows = Math.max(1, spec.over().size());
+    for (int w = 0; w < windows; w++) {
       tails.add(new Cursor());
-      totals.add(new Totals(spec.values(), state.section(COUNTS), w));
+      totals.add(new Totals(spec.values(), state.section(COUNTS), w, windows));
     }
     stored = state.section(TOTALS).get(Keys.FIRST);
     if (stored != null) {

@@ -30,7 +30,7 @@ public final class Fold {
     this.timesMs = List.copyOf(timesMs);
     Counts counts = new MemoryCounts();
     for (int w = 0; w < spec.suffixes().size(); w++) {
-      totals.add(new Totals(spec.values(), counts, w));
+      totals.add(new Totals(spec.values(), counts, w, spec.suffixes().size()));
       leaving.add(new ArrayDeque<>());
     }
   }

@@ -27,14 +27,17 @@ public final class Totals {
   /**
    * The totals of no items.
    *
-   * @param window begins their keys in {@code counts}
+   * @param window its index among the {@code windows} that share {@code counts}
    */
-  public Totals(List<SessionValue> values, Counts counts, int window) {
+  public Totals(List<SessionValue> values, Counts counts, int window, int windows) {
     this.values = values;
     for (int i = 0; i < values.size(); i++) {
-      byte[] prefix = {(byte) window, (byte) i, 0};
+      // The other functions scan their counts, and would pass those of longer windows.
+      boolean shares = values.get(i).function() == SessionValue.Aggregate.DISTINCT;
+      byte[] prefix = {(byte) (shares ? 0 : window), (byte) i, 0};
       byte[] ranks = {(byte) window, (byte) i, 1};
-      aggregates.add(Aggregate.of(values.get(i), counts, prefix, ranks));
+      Counts own = shares ? new WindowCounts(counts, window, windows) : counts;
+      aggregates.add(Aggregate.of(values.get(i), own, prefix, ranks));
     }
   }
 
