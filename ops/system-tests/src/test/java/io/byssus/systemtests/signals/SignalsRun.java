@@ -76,6 +76,7 @@ final class SignalsRun {
         topic: visits
         id: event.id
         over: [1d, 36500d]
+        keepFor: 36500d
         values: [{name: bytes, compute: sum, of: event.bytes}, {name: peak, compute: max, of: event.bytes}]
       ---
       apiVersion: byssus/v1
@@ -126,6 +127,7 @@ final class SignalsRun {
           + compare(client, "sessions", expected.sessions())
           + compare(client, "previous", expected.previous())
           + compare(client, "traffic", expected.traffic())
+          + TrainingSetCheck.compare(cluster, visits, limit)
           + compare(client, "stays", expected.stays())
           + compare(client, "fans", expected.fans())
           + compare(client, "fans-members", Map.of());
