@@ -68,6 +68,7 @@ final class FrozenDefinitionsTest {
   private TestCluster cluster;
   private ByssusClient client;
   private Orders database;
+  private RecoveredWebhook webhook;
 
   @Test
   void frozenDefinitionsStayReadableAndTheirRebuildsEqualTheSource() throws Exception {
@@ -86,10 +87,12 @@ final class FrozenDefinitionsTest {
                 .withSetting(NodeRole.CONTROL_PLANE, "generation-grace", "1s"),
         started -> {
           try (Orders orders = Orders.start(folder.resolve("mariadb"), 20);
-              ByssusClient connected = started.client().build()) {
+              ByssusClient connected = started.client().build();
+              var receiver = new RecoveredWebhook(started.directory().resolve("secrets"))) {
             cluster = started;
             client = connected;
             database = orders;
+            webhook = receiver;
             startDefinitions();
             recoverWithTheSameKafka();
             recoverWithoutTheTopicsOfDefinitions();
@@ -102,9 +105,13 @@ final class FrozenDefinitionsTest {
   private void startDefinitions() throws Exception {
     Files.writeString(
         cluster.directory().resolve("secrets").resolve("shop"), EmbeddedMariaDb.CAPTURE_PASSWORD);
-    client.definitions().apply(database.sourceAndOrdersView(1) + SIGNAL.formatted("") + QUEUE);
+    client
+        .definitions()
+        .apply(
+            database.sourceAndOrdersView(1) + SIGNAL.formatted("") + QUEUE + webhook.definition());
     send(1);
     awaitResults(1);
+    await().untilAsserted(() -> assertContains("SERVING", byssus(0, "describe sink hook")));
     await().until(() -> client.mergeQueue("main").enqueue(change()).number() == 1);
     client.namespace("main-checks").put(Key.of("github/1", "LANDED"), "reported");
   }
@@ -148,6 +155,13 @@ final class FrozenDefinitionsTest {
     database.execute("DELETE FROM shop.orders WHERE id = 4");
     send(3);
     awaitResults(3);
+    // The webhook has missed the renamed customer, and says so.
+    await().untilAsserted(() -> assertEquals(List.of("row.deleted"), webhook.types()));
+    await()
+        .untilAsserted(
+            () -> assertContains("replaces a frozen one", byssus(0, "describe sink hook")));
+    client.definitions().delete("Sink", "hook");
+    await().until(() -> !byssus(0, "get").contains("hook"));
     assertEquals(List.of(), client.mergeQueue("main").status().waiting());
     assertEquals(Map.of(), records("main-checks"));
     assertEquals(1, client.mergeQueue("main").enqueue(change()).number());
