@@ -374,6 +374,7 @@ final class DispatcherAssembly implements NodeRuntime.Assembly {
           .filter(method -> !method.getType().serverSendsOneMessage())
           .forEach(listener::endless);
     }
+    Families.load().forEach(family -> family.eventLoopMethods().forEach(listener::onEventLoop));
     return node.listen(listener);
   }
 }

@@ -2,6 +2,8 @@ package io.byssus.dispatcher.reads;
 
 import io.byssus.clustermap.reads.CallDeadline;
 import io.byssus.definitions.family.StoreReads;
+import io.byssus.proto.kv.v1.GetRequest;
+import io.byssus.proto.kv.v1.GetResponse;
 import io.byssus.proto.kv.v1.MultiGetRequest;
 import io.byssus.proto.kv.v1.MultiGetResponse;
 import io.byssus.proto.kv.v1.MultiScanRequest;
@@ -24,6 +26,12 @@ public final class CollectedReads implements StoreReads {
   public CollectedReads(ReadPath reads, LongSupplier nanoTime) {
     this.reads = reads;
     this.nanoTime = nanoTime;
+  }
+
+  @Override
+  public CompletableFuture<GetResponse> get(GetRequest request) {
+    ReadChecks.check(request);
+    return reads.get(request, CallDeadline.of(Context.current(), nanoTime));
   }
 
   @Override

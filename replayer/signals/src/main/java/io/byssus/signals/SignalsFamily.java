@@ -5,6 +5,7 @@ import io.byssus.definitions.family.DispatcherContext;
 import io.byssus.definitions.family.GenerationRun;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.RunnableGeneration;
+import io.byssus.proto.signals.v1.SignalServiceGrpc;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.signals.forget.ForgetRequestWriter;
 import io.byssus.signals.forget.ForgottenUsers;
@@ -20,6 +21,7 @@ import io.byssus.tables.TableFamily;
 import io.byssus.tables.TableGeneration;
 import io.byssus.tables.TopicClock.Stage;
 import io.grpc.BindableService;
+import io.grpc.MethodDescriptor;
 import java.time.Clock;
 import java.util.List;
 import java.util.Set;
@@ -52,6 +54,11 @@ public final class SignalsFamily implements TableFamily {
                         context::clusterName,
                         () -> context.map().get().format(),
                         Clock.systemUTC()))));
+  }
+
+  @Override
+  public List<MethodDescriptor<?, ?>> eventLoopMethods() {
+    return List.of(SignalServiceGrpc.getQueryMethod(), SignalServiceGrpc.getGetValuesMethod());
   }
 
   @Override

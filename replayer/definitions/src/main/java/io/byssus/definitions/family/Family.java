@@ -2,6 +2,7 @@ package io.byssus.definitions.family;
 
 import io.byssus.definitions.DefinitionKind;
 import io.grpc.BindableService;
+import io.grpc.MethodDescriptor;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -20,6 +21,11 @@ public interface Family {
 
   /** Creates the family's public gRPC services. Called once by each dispatcher. */
   default List<BindableService> dispatcherServices(DispatcherContext context) {
+    return List.of();
+  }
+
+  /** The methods of those services whose handlers never block, and so run on event loops. */
+  default List<MethodDescriptor<?, ?>> eventLoopMethods() {
     return List.of();
   }
 

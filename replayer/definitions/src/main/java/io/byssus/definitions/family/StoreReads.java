@@ -1,5 +1,7 @@
 package io.byssus.definitions.family;
 
+import io.byssus.proto.kv.v1.GetRequest;
+import io.byssus.proto.kv.v1.GetResponse;
 import io.byssus.proto.kv.v1.MultiGetRequest;
 import io.byssus.proto.kv.v1.MultiGetResponse;
 import io.byssus.proto.kv.v1.MultiScanRequest;
@@ -11,6 +13,9 @@ import java.util.concurrent.CompletableFuture;
 
 /** Store reads for the services of families. A read is cancelled with the current gRPC call. */
 public interface StoreReads {
+  /** Reads one record. Concurrent reads share their calls to a server. */
+  CompletableFuture<GetResponse> get(GetRequest request);
+
   /** Reads several records. */
   CompletableFuture<MultiGetResponse> multiGet(MultiGetRequest request);
 

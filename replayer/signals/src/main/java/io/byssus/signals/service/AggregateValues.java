@@ -13,6 +13,7 @@ import io.byssus.signals.spec.AggregateSpec;
 import java.time.Clock;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
@@ -39,24 +40,24 @@ final class AggregateValues {
     this.clock = clock;
   }
 
-  /** Blocks for a call to the control plane, once for each generation. */
-  CompletableFuture<GetValuesResponse> get(GetValuesRequest request) {
+  /** Calls the control plane on {@code mayBlock}, once for each generation. */
+  CompletableFuture<GetValuesResponse> get(GetValuesRequest request, Executor mayBlock) {
     // The windows include the current millisecond.
     long timeMs = clock.millis() + 1;
     var room = new ValuesRead.Room();
-    List<ValuesRead> all =
-        request.getNamesList().stream().map(name -> read(name, request, timeMs, room)).toList();
+    List<CompletableFuture<ValuesRead.Source>> sources =
+        request.getNamesList().stream().map(name -> source(name, mayBlock)).toList();
     var response = CompletableFuture.completedFuture(GetValuesResponse.newBuilder());
-    for (ValuesRead read : all) {
-      CompletableFuture<List<KeyValues>> values = read.run();
+    for (CompletableFuture<ValuesRead.Source> found : sources) {
+      CompletableFuture<List<KeyValues>> values =
+          found.thenCompose(source -> new ValuesRead(reads, source, request, timeMs, room).run());
       response = response.thenCombine(values, GetValuesResponse.Builder::addAllResults);
     }
     return response.thenApply(GetValuesResponse.Builder::build);
   }
 
   /** Uses the generation's own namespaces, so that a switch cannot mix two generations. */
-  private ValuesRead read(
-      String name, GetValuesRequest request, long timeMs, ValuesRead.Room room) {
+  private CompletableFuture<ValuesRead.Source> source(String name, Executor mayBlock) {
     ClusterImage image = map.get();
     String rows = image.namespace(name).orElseThrow(() -> notServing(name)).getRules().getName();
     Matcher parts = ROWS.matcher(rows);
@@ -66,10 +67,10 @@ final class AggregateValues {
           "contains '%s', which is not an Aggregate; read other results with 'byssus signals query'"
               .formatted(name));
     }
-    AggregateSpec spec = specs.get(parts.group(2), Integer.parseUnsignedInt(parts.group(3)));
-    var source =
-        new ValuesRead.Source(name, spec, rows, AggregateSpec.ITEMS_PREFIX + parts.group(1));
-    return new ValuesRead(reads, source, request, timeMs, room);
+    String items = AggregateSpec.ITEMS_PREFIX + parts.group(1);
+    return specs
+        .find(parts.group(2), Integer.parseUnsignedInt(parts.group(3)), mayBlock)
+        .thenApply(spec -> new ValuesRead.Source(name, spec, rows, items));
   }
 
   private static ByssusException notServing(String name) {

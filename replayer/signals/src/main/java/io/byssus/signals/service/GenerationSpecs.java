@@ -7,7 +7,9 @@ import io.byssus.model.ErrorCode;
 import io.byssus.proto.internal.v1.ListStoredDefinitionsRequest;
 import io.byssus.proto.internal.v1.ListStoredDefinitionsResponse;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 
 /** Caches the spec of the generation that was last read of each definition of one kind. */
@@ -25,6 +27,14 @@ final class GenerationSpecs<T> {
       Function<ListStoredDefinitionsRequest, ListStoredDefinitionsResponse> definitions) {
     this.kind = kind;
     this.definitions = definitions;
+  }
+
+  /** As {@link #get}, but only {@code mayBlock} waits for the control plane. */
+  CompletableFuture<T> find(String name, int generation, Executor mayBlock) {
+    Known<T> last = known.get(name);
+    return last != null && last.generation() == generation
+        ? CompletableFuture.completedFuture(last.spec())
+        : CompletableFuture.supplyAsync(() -> get(name, generation), mayBlock);
   }
 
   /** Blocks for a call to the control plane, once for each generation. */

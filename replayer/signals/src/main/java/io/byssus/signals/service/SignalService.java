@@ -2,6 +2,7 @@ package io.byssus.signals.service;
 
 import io.byssus.clustermap.ClusterImage;
 import io.byssus.clustermap.ControlPlaneClient;
+import io.byssus.clustermap.Threads;
 import io.byssus.definitions.family.StoreReads;
 import io.byssus.definitions.family.StoredGenerations;
 import io.byssus.expressions.CelExpression;
@@ -30,12 +31,15 @@ import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.signals.forget.ForgetRequestWriter;
 import io.byssus.signals.spec.SignalKey;
 import io.grpc.BindableService;
+import io.grpc.Context;
 import io.grpc.ServerServiceDefinition;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
 import java.util.function.Supplier;
 
 /** Reads what was computed from the events of users. */
@@ -46,6 +50,8 @@ public final class SignalService implements BindableService, AutoCloseable {
   private static final int MAX_NAMES = 20;
   private static final int MAX_USERS = 1_000;
   private static final int MAX_PAIRS = 1_000;
+  private static final int SLOW_THREADS = 8;
+  private static final int MAX_QUEUED = 20_000;
 
   private final StoreReads reads;
   private final Supplier<ClusterImage> map;
@@ -53,6 +59,7 @@ public final class SignalService implements BindableService, AutoCloseable {
   private final AggregateValues values;
   private final EventSender sender;
   private final ForgetRequestWriter forgetRequests;
+  private final ExecutorService slowWork = Threads.pool("signal-reads", SLOW_THREADS, MAX_QUEUED);
 
   /** A service on top of the store, and of Kafka for events. */
   public SignalService(
@@ -87,8 +94,18 @@ public final class SignalService implements BindableService, AutoCloseable {
   }
 
   CompletableFuture<QueryResponse> query(QueryRequest request) {
-    Optional<CelExpression> filter = check(request);
-    return new ResultQuery(reads, request, filter).run();
+    // Compiling a filter takes too long for an event loop.
+    return request.getFilter().isEmpty()
+        ? runQuery(request)
+        : CompletableFuture.completedFuture(request).thenComposeAsync(this::runQuery, mayBlock());
+  }
+
+  private CompletableFuture<QueryResponse> runQuery(QueryRequest request) {
+    return new ResultQuery(reads, request, check(request)).run();
+  }
+
+  private Executor mayBlock() {
+    return Context.current().fixedContextExecutor(slowWork);
   }
 
   private CompletableFuture<GetCurrentResponse> getCurrent(GetCurrentRequest request) {
@@ -118,7 +135,7 @@ public final class SignalService implements BindableService, AutoCloseable {
         MAX_PAIRS,
         "pairs in one call");
     fields.finish();
-    return values.get(request);
+    return values.get(request, mayBlock());
   }
 
   CompletableFuture<ListMembersResponse> listMembers(ListMembersRequest request) {
@@ -175,6 +192,7 @@ public final class SignalService implements BindableService, AutoCloseable {
 
   @Override
   public void close() {
+    slowWork.shutdownNow();
     sender.close();
   }
 

@@ -7,8 +7,9 @@ import io.byssus.definitions.family.StoreReads;
 import io.byssus.expressions.JsonValues;
 import io.byssus.model.ByssusException;
 import io.byssus.model.GrpcErrors;
+import io.byssus.proto.kv.v1.GetRequest;
+import io.byssus.proto.kv.v1.GetResponse;
 import io.byssus.proto.kv.v1.MultiScanRequest;
-import io.byssus.proto.kv.v1.MultiScanResponse;
 import io.byssus.proto.kv.v1.ScanRecord;
 import io.byssus.proto.kv.v1.ScanRequest;
 import io.byssus.proto.kv.v1.ScanResponse;
@@ -25,9 +26,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BiConsumer;
-import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * Reads the values of one Aggregate for some keys. A key's row is returned only before its {@code
@@ -38,6 +38,9 @@ final class ValuesRead {
   static final int MAX_ITEMS = 10_000;
 
   private static final int MAX_RESPONSE_BYTES = 3 << 20;
+
+  /** Limits the memory of rows that arrive after the response has become too large. */
+  private static final int ROWS_AT_ONCE = 64;
 
   /** Most keys without a current row are idle, and a small first page completes many at once. */
   private static final int FIRST_PAGE = 16;
@@ -52,7 +55,7 @@ final class ValuesRead {
   private final Room room;
   private final Context context = Context.current();
   private final List<Key> keys;
-  private String empty;
+  private volatile String empty;
 
   /** A generation of an Aggregate, with the own names of its two namespaces. */
   record Source(String name, AggregateSpec spec, String rows, String items) {}
@@ -80,36 +83,42 @@ final class ValuesRead {
   }
 
   CompletableFuture<List<KeyValues>> run() {
-    return repeat(source.rows(), key -> !key.hasReadRow, keys.size(), Key::rowScan, Key::addRow)
+    return readRows(0)
         .thenCompose(done -> fold(key -> key.items == 0, keys.size()))
         .thenCompose(done -> fold(key -> true, MAX_LONG_FOLDS))
         .thenApply(done -> keys.stream().map(key -> key.result).toList());
   }
 
-  private CompletableFuture<Void> fold(Predicate<Key> selected, int atOnce) {
-    return repeat(
-        source.items(),
-        key -> key.result == null && selected.test(key),
-        atOnce,
-        Key::itemScan,
-        Key::addItems);
+  private CompletableFuture<Void> readRows(int from) {
+    int to = Math.min(keys.size(), from + ROWS_AT_ONCE);
+    var read =
+        CompletableFuture.allOf(
+            keys.subList(from, to).stream()
+                .map(this::readRow)
+                .toArray(CompletableFuture<?>[]::new));
+    return to == keys.size() ? read : read.thenCompose(done -> readRows(to));
   }
 
-  /** Reads a page for each of some open keys, until none is open. */
-  private CompletableFuture<Void> repeat(
-      String namespace,
-      Predicate<Key> isOpen,
-      int atOnce,
-      Function<Key, ScanRequest.Builder> scan,
-      BiConsumer<Key, ScanResponse> add) {
-    List<Key> open = keys.stream().filter(isOpen).limit(atOnce).toList();
+  private CompletableFuture<Void> readRow(Key key) {
+    var get = GetRequest.newBuilder().setNamespace(source.rows()).setOptions(request.getOptions());
+    get.getKeyBuilder().setPartitionKey(key.partitionKey);
+    return inContext(() -> reads.get(get.build())).thenAccept(key::addRow);
+  }
+
+  /** Reads a page of items for each of some open keys, until no selected key is open. */
+  private CompletableFuture<Void> fold(Predicate<Key> selected, int atOnce) {
+    List<Key> open =
+        keys.stream()
+            .filter(key -> key.result == null && selected.test(key))
+            .limit(atOnce)
+            .toList();
     if (open.isEmpty()) {
       return CompletableFuture.completedFuture(null);
     }
     var pages =
-        MultiScanRequest.newBuilder().setNamespace(namespace).setOptions(request.getOptions());
-    open.forEach(key -> pages.addScans(scan.apply(key)));
-    return multiScan(pages.build())
+        MultiScanRequest.newBuilder().setNamespace(source.items()).setOptions(request.getOptions());
+    open.forEach(key -> pages.addScans(key.itemScan()));
+    return inContext(() -> reads.multiScan(pages.build()))
         .thenCompose(
             response -> {
               for (int i = 0; i < open.size(); i++) {
@@ -117,16 +126,16 @@ final class ValuesRead {
                 if (result.hasError()) {
                   throw GrpcErrors.fromKeyError(result.getError());
                 }
-                add.accept(open.get(i), result.getPage());
+                open.get(i).addItems(result.getPage());
               }
-              return repeat(namespace, isOpen, atOnce, scan, add);
+              return fold(selected, atOnce);
             });
   }
 
-  private CompletableFuture<MultiScanResponse> multiScan(MultiScanRequest pages) {
+  private <T> T inContext(Supplier<T> read) {
     Context before = context.attach();
     try {
-      return reads.multiScan(pages);
+      return read.get();
     } finally {
       context.detach(before);
     }
@@ -140,8 +149,8 @@ final class ValuesRead {
   /** The progress of one key. */
   private final class Key {
     private final String key;
+    private final ByteString partitionKey;
     private ByteString token = ByteString.EMPTY;
-    private boolean hasReadRow;
     private AggregateRow row;
     private Fold fold;
     private int items;
@@ -149,27 +158,19 @@ final class ValuesRead {
 
     Key(String key) {
       this.key = key;
+      this.partitionKey = ByteString.copyFromUtf8(RowKey.of(List.of(key, "")).partitionKey());
     }
 
-    ScanRequest.Builder rowScan() {
-      return ScanRequest.newBuilder()
-          .setPartitionKey(ByteString.copyFromUtf8(RowKey.of(List.of(key, "")).partitionKey()))
-          .setPageToken(token)
-          .setLimit(1);
-    }
-
-    void addRow(ScanResponse page) {
-      if (page.getRecordsCount() > 0) {
-        row = AggregateRow.read(page.getRecords(0).getValue().toStringUtf8());
+    void addRow(GetResponse response) {
+      if (response.hasRecord()) {
+        row = AggregateRow.read(response.getRecord().getValue().toStringUtf8());
         room.take(row.values().length());
       }
-      token = row == null ? page.getNextPageToken() : ByteString.EMPTY;
-      hasReadRow = token.isEmpty();
       if (row != null && row.isCurrentAt(timeMs)) {
         finish(row.values(), false);
       } else if (row != null && isTooLarge()) {
         finish(row.values(), true);
-      } else if (hasReadRow && source.spec().isOverTable()) {
+      } else if (source.spec().isOverTable()) {
         finish(empty(), false);
       }
     }
@@ -186,7 +187,9 @@ final class ValuesRead {
 
     ScanRequest.Builder itemScan() {
       fold = fold == null ? new Fold(source.spec(), List.of(timeMs)) : fold;
-      return rowScan()
+      return ScanRequest.newBuilder()
+          .setPartitionKey(partitionKey)
+          .setPageToken(token)
           .setRange(
               SortKeyRange.newBuilder()
                   .setStart(ByteString.copyFromUtf8(fold.from()))

@@ -2,6 +2,8 @@ package io.byssus.signals.service;
 
 import com.google.protobuf.ByteString;
 import io.byssus.definitions.family.StoreReads;
+import io.byssus.proto.kv.v1.GetRequest;
+import io.byssus.proto.kv.v1.GetResponse;
 import io.byssus.proto.kv.v1.MultiGetRequest;
 import io.byssus.proto.kv.v1.MultiGetResponse;
 import io.byssus.proto.kv.v1.MultiScanRequest;
@@ -72,8 +74,20 @@ public final class ServedAggregate implements StoreReads {
   }
 
   @Override
+  public CompletableFuture<GetResponse> get(GetRequest request) {
+    ByteString value =
+        of(request.getNamespace() + "/" + request.getKey().getPartitionKey().toStringUtf8())
+            .get(request.getKey().getSortKey().toStringUtf8());
+    var response = GetResponse.newBuilder();
+    if (value != null) {
+      response.getRecordBuilder().setValue(value);
+    }
+    return CompletableFuture.completedFuture(response.build());
+  }
+
+  @Override
   public CompletableFuture<MultiGetResponse> multiGet(MultiGetRequest request) {
-    throw new AssertionError("values are only scanned");
+    throw new AssertionError("rows are read one by one");
   }
 
   @Override

@@ -15,6 +15,8 @@ import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.proto.internal.v1.ClusterMap;
 import io.byssus.proto.internal.v1.ListStoredDefinitionsResponse;
+import io.byssus.proto.kv.v1.GetRequest;
+import io.byssus.proto.kv.v1.GetResponse;
 import io.byssus.proto.kv.v1.Key;
 import io.byssus.proto.kv.v1.MultiGetRequest;
 import io.byssus.proto.kv.v1.MultiGetResponse;
@@ -61,6 +63,11 @@ final class SignalServiceTest {
   private static final class FakeReads implements StoreReads {
     private final TreeMap<String, String> records = new TreeMap<>();
     private String member = "{}";
+
+    @Override
+    public CompletableFuture<GetResponse> get(GetRequest request) {
+      throw new AssertionError("queries only scan");
+    }
 
     @Override
     public CompletableFuture<MultiGetResponse> multiGet(MultiGetRequest request) {
@@ -272,16 +279,15 @@ final class SignalServiceTest {
 
   @Test
   void whatIsWrongWithAQueryIsNamedAtOnce() {
-    ByssusException refused =
-        assertThrows(
-            ByssusException.class,
-            () ->
-                service.query(
-                    QueryRequest.newBuilder()
-                        .addNames("Pages")
-                        .setFilter("event.")
-                        .setLatest(2_000)
-                        .build()));
+    var response =
+        service.query(
+            QueryRequest.newBuilder()
+                .addNames("Pages")
+                .setFilter("event.")
+                .setLatest(2_000)
+                .build());
+    Throwable refused = assertThrows(CompletionException.class, response::join).getCause();
+    assertInstanceOf(ByssusException.class, refused);
     for (String field : List.of("names[0]", "users", "latest", "filter")) {
       assertTrue(refused.getMessage().contains(field), refused::getMessage);
     }
