@@ -7,6 +7,8 @@ import io.byssus.definitions.family.StoreReads;
 import io.byssus.definitions.yaml.Definitions;
 import io.byssus.model.Limits;
 import io.byssus.proto.internal.v1.NamespaceEntry;
+import io.byssus.proto.kv.v1.GetRequest;
+import io.byssus.proto.kv.v1.GetResponse;
 import io.byssus.proto.kv.v1.Key;
 import io.byssus.proto.kv.v1.KeyResult;
 import io.byssus.proto.kv.v1.MultiGetRequest;
@@ -187,6 +189,11 @@ class MemoryIndex implements RowStore, StoreReads {
   }
 
   /** Fills the response from the last key, as the store may if the keys are in several shards. */
+  @Override
+  public CompletableFuture<GetResponse> get(GetRequest request) {
+    throw new AssertionError("a page's documents are read together");
+  }
+
   @Override
   public CompletableFuture<MultiGetResponse> multiGet(MultiGetRequest request) {
     List<KeyResult> results = new ArrayList<>();
