@@ -65,7 +65,7 @@ public final class EmbeddedKafka implements AutoCloseable {
             List.of(),
             faults,
             sockets);
-    this.broker = new BrokerServer(shared);
+    this.broker = new CorrectedBroker(shared);
     this.controller = new ControllerServer(shared, KafkaRaftServer.configSchema(), formatted._2());
   }
 
@@ -128,6 +128,11 @@ public final class EmbeddedKafka implements AutoCloseable {
   /** The id given when the directory was first used; it never changes. */
   public String clusterId() {
     return clusterId;
+  }
+
+  /** For tests. */
+  BrokerServer broker() {
+    return broker;
   }
 
   /** Completes with the first fault after which this broker cannot be relied on. */

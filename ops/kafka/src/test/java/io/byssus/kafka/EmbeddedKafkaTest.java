@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -44,6 +45,7 @@ class EmbeddedKafkaTest {
       topic.append("three".getBytes(UTF_8));
       var values = topic.read(3).stream().map(v -> new String(v, UTF_8)).toList();
       assertEquals(List.of("one", "two", "three"), values);
+      assertInstanceOf(CorrectedBroker.Cache.class, kafka.broker().metadataCache());
       assertFalse(kafka.fault().isDone());
     }
   }
