@@ -1,5 +1,6 @@
 package io.byssus.replayer;
 
+import io.byssus.client.UnavailableException;
 import io.byssus.clustermap.Threads;
 import io.byssus.definitions.family.Family;
 import io.byssus.definitions.family.OperationTask;
@@ -18,12 +19,19 @@ import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Does the operations that the control plane gives to this process, each on a thread of its own.
  * Their ends are reported until the control plane has taken note.
  */
 final class OperationHost implements AutoCloseable {
+  /** How often an operation starts if the store is unavailable while it runs. */
+  static final int MAX_ATTEMPTS = 10;
+
+  private static final Logger log = LoggerFactory.getLogger(OperationHost.class);
+
   private final AssignedTasks<Operation, Hosted> hosted =
       new AssignedTasks<>(Operation::getId, this::start, one -> one.operation.cancel());
   private final ExecutorService threads = Threads.perTask("operation");
@@ -97,7 +105,20 @@ final class OperationHost implements AutoCloseable {
             known.generations().stream().map(ReadGeneration::generation).toList());
     Family family =
         generation.family().orElseThrow(() -> new IllegalStateException(generation.problem()));
-    return family.operate(task, generation.generation(), known.context().apply(generation));
+    for (int attempt = 1; ; attempt++) {
+      try {
+        return family.operate(task, generation.generation(), known.context().apply(generation));
+      } catch (UnavailableException e) {
+        // The client has retried until its deadline, so no further pause is needed.
+        if (attempt == MAX_ATTEMPTS || Thread.currentThread().isInterrupted()) {
+          throw e;
+        }
+        log.info(
+            "Operation {} starts again, because the store was unavailable: {}",
+            operation.getId(),
+            e.getMessage());
+      }
+    }
   }
 
   /** How each operation goes. */

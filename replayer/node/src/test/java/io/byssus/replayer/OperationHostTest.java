@@ -4,6 +4,8 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.byssus.client.calls.CallFailure;
+import io.byssus.client.internal.Failures;
 import io.byssus.definitions.DefinitionKind;
 import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.family.Family;
@@ -11,6 +13,7 @@ import io.byssus.definitions.family.GenerationRun;
 import io.byssus.definitions.family.OperationTask;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.RunnableGeneration;
+import io.byssus.model.ErrorCode;
 import io.byssus.proto.definitions.v1.GenerationState;
 import io.byssus.proto.internal.v1.OperationReport;
 import io.byssus.proto.operations.v1.Operation;
@@ -21,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -33,6 +37,7 @@ class OperationHostTest {
   /** Counts, fails, or waits until it is given up (up to generation 4). */
   private static final class Worker implements Family {
     private final CountDownLatch givenUp = new CountDownLatch(1);
+    private final AtomicInteger outages = new AtomicInteger();
 
     @Override
     public List<DefinitionKind<?>> kinds() {
@@ -57,6 +62,12 @@ class OperationHostTest {
       switch (task.kind()) {
         case "count" -> {
           return "generation " + generation.number() + ", " + task.arguments().get("of");
+        }
+        case "read" -> {
+          if (outages.getAndDecrement() > 0) {
+            throw Failures.read(CallFailure.local(ErrorCode.NO_REPLICA, "no replica"), "1");
+          }
+          return "read";
         }
         case "wait" -> {
           if (generation.number() > 4) {
@@ -144,6 +155,22 @@ class OperationHostTest {
     host.knows(List.of(generation(6, GenerationState.SERVING)), number -> null);
     host.follow(waiting);
     assertEquals(List.of(ended), host.reports(), "a finished operation is not repeated");
+  }
+
+  @Test
+  void anOperationStartsAgainAfterAnOutageOfTheStore() {
+    family.outages.set(OperationHost.MAX_ATTEMPTS - 1);
+    host.knows(List.of(generation(4, GenerationState.SERVING)), number -> null);
+    host.follow(List.of(operation(2, "read")));
+    assertEquals(OperationState.SUCCEEDED, awaitEnd().getState());
+  }
+
+  @Test
+  void anOperationFailsIfTheStoreStaysUnavailable() {
+    family.outages.set(OperationHost.MAX_ATTEMPTS);
+    host.knows(List.of(generation(4, GenerationState.SERVING)), number -> null);
+    host.follow(List.of(operation(2, "read")));
+    assertEquals("no replica (request 1)", awaitEnd().getError());
   }
 
   @Test
