@@ -1,12 +1,17 @@
 package io.byssus.server;
 
+import io.byssus.clustermap.replicas.ShortScans;
 import io.byssus.model.ByssusException;
 import io.byssus.proto.access.v1.Level;
 import io.byssus.proto.internal.v1.ShardGetAnswer;
 import io.byssus.proto.internal.v1.ShardGetQuestion;
+import io.byssus.proto.internal.v1.ShardGetRequest;
 import io.byssus.proto.internal.v1.ShardGetStreamRequest;
 import io.byssus.proto.internal.v1.ShardGetStreamResponse;
+import io.byssus.proto.internal.v1.ShardMultiScanRequest;
+import io.byssus.proto.internal.v1.ShardMultiScanResponse;
 import io.byssus.proto.internal.v1.ShardServiceGrpc;
+import io.byssus.proto.internal.v1.ShardView;
 import io.byssus.proto.kv.v1.GetResponse;
 import io.byssus.proto.kv.v1.KeyError;
 import io.byssus.runtime.InternalFaults;
@@ -21,15 +26,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
- * The reads of single records that come by one call, which belongs to an event loop: what memory
- * tells is read there, what only the disk tells elsewhere, and answers go out from there, all that
- * are there in one message.
+ * The point reads and short scans that come by one call, which belongs to an event loop: what
+ * memory tells is read there, what only the disk tells elsewhere, and answers go out from there,
+ * all that are there in one message.
  *
  * <p>No more is taken from a caller who does not take his answers, so what is kept for him is what
  * waits, and that is bounded for all callers together.
@@ -46,6 +54,7 @@ final class GetStream implements StreamObserver<ShardGetStreamRequest> {
   private static final int PIECE = 32;
 
   private final PointReads reads;
+  private final Function<ShardMultiScanRequest, CompletableFuture<ShardMultiScanResponse>> scans;
   private final NamespaceIds namespaces;
   private final Caller reader = Caller.current().checkingEachRequest();
   private final GetStreams all;
@@ -64,15 +73,18 @@ final class GetStream implements StreamObserver<ShardGetStreamRequest> {
   /**
    * Sets itself up: to be made within the call's handler.
    *
+   * @param scans runs a scan on another thread, in the current gRPC context
    * @param loop the call's event loop
    */
   GetStream(
       PointReads reads,
+      Function<ShardMultiScanRequest, CompletableFuture<ShardMultiScanResponse>> scans,
       NamespaceIds namespaces,
       GetStreams all,
       Executor loop,
       ServerCallStreamObserver<ShardGetStreamResponse> caller) {
     this.reads = reads;
+    this.scans = scans;
     this.namespaces = namespaces;
     this.all = all;
     this.loop = loop;
@@ -135,20 +147,53 @@ final class GetStream implements StreamObserver<ShardGetStreamRequest> {
 
   private void read(ShardGetQuestion question, long begin) {
     try {
-      namespaces.check(reader, Level.READ, question.getGet().getNamespaceId());
-      Optional<GetResponse> known = reads.atOnce(question.getGet());
-      if (known.isPresent()) {
-        answer(record(question, known.get()), begin);
+      if (question.hasScan()) {
+        scan(question, begin);
       } else {
-        wait(question, begin);
+        get(question, begin);
       }
     } catch (RuntimeException e) {
       answer(error(question, e), begin);
     }
   }
 
-  private void wait(ShardGetQuestion question, long begin) {
-    all.enter(question.getGet().getView().getCriticality());
+  private void get(ShardGetQuestion question, long begin) {
+    ShardGetRequest get = question.getGet();
+    namespaces.check(reader, Level.READ, get.getNamespaceId());
+    Optional<GetResponse> known = reads.atOnce(get);
+    if (known.isPresent()) {
+      answer(record(question, known.get()), begin);
+    } else {
+      wait(
+          question,
+          get.getView(),
+          begin,
+          () -> reads.readLater(get, loop).thenApply(read -> record(question, read)));
+    }
+  }
+
+  private void scan(ShardGetQuestion question, long begin) {
+    ShardMultiScanRequest scan = question.getScan();
+    namespaces.check(reader, Level.READ, scan.getNamespaceId());
+    if (!ShortScans.isShort(scan)) {
+      throw ByssusException.invalid(
+          "scan",
+          "must be one scan with a limit of 1 to " + ShortScans.MAX_RECORDS + "; use MultiScan");
+    }
+    var answer = ShardGetAnswer.newBuilder().setId(question.getId());
+    wait(
+        question,
+        scan.getShards(0).getView(),
+        begin,
+        () -> scans.apply(scan).thenApply(page -> answer.setPage(page).build()));
+  }
+
+  private void wait(
+      ShardGetQuestion question,
+      ShardView view,
+      long begin,
+      Supplier<CompletableFuture<ShardGetAnswer>> reading) {
+    all.enter(view.getCriticality());
     int millis = question.getTimeoutMs();
     Context.CancellableContext context =
         all.within(millis > 0 && millis < MOST_MILLIS ? millis : MOST_MILLIS);
@@ -158,14 +203,13 @@ final class GetStream implements StreamObserver<ShardGetStreamRequest> {
     }
     Context before = context.attach();
     try {
-      reads
-          .readLater(question.getGet(), loop)
+      reading
+          .get()
           .whenComplete(
               (read, failure) -> {
                 leave(question, context);
                 if (!ended) {
-                  answer(
-                      failure == null ? record(question, read) : error(question, failure), begin);
+                  answer(failure == null ? read : error(question, failure), begin);
                 }
               });
     } catch (RuntimeException e) {

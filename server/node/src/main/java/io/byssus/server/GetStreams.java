@@ -34,7 +34,8 @@ final class GetStreams {
     this.registry = registry;
     this.latency =
         Timer.builder("byssus.server.gets.latency")
-            .description("Latency of streamed single-record reads, from arrival to response")
+            .description(
+                "Latency of streamed point reads and short scans, from arrival to response")
             .serviceLevelObjectives(LatencyBuckets.all())
             .register(registry);
     Gauge.builder("byssus.server.gets.waiting", this, GetStreams::waiting)
@@ -59,8 +60,7 @@ final class GetStreams {
     if (waiting.incrementAndGet() > most) {
       waiting.decrementAndGet();
       throw new ByssusException(
-          ErrorCode.OVERLOADED,
-          most + " single-record reads are already waiting, which is the limit");
+          ErrorCode.OVERLOADED, most + " streamed reads are already waiting, which is the limit");
     }
   }
 
@@ -88,7 +88,7 @@ final class GetStreams {
 
   private Counter failure(String error) {
     return Counter.builder("byssus.server.gets.failed")
-        .description("Streamed reads of single records that failed, by error code")
+        .description("Streamed point reads and short scans that failed, by error code")
         .tag("code", error)
         .register(registry);
   }

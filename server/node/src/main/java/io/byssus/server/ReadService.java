@@ -114,7 +114,8 @@ final class ReadService implements BindableService {
   /** Runs on gRPC's event loop. */
   private StreamObserver<ShardGetStreamRequest> getStream(
       ServerCallStreamObserver<ShardGetStreamResponse> caller) {
-    return new GetStream(points, new NamespaceIds(map), gets, eventLoop.get(), caller);
+    return new GetStream(
+        points, this::scanOnReader, new NamespaceIds(map), gets, eventLoop.get(), caller);
   }
 
   private CompletableFuture<ShardMultiGetResponse> multiGet(ShardMultiGetRequest request) {
@@ -143,6 +144,10 @@ final class ReadService implements BindableService {
         .thenCompose(known -> read(request.getNamespaceId(), request.getMaxBytes(), shards))
         .thenApply(results -> ShardMultiScanResponse.newBuilder().addAllShards(results).build())
         .whenComplete((answer, failure) -> pay(toll, answer));
+  }
+
+  private CompletableFuture<ShardMultiScanResponse> scanOnReader(ShardMultiScanRequest request) {
+    return views.waits().onReader(() -> multiScan(request)).thenCompose(page -> page);
   }
 
   private <R, S> CompletableFuture<List<S>> read(

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.byssus.clustermap.replicas.ShortScans;
 import io.byssus.model.ErrorCode;
 import io.byssus.model.GrpcErrors;
 import io.byssus.model.Position;
@@ -16,6 +17,9 @@ import io.byssus.proto.internal.v1.ShardGetQuestion;
 import io.byssus.proto.internal.v1.ShardGetRequest;
 import io.byssus.proto.internal.v1.ShardGetStreamRequest;
 import io.byssus.proto.internal.v1.ShardGetStreamResponse;
+import io.byssus.proto.internal.v1.ShardMultiScanRequest;
+import io.byssus.proto.internal.v1.ShardScanRequest;
+import io.byssus.proto.internal.v1.ShardScans;
 import io.byssus.proto.internal.v1.ShardView;
 import io.byssus.proto.kv.v1.Consistency;
 import io.grpc.stub.ClientCallStreamObserver;
@@ -154,6 +158,39 @@ final class GetStreamTest {
     assertEquals(110, answers.get(10).getId());
     assertFalse(answers.get(10).getRecord().hasRecord());
     assertTrue(stream.messages.isEmpty());
+    stream.cancel();
+  }
+
+  private static ShardGetQuestion scan(long id, ShardView view, int limit) {
+    var scan =
+        ShardScanRequest.newBuilder()
+            .setPartitionKey(key("scanned", "").getPartitionKey())
+            .setLimit(limit);
+    return ShardGetQuestion.newBuilder()
+        .setId(id)
+        .setScan(
+            ShardMultiScanRequest.newBuilder()
+                .setNamespaceId(NAMESPACE)
+                .addShards(ShardScans.newBuilder().setView(view).addScans(scan)))
+        .build();
+  }
+
+  @Test
+  void aShortScanWaitsForItsPositionAndALongOneIsRefused() throws InterruptedException {
+    shard.put("scanned", "b", 2);
+    long position = shard.put("scanned", "c", 3);
+    awaitApplied(position);
+    Stream stream = Stream.open();
+
+    stream.ask(scan(1, at(position + 1), 2), scan(2, at(position), ShortScans.MAX_RECORDS + 1));
+    assertEquals(ErrorCode.INVALID_REQUEST, stream.takeError(2));
+    shard.put("scanned", "a", 1);
+
+    var page = stream.take(1).get(0).getPage().getShards(0).getResults(0).getPiece();
+    assertEquals(
+        List.of("a", "b"),
+        page.getRecordsList().stream().map(record -> record.getSortKey().toStringUtf8()).toList());
+    assertFalse(page.getEnd());
     stream.cancel();
   }
 

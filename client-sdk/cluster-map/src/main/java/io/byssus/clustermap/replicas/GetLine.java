@@ -8,6 +8,8 @@ import io.byssus.proto.internal.v1.ShardGetQuestion;
 import io.byssus.proto.internal.v1.ShardGetRequest;
 import io.byssus.proto.internal.v1.ShardGetStreamRequest;
 import io.byssus.proto.internal.v1.ShardGetStreamResponse;
+import io.byssus.proto.internal.v1.ShardMultiScanRequest;
+import io.byssus.proto.internal.v1.ShardMultiScanResponse;
 import io.byssus.proto.internal.v1.ShardServiceGrpc;
 import io.byssus.proto.kv.v1.GetResponse;
 import io.byssus.proto.kv.v1.KeyError;
@@ -31,10 +33,11 @@ import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 
 /**
- * Asks one server for single records, all questions over one call. What comes up while the loop is
- * busy goes out as one message: the more is asked, the less each question costs.
+ * Asks one server for single records and short scans, all questions over one call. What comes up
+ * while the loop is busy goes out as one message: the more is asked, the less each question costs.
  *
  * <p>The call is made when there is something to ask, and anew after it has ended. What is open on
  * a call that ends fails with it: who asks knows whom else to ask.
@@ -56,13 +59,13 @@ final class GetLine {
 
   private final Channel channel;
   private final EventLoop loop;
-  private final Queue<Question> asked = new ConcurrentLinkedQueue<>();
+  private final Queue<Question<?>> asked = new ConcurrentLinkedQueue<>();
 
   /** Whether the loop is going to look at what was asked. */
   private final AtomicBoolean due = new AtomicBoolean();
 
-  private final Map<Long, Question> open = new HashMap<>();
-  private final Deque<Question> unsent = new ArrayDeque<>();
+  private final Map<Long, Question<?>> open = new HashMap<>();
+  private final Deque<Question<?>> unsent = new ArrayDeque<>();
 
   /** Questions that the server need not answer any more. */
   private final List<Long> gone = new ArrayList<>();
@@ -93,7 +96,18 @@ final class GetLine {
    * @param requestId for the server's log lines; may be empty
    */
   CompletableFuture<GetResponse> ask(ShardGetRequest get, long timeoutNanos, String requestId) {
-    Question question = new Question(get, System.nanoTime() + timeoutNanos, requestId);
+    var read = ShardGetQuestion.newBuilder().setGet(get).setRequestId(requestId);
+    return ask(new Question<>(read, ShardGetAnswer::getRecord, timeoutNanos));
+  }
+
+  /** The same for a scan that {@link ShortScans#isShort is short}. */
+  CompletableFuture<ShardMultiScanResponse> ask(
+      ShardMultiScanRequest scan, long timeoutNanos, String requestId) {
+    var read = ShardGetQuestion.newBuilder().setScan(scan).setRequestId(requestId);
+    return ask(new Question<>(read, ShardGetAnswer::getPage, timeoutNanos));
+  }
+
+  private <A> CompletableFuture<A> ask(Question<A> question) {
     asked.add(question);
     if (!due.get() && due.compareAndSet(false, true)) {
       try {
@@ -108,14 +122,14 @@ final class GetLine {
   }
 
   private void refuse(ByssusException reason) {
-    for (Question left = asked.poll(); left != null; left = asked.poll()) {
+    for (Question<?> left = asked.poll(); left != null; left = asked.poll()) {
       left.completeExceptionally(reason);
     }
   }
 
   private void send() {
     due.set(false);
-    for (Question next = asked.poll(); next != null; next = asked.poll()) {
+    for (Question<?> next = asked.poll(); next != null; next = asked.poll()) {
       // What was cancelled meanwhile is nobody's question.
       if (!next.isDone()) {
         next.begin();
@@ -163,7 +177,7 @@ final class GetLine {
   private void expire() {
     sweep = null;
     long now = System.nanoTime();
-    for (Question question : List.copyOf(open.values())) {
+    for (Question<?> question : List.copyOf(open.values())) {
       if (question.deadlineNanos - now <= 0) {
         end(
             question,
@@ -174,23 +188,27 @@ final class GetLine {
     }
   }
 
-  private void end(Question question, ByssusException failure) {
+  private void end(Question<?> question, ByssusException failure) {
     if (open.remove(question.id, question)) {
       question.completeExceptionally(failure);
     }
   }
 
   /** A read under way. */
-  private final class Question extends CompletableFuture<GetResponse> {
-    private final ShardGetRequest get;
+  private final class Question<A> extends CompletableFuture<A> {
+    private final ShardGetQuestion.Builder read;
+    private final Function<ShardGetAnswer, A> result;
     private final long deadlineNanos;
-    private final String requestId;
     private long id;
 
-    Question(ShardGetRequest get, long deadlineNanos, String requestId) {
-      this.get = get;
-      this.deadlineNanos = deadlineNanos;
-      this.requestId = requestId;
+    Question(ShardGetQuestion.Builder read, Function<ShardGetAnswer, A> result, long timeoutNanos) {
+      this.read = read;
+      this.result = result;
+      this.deadlineNanos = System.nanoTime() + timeoutNanos;
+    }
+
+    void succeed(ShardGetAnswer answer) {
+      complete(result.apply(answer));
     }
 
     void begin() {
@@ -219,12 +237,7 @@ final class GetLine {
     ShardGetQuestion message(long now) {
       // Rounded up: this side gives up first only where the other does not.
       long leftMillis = TimeUnit.NANOSECONDS.toMillis(Math.max(0, deadlineNanos - now)) + 1;
-      return ShardGetQuestion.newBuilder()
-          .setId(id)
-          .setGet(get)
-          .setTimeoutMs((int) Math.min(Integer.MAX_VALUE, leftMillis))
-          .setRequestId(requestId)
-          .build();
+      return read.setId(id).setTimeoutMs((int) Math.min(Integer.MAX_VALUE, leftMillis)).build();
     }
   }
 
@@ -266,7 +279,7 @@ final class GetLine {
         gone.clear();
         long now = System.nanoTime();
         while (message.getQuestionsCount() < MOST_QUESTIONS && !unsent.isEmpty()) {
-          Question next = unsent.remove();
+          Question<?> next = unsent.remove();
           if (open.get(next.id) == next) {
             message.addQuestions(next.message(now));
           }
@@ -313,13 +326,13 @@ final class GetLine {
     }
 
     private void take(ShardGetAnswer answer) {
-      Question question = open.remove(answer.getId());
+      Question<?> question = open.remove(answer.getId());
       if (question == null) {
         // Too late.
         return;
       }
-      if (answer.hasRecord()) {
-        question.complete(answer.getRecord());
+      if (answer.hasRecord() || answer.hasPage()) {
+        question.succeed(answer);
       } else {
         question.completeExceptionally(failure(answer.getError()));
       }

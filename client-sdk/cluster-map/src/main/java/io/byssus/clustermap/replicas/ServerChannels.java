@@ -8,6 +8,7 @@ import io.byssus.model.GrpcErrors;
 import io.byssus.model.Limits;
 import io.byssus.proto.internal.v1.Node;
 import io.byssus.proto.internal.v1.ShardGetRequest;
+import io.byssus.proto.internal.v1.ShardMultiScanRequest;
 import io.byssus.proto.internal.v1.ShardServiceGrpc;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -44,6 +45,7 @@ public final class ServerChannels implements ServerCalls, AutoCloseable {
   private final List<ClientInterceptor> interceptors;
   private final Map<Place, Connection> connections = new ConcurrentHashMap<>();
   private volatile Map<String, String> addresses = Map.of();
+  private volatile boolean streamsScans;
   private volatile boolean closed;
 
   private record Place(String address, EventLoop loop, boolean forScans) {}
@@ -114,7 +116,8 @@ public final class ServerChannels implements ServerCalls, AutoCloseable {
   }
 
   /**
-   * Reads of single records share a call; see {@link GetLine}. All others have one of their own.
+   * Point reads and short scans share a call; see {@link GetLine}. All others have one of their
+   * own.
    */
   @Override
   @SuppressWarnings("unchecked")
@@ -124,6 +127,12 @@ public final class ServerChannels implements ServerCalls, AutoCloseable {
         && method == (MethodDescriptor<?, ?>) ShardServiceGrpc.getGetMethod()) {
       return (CompletableFuture<A>)
           connection(replica.address(), false).gets.ask(get, timeoutNanos, requestId.get());
+    }
+    if (streamsScans
+        && question instanceof ShardMultiScanRequest scan
+        && ShortScans.isShort(scan)) {
+      return (CompletableFuture<A>)
+          connection(replica.address(), false).gets.ask(scan, timeoutNanos, requestId.get());
     }
     CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(timeoutNanos, TimeUnit.NANOSECONDS);
     ClientCall<Q, A> call = to(replica.address()).newCall(method, options);
@@ -178,6 +187,7 @@ public final class ServerChannels implements ServerCalls, AutoCloseable {
 
   /** Closes connections to addresses that no node has any more; calls on them fail. */
   public void follow(ClusterImage map) {
+    streamsScans = map.format() >= ShortScans.FORMAT;
     addresses = map.nodes().stream().collect(Collectors.toMap(Node::getNodeId, Node::getAddress));
     Set<String> wanted = Set.copyOf(addresses.values());
     closeIf(address -> !wanted.contains(address));
