@@ -89,7 +89,8 @@ final class InspectionTest {
   void aDispatcherAndTheSdkFindTheSameProblems() {
     List<String> members = EXTENSION.cluster().processes().addresses(NodeRole.CONTROL_PLANE);
     try (ByssusClient withoutDispatcher = ByssusClient.builder().endpoints(members).build()) {
-      // The cluster can change between the two checks.
+      // The cluster can change between the two checks. Only a dispatcher checks definitions, and
+      // those of earlier tests are reported once they have failed for long enough.
       Awaitility.await()
           .atMost(Duration.ofMinutes(1))
           .pollDelay(Duration.ZERO)
@@ -97,7 +98,9 @@ final class InspectionTest {
               () ->
                   assertEquals(
                       withoutDispatcher.status().health().findings(),
-                      client.status().health().findings()));
+                      client.status().health().findings().stream()
+                          .filter(finding -> !finding.remedy().contains("'byssus describe"))
+                          .toList()));
     }
     assertTrue(client.status().health().backups().isPresent());
   }
