@@ -132,7 +132,8 @@ final class GetStream implements StreamObserver<ShardGetStreamRequest> {
     }
     if (piece < questions.size()) {
       send();
-      loop.execute(() -> read(questions.subList(piece, questions.size())));
+      // The context records whether a dispatcher has charged the quota already.
+      loop.execute(Context.current().wrap(() -> read(questions.subList(piece, questions.size()))));
     } else {
       takeMore();
     }

@@ -100,7 +100,7 @@ final class GetLine {
     return ask(new Question<>(read, ShardGetAnswer::getRecord, timeoutNanos));
   }
 
-  /** The same for a scan that {@link ShortScans#isShort is short}. */
+  /** Like the read of a record, for a scan that {@link ShortScans#isShort is short}. */
   CompletableFuture<ShardMultiScanResponse> ask(
       ShardMultiScanRequest scan, long timeoutNanos, String requestId) {
     var read = ShardGetQuestion.newBuilder().setScan(scan).setRequestId(requestId);
