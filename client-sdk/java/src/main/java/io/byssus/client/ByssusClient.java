@@ -31,6 +31,7 @@ import java.util.Random;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
@@ -197,6 +198,20 @@ public final class ByssusClient implements AutoCloseable {
   /** Documents that are kept equal to what databases say. */
   public ViewsClient views() {
     return new ViewsClient(this);
+  }
+
+  /**
+   * Waits until a view or a mirror includes commits of its databases, and then reads it. If a
+   * rebuild or a rollback switches the namespace meanwhile, the wait and the read are repeated.
+   *
+   * @param read must read the namespace before it returns, with the linearizable options that it
+   *     receives
+   * @throws DeadlineExceededException if the wait times out; the message names the cause
+   * @throws InvalidRequestException if the namespace does not read such a database, or a position
+   *     is malformed
+   */
+  public <T> T readAfter(String namespace, After commits, Function<ReadOptions, T> read) {
+    return commits.read(this, namespace, read);
   }
 
   /** Administration of the cluster. */

@@ -31,8 +31,8 @@ public final class IndexQuery {
   }
 
   /** Only values that are greater than this. */
-  public IndexQuery after(String value) {
-    return new IndexQuery(request.toBuilder().setAfter(value));
+  public IndexQuery above(String value) {
+    return new IndexQuery(request.toBuilder().setAbove(value));
   }
 
   /** Only values that are less than this. */
@@ -70,6 +70,10 @@ public final class IndexQuery {
   /** Reads at {@link Consistency#LINEARIZABLE} instead of the default level of the namespace. */
   public IndexQuery linearizable() {
     return new IndexQuery(request.toBuilder().setLinearizable(true));
+  }
+
+  IndexQuery in(int namespaceId) {
+    return new IndexQuery(request.toBuilder().setNamespaceId(namespaceId));
   }
 
   FindRequest toProto(String view) {

@@ -53,6 +53,11 @@ public final class ViewsClient {
     return client.namespace(view).get(key, LINEARIZABLE);
   }
 
+  /** Reads a document once the view includes some commits; see {@link ByssusClient#readAfter}. */
+  public Optional<StoredRecord> get(String view, Key key, After commits) {
+    return client.readAfter(view, commits, options -> client.namespace(view).get(key, options));
+  }
+
   /** Reads several documents; a key may stand more than once. */
   public MultiGetResult get(String view, Collection<Key> keys) {
     return client.namespace(view).multiGet(keys);
@@ -87,6 +92,15 @@ public final class ViewsClient {
                         Key.of(found.getPartitionKey(), found.getSortKey()), found.getJson()))
             .toList(),
         Optional.of(page.getNextPageToken()).filter(token -> !token.isEmpty()));
+  }
+
+  /**
+   * Queries an index once it includes some commits; see {@link ByssusClient#readAfter}. A page
+   * token continues in its own generation, which after a rebuild is not the awaited one.
+   */
+  public IndexPage find(String view, IndexQuery query, After commits) {
+    return client.readAfter(
+        view, commits, options -> find(view, query.linearizable().in(options.namespaceId())));
   }
 
   /**

@@ -7,24 +7,31 @@ import io.byssus.changes.verify.Verification;
 import io.byssus.changes.verify.VerificationSchedule;
 import io.byssus.changes.verify.VerificationSpec;
 import io.byssus.definitions.DefinitionKind;
+import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.family.DispatcherContext;
 import io.byssus.definitions.family.GenerationRun;
 import io.byssus.definitions.family.OperationTask;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.RunnableGeneration;
 import io.byssus.runtime.kafka.Topics;
+import io.byssus.sinks.SinkNames;
 import io.byssus.sinks.SinkRun;
 import io.byssus.sinks.SinkSpec;
 import io.byssus.sinks.WebhookSpec;
 import io.byssus.sinks.webhook.WebhookRemoval;
 import io.byssus.sinks.webhook.WebhookRun;
 import io.byssus.tables.ChangeSourceSpec;
+import io.byssus.tables.ChangeTopics;
+import io.byssus.tables.ServedFlow;
 import io.byssus.tables.TableFamily;
 import io.byssus.tables.TableGeneration;
+import io.byssus.tables.TableInput;
 import io.byssus.tables.TopicClock.Stage;
 import io.grpc.BindableService;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** Registers change data capture: sources, sinks and verifications. */
 public final class ChangesFamily implements TableFamily {
@@ -83,6 +90,24 @@ public final class ChangesFamily implements TableFamily {
   @Override
   public List<Stage> stages(TableGeneration generation, Topics topics, ReplayerContext context) {
     return WebhookRun.stages(generation, topics, context);
+  }
+
+  @Override
+  public Optional<ServedFlow> served(
+      TableGeneration generation, String namespace, Topics topics, DispatcherContext context) {
+    DefinitionName from = ((SinkSpec) generation.spec()).from();
+    var sink =
+        new SinkNames(context.clusterName(), generation.definition().name(), generation.number());
+    ChangeTopics source = TableInput.topics(sink.cluster(), from, generation.inputs().get(from));
+    return topics.names().stream()
+        .flatMap(topic -> source.table(topic).stream())
+        .filter(table -> sink.namespace(table).equals(namespace))
+        .findFirst()
+        .map(
+            table ->
+                new ServedFlow(
+                    Map.of(from, Set.of(table)),
+                    List.of(new Stage(sink.group(), topics.partitions(source.topic(table))))));
   }
 
   private static boolean isWebhook(RunnableGeneration generation) {

@@ -58,7 +58,7 @@ final class SinkLoop implements AutoCloseable {
 
   private static final long MOST_OPEN_BYTES = 16L << 20;
   static final Duration KAFKA_LIMIT = Duration.ofSeconds(5);
-  private static final long COMMIT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+  private static final long COMMIT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
   private static final long LOOK_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final long READY_LOOK_NANOS = TimeUnit.SECONDS.toNanos(3);
   private static final int LONGEST_POLL_MILLIS = 200;
@@ -174,7 +174,6 @@ final class SinkLoop implements AutoCloseable {
     }
     pauseAndResume();
     if (now - commitAt >= 0 && !committing) {
-      commitAt = now + COMMIT_NANOS;
       commit();
     }
   }
@@ -183,7 +182,9 @@ final class SinkLoop implements AutoCloseable {
   private int pollMillis() {
     if (partitions.values().stream().noneMatch(SinkPartition::isWorking)) {
       workingPollMillis = 1;
-      return LONGEST_POLL_MILLIS;
+      // Callers may be waiting for an offset that is not committed yet.
+      boolean due = partitions.values().stream().anyMatch(one -> one.toCommit().isPresent());
+      return due ? LONGEST_WORKING_POLL_MILLIS : LONGEST_POLL_MILLIS;
     }
     int now = workingPollMillis;
     workingPollMillis = Math.min(2 * now, LONGEST_WORKING_POLL_MILLIS);
@@ -272,6 +273,7 @@ final class SinkLoop implements AutoCloseable {
     if (due.isEmpty()) {
       return;
     }
+    commitAt = System.nanoTime() + COMMIT_NANOS;
     committing = true;
     consumer.commitAsync(
         due,

@@ -84,6 +84,11 @@ public record ChangeTopics(String prefix) {
     return prefix + "positions";
   }
 
+  /** The topic of dispatchers' probes. Capture responds to them in {@link #positions}. */
+  public String probes() {
+    return prefix + "probes";
+  }
+
   /** The topic in which Debezium keeps the history of the tables' definitions. */
   public String schemaHistory() {
     return prefix + "schema-history";

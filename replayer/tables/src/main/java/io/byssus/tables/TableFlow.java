@@ -57,7 +57,8 @@ public record TableFlow(Topics topics, ReplayerContext context) {
     return true;
   }
 
-  private static TableFamily family(DefinitionName definition) {
+  /** The family of a definition whose results are a table. */
+  public static TableFamily family(DefinitionName definition) {
     return FAMILIES.stream()
         .filter(one -> one.kinds().stream().anyMatch(k -> k.name().equals(definition.kind())))
         .findFirst()

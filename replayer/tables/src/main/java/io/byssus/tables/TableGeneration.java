@@ -1,11 +1,14 @@
 package io.byssus.tables;
 
+import static io.byssus.proto.definitions.v1.GenerationState.BUILDING;
+
 import io.byssus.client.DefinitionsClient;
 import io.byssus.client.definitions.GenerationDescription;
 import io.byssus.client.definitions.GenerationState;
 import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.yaml.DefinitionKinds;
 import io.byssus.definitions.yaml.Definitions;
+import io.byssus.proto.definitions.v1.Generation;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -54,6 +57,20 @@ public record TableGeneration(
         generation.yaml(),
         inputs,
         generation.state() == GenerationState.BUILDING);
+  }
+
+  /** Converts a stored generation. */
+  public static TableGeneration of(DefinitionName name, Generation generation) {
+    Map<DefinitionName, Integer> inputs = new HashMap<>();
+    for (var input : generation.getInputsList()) {
+      inputs.put(new DefinitionName(input.getKind(), input.getName()), input.getGeneration());
+    }
+    return new TableGeneration(
+        name,
+        generation.getNumber(),
+        generation.getYaml(),
+        inputs,
+        generation.getState() == BUILDING);
   }
 
   /** Parses the definition's spec, which is a {@link DerivedTable} unless it is a change source. */

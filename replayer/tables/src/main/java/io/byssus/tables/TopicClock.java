@@ -119,6 +119,11 @@ public final class TopicClock {
     return lag;
   }
 
+  /** The consumer group of the stage that {@link #step} is waiting for. */
+  public String group() {
+    return stages.get(stage).group();
+  }
+
   /**
    * Reads the application's progress, without waiting for it.
    *

@@ -31,6 +31,7 @@ final class KvGetCommand extends Subcommand {
 
   @Mixin private RecordCall call;
   @Mixin private ReadLevel level;
+  @Mixin private AfterOption after;
   @Mixin private Output output;
 
   @Option(
@@ -45,7 +46,7 @@ final class KvGetCommand extends Subcommand {
   @Override
   public Integer call() throws IOException {
     Optional<StoredRecord> record =
-        call.read((namespace, reads) -> namespace.get(call.key(), atVersion(level.applied(reads))));
+        call.read(after, level, (namespace, reads) -> namespace.get(call.key(), atVersion(reads)));
     if (output.json()) {
       Output.print(
           streams, record.map(RecordJson::record).orElseGet(() -> RecordJson.absent(call.key())));

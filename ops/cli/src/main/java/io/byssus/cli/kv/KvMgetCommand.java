@@ -12,6 +12,7 @@ import io.byssus.client.ByssusClientException;
 import io.byssus.client.Key;
 import io.byssus.client.MultiGetResult.KeyResult;
 import io.byssus.client.Namespace;
+import io.byssus.client.ReadOptions;
 import io.byssus.client.Session;
 import io.byssus.client.StoredRecord;
 import io.byssus.model.Limits;
@@ -46,6 +47,7 @@ final class KvMgetCommand extends ClientCommand {
 
   @Mixin private SessionFile sessionFile;
   @Mixin private ReadLevel level;
+  @Mixin private AfterOption after;
   @Mixin private Output output;
 
   @Option(names = "--stdin", description = "Read keys from standard input too, one per line.")
@@ -81,10 +83,10 @@ final class KvMgetCommand extends ClientCommand {
     Namespace records = client.namespace(namespace);
     for (int from = 0; from < keys.size(); from += Limits.MAX_MULTI_GET_KEYS) {
       int to = Math.min(from + Limits.MAX_MULTI_GET_KEYS, keys.size());
+      List<Key> some = keys.subList(from, to);
+      ReadOptions options = level.applied(sessionFile.reads(session));
       results.addAll(
-          records
-              .multiGet(keys.subList(from, to), level.applied(sessionFile.reads(session)))
-              .results());
+          after.read(client, namespace, options, reads -> records.multiGet(some, reads)).results());
     }
     sessionFile.save(session);
     print(results);

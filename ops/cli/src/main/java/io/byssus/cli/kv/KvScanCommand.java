@@ -41,6 +41,7 @@ final class KvScanCommand extends ClientCommand {
 
   @Mixin private SessionFile sessionFile;
   @Mixin private ReadLevel level;
+  @Mixin private AfterOption after;
   @Mixin private Output output;
 
   @Option(
@@ -103,7 +104,11 @@ final class KvScanCommand extends ClientCommand {
   @Override
   protected int run(ByssusClient client) throws IOException {
     try (ScanCursor cursor =
-        client.namespace(namespace).scan(scan, level.applied(sessionFile.reads(session)))) {
+        after.scan(
+            client,
+            namespace,
+            level.applied(sessionFile.reads(session)),
+            reads -> client.namespace(namespace).scan(scan, reads))) {
       if (output.json()) {
         printJson(cursor);
       } else {

@@ -43,8 +43,23 @@ final class RecordCall {
 
   /** Reads, at least what the session has seen. */
   <T> T read(BiFunction<Namespace, ReadOptions, T> read) throws IOException {
+    return read(new AfterOption(), new ReadLevel(), read);
+  }
+
+  /** Reads at a consistency level, after any commits that the user has named. */
+  <T> T read(AfterOption after, ReadLevel level, BiFunction<Namespace, ReadOptions, T> read)
+      throws IOException {
     Session session = sessionFile.load();
-    return inSession(session, connection::open, of -> read.apply(of, sessionFile.reads(session)));
+    ReadOptions options = level.applied(sessionFile.reads(session));
+    return inSession(
+        session,
+        connection::open,
+        client ->
+            after.read(
+                client,
+                namespace,
+                options,
+                reads -> read.apply(client.namespace(namespace), reads)));
   }
 
   /** Writes, and notes in the session what was written. */
@@ -52,17 +67,19 @@ final class RecordCall {
     Session session = sessionFile.load();
     try {
       return inSession(
-          session, connection::openToWrite, of -> write.apply(of, sessionFile.writes(session)));
+          session,
+          connection::openToWrite,
+          client -> write.apply(client.namespace(namespace), sessionFile.writes(session)));
     } catch (NamespaceNotFoundException e) {
       throw NamespacesCommand.missing(namespace, e);
     }
   }
 
   private <T> T inSession(
-      Session session, Supplier<ByssusClient> connect, Function<Namespace, T> call)
+      Session session, Supplier<ByssusClient> connect, Function<ByssusClient, T> call)
       throws IOException {
     try (ByssusClient client = connect.get()) {
-      T answer = call.apply(client.namespace(namespace));
+      T answer = call.apply(client);
       sessionFile.save(session);
       return answer;
     }

@@ -4,8 +4,10 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.byssus.cli.core.ClientCommand;
 import io.byssus.cli.core.ExitCodes;
 import io.byssus.cli.core.Output;
+import io.byssus.cli.kv.AfterOption;
 import io.byssus.cli.kv.KeyText;
 import io.byssus.cli.kv.RecordJson;
+import io.byssus.client.After;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.IndexPage;
 import io.byssus.client.IndexQuery;
@@ -28,13 +30,14 @@ import picocli.CommandLine.Parameters;
 final class ViewsFindCommand extends ClientCommand {
   private static final int MAX_PAGE = 1_000;
 
+  @Mixin private AfterOption after;
   @Mixin private Output output;
 
   @Option(names = "--from", paramLabel = "BOUND", description = "The lowest value, included.")
   private String from;
 
-  @Option(names = "--after", paramLabel = "BOUND", description = "The lowest value, excluded.")
-  private String after;
+  @Option(names = "--above", paramLabel = "BOUND", description = "The lowest value, excluded.")
+  private String above;
 
   @Option(names = "--to", paramLabel = "BOUND", description = "The highest value, excluded.")
   private String to;
@@ -79,11 +82,18 @@ final class ViewsFindCommand extends ClientCommand {
   @Override
   protected int run(ByssusClient client) {
     IndexQuery query = query();
+    Optional<After> commits = after.commits();
+    require(
+        token == null || commits.isEmpty(),
+        "--after applies to the first page; continue with --page-token and --linearizable");
     long left = limit == 0 ? Long.MAX_VALUE : limit;
     Optional<String> next = Optional.ofNullable(token);
     do {
       IndexQuery some = query.page(next.orElse("")).limit((int) Math.min(left, MAX_PAGE));
-      IndexPage page = client.views().find(view, some);
+      IndexPage page =
+          next.isEmpty() && commits.isPresent()
+              ? client.views().find(view, some, commits.get())
+              : client.views().find(view, some);
       page.documents().forEach(this::print);
       left -= page.documents().size();
       next = page.nextPage();
@@ -93,16 +103,16 @@ final class ViewsFindCommand extends ClientCommand {
   }
 
   private IndexQuery query() {
-    require(from == null || after == null, "only one of --from and --after may be set");
+    require(from == null || above == null, "only one of --from and --above may be set");
     require(to == null || through == null, "only one of --to and --through may be set");
     require(limit >= 0, "--limit must be at least 0, got " + limit);
     IndexQuery query = by == null ? IndexQuery.of(index) : IndexQuery.of(index, by);
     query = from == null ? query : query.from(from);
-    query = after == null ? query : query.after(after);
+    query = above == null ? query : query.above(above);
     query = to == null ? query : query.to(to);
     query = through == null ? query : query.through(through);
     query = reverse ? query.reverse() : query;
-    return linearizable ? query.linearizable() : query;
+    return linearizable || after.commits().isPresent() ? query.linearizable() : query;
   }
 
   private void require(boolean valid, String problem) {

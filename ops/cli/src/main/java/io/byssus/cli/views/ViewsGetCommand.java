@@ -3,6 +3,7 @@ package io.byssus.cli.views;
 import io.byssus.cli.core.ClientCommand;
 import io.byssus.cli.core.ExitCodes;
 import io.byssus.cli.core.Output;
+import io.byssus.cli.kv.AfterOption;
 import io.byssus.cli.kv.KeyText;
 import io.byssus.cli.kv.ReadLevel;
 import io.byssus.cli.kv.RecordJson;
@@ -28,11 +29,13 @@ import picocli.CommandLine.Parameters;
       "",
       "Examples:",
       "  byssus views get films 17",
+      "  byssus views get films 17 --after now",
       "  byssus views get films 17 18 | jq ."
     })
 final class ViewsGetCommand extends ClientCommand {
 
   @Mixin private ReadLevel level;
+  @Mixin private AfterOption after;
   @Mixin private Output output;
 
   @Parameters(index = "0", paramLabel = "VIEW", description = "The name of the View.")
@@ -50,7 +53,9 @@ final class ViewsGetCommand extends ClientCommand {
   protected int run(ByssusClient client) {
     int code = ExitCodes.OK;
     ReadOptions reads = level.applied(ReadOptions.defaults());
-    for (KeyResult result : client.namespace(view).multiGet(keys, reads).results()) {
+    var found =
+        after.read(client, view, reads, options -> client.namespace(view).multiGet(keys, options));
+    for (KeyResult result : found.results()) {
       Optional<ByssusClientException> failure = result.failure();
       if (failure.isPresent()) {
         throw failure.get();

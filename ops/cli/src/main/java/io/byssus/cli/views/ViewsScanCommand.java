@@ -3,11 +3,15 @@ package io.byssus.cli.views;
 import io.byssus.cli.core.ClientCommand;
 import io.byssus.cli.core.ExitCodes;
 import io.byssus.cli.core.Output;
+import io.byssus.cli.kv.AfterOption;
 import io.byssus.cli.kv.KeyText;
 import io.byssus.cli.kv.RecordJson;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.Key;
+import io.byssus.client.Namespace;
+import io.byssus.client.ReadOptions;
 import io.byssus.client.Scan;
+import io.byssus.client.ScanAll;
 import io.byssus.client.StoredRecord;
 import java.util.Iterator;
 import picocli.CommandLine.Command;
@@ -28,6 +32,7 @@ import picocli.CommandLine.Parameters;
     })
 final class ViewsScanCommand extends ClientCommand {
 
+  @Mixin private AfterOption after;
   @Mixin private Output output;
 
   @Option(
@@ -50,13 +55,17 @@ final class ViewsScanCommand extends ClientCommand {
 
   @Override
   protected int run(ByssusClient client) {
+    Namespace documents = client.namespace(view);
+    ReadOptions options = ReadOptions.defaults();
     if (from == null) {
-      try (var all = client.views().scanAll(view)) {
+      try (var all =
+          after.scan(
+              client, view, options, reads -> documents.scanAll(ScanAll.defaults(), reads))) {
         print(all);
       }
     } else {
       Scan scan = Scan.of(from.partitionKey()).prefix(from.sortKey());
-      try (var some = client.views().scan(view, scan)) {
+      try (var some = after.scan(client, view, options, reads -> documents.scan(scan, reads))) {
         print(some);
       }
     }

@@ -59,11 +59,11 @@ final class DefinitionsUpgradeTest {
   private static final String CHANGED_RECORD = "\\S+ (1|10|20|40|ann|bob|counter)/.*";
 
   /**
-   * Matches what may be new after the upgrade: the topics of {@code OffsetBackup} and {@code
-   * DueTimes}, and the group with which Debezium reads its schema history at a restart.
+   * Matches what may be new after the upgrade: the topics of probes, {@code OffsetBackup} and
+   * {@code DueTimes}, and the group with which Debezium reads its schema history at a restart.
    */
   private static final String NEW_IDENTITY =
-      "topic \\S+\\.(offsets|due-times): .*|group \\S+-schemahistory";
+      "topic \\S+\\.(offsets|due-times|probes): .*|group \\S+-schemahistory";
 
   private TestCluster cluster;
   private ByssusClient client;

@@ -1,10 +1,14 @@
 package io.byssus.systemtests.views;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.byssus.client.After;
 import io.byssus.client.ByssusClient;
+import io.byssus.client.InvalidRequestException;
 import io.byssus.client.Key;
 import io.byssus.client.Namespace;
 import io.byssus.client.admin.NamespaceSettings;
@@ -165,6 +169,20 @@ final class SourcesJoinTest {
           ViewsRun.serving(client, "orders").parts().stream()
               .flatMap(part -> part.warnings().stream())
               .toList());
+
+      var all = After.now().withTimeout(Duration.ofMinutes(1));
+      String refusal =
+          assertThrows(
+                  InvalidRequestException.class,
+                  () -> client.views().get("orders", Key.of("1"), all))
+              .getMessage();
+      assertTrue(refusal.contains("does not capture a SQL database"), refusal);
+      writeOrder(postgres);
+      writeCustomer(mariaDb);
+      var sql =
+          After.positions(Map.of("orders", "now", "crm", "now")).withTimeout(Duration.ofMinutes(1));
+      client.views().get("orders", Key.of("1"), sql);
+      assertEquals(documents(), ViewsRun.documents(client, "orders"));
     }
   }
 

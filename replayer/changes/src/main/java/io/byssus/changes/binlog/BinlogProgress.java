@@ -5,6 +5,7 @@ import com.github.shyiko.mysql.binlog.event.EventHeaderV4;
 import com.google.common.base.Throwables;
 import java.net.SocketException;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /**
  * Knows how far the binlog has been read, and its changes put into the queue, and whether it is
@@ -15,10 +16,17 @@ final class BinlogProgress extends BinaryLogClient.AbstractLifecycleListener {
   private volatile boolean disconnected;
   private volatile boolean failed;
   private volatile boolean cutOff;
+  private final BooleanSupplier discards;
+
+  /** {@code discards} returns whether the reader has failed, and so queues no further events. */
+  BinlogProgress(BooleanSupplier discards) {
+    this.discards = discards;
+  }
 
   /** Whether everything before a position is in the queue, or was taken from it. */
   boolean isPast(BinlogPosition position) {
-    return Optional.ofNullable(reached).filter(r -> r.compareTo(position) >= 0).isPresent();
+    return Optional.ofNullable(reached).filter(r -> r.compareTo(position) >= 0).isPresent()
+        && !discards.getAsBoolean();
   }
 
   /** Whether nothing more will come; to be asked while the queue, which makes it wait, is empty. */

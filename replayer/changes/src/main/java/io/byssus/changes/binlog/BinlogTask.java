@@ -5,6 +5,7 @@ import io.byssus.changes.columns.ExactValues;
 import io.byssus.changes.database.CopyRequest;
 import io.byssus.changes.database.DatabaseException;
 import io.byssus.changes.database.DebeziumStream;
+import io.byssus.changes.database.LogEnd;
 import io.byssus.changes.database.LogPosition;
 import io.byssus.changes.database.TableCopy;
 import io.byssus.changes.database.TableNotice;
@@ -240,7 +241,7 @@ final class BinlogTask extends BinlogSourceTask<MariaDbPartition, MariaDbOffsetC
             config.schemaNameAdjuster(),
             signals,
             config.getServiceRegistry().tryGetService(DebeziumHeaderProducer.class));
-    progress = new BinlogProgress();
+    progress = new BinlogProgress(() -> errorHandler.getProducerThrowable() != null);
     binlog.registerLifecycleListener(progress);
     var metrics =
         new MariaDbStreamingChangeEventSourceMetrics(
@@ -331,6 +332,11 @@ final class BinlogTask extends BinlogSourceTask<MariaDbPartition, MariaDbOffsetC
   }
 
   @Override
+  public Optional<LogEnd> end() throws DatabaseException {
+    return Optional.of(server.end(position -> new BinlogBarrier(position, progress, queue)));
+  }
+
+  @Override
   protected List<SourceRecord> doPoll() throws InterruptedException {
     List<SourceRecord> records = take();
     for (SourceRecord record : records) {
@@ -365,6 +371,7 @@ final class BinlogTask extends BinlogSourceTask<MariaDbPartition, MariaDbOffsetC
     ServerConnections.close(connection);
     ServerConnections.close(secondConnection);
     if (schema != null) {
+      server.closeProbes();
       schema.close();
     }
   }

@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
  * A set of transactions, in MariaDB's notation ({@code 0-1-17}, the last one of each domain) or in
  * MySQL's ({@code UUID:1-17}). Not thread-safe.
  */
-final class Gtids {
+public final class Gtids {
   private static final Pattern TAG = Pattern.compile(":[A-Za-z_]");
 
   private GtidSet set;
@@ -60,7 +60,7 @@ final class Gtids {
   }
 
   /** Whether one position is at or before another, even if the primary changed between them. */
-  static boolean isAtOrBefore(String first, String second) {
+  public static boolean isAtOrBefore(String first, String second) {
     if (!MariadbGtidSet.isMariaGtidSet(first) || !MariadbGtidSet.isMariaGtidSet(second)) {
       return isExecuted(first, second);
     }

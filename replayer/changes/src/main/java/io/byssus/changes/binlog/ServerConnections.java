@@ -2,6 +2,8 @@ package io.byssus.changes.binlog;
 
 import static io.byssus.changes.database.ChangeStream.RECONNECT_PAUSE;
 
+import io.byssus.changes.database.DatabaseException;
+import io.byssus.changes.database.LogEnd;
 import io.byssus.tables.mysql.DatabaseConnection;
 import io.debezium.config.Configuration;
 import io.debezium.connector.mariadb.MariaDbConnectorConfig;
@@ -11,7 +13,9 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,12 +31,17 @@ final class ServerConnections {
 
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(30);
 
+  /** Shorter than the time after which the server ends an idle session. */
+  private static final Duration PROBE_IDLE_TIMEOUT = Duration.ofSeconds(3);
+
   private static final Logger log = LoggerFactory.getLogger(ServerConnections.class);
 
   private final Configuration jdbc;
   private final MariaDbConnectorConfig config;
   private final AtomicReference<String> serverId = new AtomicReference<>();
   private volatile String moved;
+  private ExactConnection probes;
+  private long probedAt;
   private long checkedAt = System.nanoTime();
 
   ServerConnections(Configuration jdbc, MariaDbConnectorConfig config) {
@@ -59,6 +68,30 @@ final class ServerConnections {
         return current;
       }
     };
+  }
+
+  /** Queries the end of the binlog, on a connection that stays open while it is used. */
+  LogEnd end(Function<BinlogPosition, BinlogBarrier> barrier) throws DatabaseException {
+    probes = probes == null ? open() : probes;
+    probedAt = System.nanoTime();
+    try {
+      ServerState state = probes.state();
+      // In this order, the position includes all of these transactions.
+      String gtids = state.gtidPosition();
+      BinlogPosition end = state.binlogEnd();
+      String offset = end.file() + ":" + end.offset();
+      return new LogEnd(
+          gtids.isEmpty() ? List.of(offset) : List.of(offset, gtids),
+          barrier.apply(end)::isReached);
+    } catch (SQLException e) {
+      closeProbes();
+      throw BinlogDatabase.failure(e);
+    }
+  }
+
+  void closeProbes() {
+    close(probes);
+    probes = null;
   }
 
   /** Closes a connection, which connects again if it is used later. Null is ignored. */
@@ -108,6 +141,9 @@ final class ServerConnections {
    * @param lost whether the binlog connection has ended
    */
   void check(boolean lost) {
+    if (System.nanoTime() - probedAt > PROBE_IDLE_TIMEOUT.toNanos()) {
+      closeProbes();
+    }
     if (System.nanoTime() - checkedAt > (lost ? RECONNECT_PAUSE : CHECK_INTERVAL).toNanos()) {
       boolean reachable = isReachable();
       checkedAt = System.nanoTime();

@@ -83,6 +83,16 @@ public interface ChangeStream {
   /** Whether the table and its definition are known at the position that the stream has read. */
   boolean isKnown(TableName table);
 
+  /** Queries the end of the database's log; empty if the origin has no single log. */
+  default Optional<LogEnd> end() throws DatabaseException {
+    return Optional.empty();
+  }
+
+  /** Whether changes of a table may have been skipped without a {@link TableNotice} so far. */
+  default boolean isSkipping(TableName table) {
+    return false;
+  }
+
   /** Opens a copy of a table while the stream continues; empty if the table does not exist now. */
   Optional<TableCopy> copy(CopyRequest request) throws DatabaseException;
 }

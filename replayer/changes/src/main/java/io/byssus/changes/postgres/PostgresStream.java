@@ -3,6 +3,7 @@ package io.byssus.changes.postgres;
 import io.byssus.changes.database.ChangeStream;
 import io.byssus.changes.database.CopyRequest;
 import io.byssus.changes.database.DatabaseException;
+import io.byssus.changes.database.LogEnd;
 import io.byssus.changes.database.StreamMark;
 import io.byssus.changes.database.TableCopy;
 import io.byssus.changes.postgres.WalReader.DivergedException;
@@ -186,6 +187,20 @@ final class PostgresStream implements ChangeStream {
   @Override
   public boolean isKnown(TableName table) {
     return follower.exists(table);
+  }
+
+  @Override
+  public Optional<LogEnd> end() throws DatabaseException {
+    try {
+      return Optional.of(follower.end());
+    } catch (SQLException e) {
+      throw Session.failure(e);
+    }
+  }
+
+  @Override
+  public boolean isSkipping(TableName table) {
+    return follower.isSkipping(table);
   }
 
   @Override

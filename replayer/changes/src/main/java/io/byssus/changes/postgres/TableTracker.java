@@ -113,6 +113,11 @@ final class TableTracker {
     return versions.containsKey(table);
   }
 
+  /** Whether the next observation requests a snapshot of the table. */
+  boolean isSkipping(TableName table) {
+    return UNKNOWN.equals(versions.get(table));
+  }
+
   /** The definition of a table; null if it is unknown. */
   TableDefinition definition(TableName table) {
     return byName.get(table);

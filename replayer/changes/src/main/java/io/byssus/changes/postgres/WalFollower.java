@@ -4,6 +4,7 @@ import io.byssus.changes.database.ChangeStream;
 import io.byssus.changes.database.ColumnNotice;
 import io.byssus.changes.database.CopyRequest;
 import io.byssus.changes.database.DatabaseException;
+import io.byssus.changes.database.LogEnd;
 import io.byssus.changes.database.RowChange;
 import io.byssus.changes.database.StreamMark;
 import io.byssus.changes.database.TableCopy;
@@ -24,6 +25,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.source.SourceRecord;
+import org.postgresql.replication.LogSequenceNumber;
 
 /**
  * Follows the WAL. Not thread-safe, except for {@link #committed}.
@@ -261,6 +263,15 @@ final class WalFollower implements AutoCloseable {
   /** The position of the WAL's end. */
   WalPosition mark() throws SQLException {
     return offset.position(ReplicationSlot.mark(session), 0);
+  }
+
+  LogEnd end() throws SQLException {
+    long lsn = session.quickly(() -> ReplicationSlot.mark(session));
+    return new LogEnd(List.of(LogSequenceNumber.valueOf(lsn).asString()), taken -> hasPassed(lsn));
+  }
+
+  boolean isSkipping(TableName table) {
+    return tracker.isSkipping(table);
   }
 
   /** Whether all transactions that committed before an LSN were returned. */

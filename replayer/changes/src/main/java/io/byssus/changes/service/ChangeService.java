@@ -1,5 +1,6 @@
 package io.byssus.changes.service;
 
+import io.byssus.changes.commits.CommitWaitHost;
 import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.Needs;
 import io.byssus.definitions.family.DispatcherContext;
@@ -9,6 +10,8 @@ import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.model.Permission;
 import io.byssus.proto.access.v1.Level;
+import io.byssus.proto.changes.v1.AwaitCommitRequest;
+import io.byssus.proto.changes.v1.AwaitCommitResponse;
 import io.byssus.proto.changes.v1.ChangeServiceGrpc;
 import io.byssus.proto.changes.v1.ListDeadLettersRequest;
 import io.byssus.proto.changes.v1.ListDeadLettersResponse;
@@ -40,13 +43,14 @@ import io.grpc.stub.StreamObserver;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Serves subscriptions, snapshot requests and the dead letters of sinks. */
+/** Serves subscriptions, waits for commits, snapshot requests and the dead letters of sinks. */
 public final class ChangeService implements BindableService {
   private static final int USUAL_PAGE = 100;
   private static final int MOST_LISTED = 1_000;
@@ -58,6 +62,7 @@ public final class ChangeService implements BindableService {
   private final ServedGenerations sinks;
   private final Function<DefinitionName, List<Generation>> derived;
   private final SubscriptionHost subscriptions;
+  private final Function<AwaitCommitRequest, CompletableFuture<AwaitCommitResponse>> commits;
 
   /** Creates the service of a dispatcher. */
   public ChangeService(DispatcherContext context) {
@@ -67,7 +72,8 @@ public final class ChangeService implements BindableService {
         context.generations(ChangeSourceSpec.KIND.name()),
         context.generations(SinkSpec.KIND.name()),
         derivedGenerations(context),
-        SubscriptionHost.of(context));
+        SubscriptionHost.of(context),
+        context.node().closeAtStop("commit waits", new CommitWaitHost(context))::await);
   }
 
   ChangeService(
@@ -76,13 +82,15 @@ public final class ChangeService implements BindableService {
       ServedGenerations generations,
       ServedGenerations sinks,
       Function<DefinitionName, List<Generation>> derived,
-      SubscriptionHost subscriptions) {
+      SubscriptionHost subscriptions,
+      Function<AwaitCommitRequest, CompletableFuture<AwaitCommitResponse>> commits) {
     this.kafka = kafka;
     this.cluster = cluster;
     this.generations = generations;
     this.sinks = sinks;
     this.derived = derived;
     this.subscriptions = subscriptions;
+    this.commits = commits;
   }
 
   private static Function<DefinitionName, List<Generation>> derivedGenerations(
@@ -99,6 +107,7 @@ public final class ChangeService implements BindableService {
         .unary(ChangeServiceGrpc.getTakeSnapshotMethod(), this::takeSnapshot)
         .unary(ChangeServiceGrpc.getListDeadLettersMethod(), this::listDeadLetters)
         .unary(ChangeServiceGrpc.getReplayDeadLettersMethod(), this::replayDeadLetters)
+        .async(ChangeServiceGrpc.getAwaitCommitMethod(), commits::apply)
         .build();
   }
 

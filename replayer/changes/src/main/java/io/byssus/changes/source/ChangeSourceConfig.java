@@ -132,6 +132,18 @@ public final class ChangeSourceConfig {
     };
   }
 
+  /** The settings of the Kafka clients in a connector's configuration. */
+  static Map<String, Object> kafka(Map<String, String> config) {
+    Map<String, Object> kafka = new HashMap<>();
+    config.forEach(
+        (name, value) -> {
+          if (name.startsWith(KAFKA)) {
+            kafka.put(name.substring(KAFKA.length()), value);
+          }
+        });
+    return kafka;
+  }
+
   /** The limit that a connector's configuration sets for snapshots. */
   static SnapshotRate rate(Map<String, String> config) {
     return new SnapshotRate(

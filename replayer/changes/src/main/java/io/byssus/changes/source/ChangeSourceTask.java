@@ -28,10 +28,8 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.connect.data.Struct;
 import org.apache.kafka.connect.errors.ConnectException;
@@ -50,7 +48,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class ChangeSourceTask extends SourceTask {
   private static final Logger log = LoggerFactory.getLogger(ChangeSourceTask.class);
-  private static final String NEXT_REQUEST = "next_request";
 
   /** In the offset of an earlier release's task that had not yet ended its first snapshot. */
   private static final String OWED_ENDS = "byssus_owed_ends";
@@ -64,6 +61,8 @@ public final class ChangeSourceTask extends SourceTask {
   private DatabaseCheck database;
   private ChangeStream changes;
   private RequestReader requests;
+  private ProbeReader probes;
+  private ProbeResponder responder;
   private TableCopies copies;
   private TableEvents tables;
   private WithheldTables withheld;
@@ -88,13 +87,7 @@ public final class ChangeSourceTask extends SourceTask {
     server = ChangeSourceConfig.database(config);
     String prefix = config.get(ChangeSourceConfig.TOPICS);
     status = CaptureStatus.start(prefix);
-    Map<String, Object> kafka = new HashMap<>();
-    config.forEach(
-        (name, value) -> {
-          if (name.startsWith(ChangeSourceConfig.KAFKA)) {
-            kafka.put(name.substring(ChangeSourceConfig.KAFKA.length()), value);
-          }
-        });
+    Map<String, Object> kafka = ChangeSourceConfig.kafka(config);
     // The connector's configuration holds all settings of its clients.
     var clients = new KafkaClients(String.valueOf(kafka.get("bootstrap.servers")));
     var names = new ChangeTopics(prefix);
@@ -117,24 +110,12 @@ public final class ChangeSourceTask extends SourceTask {
     out = new TopicRecords(topics, status);
     stream = ChangeStream.partition(config);
     String requestsTopic = topics.requests();
-    requests =
-        new RequestReader(clients.consumer(requestsTopic, kafka), requestsTopic, nextRequest());
+    long next = RequestReader.marked(stream, context.offsetStorageReader());
+    requests = new RequestReader(clients.consumer(requestsTopic, kafka), requestsTopic, next);
+    probes = new ProbeReader(clients.consumer(names.probes(), kafka), topics.probes());
     var history = new ColumnHistoryTopic(clients, kafka, names);
     withheld = new WithheldTables(server, stream, context.offsetStorageReader(), topics, history);
     capture(requests.all());
-  }
-
-  private NavigableMap<String, Object> requestsOfStream() {
-    return ChangeStream.partition(stream, "requests", "snapshots");
-  }
-
-  /** Release 262c6f7 stored this offset with the fields of its key in either order. */
-  private long nextRequest() {
-    return Stream.of(requestsOfStream(), requestsOfStream().descendingMap())
-        .map(context.offsetStorageReader()::offset)
-        .mapToLong(handled -> handled == null ? 0 : (Long) handled.get(NEXT_REQUEST))
-        .max()
-        .orElseThrow();
   }
 
   /** Begins to capture: from the last position, or anew where somebody asks for that. */
@@ -176,6 +157,7 @@ public final class ChangeSourceTask extends SourceTask {
     changes.initialize(position == null ? new WithoutPosition(context) : context);
     named(() -> changes.start(config));
     Clock clock = Clock.systemUTC();
+    var due = new DueCopies(System::nanoTime, progress);
     copies =
         new TableCopies(
             changes,
@@ -183,7 +165,7 @@ public final class ChangeSourceTask extends SourceTask {
             published,
             out,
             status,
-            new DueCopies(System::nanoTime, progress),
+            due,
             ChangeSourceConfig.rate(config),
             clock::millis,
             this::mark);
@@ -191,6 +173,10 @@ public final class ChangeSourceTask extends SourceTask {
         new TableEvents(server, out, copies, status, clock, withheld, database.leftOut().keySet());
     long from = whole.map(Read::next).orElse(0L);
     asked.stream().filter(r -> r.next() > from).forEach(this::add);
+    due.unsettleAll();
+    responder =
+        new ProbeResponder(
+            changes, due, status, topics::requestsEnd, requests::position, System::nanoTime);
   }
 
   private void abandonPosition(String obstacle) {
@@ -233,6 +219,7 @@ public final class ChangeSourceTask extends SourceTask {
     }
     if (isFollowing()) {
       copies.poll(taken, at(position), records);
+      responder.poll(probes.poll(), taken).forEach(one -> out.respond(one, at(position), records));
     }
     withheld.save(records);
     TopicRecords.extend(stream, progress.fields(), records);
@@ -288,7 +275,7 @@ public final class ChangeSourceTask extends SourceTask {
   }
 
   private Position mark(long nextRequest) {
-    return new Position(requestsOfStream(), Map.of(NEXT_REQUEST, nextRequest));
+    return RequestReader.mark(stream, nextRequest);
   }
 
   private Position at(Map<String, ?> offset) {
@@ -314,6 +301,9 @@ public final class ChangeSourceTask extends SourceTask {
     } finally {
       if (requests != null) {
         requests.close();
+      }
+      if (probes != null) {
+        probes.close();
       }
       if (published != null) {
         published.close();

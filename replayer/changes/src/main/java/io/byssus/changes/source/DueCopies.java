@@ -71,6 +71,7 @@ final class DueCopies {
   private final Set<TableName> requested = new HashSet<>();
   private final Set<TableName> recurring = new HashSet<>();
   private final Set<TableName> waiting = new HashSet<>();
+  private final Set<TableName> unsettled = new HashSet<>();
   private final CopyProgress progress;
 
   /** The partition keys of unfinished cascades, including those of {@link #unread}. */
@@ -101,6 +102,7 @@ final class DueCopies {
    * @return whether a request must be written; false if one is waiting already
    */
   boolean need(TableName table, boolean mayRecur) {
+    unsettled.add(table);
     boolean first = requested.add(table);
     if (!mayRecur) {
       recurring.remove(table);
@@ -123,6 +125,7 @@ final class DueCopies {
     }
     waitingKeys.add(table, keys);
     unread.add(request);
+    unsettled.add(table);
     return true;
   }
 
@@ -131,6 +134,25 @@ final class DueCopies {
     return isNeeded(table)
         || waitingKeys.contains(table)
         || due.stream().anyMatch(d -> d.isWholeTable() && d.table.equals(table));
+  }
+
+  /** Whether a request for rows of the table, from before an offset, is unfinished. */
+  boolean hasBefore(TableName table, long offset) {
+    return due.stream()
+        .anyMatch(d -> d.next <= offset && !d.isWatermark() && d.table.equals(table));
+  }
+
+  /**
+   * Whether the table's topic may lack committed changes. A snapshot that a user has requested does
+   * not cause this, because it repeats the rows of a correct table.
+   */
+  boolean isUnsettled(TableName table) {
+    return unsettled.contains(table);
+  }
+
+  /** Marks all suspect tables, because a new task does not have the causes of its requests. */
+  void unsettleAll() {
+    due.stream().map(Due::table).distinct().filter(this::isSuspect).forEach(unsettled::add);
   }
 
   /** Whether a copy of the whole table is needed that has not started yet. */
@@ -278,6 +300,9 @@ final class DueCopies {
     } else if (due.stream()
         .noneMatch(d -> !d.isWatermark() && !d.cascade && d.table.equals(first.table))) {
       waiting.remove(first.table);
+    }
+    if (!isSuspect(first.table)) {
+      unsettled.remove(first.table);
     }
     return due.isEmpty() ? highest : due.get(0).next - 1;
   }

@@ -1,15 +1,22 @@
 package io.byssus.changes.source;
 
+import io.byssus.changes.database.ChangeStream;
+import io.byssus.changes.source.TopicRecords.Position;
 import io.byssus.tables.SnapshotRequest;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.connect.storage.OffsetStorageReader;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,12 +31,32 @@ final class RequestReader implements AutoCloseable {
   static final String CASCADE = "cascade";
 
   private static final Logger log = LoggerFactory.getLogger(RequestReader.class);
+  private static final String NEXT_REQUEST = "next_request";
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
   private static final Duration FIRST_LOOK = Duration.ofSeconds(10);
 
   private final KafkaConsumer<byte[], byte[]> consumer;
   private final TopicPartition partition;
   private long lookedAt;
+  private long position;
+
+  /** The position from which a new task of a stream reads the requests. */
+  static Position mark(Map<String, ?> stream, long next) {
+    return new Position(key(stream), Map.of(NEXT_REQUEST, next));
+  }
+
+  /** Reads a {@link #mark}, which release 262c6f7 stored with the key's fields in either order. */
+  static long marked(Map<String, ?> stream, OffsetStorageReader offsets) {
+    return Stream.of(key(stream), key(stream).descendingMap())
+        .map(offsets::offset)
+        .mapToLong(handled -> handled == null ? 0 : (Long) handled.get(NEXT_REQUEST))
+        .max()
+        .orElseThrow();
+  }
+
+  private static NavigableMap<String, Object> key(Map<String, ?> stream) {
+    return ChangeStream.partition(stream, "requests", "snapshots");
+  }
 
   /** Takes ownership of the consumer. */
   RequestReader(KafkaConsumer<byte[], byte[]> consumer, String topic, long from) {
@@ -37,6 +64,7 @@ final class RequestReader implements AutoCloseable {
     partition = new TopicPartition(topic, 0);
     consumer.assign(List.of(partition));
     consumer.seek(partition, from);
+    position = from;
   }
 
   /** The requests that lie there now. */
@@ -59,8 +87,15 @@ final class RequestReader implements AutoCloseable {
     return news;
   }
 
+  /** All requests before this offset have been returned. */
+  long position() {
+    return position;
+  }
+
   private void read(Duration limit, List<Read> requests) {
-    for (ConsumerRecord<byte[], byte[]> record : consumer.poll(limit)) {
+    ConsumerRecords<byte[], byte[]> records = consumer.poll(limit);
+    records.nextOffsets().values().forEach(next -> position = next.offset());
+    for (ConsumerRecord<byte[], byte[]> record : records) {
       try {
         boolean cascade = Arrays.equals(record.key(), CASCADE.getBytes(StandardCharsets.UTF_8));
         requests.add(

@@ -35,6 +35,9 @@ class TableTopics implements AutoCloseable {
           "delete.retention.ms", String.valueOf(WEEK_MILLIS),
           "max.message.bytes", String.valueOf(MOST_RECORD_BYTES));
 
+  private static final Map<String, String> SHORT_LIVED =
+      Map.of("retention.ms", "3600000", "segment.ms", "3600000");
+
   private static final Duration RETRY_TIMEOUT = Duration.ofMinutes(2);
   private static final Duration RETRY_INTERVAL = Duration.ofMillis(100);
 
@@ -90,7 +93,12 @@ class TableTopics implements AutoCloseable {
 
   /** The topic of records that are written for their position alone, which takes records. */
   String positions() {
-    return other(names.positions(), Map.of("retention.ms", "3600000"));
+    return other(names.positions(), SHORT_LIVED);
+  }
+
+  /** The topic of probes, which is created if necessary. */
+  String probes() {
+    return other(names.probes(), SHORT_LIVED);
   }
 
   /** Creates the topic for the schema history, which Debezium would create with fewer copies. */
@@ -124,7 +132,16 @@ class TableTopics implements AutoCloseable {
 
   /** The end of each partition of a table's topic: the offset that its next record gets. */
   List<Long> ends(TableName table) {
-    List<TopicPartition> all = Topics.partitions(topic(table), partitions);
+    return ends(topic(table), partitions);
+  }
+
+  /** The offset that the next request for a snapshot gets. */
+  long requestsEnd() {
+    return ends(requests(), 1).get(0);
+  }
+
+  private List<Long> ends(String topic, int count) {
+    List<TopicPartition> all = Topics.partitions(topic, count);
     // A broker may not have received a new topic yet, and Kafka may be restarting.
     Await.Poll<Optional<Map<TopicPartition, Long>>, RuntimeException> ends =
         () -> {
@@ -143,7 +160,7 @@ class TableTopics implements AutoCloseable {
               .orElseThrow(
                   () ->
                       new ConnectException(
-                          "Kafka did not report the end of topic " + topic(table) + " in time"));
+                          "Kafka did not report the end of topic " + topic + " in time"));
       return all.stream().map(found::get).toList();
     } catch (InterruptedException e) {
       throw new InterruptException(e);

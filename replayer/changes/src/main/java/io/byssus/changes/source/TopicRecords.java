@@ -1,5 +1,6 @@
 package io.byssus.changes.source;
 
+import io.byssus.changes.commits.Probe;
 import io.byssus.model.Limits;
 import io.byssus.tables.ControlRecords;
 import io.byssus.tables.RowKey;
@@ -62,6 +63,11 @@ final class TopicRecords {
   /** Adds a record of no table, for its position. */
   void position(Position position, List<SourceRecord> records) {
     records.add(record(topics.positions(), 0, null, new byte[0], position));
+  }
+
+  /** Adds the response to a probe. */
+  void respond(Probe.Response response, Position position, List<SourceRecord> records) {
+    records.add(record(topics.positions(), 0, null, Probe.encode(response), position));
   }
 
   /**

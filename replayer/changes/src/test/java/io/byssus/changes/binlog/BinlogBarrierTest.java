@@ -22,7 +22,8 @@ class BinlogBarrierTest {
   /** Never connected. */
   private final BinaryLogClient binlog = new BinaryLogClient("127.0.0.1", 0, "user", "password");
 
-  private final BinlogProgress progress = new BinlogProgress();
+  private boolean failed;
+  private final BinlogProgress progress = new BinlogProgress(() -> failed);
   private final ChangeEventQueue<DataChangeEvent> queue =
       new ChangeEventQueue.Builder<DataChangeEvent>()
           .pollInterval(Duration.ofMillis(1))
@@ -46,6 +47,14 @@ class BinlogBarrierTest {
   void aPositionIsReachedOnlyAfterTheQueuedChangesWereTaken() throws InterruptedException {
     assertFalse(barrier.isReached(0));
     assertTrue(barrier.isReached(queue.poll().size()));
+  }
+
+  @Test
+  void aPositionIsNotReachedByEventsThatAFailedReaderHasDiscarded() throws InterruptedException {
+    int taken = queue.poll().size();
+    failed = true;
+
+    assertFalse(barrier.isReached(taken));
   }
 
   @Test

@@ -32,6 +32,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
@@ -82,7 +83,8 @@ class ChangeServiceTest {
             source -> serving,
             sink -> serving,
             table -> List.of(),
-            subscriptions);
+            subscriptions,
+            commits -> new CompletableFuture<>());
     Readiness readiness = new Readiness();
     readiness.ready();
     listener =

@@ -4,8 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.collect.Maps;
+import io.byssus.changes.commits.Probe;
 import io.byssus.changes.database.ChangeStream;
 import io.byssus.changes.database.CopyRequest;
+import io.byssus.changes.database.LogEnd;
 import io.byssus.changes.database.Row;
 import io.byssus.changes.database.SnapshotRate;
 import io.byssus.changes.database.TableCopy;
@@ -25,6 +28,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.apache.kafka.connect.source.SourceTaskContext;
@@ -45,6 +49,7 @@ final class CopyModel {
   private final RandomGenerator random;
   private final Set<CopyRule> omitted;
   private final ModelDatabase database;
+  private final ModelProbes probes;
   private final List<DueCopies.Due> requests = new ArrayList<>();
   private final Map<Map<String, ?>, Map<String, ?>> offsets = new HashMap<>();
   private final Map<String, Mirrored> mirror = new TreeMap<>();
@@ -59,6 +64,7 @@ final class CopyModel {
   /** The tasks' view of the topic, which lags. */
   private int indexed;
 
+  private List<Probe.Response> responses = List.of();
   private boolean loaded;
   private long topicEnd;
   private long nanos;
@@ -67,6 +73,7 @@ final class CopyModel {
     random = seed.random();
     this.omitted = omitted;
     database = new ModelDatabase(random, omitted);
+    probes = new ModelProbes(TABLE, database);
   }
 
   /** Throws an {@link AssertionError} if an invariant is violated. */
@@ -84,6 +91,9 @@ final class CopyModel {
         request(
             SnapshotRequest.ofWatermark(TABLE, text), omitted.contains(CopyRule.WATERMARK_WAITS));
       }
+      if (random.nextInt(5) == 0) {
+        probes.start();
+      }
       List<SourceRecord> records = task.poll();
       int fate = random.nextInt(12);
       if (fate > 0 || omitted.contains(CopyRule.ONE_TRANSACTION)) {
@@ -96,9 +106,7 @@ final class CopyModel {
       assertTrue(step < 1_000, "the snapshots do not end");
       commit(task.poll(), true);
     }
-    Map<String, Integer> mirrored = new TreeMap<>();
-    mirror.forEach((key, row) -> mirrored.put(key, row.value));
-    assertEquals(database.rows, mirrored);
+    assertEquals(database.rows, Maps.transformValues(mirror, Mirrored::value));
     assertEquals(Map.of(), watermarks);
   }
 
@@ -119,6 +127,7 @@ final class CopyModel {
         }
       }
     }
+    responses.forEach(one -> probes.check(one, Maps.transformValues(mirror, Mirrored::value)));
   }
 
   private static boolean isFromSnapshot(SourceRecord record) {
@@ -211,6 +220,7 @@ final class CopyModel {
     private final CopyProgress progress = new CopyProgress(offsets.getOrDefault(STREAM, Map.of()));
     private final DueCopies due = new DueCopies(() -> nanos, progress);
     private final TableCopies copies;
+    private final ProbeResponder responder;
     private boolean starting = !offsets.containsKey(STREAM);
     private int streamed;
     private int nextRequest;
@@ -231,6 +241,12 @@ final class CopyModel {
               () -> 0,
               next -> new Position(REQUESTS, Map.of("next", (int) next)));
       readRequests();
+      if (!omitted.contains(CopyRule.UNSETTLED_AFTER_RESTART)) {
+        due.unsettleAll();
+      }
+      LongSupplier end =
+          () -> omitted.contains(CopyRule.PROBE_AWAITS_REQUESTS) ? nextRequest : requests.size();
+      responder = new ProbeResponder(this, due, status, end, () -> nextRequest, () -> nanos);
     }
 
     private void readRequests() {
@@ -261,6 +277,7 @@ final class CopyModel {
         translate(database.log.get(streamed++), records);
       }
       copies.poll(taken, position(), records);
+      responses = responder.poll(random.nextInt(4) > 0 ? probes.repeat() : List.of(), taken);
       TopicRecords.extend(STREAM, progress.fields(), records);
       return records;
     }
@@ -302,6 +319,7 @@ final class CopyModel {
           && nextRequest == requests.size()
           && !due.isSuspect(TABLE)
           && watermarks.isEmpty()
+          && probes.repeat().isEmpty()
           && progress.fields().isEmpty()
           && due.next().isEmpty();
     }
@@ -309,6 +327,12 @@ final class CopyModel {
     @Override
     public Optional<TableCopy> copy(CopyRequest request) {
       return Optional.of(database.copy(request, () -> streamed));
+    }
+
+    @Override
+    public Optional<LogEnd> end() {
+      int end = omitted.contains(CopyRule.PROBE_QUERIES_DATABASE) ? streamed : database.log.size();
+      return Optional.of(new LogEnd(List.of("" + end), taken -> streamed >= end));
     }
 
     @Override

@@ -17,5 +17,11 @@ enum CopyRule {
   /** The rows to delete after a cascade come from an index that has reached the topic's end. */
   CURRENT_INDEX,
   /** A watermark follows the copies that the commits before its request need. */
-  WATERMARK_WAITS
+  WATERMARK_WAITS,
+  /** A probe waits for the end of the database's log, not for the stream's own position. */
+  PROBE_QUERIES_DATABASE,
+  /** A probe waits for the snapshots that were requested before its end, also unread ones. */
+  PROBE_AWAITS_REQUESTS,
+  /** A new task treats the table of every unfinished request as unsettled. */
+  UNSETTLED_AFTER_RESTART
 }

@@ -61,7 +61,7 @@ public final class IndexQuery {
         List.of(
             List.of("by", request.getBy()),
             List.of("from", request.getFrom()),
-            List.of("after", request.getAfter()),
+            List.of("above", request.getAbove()),
             List.of("to", request.getTo()),
             List.of("through", request.getThrough()))) {
       fields.atMost(
@@ -99,6 +99,7 @@ public final class IndexQuery {
             .clearLimit()
             .clearPageToken()
             .clearLinearizable()
+            .clearNamespaceId()
             .build()
             .toByteArray());
     return (int) checksum.getValue();
@@ -161,7 +162,7 @@ public final class IndexQuery {
         ByteString.copyFromUtf8(
             switch (request.getLowerCase()) {
               case FROM -> bound(index, "from", request.getFrom());
-              case AFTER -> bound(index, "after", request.getAfter()) + ABOVE;
+              case ABOVE -> bound(index, "above", request.getAbove()) + ABOVE;
               case LOWER_NOT_SET -> index.link().prefix();
             });
     ByteString end =

@@ -12,7 +12,7 @@ import io.byssus.tables.TopicClock;
 import io.byssus.tables.TopicClock.Stage;
 import io.byssus.tables.ViewNames;
 import io.byssus.views.pipeline.DocumentBuilder;
-import io.byssus.views.spec.ViewSource;
+import io.byssus.views.spec.ViewStages;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -143,11 +143,10 @@ public final class ViewVerification {
   }
 
   private void arrival() throws InterruptedException {
-    for (ViewSource source : inputs.sources()) {
-      List<Stage> stages = source.stages(topics::partitions);
-      var time = new TopicClock(topics, context.kafka(), Clock.systemUTC(), stages);
-      Await.until(Await.FOREVER, POLL_INTERVAL, time::step);
-    }
+    List<Stage> stages =
+        ViewStages.of(inputs.spec(), inputs.sources(), inputs.sources(), topics::partitions);
+    var time = new TopicClock(topics, context.kafka(), Clock.systemUTC(), stages);
+    Await.until(Await.FOREVER, POLL_INTERVAL, time::step);
   }
 
   private interface KafkaWait {

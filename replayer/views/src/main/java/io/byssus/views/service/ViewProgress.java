@@ -1,15 +1,14 @@
 package io.byssus.views.service;
 
-import io.byssus.definitions.DefinitionName;
-import io.byssus.definitions.family.StoredGenerations;
-import io.byssus.definitions.yaml.Definitions;
+import io.byssus.definitions.family.DispatcherContext;
 import io.byssus.model.ByssusException;
-import io.byssus.proto.definitions.v1.Generation;
 import io.byssus.proto.views.v1.SourceChange;
 import io.byssus.proto.views.v1.SourceFreshness;
 import io.byssus.runtime.Await;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.runtime.kafka.Topics;
+import io.byssus.tables.ServedFlow;
+import io.byssus.tables.TableGeneration;
 import io.byssus.tables.TableInput;
 import io.byssus.tables.TableName;
 import io.byssus.tables.TopicClock;
@@ -17,6 +16,7 @@ import io.byssus.tables.TopicClock.Stage;
 import io.byssus.tables.ViewNames;
 import io.byssus.views.spec.ViewSource;
 import io.byssus.views.spec.ViewSpec;
+import io.byssus.views.spec.ViewStages;
 import io.byssus.views.spec.ViewTable;
 import java.time.Clock;
 import java.time.Duration;
@@ -25,47 +25,42 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 
 /** How far a view is with what its sources have captured, by the offsets that its tasks commit. */
-final class ViewProgress {
+public final class ViewProgress {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
   private final Topics topics;
   private final KafkaClients kafka;
-  private final Clock clock;
-  private final List<ViewSource> sources;
-  private final boolean indexed;
 
-  /**
-   * Finds the generation of a view that serves.
-   *
-   * @throws ByssusException DEFINITION_NOT_FOUND or DEFINITION_FROZEN
-   */
+  private final List<ViewSource> sources;
+  private final ViewSpec spec;
+
   ViewProgress(
       Topics topics,
       KafkaClients kafka,
-      Clock clock,
       String cluster,
-      StoredGenerations views,
       ExpiringInputs expiring,
-      String view) {
-    Generation generation = views.findRunning(view);
-    ViewSpec spec = Definitions.readStored(generation.getYaml(), ViewSpec.KIND);
-    Map<DefinitionName, Integer> inputs = new HashMap<>();
-    generation
-        .getInputsList()
-        .forEach(
-            input ->
-                inputs.put(
-                    new DefinitionName(input.getKind(), input.getName()), input.getGeneration()));
+      TableGeneration view) {
     this.topics = topics;
     this.kafka = kafka;
-    this.clock = clock;
-    var names = new ViewNames(cluster, view, generation.getNumber());
-    this.sources = ViewSource.of(names, spec, inputs, expiring::expires);
-    this.indexed = !spec.indexes().isEmpty();
+    this.spec = (ViewSpec) view.spec();
+    var names = new ViewNames(cluster, view.definition().name(), view.number());
+    this.sources = ViewSource.of(names, spec, view.inputs(), expiring::expires);
+  }
+
+  /** The flow from all sources of a generation to its documents and indexes. */
+  public static ServedFlow flow(
+      TableGeneration generation, Topics topics, DispatcherContext context) {
+    var expiring = new ExpiringInputs(context.controlPlane());
+    var view =
+        new ViewProgress(topics, context.kafka(), context.clusterName(), expiring, generation);
+    return new ServedFlow(
+        view.sources.stream().collect(Collectors.toMap(ViewSource::input, ViewSource::tables)),
+        view.stages(view.sources));
   }
 
   /**
@@ -139,7 +134,10 @@ final class ViewProgress {
 
   /** How fresh the documents are, as far as that is found out while it may wait. */
   SourceFreshness freshness(ViewSource source, BooleanSupplier waits) throws InterruptedException {
-    TopicClock time = clock(source, Map.of());
+    // A single pass, so that the lag of one source is not reported for the others.
+    List<Stage> stages = new ArrayList<>(source.stages(this::partitions));
+    ViewStages.index(spec, source.view(), this::partitions).ifPresent(stages::add);
+    var time = new TopicClock(topics, kafka, Clock.systemUTC(), stages);
     SourceFreshness.Builder freshness = SourceFreshness.newBuilder().setSource(source.name());
     if (await(time, waits)) {
       freshness.setAsOfMs(time.earliest());
@@ -157,12 +155,11 @@ final class ViewProgress {
   }
 
   private TopicClock clock(ViewSource source, Map<TopicPartition, Long> first) {
-    List<Stage> stages = new ArrayList<>(source.stages(this::partitions));
-    if (indexed) {
-      ViewNames view = source.view();
-      stages.add(new Stage(view.indexGroup(), partitions(view.topics().topic(view.documents()))));
-    }
-    return new TopicClock(topics, kafka, clock, stages, first);
+    return new TopicClock(topics, kafka, Clock.systemUTC(), stages(List.of(source)), first);
+  }
+
+  private List<Stage> stages(List<ViewSource> first) {
+    return ViewStages.of(spec, first, sources, this::partitions);
   }
 
   private List<TopicPartition> partitions(String topic) {

@@ -1,5 +1,6 @@
 package io.byssus.views.service;
 
+import io.byssus.clustermap.ClusterImage;
 import io.byssus.clustermap.Threads;
 import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.family.DispatcherContext;
@@ -21,6 +22,7 @@ import io.byssus.proto.views.v1.WatchDocumentsRequest;
 import io.byssus.runtime.Rpcs;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.runtime.kafka.Topics;
+import io.byssus.tables.TableGeneration;
 import io.byssus.tables.ViewNames;
 import io.byssus.tables.subscriptions.SubscriptionHost;
 import io.byssus.views.index.IndexQuery;
@@ -33,7 +35,6 @@ import io.grpc.Context;
 import io.grpc.Deadline;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.StreamObserver;
-import java.time.Clock;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
@@ -147,7 +148,12 @@ public final class ViewService implements BindableService, AutoCloseable {
     return indexed
         .find(request.getView(), query.generation())
         .thenComposeAsync(
-            generation -> search.find(query, generation),
+            generation -> {
+              if (query.generation().isEmpty()) {
+                ClusterImage.checkId(generation.documents(), request.getNamespaceId());
+              }
+              return search.find(query, generation);
+            },
             Context.current().fixedContextExecutor(Runnable::run));
   }
 
@@ -196,8 +202,9 @@ public final class ViewService implements BindableService, AutoCloseable {
   private <T> T run(String view, BooleanSupplier waits, Answer<T> answer) {
     try {
       String name = cluster.get();
-      var progress =
-          new ViewProgress(topics(name), kafka, Clock.systemUTC(), name, views, expiring, view);
+      var serving =
+          TableGeneration.of(new DefinitionName(ViewSpec.NAME, view), views.findRunning(view));
+      var progress = new ViewProgress(topics(name), kafka, name, expiring, serving);
       return answer.of(progress, waits);
     } catch (InterruptedException | InterruptException e) {
       throw new ByssusException(ErrorCode.SHUTTING_DOWN, "this dispatcher is stopping", e);

@@ -101,14 +101,20 @@ public record ViewSource(
 
   /** The stages from the input's topics until a document is served. */
   public List<Stage> stages(Function<String, List<TopicPartition>> find) {
+    List<Stage> stages = new ArrayList<>(indexing(find));
+    stages.add(ViewStages.paging(view, find));
+    stages.addAll(ViewStages.serving(view, find));
+    return stages;
+  }
+
+  /** The stages from the input's topics until its rows are mirrored. */
+  List<Stage> indexing(Function<String, List<TopicPartition>> find) {
     List<Stage> stages = new ArrayList<>();
     if (expires) {
       stages.add(new Stage(copier(view, input), partitions(topics(), find)));
     }
     stages.add(new Stage(indexers(), partitions(indexedTopics(), find)));
-    stages.add(new Stage(view.pagers(), find.apply(view.topics().topic(view.pages()))));
-    stages.add(new Stage(view.workers(), find.apply(view.notifications())));
-    stages.add(new Stage(view.sink(), find.apply(view.topics().topic(view.documents()))));
+
     return stages;
   }
 

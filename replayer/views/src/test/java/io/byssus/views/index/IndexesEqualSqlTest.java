@@ -242,7 +242,7 @@ class IndexesEqualSqlTest {
         String bound = random.nextBoolean() ? pick(values) : value(column);
         switch (operator) {
           case ">=" -> request.setFrom(bound);
-          case ">" -> request.setAfter(bound);
+          case ">" -> request.setAbove(bound);
           case "<" -> request.setTo(bound);
           case "<=" -> request.setThrough(bound);
           default -> {

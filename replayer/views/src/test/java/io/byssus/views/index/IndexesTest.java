@@ -154,7 +154,7 @@ class IndexesTest {
     invalid(query("t").setBy(""), "by is not allowed");
     invalid(query("g").setBy("a").setTo("1"), "to is not allowed");
     invalid(query("n").setBy("a").setFrom("ten"), "ordered by v, which is a number");
-    invalid(query("t").setAfter("2026-13-01"), "ordered by t, which is a time");
+    invalid(query("t").setAbove("2026-13-01"), "ordered by t, which is a time");
     invalid(query("t").setTo("2026"), "to is '2026', which is too small for milliseconds");
     invalid(query("t").setFrom("20260329"), "write a time, such as 2026-03-29");
     invalid(query("t").setThrough("1774751400"), "If t holds years or seconds");

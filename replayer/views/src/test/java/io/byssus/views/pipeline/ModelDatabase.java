@@ -9,13 +9,16 @@ import io.byssus.views.spec.ViewTable;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
+import java.util.stream.LongStream;
 
 /** Tables with few rows that refer to each other, changed by random transactions. */
 final class ModelDatabase {
@@ -71,6 +74,15 @@ final class ModelDatabase {
       }
     }
     return changes;
+  }
+
+  /** The revisions of the rows that have been replaced or deleted. */
+  Set<Long> outdated() {
+    Set<Long> all = new HashSet<>(LongStream.rangeClosed(1, revisions).boxed().toList());
+    tables
+        .values()
+        .forEach(rows -> rows.values().forEach(row -> all.remove((Long) row.get("revision"))));
+    return all;
   }
 
   /** A row that a snapshot reads once more, if there is one. */

@@ -46,6 +46,7 @@ final class ViewModel {
   private final List<ViewTable> tables;
   private final List<ModelTask<?>> tasks = new ArrayList<>();
   private final Map<RowKey, Map<String, Long>> newestSeen = new HashMap<>();
+  private final List<ModelWait> waits = new ArrayList<>();
   private long now;
   private int takeovers;
 
@@ -129,6 +130,9 @@ final class ViewModel {
       if (transactions > 0 && random.nextInt(pace) == 0) {
         transactions--;
         commit(database.transaction(tables));
+        if (!quiet && (keepsAll() || !keeps(ViewRule.WAIT_EACH_LEVEL))) {
+          waits.add(new ModelWait(this, database.outdated()));
+        }
         if (random.nextInt(5) == 0) {
           ViewTable table = tables.get(random.nextInt(tables.size()));
           database.readAgain(table).ifPresent(change -> commit(List.of(change)));
@@ -144,6 +148,7 @@ final class ViewModel {
       Optional<ModelTask<?>> next = next();
       if (next.isPresent()) {
         take(next.get());
+        waits.removeIf(this::hasEnded);
       } else if (transactions == 0
           && (backfills == 0 || !quiet)
           && tasks.stream().noneMatch(ModelTask::isBusy)) {
@@ -151,6 +156,25 @@ final class ViewModel {
         return;
       }
     }
+  }
+
+  private boolean hasEnded(ModelWait wait) {
+    if (!wait.advance()) {
+      return false;
+    }
+    for (RowKey key : keys()) {
+      if (document(key).filter(wait::isStale).isPresent()) {
+        throw new Wrong("document " + key.partitionKey() + " is stale after a wait");
+      }
+    }
+    return true;
+  }
+
+  private Optional<Map<String, Object>> document(RowKey key) {
+    return served
+        .get(key.partitionKey(), "", true)
+        .value()
+        .map(json -> JsonValues.readObject(json.toByteArray()));
   }
 
   /** Any task that has something to do and is awake. */
@@ -263,11 +287,7 @@ final class ViewModel {
 
   private void compare() {
     for (RowKey key : keys()) {
-      Optional<Map<String, Object>> is =
-          served
-              .get(key.partitionKey(), "", true)
-              .value()
-              .map(json -> JsonValues.readObject(json.toByteArray()));
+      Optional<Map<String, Object>> is = document(key);
       Optional<Map<String, Object>> must =
           database.document(view.spec(), Long.parseLong(key.partitionKey()));
       if (!is.equals(must)) {

@@ -21,7 +21,8 @@ enum ViewRule {
   TRANSACTIONS(
       "documents and offsets are committed together, which fails for a replaced worker", 25),
   RESULT_VERSION("a served document is not replaced by one that was emitted before it", 34),
-  DELETIONS_NOTIFY("deletions notify during a quiet first load, too", 15551);
+  DELETIONS_NOTIFY("deletions notify during a quiet first load, too", 15551),
+  WAIT_EACH_LEVEL("a wait passes the indexers and pagers again for each level of joins", 5552);
 
   final String text;
 

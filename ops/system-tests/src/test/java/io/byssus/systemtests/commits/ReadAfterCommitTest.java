@@ -1,0 +1,204 @@
+package io.byssus.systemtests.commits;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.byssus.client.After;
+import io.byssus.client.ByssusClient;
+import io.byssus.client.DeadlineExceededException;
+import io.byssus.client.InvalidRequestException;
+import io.byssus.client.Key;
+import io.byssus.client.Namespace;
+import io.byssus.client.ReadOptions;
+import io.byssus.cluster.NodeRole;
+import io.byssus.clustermap.Threads;
+import io.byssus.runtime.Await;
+import io.byssus.runtime.kafka.KafkaClients;
+import io.byssus.systemtests.TestCluster;
+import io.byssus.testkit.Seed;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.FutureTask;
+import java.util.function.Function;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+
+/** Applications read their own commits of PostgreSQL, MySQL and MariaDB. */
+final class ReadAfterCommitTest {
+  private static final After NOW = After.now().withTimeout(Duration.ofMinutes(2));
+
+  private final Seed seed = Seed.of("ReadAfterCommitTest");
+
+  private interface Scenario {
+    void run(TestCluster cluster, ByssusClient client, List<Bank> banks) throws Exception;
+  }
+
+  @Test
+  @Tag("slow")
+  void aReadIncludesTheCommitOrNamesWhatHoldsIt() throws Exception {
+    run(
+        1,
+        NodeRole.values(),
+        (cluster, client, banks) -> {
+          var load = new CommitRounds(client, banks);
+          load.run(seed, 10, true, () -> load.rounds.get() >= 200);
+          assertEquals(List.of(), List.copyOf(load.stale));
+          load.run(seed, 10, false, () -> true);
+          assertFalse(load.stale.isEmpty(), "reads without the wait must fail the same check");
+          for (Bank bank : banks) {
+            checkRowsThatAreReadAgain(client, bank);
+          }
+          checkSwitch(client, banks.get(2));
+          checkErrors(client, banks.get(0));
+        });
+  }
+
+  private static void checkRowsThatAreReadAgain(ByssusClient client, Bank bank)
+      throws SQLException {
+    Namespace accounts = client.namespace(bank.mirror());
+    bank.execute("DELETE FROM bank.customers WHERE id = 1");
+    assertEquals(
+        Optional.empty(),
+        client.readAfter(bank.mirror(), NOW, options -> accounts.get(Key.of("1"), options)),
+        bank.name);
+
+    bank.execute("ALTER TABLE bank.accounts ADD fee INT NOT NULL DEFAULT 3");
+    bank.execute("UPDATE bank.accounts SET balance = -5 WHERE id = 2");
+    if (!bank.name.equals("postgresql")) {
+      bank.execute("FLUSH BINARY LOGS");
+    }
+    assertEquals(
+        "{\"total\":-5}",
+        client.views().get(bank.name, Key.of("2"), NOW).orElseThrow().valueUtf8(),
+        bank.name);
+  }
+
+  /** The mirror is rebuilt between the wait and the read. */
+  private static void checkSwitch(ByssusClient client, Bank bank) {
+    List<Integer> awaited = new ArrayList<>();
+    client.readAfter(
+        bank.mirror(),
+        NOW,
+        options -> {
+          awaited.add(options.namespaceId());
+          if (awaited.size() == 1) {
+            client
+                .definitions()
+                .apply(
+                    "{apiVersion: byssus/v1, kind: Sink, metadata: {name: %s}, spec: {from: %1$s}}"
+                        .formatted(bank.name));
+            Awaitility.await()
+                .atMost(Duration.ofMinutes(2))
+                .until(
+                    () ->
+                        client.readAfter(bank.mirror(), NOW, ReadOptions::namespaceId)
+                            != options.namespaceId());
+          }
+          return client.namespace(bank.mirror()).get(Key.of("2"), options);
+        });
+    assertEquals(2, Set.copyOf(awaited).size());
+  }
+
+  private static void checkErrors(ByssusClient client, Bank bank) throws SQLException {
+    Function<After, Executable> read =
+        after -> () -> client.views().get(bank.name, Key.of("2"), after);
+    Duration patient = Duration.ofMinutes(1);
+    assertFails(
+        InvalidRequestException.class,
+        "reads [ChangeSource postgresql]",
+        read.apply(After.position("mysql", "now").withTimeout(patient)));
+    assertFails(
+        InvalidRequestException.class,
+        "positions such as 0/",
+        read.apply(After.position(bank.name, "0-1-2").withTimeout(patient)));
+    assertHeld("before FF/0", read, After.position(bank.name, "FF/0"));
+    bank.stop();
+    assertHeld("because its database is not responding", read, NOW);
+  }
+
+  /** On a busy machine, a short wait can end while it still has another obstacle. */
+  private static void assertHeld(String obstacle, Function<After, Executable> read, After after) {
+    Executable once = read.apply(after.withTimeout(Duration.ofSeconds(2)));
+    Awaitility.await()
+        .atMost(Duration.ofMinutes(1))
+        .until(
+            () -> assertThrows(DeadlineExceededException.class, once).getMessage(),
+            message -> message.contains(obstacle));
+  }
+
+  private static void assertFails(Class<? extends Exception> type, String text, Executable call) {
+    String message = assertThrows(type, call).getMessage();
+    assertTrue(message.contains(text), message);
+  }
+
+  @Test
+  @Tag("faults")
+  void noReadIsStaleWhileReplayersAreKilledAndPaused() throws Exception {
+    var embedded = new NodeRole[] {NodeRole.CONTROL_PLANE};
+    run(
+        3,
+        embedded,
+        (cluster, client, banks) -> {
+          var load = new CommitRounds(client, banks);
+          var faults = new FutureTask<>(() -> disturb(cluster, load));
+          Threads.start("faults", faults);
+          try {
+            load.run(
+                seed, Bank.CUSTOMERS, true, () -> faults.isDone() && load.rounds.get() >= 100_000);
+            System.out.printf(
+                "commits, seed %d: %s, %s rounds%n", seed.value(), faults.get(), load.rounds);
+          } finally {
+            faults.cancel(true);
+          }
+          assertEquals(List.of(), List.copyOf(load.stale));
+        });
+  }
+
+  /** Kills and pauses each replayer, with some rounds between two faults. */
+  private List<String> disturb(TestCluster cluster, CommitRounds load) throws Exception {
+    List<String> replayers = new ArrayList<>(cluster.processes().nodes(NodeRole.REPLAYER));
+    Collections.shuffle(replayers, new Random(seed.value()));
+    List<String> faults = new ArrayList<>();
+    for (int i = 0; i < 2 * replayers.size(); i++) {
+      int next = load.rounds.get() + 12_000;
+      Awaitility.await().atMost(Duration.ofMinutes(10)).until(() -> load.rounds.get() >= next);
+      String victim = replayers.get(i % replayers.size());
+      if (i % 2 == 0) {
+        cluster.processes().process(victim).kill();
+        cluster.processes().start(victim);
+      } else {
+        cluster.processes().process(victim).suspend();
+        // Longer than its groups' sessions, so that it continues as a zombie.
+        Await.pause(KafkaClients.MIN_FAILURE_TIMEOUT.multipliedBy(2));
+        cluster.processes().process(victim).resume();
+      }
+      faults.add((i % 2 == 0 ? "killed " : "paused ") + victim);
+    }
+    return faults;
+  }
+
+  private static void run(int replayers, NodeRole[] embedded, Scenario scenario) throws Exception {
+    TestCluster.with(
+        "commits",
+        2,
+        config -> config.withNodes(1, 1, 1).withEmbedded(embedded).withReplayers(replayers),
+        cluster -> {
+          try (Bank postgresql = Bank.postgresql(cluster.directory());
+              Bank mysql = Bank.mysql(cluster.directory());
+              Bank mariadb = Bank.mariadb(cluster.directory());
+              ByssusClient client = cluster.client().build()) {
+            scenario.run(cluster, client, List.of(postgresql, mysql, mariadb));
+          }
+        });
+  }
+}

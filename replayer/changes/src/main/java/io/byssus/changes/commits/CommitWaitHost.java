@@ -1,0 +1,181 @@
+package io.byssus.changes.commits;
+
+import io.byssus.clustermap.ClusterImage;
+import io.byssus.clustermap.Threads;
+import io.byssus.definitions.family.DispatcherContext;
+import io.byssus.model.ByssusException;
+import io.byssus.model.ErrorCode;
+import io.byssus.proto.changes.v1.AwaitCommitRequest;
+import io.byssus.proto.changes.v1.AwaitCommitResponse;
+import io.byssus.proto.internal.v1.NamespaceEntry;
+import io.byssus.runtime.kafka.KafkaClients;
+import io.byssus.runtime.kafka.Topics;
+import io.grpc.Context;
+import io.grpc.Deadline;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.kafka.clients.producer.Producer;
+
+/**
+ * Serves {@code AwaitCommit}, with one {@link WaitLoop} for each namespace that callers wait for.
+ */
+public final class CommitWaitHost implements AutoCloseable {
+  /** Capture of earlier formats does not read probes. */
+  private static final int FORMAT = 4;
+
+  /** While capture is down, its callers must not take the places of all other calls. */
+  private static final int MAX_CALLERS = 1_024;
+
+  private static final int MAX_LOOPS = 256;
+  private static final long DEFAULT_TIMEOUT_MILLIS = 10_000;
+
+  /** Leaves time for the error, which names the obstacle, to reach the caller. */
+  private static final long MARGIN_MILLIS = 200;
+
+  private static final Duration KAFKA_TIMEOUT = Duration.ofSeconds(8);
+
+  private final DispatcherContext context;
+  private final AtomicInteger callers = new AtomicInteger();
+  private final ExecutorService threads = Threads.perTask("commit-waits");
+
+  // Guarded by this. The Kafka clients are created on first use.
+  private final Map<Target, WaitLoop> loops = new HashMap<>();
+  private Topics topics;
+  private Producer<byte[], byte[]> producer;
+
+  private record Target(int namespaceId, Set<String> sources) {}
+
+  /** Creates the host of a dispatcher. */
+  public CommitWaitHost(DispatcherContext context) {
+    this.context = context;
+  }
+
+  /** Starts a wait, which ends with the current gRPC call. */
+  public CompletableFuture<AwaitCommitResponse> await(AwaitCommitRequest request) {
+    Commits commits = Commits.of(request);
+    NamespaceEntry namespace = namespace(request.getNamespace());
+    var response =
+        AwaitCommitResponse.newBuilder()
+            .setNamespaceId(namespace.getRules().getNamespaceId())
+            .build();
+    long start = System.nanoTime();
+    var result = new CompletableFuture<Void>();
+    WaitLoop loop = add(namespace, commits, result);
+    Context.current().addListener(call -> result.cancel(false), Runnable::run);
+    return result
+        .orTimeout(timeoutMillis(), TimeUnit.MILLISECONDS)
+        .exceptionallyCompose(
+            failure ->
+                CompletableFuture.failedFuture(
+                    failure instanceof TimeoutException || failure instanceof CancellationException
+                        ? new ByssusException(
+                            ErrorCode.DEADLINE_PASSED,
+                            request.getNamespace()
+                                + " does not include the commits yet: "
+                                + loop.obstacle(commits, start))
+                        : failure))
+        .thenApply(done -> response);
+  }
+
+  private NamespaceEntry namespace(String name) {
+    ClusterImage map = context.map().get();
+    NamespaceEntry namespace = map.namespace(name).orElseThrow(() -> map.namespaceNotFound(name));
+    if (map.format() < FORMAT) {
+      throw new ByssusException(
+          ErrorCode.FORMAT_NOT_RAISED,
+          "waiting for commits needs cluster format %d; run 'byssus admin finish-upgrade'"
+              .formatted(FORMAT));
+    }
+    if (ClusterImage.isOwnName(namespace, name)) {
+      throw WaitPlan.notDerived();
+    }
+    return namespace;
+  }
+
+  private static long timeoutMillis() {
+    Deadline deadline = Context.current().getDeadline();
+    if (deadline == null) {
+      return DEFAULT_TIMEOUT_MILLIS;
+    }
+    long left = deadline.timeRemaining(TimeUnit.MILLISECONDS);
+    return left - Math.min(MARGIN_MILLIS, left / 5);
+  }
+
+  private synchronized WaitLoop add(
+      NamespaceEntry namespace, Commits commits, CompletableFuture<Void> result) {
+    if (threads.isShutdown()) {
+      throw new ByssusException(ErrorCode.SHUTTING_DOWN, "this dispatcher is stopping");
+    }
+    if (callers.get() >= MAX_CALLERS) {
+      throw new ByssusException(
+          ErrorCode.OVERLOADED,
+          "%d callers are waiting for commits on this dispatcher, which is the limit; check 'byssus admin status' for a change source that is behind"
+              .formatted(MAX_CALLERS));
+    }
+    var target = new Target(namespace.getRules().getNamespaceId(), commits.sources());
+    WaitLoop loop = loops.computeIfAbsent(target, absent -> start(target, namespace));
+    loop.add(commits, result);
+    callers.incrementAndGet();
+    var unused = result.whenComplete((done, failure) -> callers.decrementAndGet());
+    return loop;
+  }
+
+  private WaitLoop start(Target target, NamespaceEntry namespace) {
+    if (loops.size() >= MAX_LOOPS) {
+      throw new ByssusException(
+          ErrorCode.OVERLOADED,
+          "this dispatcher is waiting for commits in %d namespaces, which is the limit; use another one"
+              .formatted(MAX_LOOPS));
+    }
+    KafkaClients kafka = context.kafka();
+    if (topics == null) {
+      topics = kafka.topics(context.clusterName(), KAFKA_TIMEOUT);
+    }
+    if (producer == null) {
+      // Repeated probes are harmless.
+      producer =
+          kafka.producer(
+              "byssus-commit-waits",
+              KAFKA_TIMEOUT,
+              Map.of("linger.ms", 0, "enable.idempotence", false));
+    }
+    var loop =
+        new WaitLoop(
+            () ->
+                new WaitRounds(
+                    WaitPlan.of(namespace, target.sources, topics, context),
+                    kafka,
+                    topics,
+                    producer));
+    threads.execute(
+        () -> {
+          do {
+            loop.run();
+          } while (!removeIfIdle(target, loop));
+        });
+    return loop;
+  }
+
+  private synchronized boolean removeIfIdle(Target target, WaitLoop loop) {
+    return loop.isIdle() && loops.remove(target, loop);
+  }
+
+  @Override
+  public synchronized void close() {
+    threads.shutdownNow();
+    if (topics != null) {
+      topics.close();
+    }
+    if (producer != null) {
+      producer.close(Duration.ZERO);
+    }
+  }
+}

@@ -1,0 +1,81 @@
+package io.byssus.changes.commits;
+
+import io.byssus.model.ByssusException;
+import io.byssus.model.FieldChecks;
+import io.byssus.model.NamespaceNames;
+import io.byssus.proto.changes.v1.AwaitCommitRequest;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The commits for which a caller waits.
+ *
+ * @param sources the names of their change sources; empty for all sources of the namespace
+ * @param positions the positions that the caller has named, each with its source
+ * @param now whether the caller also waits for the present state of a source
+ */
+record Commits(
+    Set<String> sources, List<Map.Entry<String, DatabasePosition>> positions, boolean now) {
+  private static final int MAX_COMMITS = 32;
+
+  /**
+   * Validates a request.
+   *
+   * @throws ByssusException INVALID_REQUEST
+   */
+  static Commits of(AwaitCommitRequest request) {
+    var fields = new FieldChecks();
+    NamespaceNames.problem(request.getNamespace()).ifPresent(p -> fields.problem("namespace", p));
+    fields.atMost("commits", request.getCommitsCount(), MAX_COMMITS, "entries long");
+    fields.finish();
+    Set<String> sources = new HashSet<>();
+    List<Map.Entry<String, DatabasePosition>> positions = new ArrayList<>();
+    for (int i = 0; i < request.getCommitsCount(); i++) {
+      String field = "commits[" + i + "].";
+      String source = request.getCommits(i).getSource();
+      String text = request.getCommits(i).getPosition();
+      NamespaceNames.problem(source).ifPresent(p -> fields.problem(field + "source", p));
+      fields.atMost(field + "position", text.length(), DatabasePosition.MAX_LENGTH, "characters");
+      fields.finish();
+      sources.add(source);
+      if (!text.isEmpty() && !text.equalsIgnoreCase("now")) {
+        positions.add(
+            Map.entry(
+                source,
+                DatabasePosition.parse(text).orElseThrow(() -> unreadable(field + "position"))));
+      }
+    }
+    return new Commits(
+        sources, positions, positions.size() < Math.max(1, request.getCommitsCount()));
+  }
+
+  private static ByssusException unreadable(String field) {
+    return ByssusException.invalid(
+        field,
+        "must be 'now', an LSN (0/16B3748), a GTID set without tags (0-1-977, UUID:1-17) or a"
+            + " binlog position (binlog.000003:1542)");
+  }
+
+  /**
+   * Describes the first position that lies beyond the end of its database's log.
+   *
+   * @param ends those ends, by source
+   * @throws ByssusException INVALID_REQUEST if a position belongs to another kind of database
+   */
+  Optional<String> beyond(Map<String, List<String>> ends) {
+    return positions.stream()
+        .filter(one -> !one.getValue().isIncludedIn(ends.get(one.getKey())))
+        .findFirst()
+        .map(
+            one ->
+                "the log that ChangeSource %s reads ends at %s, before %s; check that the position is from that server"
+                    .formatted(
+                        one.getKey(),
+                        String.join(" or ", ends.get(one.getKey())),
+                        one.getValue().text()));
+  }
+}

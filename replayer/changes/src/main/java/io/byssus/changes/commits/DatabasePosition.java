@@ -1,0 +1,73 @@
+package io.byssus.changes.commits;
+
+import io.byssus.changes.binlog.Gtids;
+import io.byssus.model.ByssusException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** A position in a database's log, in the text that the database returns to applications. */
+record DatabasePosition(Notation notation, String text) {
+  static final int MAX_LENGTH = 8_192;
+
+  /** The possessive quantifiers keep long sets from overflowing the stack. */
+  enum Notation {
+    LSN("\\p{XDigit}{1,8}/\\p{XDigit}{1,8}"),
+    MARIADB_GTIDS("(?:\\d{1,10}-\\d{1,10}-\\d{1,18}(?:,(?!$)|$))++"),
+    MYSQL_GTIDS(
+        "(?:\\p{XDigit}{8}(?:-\\p{XDigit}{4}){3}-\\p{XDigit}{12}"
+            + "(?::\\d{1,18}(?:-\\d{1,18})?)++(?:,(?!$)|$))++"),
+    BINLOG(".+\\.\\d{1,18}:\\d{1,18}");
+
+    private final Pattern pattern;
+
+    Notation(String pattern) {
+      this.pattern = Pattern.compile(pattern);
+    }
+  }
+
+  /** Parses a position; empty if it has no known notation. Ignores MySQL's line breaks. */
+  static Optional<DatabasePosition> parse(String text) {
+    String plain = text.replaceAll("\\s|\\\\n", "");
+    return Stream.of(Notation.values())
+        .filter(notation -> notation.pattern.matcher(plain).matches())
+        .findFirst()
+        .map(notation -> new DatabasePosition(notation, plain));
+  }
+
+  /**
+   * Whether a log includes this position.
+   *
+   * @param ends the log's end in each of its notations
+   * @throws ByssusException INVALID_REQUEST if the log does not use this notation
+   */
+  boolean isIncludedIn(List<String> ends) {
+    DatabasePosition end =
+        ends.stream()
+            .flatMap(one -> parse(one).stream())
+            .filter(one -> one.notation == notation)
+            .findFirst()
+            .orElseThrow(
+                () ->
+                    ByssusException.invalid(
+                        "commits",
+                        "has the position %s, but the database has positions such as %s; use that form, or 'now'"
+                            .formatted(text, String.join(" or ", ends))));
+    return switch (notation) {
+      case LSN, BINLOG -> Arrays.compare(numbers(), end.numbers()) <= 0;
+      case MARIADB_GTIDS, MYSQL_GTIDS ->
+          Stream.of(text.toLowerCase(Locale.ROOT).split(",", -1))
+              .allMatch(one -> Gtids.isAtOrBefore(one, end.text));
+    };
+  }
+
+  /** The two halves of an LSN, or the number of a binlog file and the offset in it. */
+  private long[] numbers() {
+    return Stream.of(text.substring(text.lastIndexOf('.') + 1).split("[/:]", -1))
+        .mapToLong(part -> Long.parseLong(part, notation == Notation.LSN ? 16 : 10))
+        .toArray();
+  }
+}

@@ -1,0 +1,174 @@
+package io.byssus.changes.source;
+
+import io.byssus.changes.commits.Probe;
+import io.byssus.changes.commits.Probe.Response;
+import io.byssus.changes.database.ChangeStream;
+import io.byssus.changes.database.DatabaseException;
+import io.byssus.changes.database.LogEnd;
+import io.byssus.tables.TableName;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides when a {@link Probe} is complete: the stream has passed the end that the database's log
+ * had after the probe's arrival, and the snapshots that those commits need have ended. Snapshots
+ * that later commits need do not delay it. Not thread-safe.
+ */
+final class ProbeResponder {
+  private static final Logger log = LoggerFactory.getLogger(ProbeResponder.class);
+
+  /** A probe that was not repeated for this time has no caller. */
+  private static final long EXPIRY_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  private final ChangeStream stream;
+  private final DueCopies due;
+  private final CaptureStatus status;
+  private final LongSupplier requestsEnd;
+  private final LongSupplier requestsRead;
+  private final LongSupplier nanos;
+  private final Map<String, Pending> pending = new HashMap<>();
+
+  private static final class Pending {
+    final Probe probe;
+    final LogEnd end;
+    long repeatedAt;
+    boolean reportDue;
+    boolean reached;
+
+    /** The tables that lacked changes once the end was reached; null until then. */
+    List<TableName> unsettled;
+
+    /** The requests for their snapshots precede this offset; negative until it is known. */
+    long requests = -1;
+
+    Pending(Probe probe, LogEnd end, long now) {
+      this.probe = probe;
+      this.end = end;
+      this.repeatedAt = now;
+    }
+  }
+
+  /**
+   * Creates the responder of one stream.
+   *
+   * @param requestsEnd queries the end of the topic of snapshot requests
+   * @param requestsRead the offset up to which {@code due} has received those requests
+   */
+  ProbeResponder(
+      ChangeStream stream,
+      DueCopies due,
+      CaptureStatus status,
+      LongSupplier requestsEnd,
+      LongSupplier requestsRead,
+      LongSupplier nanos) {
+    this.stream = stream;
+    this.due = due;
+    this.status = status;
+    this.requestsEnd = requestsEnd;
+    this.requestsRead = requestsRead;
+    this.nanos = nanos;
+  }
+
+  /**
+   * Returns the responses that must be committed with the records of this poll of the stream. The
+   * records of all earlier polls must be in Kafka.
+   *
+   * @param taken the number of records that the stream has returned in this poll
+   */
+  List<Response> poll(List<Probe> arrived, int taken) {
+    long now = nanos.getAsLong();
+    List<Response> responses = new ArrayList<>();
+    Map<LogEnd, Boolean> reached = new IdentityHashMap<>();
+    accept(arrived, now, responses).ifPresent(end -> reached.put(end, end.isReached().test(0)));
+    pending.values().removeIf(one -> now - one.repeatedAt > EXPIRY_NANOS);
+    for (Pending one : List.copyOf(pending.values())) {
+      one.reached =
+          one.reached || reached.computeIfAbsent(one.end, end -> end.isReached().test(taken));
+      Optional<String> obstacle = advance(one);
+      if (obstacle.isEmpty()) {
+        pending.remove(one.probe.id());
+        responses.add(one.probe.complete(one.end.positions()));
+      } else if (one.reportDue) {
+        one.reportDue = false;
+        responses.add(one.probe.held(obstacle.get()));
+      }
+    }
+    return responses;
+  }
+
+  /** Returns the end for which the new probes wait, which one query finds for all of them. */
+  private Optional<LogEnd> accept(List<Probe> arrived, long now, List<Response> responses) {
+    List<Probe> added = new ArrayList<>();
+    for (Probe probe : arrived) {
+      Pending known = pending.get(probe.id());
+      if (stream.isAway()) {
+        responses.add(probe.held("its database is not responding"));
+      } else if (known == null) {
+        added.add(probe);
+      } else {
+        known.repeatedAt = now;
+        known.reportDue = true;
+      }
+    }
+    try {
+      Optional<LogEnd> end = added.isEmpty() ? Optional.empty() : stream.end();
+      for (Probe probe : added) {
+        end.ifPresentOrElse(
+            found -> pending.put(probe.id(), new Pending(probe, found, now)),
+            () -> responses.add(probe.complete(List.of())));
+      }
+      return end;
+    } catch (DatabaseException e) {
+      log.warn("Failed to query the end of the database's log: {}", e.getMessage());
+      added.forEach(probe -> responses.add(probe.held("its database failed a query")));
+      return Optional.empty();
+    }
+  }
+
+  /**
+   * Returns what the probe is waiting for, without the causes, which callers may not be allowed to
+   * read.
+   */
+  private Optional<String> advance(Pending one) {
+    List<TableName> tables = one.probe.tables();
+    if (!one.reached) {
+      return Optional.of("it has not read the database's log up to " + one.end.positions().get(0));
+    }
+    Optional<TableName> leftOut = tables.stream().filter(status::isLeftOut).findFirst();
+    if (leftOut.isPresent()) {
+      // The table needs another snapshot if it is captured again.
+      one.unsettled = null;
+      one.requests = -1;
+      return Optional.of("it cannot capture the table " + leftOut.get());
+    }
+    if (one.unsettled == null) {
+      if (tables.stream().anyMatch(stream::isSkipping)) {
+        return snapshotOf(tables, stream::isSkipping);
+      }
+      // Their requests may be among the records of this poll, and so have no offsets yet.
+      one.unsettled = tables.stream().filter(due::isUnsettled).toList();
+      return snapshotOf(tables, due::isUnsettled);
+    }
+    if (one.requests < 0) {
+      one.requests = requestsEnd.getAsLong();
+    }
+    boolean unread = requestsRead.getAsLong() < one.requests;
+    return snapshotOf(one.unsettled, table -> unread || due.hasBefore(table, one.requests));
+  }
+
+  private static Optional<String> snapshotOf(List<TableName> tables, Predicate<TableName> waits) {
+    return tables.stream()
+        .filter(waits)
+        .findFirst()
+        .map(table -> "it must read rows of the table " + table + " again");
+  }
+}

@@ -1,0 +1,74 @@
+package io.byssus.views.spec;
+
+import io.byssus.tables.TopicClock.Stage;
+import io.byssus.tables.ViewNames;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import org.apache.kafka.common.TopicPartition;
+
+/** The stages that a caller awaits, so that it then reads no document older than a change. */
+public final class ViewStages {
+  private ViewStages() {}
+
+  /**
+   * How often the indexers and the pagers are awaited. The search for a row's documents misses a
+   * row above it that another indexer is moving, and relies on that indexer to notify them. The
+   * same can happen to that indexer's search, once for each level of joins. One more pass covers a
+   * change that an indexer has skipped, because its predecessor had stored a newer one.
+   */
+  private static int passes(ViewSpec spec) {
+    return 2 + depth(spec.joins());
+  }
+
+  private static int depth(List<ViewJoin> joins) {
+    return joins.stream().mapToInt(join -> 1 + depth(join.joins())).max().orElse(0);
+  }
+
+  /**
+   * The stages from some sources' topics until documents and index entries are readable.
+   *
+   * @param first the sources whose changes are awaited
+   * @param all all sources of the view
+   * @param find returns the partitions of a topic
+   */
+  public static List<Stage> of(
+      ViewSpec spec,
+      List<ViewSource> first,
+      List<ViewSource> all,
+      Function<String, List<TopicPartition>> find) {
+    Map<String, List<TopicPartition>> known = new HashMap<>();
+    Function<String, List<TopicPartition>> cached = topic -> known.computeIfAbsent(topic, find);
+    ViewNames view = all.get(0).view();
+    List<Stage> stages = new ArrayList<>();
+    for (int pass = 0; pass < passes(spec); pass++) {
+      (pass == 0 ? first : all).forEach(source -> stages.addAll(source.indexing(cached)));
+      stages.add(paging(view, cached));
+    }
+    stages.addAll(serving(view, cached));
+    index(spec, view, cached).ifPresent(stages::add);
+    return stages;
+  }
+
+  /** The stage that maintains a view's indexes, if it has any. */
+  public static Optional<Stage> index(
+      ViewSpec spec, ViewNames view, Function<String, List<TopicPartition>> find) {
+    return spec.indexes().isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            new Stage(view.indexGroup(), find.apply(view.topics().topic(view.documents()))));
+  }
+
+  static Stage paging(ViewNames view, Function<String, List<TopicPartition>> find) {
+    return new Stage(view.pagers(), find.apply(view.topics().topic(view.pages())));
+  }
+
+  static List<Stage> serving(ViewNames view, Function<String, List<TopicPartition>> find) {
+    return List.of(
+        new Stage(view.workers(), find.apply(view.notifications())),
+        new Stage(view.sink(), find.apply(view.topics().topic(view.documents()))));
+  }
+}
