@@ -32,6 +32,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -191,6 +192,23 @@ final class GetStreamTest {
         List.of("a", "b"),
         page.getRecordsList().stream().map(record -> record.getSortKey().toStringUtf8()).toList());
     assertFalse(page.getEnd());
+    stream.cancel();
+  }
+
+  @Test
+  void everyReadOfALargeMessageHasTheContextOfItsCall() throws InterruptedException {
+    long position = shard.put("charged", "", 1);
+    awaitApplied(position);
+    Stream stream = Stream.open();
+    shard.checksWithoutContext.set(0);
+
+    stream.ask(
+        IntStream.range(0, 100)
+            .mapToObj(id -> question(id, "charged", at(position)))
+            .toArray(ShardGetQuestion[]::new));
+
+    stream.take(100);
+    assertEquals(0, shard.checksWithoutContext.get());
     stream.cancel();
   }
 

@@ -42,6 +42,7 @@ import io.byssus.storage.NodeStorage;
 import io.byssus.storage.StorageConfig;
 import io.byssus.testkit.Seed;
 import io.byssus.wal.KafkaWal;
+import io.grpc.Context;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
@@ -54,6 +55,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.awaitility.Awaitility;
 
@@ -87,6 +89,9 @@ final class ServedShard implements AutoCloseable {
   private final GrpcListener listener;
   private final ManagedChannel channel;
   private long sequence;
+
+  /** Counts the quota checks that ran outside a call's context, which marks a read as charged. */
+  final AtomicInteger checksWithoutContext = new AtomicInteger();
 
   ServedShard(Path directory) throws Exception {
     kafka = EmbeddedKafka.start(directory.resolve("kafka"));
@@ -127,7 +132,7 @@ final class ServedShard implements AutoCloseable {
                 System::nanoTime,
                 Seed.of("ServedShard").random())
             .start();
-    namespaces = OpenGates.of(() -> map, waits);
+    namespaces = OpenGates.of(this::mapOfQuotaCheck, waits);
     loops = new EventLoops("server-io", 1);
     gets = new GetStreams(waits, metrics.registry());
     streams = Threads.pool("streams", 2);
@@ -172,6 +177,13 @@ final class ServedShard implements AutoCloseable {
                 .build());
     host.follow(map);
     Awaitility.await().atMost(Duration.ofSeconds(30)).until(() -> host.replica(0).isWhole());
+  }
+
+  private ClusterImage mapOfQuotaCheck() {
+    if (Context.current().equals(Context.ROOT)) {
+      checksWithoutContext.incrementAndGet();
+    }
+    return map;
   }
 
   private static NamespaceEntry namespace(int id, NamespaceState state) {
