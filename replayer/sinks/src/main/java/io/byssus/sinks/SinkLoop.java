@@ -58,7 +58,7 @@ final class SinkLoop implements AutoCloseable {
 
   private static final long MOST_OPEN_BYTES = 16L << 20;
   static final Duration KAFKA_LIMIT = Duration.ofSeconds(5);
-  private static final long COMMIT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
   private static final long LOOK_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final long READY_LOOK_NANOS = TimeUnit.SECONDS.toNanos(3);
   private static final int LONGEST_POLL_MILLIS = 200;
@@ -83,8 +83,7 @@ final class SinkLoop implements AutoCloseable {
   private Consumer<byte[], byte[]> consumer;
   private Producer<byte[], byte[]> backupProducer;
   private final AtomicBoolean backupFailed = new AtomicBoolean();
-  private boolean committing;
-  private long commitAt = System.nanoTime();
+  private CommitPace commits;
   private long lookAt = System.nanoTime();
   private int workingPollMillis = 1;
 
@@ -140,6 +139,7 @@ final class SinkLoop implements AutoCloseable {
         Consumer<byte[], byte[]> opened = member.open()) {
       backupProducer = producer;
       consumer = opened;
+      commits = new CommitPace(System.nanoTime());
       lookAt = System.nanoTime();
       while (loop.isOpen()) {
         step();
@@ -147,7 +147,6 @@ final class SinkLoop implements AutoCloseable {
     } finally {
       partitions.clear();
       assigned.clear();
-      committing = false;
     }
   }
 
@@ -173,18 +172,19 @@ final class SinkLoop implements AutoCloseable {
       settle(entry.getKey(), entry.getValue(), now);
     }
     pauseAndResume();
-    if (now - commitAt >= 0 && !committing) {
+    if (commits.isDue(now)) {
       commit();
     }
   }
 
   /** While batches are with the target, the end of one is what is waited for. */
-  private int pollMillis() {
+  private long pollMillis() {
     if (partitions.values().stream().noneMatch(SinkPartition::isWorking)) {
       workingPollMillis = 1;
-      // Callers may be waiting for an offset that is not committed yet.
+
       boolean due = partitions.values().stream().anyMatch(one -> one.toCommit().isPresent());
-      return due ? LONGEST_WORKING_POLL_MILLIS : LONGEST_POLL_MILLIS;
+      return Math.min(
+          LONGEST_POLL_MILLIS, due ? commits.pollMillis(System.nanoTime()) : Long.MAX_VALUE);
     }
     int now = workingPollMillis;
     workingPollMillis = Math.min(2 * now, LONGEST_WORKING_POLL_MILLIS);
@@ -273,12 +273,11 @@ final class SinkLoop implements AutoCloseable {
     if (due.isEmpty()) {
       return;
     }
-    commitAt = System.nanoTime() + COMMIT_NANOS;
-    committing = true;
+    commits.started(System.nanoTime());
     consumer.commitAsync(
         due,
         (committed, failure) -> {
-          committing = false;
+          commits.ended(System.nanoTime());
           if (failure == null) {
             note(committed);
           } else {
