@@ -27,7 +27,9 @@ import org.slf4j.LoggerFactory;
  * Detects an active task that has committed input but commits nothing, a state that Kafka Streams
  * does not report. A commit in any partition is progress, because a task reads its partitions in
  * timestamp order. The timeout is counted in consecutive checks, so that a slow request or a pause
- * of this process does not use it up. Not thread-safe.
+ * of this process does not use it up. Nor does the backlog of another task: the consumer returns
+ * one partition's fetched records before the next one's, which can take minutes on an overloaded
+ * host. Not thread-safe.
  */
 final class StallDetector {
   private static final Logger log = LoggerFactory.getLogger(StallDetector.class);
@@ -38,6 +40,8 @@ final class StallDetector {
   private final RecordsAhead ahead;
   private final long intervalNanos;
   private Map<TaskId, Waiting> waiting = Map.of();
+  private Map<TopicPartition, Long> lastCommitted = Map.of();
+  private Map<TopicPartition, Long> lastEnds = Map.of();
   private long nextCheckNanos = System.nanoTime();
 
   /** A task with unprocessed input, and for how many intervals its offsets have not changed. */
@@ -80,6 +84,9 @@ final class StallDetector {
     Map<TopicPartition, Long> ends = stableEnds(tasks);
     Map<TopicPartition, Long> committed = topics.committed(group);
     Map<TaskId, Waiting> previous = waiting;
+    boolean busy = isProcessingBacklog(committed);
+    lastCommitted = committed;
+    lastEnds = ends;
     waiting = new HashMap<>();
     for (TaskMetadata task : tasks) {
       Map<TopicPartition, Long> offsets = new HashMap<>();
@@ -87,7 +94,8 @@ final class StallDetector {
       if (offsets.keySet().stream().anyMatch(p -> ahead.some(p, offsets.get(p), ends.get(p)))) {
         Waiting before = previous.get(task.taskId());
         boolean unchanged = before != null && before.committed().equals(offsets);
-        waiting.put(task.taskId(), new Waiting(offsets, unchanged ? before.intervals() + 1 : 0));
+        int intervals = unchanged ? before.intervals() + (busy ? 0 : 1) : 0;
+        waiting.put(task.taskId(), new Waiting(offsets, intervals));
       }
     }
     List<TaskId> stalled =
@@ -99,6 +107,18 @@ final class StallDetector {
         : Optional.of(
             "stalled tasks: %s\ncommitted offsets: %s\nend offsets: %s\nthreads and tasks: %s%s"
                 .formatted(stalled, committed, ends, threads, stacks()));
+  }
+
+  /** Whether a partition has advanced since the last check, but not to the end that it had then. */
+  private boolean isProcessingBacklog(Map<TopicPartition, Long> committed) {
+    return lastEnds.entrySet().stream()
+        .anyMatch(
+            end -> {
+              long next = committed.getOrDefault(end.getKey(), 0L);
+              // The last offset can be a transaction marker.
+              return next > lastCommitted.getOrDefault(end.getKey(), 0L)
+                  && next < end.getValue() - 1;
+            });
   }
 
   /** The end offsets without open transactions. */

@@ -10,6 +10,7 @@ import ch.qos.logback.core.read.ListAppender;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.kafka.EmbeddedKafka;
 import io.byssus.replayer.OffsetBackup;
+import io.byssus.runtime.Await;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.runtime.kafka.Topics;
 import java.io.IOException;
@@ -25,6 +26,7 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.streams.KafkaStreams;
 import org.apache.kafka.streams.StreamsBuilder;
@@ -61,6 +63,9 @@ final class StreamsLoopTest {
     private volatile KafkaStreams streams;
     private volatile boolean paused;
 
+    /** A topic that a second task processes at 50 records a second. */
+    private volatile Optional<String> backlog = Optional.empty();
+
     @Override
     public KafkaStreams prepare(Topics opened, Properties settings) {
       boolean restarted = starts.incrementAndGet() > 1;
@@ -69,6 +74,10 @@ final class StreamsLoopTest {
       var builder = new StreamsBuilder();
       builder.stream(INPUT.topic(), Consumed.with(Serdes.ByteArray(), Serdes.ByteArray()))
           .foreach((key, value) -> {});
+      backlog.ifPresent(
+          topic ->
+              builder.stream(topic, Consumed.with(Serdes.ByteArray(), Serdes.ByteArray()))
+                  .foreach((key, value) -> workSlowly()));
       streams = new KafkaStreams(builder.build(), settings, new BackupClients(kafka, backup, gate));
       return streams;
     }
@@ -131,6 +140,25 @@ final class StreamsLoopTest {
   }
 
   @Test
+  void aTaskThatWaitsBehindTheBacklogOfAnotherHasNotStalled() throws Exception {
+    send();
+    topics.create("backlog", 1, Map.of());
+    try (var producer = kafka.producer("test", Map.of())) {
+      for (int i = 0; i < 900; i++) {
+        var unused = producer.send(new ProducerRecord<>("backlog", new byte[1]));
+      }
+    }
+    application.backlog = Optional.of("backlog");
+    startLoop();
+
+    await().atMost(TIMEOUT).until(() -> !warnings.list.isEmpty());
+
+    String warning = warnings.list.get(0).getFormattedMessage();
+    assertTrue(
+        warning.lines().anyMatch(line -> line.matches("committed .*backlog-0=900.*")), warning);
+  }
+
+  @Test
   void aPartitionWithoutAnOffsetHasAPositionBeforeTheFirstPoll() throws Exception {
     send();
     var clients =
@@ -174,6 +202,14 @@ final class StreamsLoopTest {
       broker.close();
       assertEquals(KafkaStreams.State.RUNNING, application.streams.state());
       assertEquals(Optional.empty(), stalls.check(application.streams, false));
+    }
+  }
+
+  private static void workSlowly() {
+    try {
+      Await.pause(Duration.ofMillis(20));
+    } catch (InterruptedException e) {
+      throw new InterruptException(e);
     }
   }
 
