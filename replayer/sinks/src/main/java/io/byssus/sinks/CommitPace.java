@@ -4,7 +4,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Schedules a consumer's offset commits. Callers wait for these offsets, so the first commit after
- * an idle period is immediate. Commits become rarer if Kafka is slow. Not thread-safe.
+ * an idle period is immediate. Commits become rarer if Kafka is slow or refuses them. Not
+ * thread-safe.
  */
 final class CommitPace {
   private static final long MIN_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -31,9 +32,9 @@ final class CommitPace {
     startedAt = nowNanos;
   }
 
-  void ended(long nowNanos) {
+  void ended(long nowNanos, boolean succeeded) {
     inFlight = false;
-    long interval = INTERVAL_PER_LATENCY * (nowNanos - startedAt);
+    long interval = succeeded ? INTERVAL_PER_LATENCY * (nowNanos - startedAt) : MAX_INTERVAL_NANOS;
     dueAt = startedAt + Math.max(MIN_INTERVAL_NANOS, Math.min(MAX_INTERVAL_NANOS, interval));
   }
 

@@ -277,7 +277,7 @@ final class SinkLoop implements AutoCloseable {
     consumer.commitAsync(
         due,
         (committed, failure) -> {
-          commits.ended(System.nanoTime());
+          commits.ended(System.nanoTime(), failure == null);
           if (failure == null) {
             note(committed);
           } else {
