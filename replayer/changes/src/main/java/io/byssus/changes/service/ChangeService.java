@@ -107,7 +107,7 @@ public final class ChangeService implements BindableService {
         .unary(ChangeServiceGrpc.getTakeSnapshotMethod(), this::takeSnapshot)
         .unary(ChangeServiceGrpc.getListDeadLettersMethod(), this::listDeadLetters)
         .unary(ChangeServiceGrpc.getReplayDeadLettersMethod(), this::replayDeadLetters)
-        .async(ChangeServiceGrpc.getAwaitCommitMethod(), commits::apply)
+        .async(ChangeServiceGrpc.getAwaitCommitMethod(), commits)
         .build();
   }
 

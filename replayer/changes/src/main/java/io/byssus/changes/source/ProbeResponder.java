@@ -87,7 +87,7 @@ final class ProbeResponder {
   List<Response> poll(List<Probe> arrived, int taken) {
     long now = nanos.getAsLong();
     List<Response> responses = new ArrayList<>();
-    Map<LogEnd, Boolean> reached = new IdentityHashMap<>();
+    var reached = new IdentityHashMap<LogEnd, Boolean>();
     accept(arrived, now, responses).ifPresent(end -> reached.put(end, end.isReached().test(0)));
     pending.values().removeIf(one -> now - one.repeatedAt > EXPIRY_NANOS);
     for (Pending one : List.copyOf(pending.values())) {
