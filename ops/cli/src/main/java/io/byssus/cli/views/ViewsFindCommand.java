@@ -83,9 +83,7 @@ final class ViewsFindCommand extends ClientCommand {
   protected int run(ByssusClient client) {
     IndexQuery query = query();
     Optional<After> commits = after.commits();
-    require(
-        token == null || commits.isEmpty(),
-        "--after applies to the first page; continue with --page-token and --linearizable");
+
     long left = limit == 0 ? Long.MAX_VALUE : limit;
     Optional<String> next = Optional.ofNullable(token);
     do {
