@@ -35,9 +35,9 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * The point reads and short scans that come by one call, which belongs to an event loop: what
- * memory tells is read there, what only the disk tells elsewhere, and answers go out from there,
- * all that are there in one message.
+ * Serves the point reads and short scans of one call. Its event loop reads records that are in
+ * memory, and sends the available responses in one message. Scans and disk reads run on reader
+ * threads.
  *
  * <p>No more is taken from a caller who does not take his answers, so what is kept for him is what
  * waits, and that is bounded for all callers together.
