@@ -1,6 +1,8 @@
 package io.byssus.systemtests;
 
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 
 /**
@@ -21,6 +23,9 @@ public record JavaSource(String path, String text) {
               + "]|\\\\.)*\"|'(?:[^'\\\\\\n"
               + "]|\\\\.)'");
 
+  /** Every rule reads the code of every file, and the pattern takes seconds for all of them. */
+  private static final Map<String, String> CODE_BY_TEXT = new ConcurrentHashMap<>();
+
   boolean isMain() {
     return path.contains("/src/main/");
   }
@@ -31,7 +36,7 @@ public record JavaSource(String path, String text) {
 
   /** The text without comments and literals. */
   String code() {
-    return PROSE.matcher(text).replaceAll("");
+    return CODE_BY_TEXT.computeIfAbsent(text, source -> PROSE.matcher(source).replaceAll(""));
   }
 
   public String packageName() {
