@@ -143,7 +143,7 @@
         <configuration>
           <environmentVariables>
             <!-- Tests check that a case runs, not its speed, so its processes need no optimising compiler. -->
-            <JAVA_TOOL_OPTIONS>-XX:TieredStopAtLevel=1 ${test.verifier} ${test.pages}</JAVA_TOOL_OPTIONS>
+            <JAVA_TOOL_OPTIONS>${test.compiler} ${test.verifier} ${test.pages}</JAVA_TOOL_OPTIONS>
           </environmentVariables>
         </configuration>
       </plugin>

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.byssus.cluster.ChildProcess;
 import io.byssus.testkit.S3Process;
+import io.byssus.testkit.TestJvm;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -32,9 +33,7 @@ final class PodHost implements AutoCloseable {
   private static final List<Integer> PORTS =
       List.of(7400, 7401, 7402, 7403, 7404, 7405, 9400, 9401, 9402, 9404);
 
-  private static final String QUICK_START =
-      "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:+UnlockDiagnosticVMOptions"
-          + " -XX:-BytecodeVerificationRemote";
+  private static final String QUICK_START = String.join(" ", TestJvm.flags());
 
   private final Path directory;
   private final Path image;
