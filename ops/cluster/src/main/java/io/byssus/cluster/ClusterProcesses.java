@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,11 +34,11 @@ import org.slf4j.LoggerFactory;
  */
 public final class ClusterProcesses implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(ClusterProcesses.class);
-  private static final String KAFKA_MAIN = "io.byssus.kafka.EmbeddedKafkaMain";
   private static final Duration POLL = Duration.ofMillis(50);
   private static final int TAIL_LINES = 30;
 
   private final ProcessesConfig config;
+  private final Function<String, List<String>> classPathFlags;
   private final FreePorts ports = new FreePorts();
   private final Map<String, ClusterNode> nodes = new LinkedHashMap<>();
   private final Map<String, ChildProcess> processes = new LinkedHashMap<>();
@@ -52,6 +53,13 @@ public final class ClusterProcesses implements AutoCloseable {
    * @throws IOException where the directory cannot be written
    */
   public ClusterProcesses(ProcessesConfig config) throws IOException {
+    this(config, classPath -> List.of());
+  }
+
+  /** Also appends JVM flags that depend on a node's class path, such as a class-data archive. */
+  public ClusterProcesses(ProcessesConfig config, Function<String, List<String>> classPathFlags)
+      throws IOException {
+    this.classPathFlags = classPathFlags;
     this.config = config;
     this.security = new ClusterSecurity(config.directory(), "test");
     Files.createDirectories(config.directory());
@@ -178,7 +186,7 @@ public final class ClusterProcesses implements AutoCloseable {
   /** Starts every node that does not run; returns at once. */
   public void startAll() throws IOException {
     if (brokers.isPresent()) {
-      brokers.get().startController(jvm(NodeRole.KAFKA));
+      brokers.get().startController(config.jvm(NodeRole.KAFKA));
     }
     for (String node : nodes.keySet()) {
       if (!isRunning(node)) {
@@ -219,18 +227,13 @@ public final class ClusterProcesses implements AutoCloseable {
     Map<String, String> all = new LinkedHashMap<>();
     all.putAll(config.properties().getOrDefault(node.role(), Map.of()));
     all.putAll(properties);
+    String classPath = classPaths.getOrDefault(name, config.classPath());
+    JvmShape jvm = config.jvm(node.role()).withFlags(classPathFlags.apply(classPath));
     JavaCommand command =
         node.role() == NodeRole.KAFKA && brokers.isPresent()
-            ? brokers.get().command(node, jvm(node.role()), all)
-            : new JavaCommand(
-                jvm(node.role()),
-                all,
-                node.role() == NodeRole.KAFKA ? KAFKA_MAIN : config.main(),
-                node.arguments());
-    process(name)
-        .start(
-            command.words(),
-            Map.of("CLASSPATH", classPaths.getOrDefault(name, config.classPath())));
+            ? brokers.get().command(node, jvm, all)
+            : new JavaCommand(jvm, all, config.mainClass(node.role()), node.arguments());
+    process(name).start(command.words(), Map.of("CLASSPATH", classPath));
   }
 
   /** Kills a node and deletes its data, so that it starts again as if on a new disk. */
@@ -259,10 +262,6 @@ public final class ClusterProcesses implements AutoCloseable {
     Files.writeString(
         node.configuration(),
         NodeSettings.yaml(node, List.copyOf(nodes.values()), security.complete(node, more)));
-  }
-
-  private JvmShape jvm(NodeRole role) {
-    return config.jvms().getOrDefault(role, role.jvm());
   }
 
   /**

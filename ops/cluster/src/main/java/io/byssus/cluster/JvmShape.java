@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The JVM that a process is given.
@@ -46,6 +47,10 @@ public record JvmShape(int heapMebibytes, List<String> flags) {
       flags.add("-XX:+UseTransparentHugePages");
     }
     return new JvmShape(heapMebibytes, flags);
+  }
+
+  JvmShape withFlags(List<String> more) {
+    return new JvmShape(heapMebibytes, Stream.concat(flags.stream(), more.stream()).toList());
   }
 
   private static boolean largePagesForWhoAsks() {

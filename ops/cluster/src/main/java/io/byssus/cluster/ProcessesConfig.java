@@ -167,6 +167,14 @@ public record ProcessesConfig(
     return copy(next -> next.embedded = Set.of(roles));
   }
 
+  JvmShape jvm(NodeRole role) {
+    return jvms.getOrDefault(role, role.jvm());
+  }
+
+  String mainClass(NodeRole role) {
+    return role == NodeRole.KAFKA ? "io.byssus.kafka.EmbeddedKafkaMain" : main;
+  }
+
   int count(NodeRole role) {
     return switch (role) {
       case KAFKA -> brokers;

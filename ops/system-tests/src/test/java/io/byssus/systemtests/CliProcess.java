@@ -55,6 +55,7 @@ public final class CliProcess implements AutoCloseable {
       Path directory, String name, int heapMebibytes, String classPath, String[] arguments)
       throws IOException {
     List<String> command = TestJvm.command(heapMebibytes);
+    command.addAll(TestJvm.releaseFlags(classPath));
     command.add(ByssusMain.class.getName());
     command.addAll(List.of(arguments));
     ChildProcess process = new ChildProcess(name, directory.resolve(name + ".log"));

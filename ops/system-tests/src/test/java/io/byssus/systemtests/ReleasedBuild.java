@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.testkit.Program;
+import io.byssus.testkit.TestJvm;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -49,7 +50,10 @@ public final class ReleasedBuild {
 
   /** The class path of a release's processes. */
   public static String classPath(String commit) throws Exception {
-    return libraries(root(commit)) + "/*";
+    String classPath = libraries(root(commit)) + "/*";
+    // Creates the class-data archive before the caller's timeouts begin.
+    TestJvm.releaseFlags(classPath);
+    return classPath;
   }
 
   /** The folder that holds the jars of the distribution in a built source tree. */

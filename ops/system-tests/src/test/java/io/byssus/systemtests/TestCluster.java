@@ -94,7 +94,7 @@ public final class TestCluster implements AutoCloseable {
       usual = usual.withJvm(role, new JvmShape(role.jvm().heapMebibytes(), TestJvm.flags()));
     }
     ProcessesConfig config = shape.apply(usual);
-    ClusterProcesses processes = new ClusterProcesses(config);
+    ClusterProcesses processes = new ClusterProcesses(config, TestJvm::releaseFlags);
     NodeProxies proxies = config.advertisesOtherPorts() ? new NodeProxies(processes) : null;
     TestCluster cluster = new TestCluster(directory, processes, proxies, shards);
     try {

@@ -36,12 +36,14 @@ final class ClassDataArchive {
   /**
    * Returns the JVM flags that use the archive, or those that record the loaded classes.
    *
+   * @param lists the directory of the recorded class lists
    * @param jars the beginning of the child's class path
    * @param create whether to create the archive if it is missing
    */
-  static List<String> flags(Path directory, List<String> jars, boolean create)
+  static List<String> flags(Path directory, Path lists, List<String> jars, boolean create)
       throws IOException, InterruptedException {
-    Path lists = Files.createDirectories(directory.resolve("lists"));
+    Files.createDirectories(directory);
+    Files.createDirectories(lists);
     Path archive = directory.resolve(fingerprint(jars) + ".jsa");
     if (create) {
       try (FileChannel file = FileChannel.open(directory.resolve("lock"), CREATE, WRITE);

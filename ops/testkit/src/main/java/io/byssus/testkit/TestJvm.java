@@ -19,6 +19,8 @@ public final class TestJvm {
   /** {@code record} or {@code use}, in modules whose tests start hundreds of JVMs. */
   private static final String CLASS_DATA = System.getProperty("test.class-data", "");
 
+  private static final Path CLASS_DATA_DIRECTORY = Path.of("target", "class-data").toAbsolutePath();
+
   private static final List<String> FLAGS =
       List.of(
           "-XX:+UseSerialGC",
@@ -42,21 +44,35 @@ public final class TestJvm {
   private TestJvm() {}
 
   /** Returns the flags that reduce the start-up time of a JVM with {@link #classPath()}. */
-  public static synchronized List<String> flags() {
+  public static List<String> flags() {
     List<String> flags = new ArrayList<>(FLAGS);
     if (ManagementFactory.getRuntimeMXBean().getInputArguments().containsAll(LARGE_PAGES)) {
       flags.addAll(LARGE_PAGES);
     }
-    if (CLASS_DATA.isEmpty()) {
-      return flags;
+    if (!CLASS_DATA.isEmpty()) {
+      flags.addAll(archiveFlags(CLASS_DATA_DIRECTORY, entries().filter(TestJvm::isJar).toList()));
     }
+    return flags;
+  }
+
+  /**
+   * Returns the flags to append for a JVM whose class path begins with an earlier release's {@code
+   * lib/*}, and none for other class paths. Such a JVM cannot use this build's class-data archive,
+   * so the first call creates one beside that folder.
+   */
+  public static List<String> releaseFlags(String classPath) {
+    String first = classPath.split(File.pathSeparator, -1)[0];
+    if (!CLASS_DATA.equals("use") || !first.endsWith("/*")) {
+      return List.of();
+    }
+    Path libraries = new File(first).getParentFile().toPath();
+    return archiveFlags(libraries.resolveSibling("class-data"), List.of(first));
+  }
+
+  private static synchronized List<String> archiveFlags(Path directory, List<String> jars) {
     try {
-      flags.addAll(
-          ClassDataArchive.flags(
-              Path.of("target", "class-data").toAbsolutePath(),
-              entries().filter(TestJvm::isJar).toList(),
-              CLASS_DATA.equals("use")));
-      return flags;
+      return ClassDataArchive.flags(
+          directory, CLASS_DATA_DIRECTORY.resolve("lists"), jars, CLASS_DATA.equals("use"));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     } catch (InterruptedException e) {

@@ -54,6 +54,7 @@ final class WriteCompatibilityTest {
     Path output = cluster.directory().resolve(name + ".log");
     String endpoint = cluster.processes().address(DISPATCHER);
     List<String> command = TestJvm.command(256);
+    command.addAll(TestJvm.releaseFlags(classPath));
     command.addAll(List.of("-cp", classPath, PROGRAM.toString(), endpoint, name));
     Process program =
         new ProcessBuilder(command)
