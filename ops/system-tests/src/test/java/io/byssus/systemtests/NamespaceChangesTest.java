@@ -19,10 +19,13 @@ import io.byssus.client.WriteBatch;
 import io.byssus.client.WriteOptions;
 import io.byssus.client.admin.NamespaceSettings;
 import io.byssus.model.ErrorCode;
+import io.byssus.model.GrpcErrors;
 import io.byssus.model.Position;
 import io.byssus.model.ShardHash;
 import io.byssus.proto.admin.v1.NamespaceSpec;
 import io.byssus.proto.admin.v1.UpdateNamespaceRequest;
+import io.byssus.proto.kv.v1.ReadChangesRequest;
+import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -132,6 +135,30 @@ final class NamespaceChangesTest {
       after = chunk.next();
     } while (after.isPresent());
     assertEquals(List.of("a", "s0", "s1", "s2", "s3"), scanned);
+  }
+
+  @Test
+  void aReplicaThatLacksABatchDoesNotContinueIt() {
+    create(retaining("changes-continued"));
+    namespace.put(KEY, "1");
+    long end = changes.position(shard).packed();
+    // Every replica lags behind a batch at the next position.
+    ReadChangesRequest rest =
+        ReadChangesRequest.newBuilder()
+            .setNamespace("changes-continued")
+            .setShard(shard)
+            .setAfter(end)
+            .setSkip(1)
+            .build();
+    try (var raw = new RawClient(EXTENSION.cluster().processes().address("dispatcher-1"))) {
+      // A response is correct only if another record, such as a tick, has taken that position.
+      long served = raw.kv(Duration.ofSeconds(2)).readChanges(rest).getPosition();
+      assertTrue(served > end, "served at " + Position.of(served) + ", before the batch");
+    } catch (StatusRuntimeException e) {
+      ErrorCode code = GrpcErrors.fromGrpc(e, ErrorCode.INTERNAL_FAULT).code();
+      assertTrue(
+          code == ErrorCode.REPLICA_BEHIND || code == ErrorCode.DEADLINE_PASSED, e::toString);
+    }
   }
 
   @Test

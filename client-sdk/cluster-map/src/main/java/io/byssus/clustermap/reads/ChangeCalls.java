@@ -49,7 +49,9 @@ public final class ChangeCalls {
         view -> forwarded.setView(view).build(),
         request.getShard(),
         request.getAfter() == Position.NONE ? Consistency.LINEARIZABLE : Consistency.SESSION,
-        request.getAfter(),
+        // The skipped changes belong to the next position. A replica without it would end them
+        // early.
+        request.getSkip() == 0 ? request.getAfter() : request.getAfter() + 1,
         deadline.withWait(Duration.ofMillis(request.getWaitMs())));
   }
 
