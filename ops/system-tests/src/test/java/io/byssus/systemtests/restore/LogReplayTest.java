@@ -88,7 +88,8 @@ final class LogReplayTest {
                         withStore(config, "store")
                             .withEmbedded(NodeRole.KAFKA)
                             .withClassPath(released)
-                            .withSetting(NodeRole.CONTROL_PLANE, "namespace-grace", "1s"),
+                            // Also the time within which a load must be renewed.
+                            .withSetting(NodeRole.CONTROL_PLANE, "namespace-grace", "12s"),
                     started -> {
                       cluster = started;
                       random = seed.random();
