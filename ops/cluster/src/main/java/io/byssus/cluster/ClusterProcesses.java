@@ -8,7 +8,6 @@ import io.byssus.runtime.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -41,8 +40,9 @@ public final class ClusterProcesses implements AutoCloseable {
   private final Function<String, List<String>> classPathFlags;
   private final FreePorts ports = new FreePorts();
   private final Map<String, ClusterNode> nodes = new LinkedHashMap<>();
-  private final Map<String, ChildProcess> processes = new LinkedHashMap<>();
+  private final ChildProcesses processes = new ChildProcesses();
   private final EmbeddedNodes embedded = new EmbeddedNodes();
+  private final Set<String> embeddedNames = ConcurrentHashMap.newKeySet();
   private final Map<String, String> classPaths = new ConcurrentHashMap<>();
   private final Optional<BrokerGroup> brokers;
   private final ClusterSecurity security;
@@ -73,9 +73,8 @@ public final class ClusterProcesses implements AutoCloseable {
         String name = alone ? role.command() : role.command() + "-" + number;
         ClusterNode node = ClusterNode.place(name, role, config.directory(), ports);
         nodes.put(name, config.advertisesOtherPorts() ? node.behindOtherPorts(ports) : node);
-        if (!config.embedded().contains(role)) {
-          processes.put(name, new ChildProcess(name, config.directory().resolve(name + ".log")));
-        }
+        processes.add(new ChildProcess(name, config.directory().resolve(name + ".log")));
+        setEmbedded(name, config.embedded().contains(role));
       }
     }
     List<ClusterNode> all = List.copyOf(nodes.values());
@@ -93,12 +92,13 @@ public final class ClusterProcesses implements AutoCloseable {
                     config.directory(),
                     all.stream().filter(node -> node.role() == NodeRole.KAFKA).toList(),
                     config.settings().getOrDefault(NodeRole.KAFKA, Map.of())));
+    brokers.ifPresent(group -> processes.add(group.controller()));
   }
 
   /** Adds a node on new ports, to be configured and started. No other thread may use this. */
   public void add(String name, NodeRole role) throws IOException {
     nodes.put(name, ClusterNode.place(name, role, config.directory(), ports));
-    processes.put(name, new ChildProcess(name, config.directory().resolve(name + ".log")));
+    processes.add(new ChildProcess(name, config.directory().resolve(name + ".log")));
     Files.createDirectories(node(name).data());
   }
 
@@ -129,7 +129,24 @@ public final class ClusterProcesses implements AutoCloseable {
   }
 
   private boolean isEmbedded(String node) {
-    return !processes.containsKey(node(node).name());
+    return embeddedNames.contains(node(node).name());
+  }
+
+  /**
+   * Chooses whether a stopped node runs in this JVM from its next start on, with the restrictions
+   * of {@link ProcessesConfig#withEmbedded}.
+   *
+   * @throws IllegalStateException if the node is running
+   */
+  public void setEmbedded(String node, boolean inThisJvm) {
+    if (isRunning(node)) {
+      throw new IllegalStateException(node + " is running; stop it first");
+    }
+    if (inThisJvm) {
+      embeddedNames.add(node);
+    } else {
+      embeddedNames.remove(node);
+    }
   }
 
   /** Where others are told to reach a node: host:port. */
@@ -238,7 +255,9 @@ public final class ClusterProcesses implements AutoCloseable {
 
   /** Kills a node and deletes its data, so that it starts again as if on a new disk. */
   public void destroy(String name) throws IOException {
-    process(name).kill();
+    if (isRunning(name)) {
+      process(name).kill();
+    }
     ThrowAwayFolder.remove(node(name).data());
     Files.createDirectories(node(name).data());
   }
@@ -304,17 +323,13 @@ public final class ClusterProcesses implements AutoCloseable {
    * @throws ClusterFailure where a process has ended or nothing moves; with the end of its log
    */
   public void awaitServing(Collection<String> names, Duration still) throws InterruptedException {
-    Stillness nothingMoves = new Stillness(still, this::loggedBytes, System::nanoTime);
+    Stillness nothingMoves = new Stillness(still, processes::loggedBytes, System::nanoTime);
     for (String name : names) {
       awaitServing(
           name,
           nothingMoves::passed,
           "and no process of the cluster has logged anything for " + still.toSeconds() + " s");
     }
-  }
-
-  private long loggedBytes() {
-    return processes.values().stream().mapToLong(process -> process.log().toFile().length()).sum();
   }
 
   private void awaitServing(String name, BooleanSupplier timeIsUp, String why)
@@ -342,39 +357,17 @@ public final class ClusterProcesses implements AutoCloseable {
 
   /** The ends of all logs, for a person who asks why. */
   public String logTails(int lines) {
-    StringBuilder text = new StringBuilder();
-    for (ChildProcess process : allProcesses()) {
-      text.append("--- ").append(process.name()).append(process.exitSuffix()).append('\n');
-      text.append(process.logTail(lines)).append('\n');
-    }
-    return text.toString();
+    return processes.logTails(lines);
   }
 
   /** Kills every process. Nothing is left to be flushed: the cluster is thrown away. */
   @Override
   public void close() {
     embedded.close();
-    List<RuntimeException> failures = new ArrayList<>();
-    for (ChildProcess process : allProcesses()) {
-      try {
-        process.kill();
-      } catch (RuntimeException e) {
-        failures.add(e);
-      }
+    try (ports;
+        security) {
+      processes.close();
     }
-    security.close();
-    ports.close();
-    if (!failures.isEmpty()) {
-      RuntimeException first = failures.remove(0);
-      failures.forEach(first::addSuppressed);
-      throw first;
-    }
-  }
-
-  private List<ChildProcess> allProcesses() {
-    List<ChildProcess> all = new ArrayList<>(processes.values());
-    brokers.ifPresent(group -> all.add(group.controller()));
-    return all;
   }
 
   private ClusterNode node(String name) {
@@ -389,7 +382,7 @@ public final class ClusterProcesses implements AutoCloseable {
   private ClusterFailure failure(String node, String problem) {
     ChildProcess process = processes.get(node);
     String tail =
-        process == null
+        isEmbedded(node)
             ? ""
             : "; last lines of " + process.log() + ":\n" + process.logTail(TAIL_LINES);
     return new ClusterFailure(node + " " + problem + tail);

@@ -167,6 +167,11 @@ public record ProcessesConfig(
     return copy(next -> next.embedded = Set.of(roles));
   }
 
+  /** Like {@link #withEmbedded} for all roles but the given ones. */
+  public ProcessesConfig withEmbeddedExcept(NodeRole first, NodeRole... others) {
+    return copy(next -> next.embedded = EnumSet.complementOf(EnumSet.of(first, others)));
+  }
+
   JvmShape jvm(NodeRole role) {
     return jvms.getOrDefault(role, role.jvm());
   }

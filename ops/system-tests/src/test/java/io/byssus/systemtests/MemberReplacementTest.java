@@ -62,7 +62,7 @@ final class MemberReplacementTest {
     TestCluster.with(
         "members",
         2,
-        config -> config.withNodes(3, 1, 1),
+        config -> config.withNodes(3, 1, 1).withEmbedded(NodeRole.KAFKA),
         cluster -> {
           try (ByssusClient client = cluster.client().adminDeadline(TIMEOUT).build()) {
             begin(cluster, client);
@@ -97,6 +97,7 @@ final class MemberReplacementTest {
               if (!node.equals("kafka")) {
                 processes.process(node).stop(TIMEOUT);
                 processes.runFrom(node, TestJvm.classPath());
+                processes.setEmbedded(node, !members.contains(node));
                 processes.start(node);
                 if (!node.equals(lost)) {
                   processes.awaitServing(node, TIMEOUT);

@@ -30,6 +30,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -44,6 +45,11 @@ final class RollingUpgradeTest {
   private static final String PRESENT = TestJvm.classPath();
   private static final Duration LIMIT = Duration.ofSeconds(120);
   private static final int COUNTERS = 8;
+
+  /** One node of each role, as on one host. */
+  private static final List<String> DOWNGRADED =
+      List.of("control-plane-2", "server-1", "dispatcher-1");
+
   private static final Duration BACKUP_PERIOD = Duration.ofSeconds(1);
 
   /** The settings that a role gets together with the new release; earlier ones reject them. */
@@ -58,6 +64,9 @@ final class RollingUpgradeTest {
    * every role.
    */
   private boolean oneAtATime;
+
+  /** The nodes that have a process of their own after their upgrade. This server loses its disk. */
+  private Predicate<String> ownProcess = "server-1"::equals;
 
   /** A step of a test around the end of the upgrade. */
   private interface Step {
@@ -84,6 +93,7 @@ final class RollingUpgradeTest {
   @Test
   void backupsAndTrimmingContinueDuringAnUpgrade(@TempDir Path store) throws Exception {
     oneAtATime = true;
+    ownProcess = ownProcess.or(DOWNGRADED::contains);
     run(
         "7d6f1294",
         3,
@@ -100,6 +110,7 @@ final class RollingUpgradeTest {
   @Tag("faults")
   void everyUpgradeAlsoHoldsUnderWritersThatNeverPause(@TempDir Path store) throws Exception {
     writePause = Duration.ZERO;
+    ownProcess = node -> true;
     oneAtATime = true;
     nothingIsLostAndThereIsAWayBackUntilTheUpgradeIsFinished();
     backupsAndTrimmingContinueDuringAnUpgrade(store);
@@ -220,20 +231,18 @@ final class RollingUpgradeTest {
     for (List<String> nodes : steps.values()) {
       restart(processes, nodes, PRESENT);
     }
-    // One node of each role, as on one host.
-    List<String> back = List.of("control-plane-2", "server-1", "dispatcher-1");
-    restart(processes, back, released);
+    restart(processes, DOWNGRADED, released);
     // A dispatcher of the old release does not know the call.
     try (ByssusClient upgraded = cluster.clientOf("dispatcher-2")) {
       // A node can serve from its map on disk before its first heartbeat reports its release.
       Awaitility.await("the refusal names every process of the old release")
           .atMost(LIMIT)
           .pollDelay(Duration.ZERO)
-          .untilAsserted(() -> assertFinishIsRefused(upgraded, back));
+          .untilAsserted(() -> assertFinishIsRefused(upgraded, DOWNGRADED));
     }
     assertEquals(format, client.admin().describeCluster().format());
 
-    restart(processes, back, PRESENT);
+    restart(processes, DOWNGRADED, PRESENT);
   }
 
   private static void assertFinishIsRefused(ByssusClient client, List<String> old) {
@@ -255,6 +264,7 @@ final class RollingUpgradeTest {
 
     stop(processes, "dispatcher-2");
     processes.runFrom("dispatcher-2", released);
+    processes.setEmbedded("dispatcher-2", false);
     processes.start("dispatcher-2");
     Awaitility.await("a process of the old release is refused")
         .atMost(LIMIT)
@@ -267,6 +277,7 @@ final class RollingUpgradeTest {
     for (String node : nodes) {
       stop(processes, node);
       processes.runFrom(node, classPath);
+      processes.setEmbedded(node, classPath.equals(PRESENT) && !ownProcess.test(node));
       for (NodeRole role : newSettings.keySet()) {
         if (processes.nodes(role).contains(node)) {
           processes.configure(node, classPath.equals(PRESENT) ? newSettings.get(role) : Map.of());
@@ -278,7 +289,7 @@ final class RollingUpgradeTest {
   }
 
   private static void stop(ClusterProcesses processes, String node) {
-    assertTrue(processes.process(node).stop(Duration.ofSeconds(30)), node + " ends by itself");
+    assertTrue(processes.stop(node, Duration.ofSeconds(30)), node + " ends by itself");
   }
 
   /** Counts in one record; each increment that was answered took effect exactly once. */

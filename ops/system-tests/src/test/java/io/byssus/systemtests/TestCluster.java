@@ -164,7 +164,7 @@ public final class TestCluster implements AutoCloseable {
   public void restartIn(SecurityMode mode, List<String> nodes)
       throws IOException, InterruptedException {
     for (String node : nodes) {
-      processes.process(node).stop(START_LIMIT);
+      processes.stop(node, START_LIMIT);
       processes.configure(node, ClusterSecurity.settings(mode));
       processes.start(node);
     }

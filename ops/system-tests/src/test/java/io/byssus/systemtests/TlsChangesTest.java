@@ -1,12 +1,14 @@
 package io.byssus.systemtests;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.client.ByssusClient;
 import io.byssus.client.ByssusClientBuilder;
 import io.byssus.client.access.AccessLevel;
 import io.byssus.client.access.Role;
 import io.byssus.client.admin.NodeDescription;
+import io.byssus.cluster.ClusterProcesses;
 import io.byssus.cluster.NodeRole;
 import io.byssus.clustermap.PeerChannel;
 import io.byssus.clustermap.PeerCredentials;
@@ -55,7 +57,7 @@ final class TlsChangesTest {
     TestCluster.with(
         "tls-changes",
         2,
-        config -> config.withNodes(3, 2, 2).withEmbedded(NodeRole.KAFKA),
+        config -> config.withNodes(3, 2, 2).withEmbedded(NodeRole.values()),
         cluster -> {
           createNamespace(cluster, NAMESPACE);
           SteadyLoad plaintext = new SteadyLoad(patient(cluster.client()), NAMESPACE, "plaintext");
@@ -121,7 +123,13 @@ final class TlsChangesTest {
 
   private static void restartAll(TestCluster cluster, SecurityMode mode, SteadyLoad load)
       throws Exception {
+    ClusterProcesses processes = cluster.processes();
     for (List<String> nodes : RESTARTS) {
+      for (String node : nodes) {
+        assertTrue(processes.stop(node, TIMEOUT), node);
+        // Reloads of certificates are counted in each process's log.
+        processes.setEmbedded(node, mode != SecurityMode.ENFORCE);
+      }
       cluster.restartIn(mode, nodes);
       load.awaitProgress(TIMEOUT);
     }

@@ -64,7 +64,10 @@ final class WrongKafkaTest {
 
   @RegisterExtension
   static final TestClusterExtension EXTENSION =
-      new TestClusterExtension("wrong-kafka", SHARDS, config -> config.withNodes(1, 2, 1));
+      new TestClusterExtension(
+          "wrong-kafka",
+          SHARDS,
+          config -> config.withNodes(1, 2, 1).withEmbedded(NodeRole.CONTROL_PLANE));
 
   private static int namespaces;
 
@@ -102,7 +105,8 @@ final class WrongKafkaTest {
   void anEmptyKafkaIsRefusedWhenEverythingStarts() throws Exception {
     List<String> all = new ArrayList<>(processes.nodes());
     for (String node : all) {
-      assertTrue(processes.process(node).stop(LIMIT), node);
+      assertTrue(processes.stop(node, LIMIT), node);
+      processes.setEmbedded(node, true);
     }
     Set<String> before = tables();
     assertTrue(!before.isEmpty());
@@ -118,7 +122,9 @@ final class WrongKafkaTest {
     }
 
     for (String node : all) {
-      assertTrue(processes.process(node).stop(LIMIT), node);
+      assertTrue(processes.stop(node, LIMIT), node);
+      // The other tests kill every node except this one.
+      processes.setEmbedded(node, node.equals("control-plane-1"));
     }
     assertTrue(tables().containsAll(before), () -> before + " became " + uncheckedTables());
     putRightKafkaBack();

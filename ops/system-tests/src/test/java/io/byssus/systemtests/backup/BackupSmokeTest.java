@@ -61,7 +61,7 @@ final class BackupSmokeTest {
         operator.client().backups().recoverLog(RecoveryPreference.NONE, false);
     operator.await(recovery, now -> now.progress().total().isPresent());
     operator.kill("control-plane-1");
-    operator.start("control-plane-1");
+    operator.startEmbedded("control-plane-1");
     operator.awaitSuccess(recovery);
     operator.awaitSettled();
     load.awaitMore(100);

@@ -20,7 +20,6 @@ import io.byssus.cluster.ClusterProcesses;
 import io.byssus.cluster.NodeRole;
 import io.byssus.cluster.ProcessesConfig;
 import io.byssus.runtime.Await;
-import io.byssus.systemtests.Directories;
 import io.byssus.systemtests.TestCluster;
 import io.byssus.systemtests.Topics;
 import java.io.IOException;
@@ -106,9 +105,7 @@ public final class ClusterOperator implements AutoCloseable {
 
   /** Kills a node and empties its data directory. */
   public void loseDisk(String node) throws IOException {
-    kill(node);
-    Directories.delete(data(node));
-    Files.createDirectory(data(node));
+    processes.destroy(node);
   }
 
   /** Starts nodes, and waits until they serve. */
@@ -119,6 +116,14 @@ public final class ClusterOperator implements AutoCloseable {
     for (String node : nodes) {
       processes.awaitServing(node, TIMEOUT);
     }
+  }
+
+  /** Like {@link #start}, but in this JVM, for nodes that the test does not kill again. */
+  public void startEmbedded(String... nodes) throws IOException, InterruptedException {
+    for (String node : nodes) {
+      processes.setEmbedded(node, true);
+    }
+    start(nodes);
   }
 
   /** Counts the occurrences of a text in a node's log, over all its starts. */

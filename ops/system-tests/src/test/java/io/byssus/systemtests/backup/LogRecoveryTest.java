@@ -168,7 +168,7 @@ final class LogRecoveryTest {
     for (String server : SERVERS) {
       operator.loseDisk(server);
     }
-    operator.start(SERVERS.toArray(String[]::new));
+    operator.startEmbedded(SERVERS.toArray(String[]::new));
     assertRecords();
     operator.awaitHealthyBackups();
   }

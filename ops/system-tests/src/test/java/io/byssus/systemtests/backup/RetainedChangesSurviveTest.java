@@ -81,7 +81,7 @@ final class RetainedChangesSurviveTest {
     assertEquals(expected, readAll(start));
 
     operator.loseDisk(target);
-    operator.start(source, target);
+    operator.startEmbedded(source, target);
     operator.awaitSettled();
     assertEquals(expected, readAll(start));
 

@@ -151,7 +151,7 @@ final class DefinitionsUpgradeTest {
     ClusterProcesses processes = cluster.processes();
     for (String node : processes.nodes()) {
       processes.process(node).kill();
-      processes.runFrom(node, CURRENT);
+      processes.setEmbedded(node, true);
     }
     Instant killed = Instant.now();
     processes.startAll();

@@ -42,7 +42,7 @@ final class WriteCompatibilityTest {
 
           ClusterProcesses processes = cluster.processes();
           assertTrue(processes.process(DISPATCHER).stop(LIMIT));
-          processes.runFrom(DISPATCHER, PRESENT);
+          processes.setEmbedded(DISPATCHER, true);
           processes.start(DISPATCHER);
           processes.awaitServing(DISPATCHER, LIMIT);
           write(cluster, released, "released-sdk");

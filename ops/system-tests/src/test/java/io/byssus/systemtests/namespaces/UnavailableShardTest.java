@@ -67,7 +67,7 @@ final class UnavailableShardTest {
       stepUntil(task, served.get(3));
       assertEquals(List.of(), task.failures());
 
-      operator.start(holder);
+      operator.startEmbedded(holder);
       stepUntil(task, lost.get(0));
     }
   }

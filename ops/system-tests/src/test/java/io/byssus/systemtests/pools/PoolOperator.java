@@ -50,7 +50,7 @@ final class PoolOperator {
   }
 
   void stop(String node) {
-    assertTrue(cluster.processes().process(node).stop(TIMEOUT));
+    assertTrue(cluster.processes().stop(node, TIMEOUT));
   }
 
   Path directory(String server, int shard) {

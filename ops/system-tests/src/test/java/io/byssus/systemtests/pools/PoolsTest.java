@@ -90,7 +90,7 @@ final class PoolsTest {
         config ->
             config
                 .withNodes(1, 4, 2)
-                .withEmbedded(NodeRole.KAFKA, NodeRole.CONTROL_PLANE)
+                .withEmbedded(NodeRole.values())
                 .withStore(Map.of("url", store.toUri().toString()))
                 .withBackups(Duration.ofHours(1), Duration.ofSeconds(1))
                 .withSetting(NodeRole.CONTROL_PLANE, "namespace-grace", "1s"),
@@ -236,7 +236,7 @@ final class PoolsTest {
         config ->
             config
                 .withNodes(1, 2, 1)
-                .withEmbedded(NodeRole.KAFKA, NodeRole.DISPATCHER)
+                .withEmbeddedExcept(NodeRole.CONTROL_PLANE)
                 .withSetting(NodeRole.SERVER, "pool", "blue")
                 .withSetting(NodeRole.CONTROL_PLANE, "compare-every", "5s"),
         () -> {

@@ -30,7 +30,6 @@ import io.byssus.systemtests.Topics;
 import io.byssus.systemtests.backup.ClusterOperator;
 import io.byssus.systemtests.restore.NamespaceHistory.Moment;
 import io.byssus.testkit.RandomRuns;
-import io.byssus.testkit.TestJvm;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -126,7 +125,7 @@ final class LogReplayTest {
       cluster.processes().destroy(node);
     }
     for (String node : NODES) {
-      cluster.processes().runFrom(node, TestJvm.classPath());
+      cluster.processes().setEmbedded(node, true);
       cluster.processes().start(node);
     }
     cluster.processes().awaitServing(NODES.get(0), TIMEOUT);
