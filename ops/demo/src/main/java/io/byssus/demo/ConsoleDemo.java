@@ -131,9 +131,7 @@ final class ConsoleDemo {
   }
 
   private ProcessesConfig configure(Path folder) throws IOException {
-    return ProcessesConfig.usual(folder, main)
-        .withNodes(1, SERVERS, 1)
-        .withReplayers(1)
+    return DemoCluster.withReplayers(ProcessesConfig.usual(folder, main), SERVERS, 1)
         .withHttp()
         .withStore(folder.resolve("store"))
         .withBackups(Duration.ofMinutes(10), Duration.ofMinutes(30))

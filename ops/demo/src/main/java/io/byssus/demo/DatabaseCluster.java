@@ -3,12 +3,10 @@ package io.byssus.demo;
 import io.byssus.client.ByssusClient;
 import io.byssus.cluster.ClusterProcesses;
 import io.byssus.cluster.NodeRole;
-import io.byssus.cluster.ProcessesConfig;
 import io.byssus.mariadb.EmbeddedMariaDb;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
-import java.util.function.UnaryOperator;
 
 /** MariaDB and a temporary cluster that can capture it. */
 final class DatabaseCluster {
@@ -25,26 +23,20 @@ final class DatabaseCluster {
   /**
    * Starts both as the first step, and runs the other steps.
    *
-   * @param nodes chooses the nodes other than the replayers
    * @param contents describes the database in the title of the step
    * @throws CheckFailed if a check of the steps fails
    */
   static void run(
-      DemoScreen screen,
-      String main,
-      Path temporary,
-      UnaryOperator<ProcessesConfig> nodes,
-      String contents,
-      Steps steps)
+      DemoScreen screen, String main, Path temporary, int servers, String contents, Steps steps)
       throws IOException, InterruptedException {
     try {
       new DemoCluster(screen, main, temporary)
           .run(
-              usual -> nodes.apply(usual).withReplayers(REPLAYERS),
+              usual -> DemoCluster.withReplayers(usual, servers, REPLAYERS),
               (cluster, folder) -> {
                 screen.step("Start MariaDB with " + contents + ", and a cluster with 2 replayers");
                 try (EmbeddedMariaDb database = EmbeddedMariaDb.start(folder.resolve("mariadb"))) {
-                  new StartStep(screen).start(cluster, cluster.nodes(NodeRole.SERVER).size());
+                  new StartStep(screen).start(cluster, servers);
                   try (ByssusClient client =
                       Patience.client(cluster.addresses(NodeRole.DISPATCHER))) {
                     steps.run(cluster, database, client, folder);

@@ -2,6 +2,7 @@ package io.byssus.demo;
 
 import io.byssus.cluster.ClusterProcesses;
 import io.byssus.cluster.ExitCleanUp;
+import io.byssus.cluster.NodeRole;
 import io.byssus.cluster.ProcessesConfig;
 import io.byssus.cluster.ThrowAwayFolder;
 import java.io.IOException;
@@ -29,6 +30,14 @@ final class DemoCluster {
     this.screen = screen;
     this.main = main;
     this.temporary = temporary;
+  }
+
+  /** The nodes of a demo that kills only replayers. The others start faster in the demo's JVM. */
+  static ProcessesConfig withReplayers(ProcessesConfig usual, int servers, int replayers) {
+    return usual
+        .withNodes(1, servers, 1)
+        .withReplayers(replayers)
+        .withEmbeddedExcept(NodeRole.REPLAYER);
   }
 
   /** What a demo shows. */

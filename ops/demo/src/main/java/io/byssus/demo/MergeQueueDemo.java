@@ -63,7 +63,7 @@ public final class MergeQueueDemo {
    */
   public void run() throws IOException, InterruptedException {
     try {
-      throwAway.run(usual -> usual.withNodes(1, SERVERS, 1).withReplayers(1), this::steps);
+      throwAway.run(usual -> DemoCluster.withReplayers(usual, SERVERS, 1), this::steps);
     } catch (GitException e) {
       throw new CheckFailed(e.getMessage(), e);
     }

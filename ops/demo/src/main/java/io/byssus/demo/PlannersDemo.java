@@ -36,6 +36,7 @@ final class PlannersDemo {
 
   private static final int CUSTOMERS = 1_000;
   private static final int ADA = 1;
+  private static final int SERVERS = 1;
   private static final String VICTIM = "replayer-1";
   private static final Duration POLL = Duration.ofMillis(500);
 
@@ -75,12 +76,7 @@ final class PlannersDemo {
         screen,
         main,
         temporary,
-        // Only replayers are killed, so the other nodes need no processes of their own.
-        usual ->
-            usual
-                .withNodes(1, 1, 1)
-                .withEmbedded(
-                    NodeRole.KAFKA, NodeRole.CONTROL_PLANE, NodeRole.SERVER, NodeRole.DISPATCHER),
+        SERVERS,
         "customers and bookings",
         (cluster, database, client, folder) -> {
           Path secrets = folder.resolve("secrets");

@@ -49,7 +49,7 @@ final class Sakila {
         screen,
         main,
         temporary,
-        usual -> usual.withNodes(1, SERVERS, 1),
+        SERVERS,
         "the Sakila sample database",
         (cluster, database, client, folder) -> {
           load(database, folder);

@@ -86,7 +86,7 @@ public final class SignalsDemo {
       throws IOException, InterruptedException {
     new DemoCluster(screen, main, temporary)
         .run(
-            usual -> usual.withNodes(1, SERVERS, 1).withReplayers(REPLAYERS),
+            usual -> DemoCluster.withReplayers(usual, SERVERS, REPLAYERS),
             (cluster, folder) -> steps(screen, cluster));
   }
 
