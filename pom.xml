@@ -125,6 +125,9 @@
     <!-- classfile: libraries refer to annotations that they do not ship. -->
     <compiler.lint>-Xlint:all,-processing,-serial,-classfile,-try</compiler.lint>
 
+    <!-- Keeps the Spark and Connect plug-in jars of the previous build instead of packing them again. -->
+    <byssus.plugins.skip>false</byssus.plugins.skip>
+
     <!-- Every test JVM. The protobuf flag silences JRaft's old generated code; RocksDB and netty load native code.
          Most of them live for seconds: one quick compiler takes half of the processor's time that both take.
          Skipping bytecode verification saves another 1.5 s each; the processes that tests start set their own flags. -->

@@ -110,6 +110,7 @@
               <goal>shade</goal>
             </goals>
             <configuration>
+              <skip>${byssus.plugins.skip}</skip>
               <shadedArtifactAttached>true</shadedArtifactAttached>
               <shadedClassifierName>plugin</shadedClassifierName>
               <createDependencyReducedPom>false</createDependencyReducedPom>

@@ -16,10 +16,23 @@
   <name>replayer/changes (integration tests)</name>
 
   <properties>
-    <test.slow.forks>3</test.slow.forks>
+    <test.slow.forks>2</test.slow.forks>
   </properties>
 
   <dependencies>
+    <!-- Only for the build order: these tests use the core that the system tests leave idle at the end. -->
+    <dependency>
+      <groupId>io.byssus</groupId>
+      <artifactId>byssus-cli-integration</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <dependency>
       <groupId>io.byssus</groupId>
       <artifactId>byssus-changes</artifactId>

@@ -85,6 +85,7 @@
               <goal>shade</goal>
             </goals>
             <configuration>
+              <skip>${byssus.plugins.skip}</skip>
               <shadedArtifactAttached>true</shadedArtifactAttached>
               <shadedClassifierName>plugin</shadedClassifierName>
               <createDependencyReducedPom>false</createDependencyReducedPom>

@@ -20,7 +20,8 @@ import org.w3c.dom.NodeList;
  * project were missing from the build, or lacked a test engine, those tests would silently not run.
  */
 final class IntegrationProjectsTest {
-  private static final String DEPENDENCIES = "/project/dependencies/dependency/artifactId";
+  private static final String DEPENDENCIES =
+      "/project/dependencies/dependency[not(type='pom')]/artifactId";
   private static final String NOT_TRANSITIVE =
       "/project/dependencies/dependency[scope='test' or scope='provided' or optional='true']"
           + "/artifactId";
