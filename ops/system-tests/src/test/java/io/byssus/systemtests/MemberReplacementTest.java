@@ -62,7 +62,7 @@ final class MemberReplacementTest {
     TestCluster.with(
         "members",
         2,
-        config -> config.withNodes(3, 1, 1).withEmbedded(NodeRole.KAFKA),
+        config -> config.withNodes(3, 1, 1),
         cluster -> {
           try (ByssusClient client = cluster.client().adminDeadline(TIMEOUT).build()) {
             begin(cluster, client);

@@ -174,7 +174,6 @@ final class FrozenDefinitionsTest {
       topics.delete(topic -> !topic.startsWith("test.wal"));
     }
     byssus(0, "admin recover-log");
-    cluster.processes().setEmbedded(REPLAYER, true);
     cluster.processes().start(REPLAYER);
     database.execute("DELETE FROM shop.orders WHERE id = 8");
     await().until(() -> records("films").size() == 3);
