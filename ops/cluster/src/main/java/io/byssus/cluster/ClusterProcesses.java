@@ -134,7 +134,8 @@ public final class ClusterProcesses implements AutoCloseable {
 
   /**
    * Chooses whether a stopped node runs in this JVM from its next start on, with the restrictions
-   * of {@link ProcessesConfig#withEmbedded}.
+   * of {@link ProcessesConfig#withEmbedded}. An embedded node runs this JVM's build, regardless of
+   * {@link #runFrom}.
    *
    * @throws IllegalStateException if the node is running
    */

@@ -160,11 +160,10 @@ public final class TestCluster implements AutoCloseable {
     return processes.security().adminDirectory();
   }
 
-  /** Stops nodes gracefully, starts them in another security mode, and waits until they serve. */
-  public void restartIn(SecurityMode mode, List<String> nodes)
+  /** Starts stopped nodes in another security mode, and waits until they serve. */
+  public void startIn(SecurityMode mode, List<String> nodes)
       throws IOException, InterruptedException {
     for (String node : nodes) {
-      processes.stop(node, START_LIMIT);
       processes.configure(node, ClusterSecurity.settings(mode));
       processes.start(node);
     }

@@ -130,7 +130,7 @@ final class TlsChangesTest {
         // Reloads of certificates are counted in each process's log.
         processes.setEmbedded(node, mode != SecurityMode.ENFORCE);
       }
-      cluster.restartIn(mode, nodes);
+      cluster.startIn(mode, nodes);
       load.awaitProgress(TIMEOUT);
     }
   }
