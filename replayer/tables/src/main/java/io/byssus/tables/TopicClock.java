@@ -6,8 +6,10 @@ import io.byssus.runtime.kafka.Topics;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.KafkaException;
@@ -22,6 +24,10 @@ import org.apache.kafka.common.TopicPartition;
  * when the first is done, so the end of the second is asked for after that. It compares committed
  * offsets, as a topic may end with the mark of a transaction, which no reader ever gets.
  *
+ * <p>A stage whose topics have not grown since it last passed needs no offsets, and has written all
+ * its output. The ends that were read together with its own therefore hold for the next stage, so a
+ * step of an idle flow costs one request per broker.
+ *
  * <p>{@link #step} is for one thread; the time may be read by all.
  */
 public final class TopicClock {
@@ -33,11 +39,15 @@ public final class TopicClock {
   private final List<Stage> stages;
   private final String topic;
   private final Map<TopicPartition, Long> times = new ConcurrentHashMap<>();
+
+  /** By group, the end offsets that it was last seen to have reached. */
+  private final Map<String, Map<TopicPartition, Long>> passed = new HashMap<>();
+
   private volatile long lag;
 
   private int stage;
   private long asked;
-  private Map<TopicPartition, Long> left;
+  private final Map<TopicPartition, Long> left;
 
   /**
    * A part of the way of an event.
@@ -131,15 +141,31 @@ public final class TopicClock {
    * @throws KafkaException as {@link Topics} does; the step may be repeated
    */
   public boolean step() {
+    // Only ends that were requested after all progress in 'passed' was seen.
+    Map<TopicPartition, Long> ends = Map.of();
     do {
       if (left.isEmpty()) {
         if (stage == 0) {
           asked = clock.millis();
         }
-        // What an open transaction has written counts, too.
-        left = topics.ends(stages.get(stage).partitions());
+        List<TopicPartition> partitions = stages.get(stage).partitions();
+        if (!ends.keySet().containsAll(partitions)) {
+          ends = readEnds();
+        }
+        for (TopicPartition partition : partitions) {
+          left.put(partition, ends.get(partition));
+        }
       }
-      List<TopicPartition> reached = reached();
+      Map<TopicPartition, Long> known = passed.computeIfAbsent(group(), any -> new HashMap<>());
+      List<TopicPartition> reached;
+      if (known.entrySet().containsAll(left.entrySet())) {
+        reached = List.copyOf(left.keySet());
+        lag = 0;
+      } else {
+        reached = reached();
+        reached.forEach(partition -> known.put(partition, left.get(partition)));
+        ends = Map.of();
+      }
       if (stage == stages.size() - 1) {
         reached.forEach(done -> times.merge(done, asked, Math::max));
       }
@@ -150,6 +176,16 @@ public final class TopicClock {
       }
     } while (left.isEmpty() && stage != 0);
     return begun();
+  }
+
+  /** The ends of this stage and of the next ones that may be idle, open transactions included. */
+  private Map<TopicPartition, Long> readEnds() {
+    Set<TopicPartition> partitions = new HashSet<>(stages.get(stage).partitions());
+    stages.stream()
+        .skip(stage)
+        .takeWhile(next -> passed.containsKey(next.group()))
+        .forEach(next -> partitions.addAll(next.partitions()));
+    return topics.ends(partitions);
   }
 
   private List<TopicPartition> reached() {

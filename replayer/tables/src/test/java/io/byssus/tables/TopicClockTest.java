@@ -8,15 +8,19 @@ import io.byssus.kafka.EmbeddedKafka;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.tables.TopicClock.Stage;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneOffset;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -28,6 +32,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.ThrowingConsumer;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("slow")
@@ -134,6 +139,70 @@ class TopicClockTest {
     }
     // Four records and one or two commit markers.
     assertTrue(time.lag() >= 5, "lag " + time.lag());
+  }
+
+  @Test
+  void anIdleFlowCostsOneCallPerStep() throws Exception {
+    List<String> calls = new ArrayList<>();
+    TopicClock time = flow(calls::add, topic("idle-1"), topic("idle-2"), topic("idle-3"));
+    assertTrue(time.step());
+    long before = time.earliest();
+    calls.clear();
+
+    time.step();
+
+    assertEquals(List.of("listOffsets"), calls);
+    assertTrue(time.earliest() > before);
+  }
+
+  @Test
+  void outputThatIsWrittenDuringAStepIsAwaited() throws Exception {
+    TopicPartition input = topic("racing-input");
+    TopicPartition output = topic("racing-output");
+    var pending = new AtomicBoolean();
+    try (var producer = config.producer("racing", Map.of())) {
+      ThrowingConsumer<String> firstStage =
+          call -> {
+            if (call.equals("listConsumerGroupOffsets") && pending.getAndSet(false)) {
+              producer.send(new ProducerRecord<>(output.topic(), new byte[1])).get();
+              commit(input, 1);
+            }
+          };
+      TopicClock time = flow(firstStage, input, output);
+      assertTrue(time.step());
+      long before = time.earliest();
+      producer.send(new ProducerRecord<>(input.topic(), new byte[1])).get();
+      pending.set(true);
+
+      time.step();
+      assertEquals(before, time.earliest());
+      assertEquals("readers-of-racing-output", time.group());
+
+      commit(output, 1);
+      time.step();
+      assertTrue(time.earliest() > before);
+    }
+  }
+
+  /** A clock over several stages that announces each call of its admin client. */
+  private static TopicClock flow(ThrowingConsumer<String> beforeCall, TopicPartition... stages) {
+    Object observed =
+        Proxy.newProxyInstance(
+            Admin.class.getClassLoader(),
+            new Class<?>[] {Admin.class},
+            (proxy, method, arguments) -> {
+              beforeCall.accept(method.getName());
+              return method.invoke(admin, arguments);
+            });
+    var now = new AtomicLong();
+    InstantSource instants = () -> Instant.ofEpochMilli(now.incrementAndGet());
+    return new TopicClock(
+        new Topics((Admin) observed, "test"),
+        config,
+        instants.withZone(ZoneOffset.UTC),
+        Stream.of(stages)
+            .map(one -> new Stage("readers-of-" + one.topic(), List.of(one)))
+            .toList());
   }
 
   private static TopicClock clock(TopicPartition partition) {
