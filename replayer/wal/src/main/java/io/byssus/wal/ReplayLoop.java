@@ -86,7 +86,7 @@ final class ReplayLoop implements AutoCloseable {
             new ClusterIdGuard(identity.getKafkaClusterId(), this::metForeign));
     this.loop =
         ServiceLoop.named(name)
-            .unblockWith(consumer::wakeup)
+            .unblockWith(() -> command(() -> {}))
             .onExit(consumer::close)
             .build(this::run);
     loop.start();
@@ -170,7 +170,7 @@ final class ReplayLoop implements AutoCloseable {
       }
       feeds.values().stream().filter(ShardFeed::over).toList().forEach(this::forget);
       if (feeds.isEmpty() || !logIsOurs.getAsBoolean()) {
-        awaitCommand(POLL.toNanos());
+        awaitCommand(feeds.isEmpty() ? Long.MAX_VALUE : POLL.toNanos());
         return;
       }
       if (metForeign) {

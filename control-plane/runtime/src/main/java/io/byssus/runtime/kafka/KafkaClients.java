@@ -145,7 +145,9 @@ public record KafkaClients(
 
   /** An admin client with additional settings. */
   public Admin admin(String clientId, Map<String, ?> settings) {
-    return Admin.create(merged(clientId, Map.of(), settings));
+    // No JMX: most admin clients are short-lived and share an id, so their beans replace each
+    // other.
+    return Admin.create(merged(clientId, Map.of("metric.reporters", ""), settings));
   }
 
   /** The topics of a cluster, on a new admin client with a timeout of one minute per call. */
