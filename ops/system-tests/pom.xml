@@ -16,10 +16,10 @@
   <description>Tests of the whole: real processes, and the shape of the source tree</description>
 
   <properties>
-    <!-- See ClassDataArchive in ops/testkit. -->
-    <test.jvm.module>-Dtest.class-data=${test.class-data}</test.jvm.module>
+    <!-- See ClassDataArchive in ops/testkit. A collection scans hundreds of threads, so it should be rare. -->
+    <test.jvm.module>-Dtest.class-data=${test.class-data} -Xms1g -Xmn600m</test.jvm.module>
     <!-- Some tests run the nodes of their cluster in the test JVM. -->
-    <test.heap>1g</test.heap>
+    <test.heap>1400m</test.heap>
     <test.slow.forks>5</test.slow.forks>
   </properties>
 

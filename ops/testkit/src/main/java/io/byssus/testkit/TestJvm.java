@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -41,6 +42,13 @@ public final class TestJvm {
   private static final List<String> LARGE_PAGES =
       List.of("-XX:+UseTransparentHugePages", "-XX:-PrintWarnings");
 
+  /** Largest first, because the cost of loading or archiving a class grows with its jar's index. */
+  private static final List<String> JARS =
+      entries()
+          .filter(TestJvm::isJar)
+          .sorted(Comparator.comparingLong(jar -> -new File(jar).length()))
+          .toList();
+
   private TestJvm() {}
 
   /** Returns the flags that reduce the start-up time of a JVM with {@link #classPath()}. */
@@ -50,7 +58,7 @@ public final class TestJvm {
       flags.addAll(LARGE_PAGES);
     }
     if (!CLASS_DATA.isEmpty()) {
-      flags.addAll(archiveFlags(CLASS_DATA_DIRECTORY, entries().filter(TestJvm::isJar).toList()));
+      flags.addAll(archiveFlags(CLASS_DATA_DIRECTORY, JARS));
     }
     return flags;
   }
@@ -83,8 +91,8 @@ public final class TestJvm {
 
   /** Returns this JVM's class path with the jars first, as a class-data archive requires. */
   public static String classPath() {
-    return String.join(
-        File.pathSeparator, entries().sorted(Comparator.comparing(e -> !isJar(e))).toList());
+    return Stream.concat(JARS.stream(), entries().filter(entry -> !isJar(entry)))
+        .collect(Collectors.joining(File.pathSeparator));
   }
 
   /** Returns a mutable command: this JVM's {@code java} and flags, without class path or class. */
