@@ -93,6 +93,7 @@ public final class BackupClients implements KafkaClientSupplier {
             if (!records.isEmpty()) {
               timeout.received(System.nanoTime());
             }
+            CommitInterval.adjust(consumer, records);
             polled.run();
             return records;
           }

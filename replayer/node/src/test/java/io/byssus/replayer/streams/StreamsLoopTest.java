@@ -20,6 +20,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -77,7 +79,7 @@ final class StreamsLoopTest {
       backlog.ifPresent(
           topic ->
               builder.stream(topic, Consumed.with(Serdes.ByteArray(), Serdes.ByteArray()))
-                  .foreach((key, value) -> workSlowly()));
+                  .foreach((key, value) -> backlog.ifPresent(still -> workSlowly())));
       streams = new KafkaStreams(builder.build(), settings, new BackupClients(kafka, backup, gate));
       return streams;
     }
@@ -142,13 +144,7 @@ final class StreamsLoopTest {
   @Test
   void aTaskThatWaitsBehindTheBacklogOfAnotherHasNotStalled() throws Exception {
     send();
-    topics.create("backlog", 1, Map.of());
-    try (var producer = kafka.producer("test", Map.of())) {
-      for (int i = 0; i < 900; i++) {
-        var unused = producer.send(new ProducerRecord<>("backlog", new byte[1]));
-      }
-    }
-    application.backlog = Optional.of("backlog");
+    createBacklog(900);
     startLoop();
 
     await().atMost(TIMEOUT).until(() -> !warnings.list.isEmpty());
@@ -156,6 +152,29 @@ final class StreamsLoopTest {
     String warning = warnings.list.get(0).getFormattedMessage();
     assertTrue(
         warning.lines().anyMatch(line -> line.matches("committed .*backlog-0=900.*")), warning);
+  }
+
+  @Test
+  void aBacklogIsCommittedAtMostOnceASecond() {
+    createBacklog(2_000);
+    var partition = new TopicPartition("backlog", 0);
+    Set<Long> offsets = new ConcurrentSkipListSet<>();
+    startLoop();
+    long start = System.nanoTime();
+
+    await()
+        .atMost(TIMEOUT)
+        .until(
+            () -> {
+              offsets.add(topics.committed(NAME).getOrDefault(partition, 0L));
+              return offsets.size() == 8;
+            });
+
+    // The first three values can precede the first long interval.
+    Duration elapsed = Duration.ofNanos(System.nanoTime() - start);
+    assertTrue(elapsed.dividedBy(CommitInterval.WITH_BACKLOG) >= 5, offsets + " in " + elapsed);
+    application.backlog = Optional.empty();
+    await().atMost(TIMEOUT).until(() -> topics.committed(NAME).get(partition) == 2_000);
   }
 
   @Test
@@ -203,6 +222,16 @@ final class StreamsLoopTest {
       assertEquals(KafkaStreams.State.RUNNING, application.streams.state());
       assertEquals(Optional.empty(), stalls.check(application.streams, false));
     }
+  }
+
+  private void createBacklog(int records) {
+    topics.create("backlog", 1, Map.of());
+    try (var producer = kafka.producer("test", Map.of())) {
+      for (int i = 0; i < records; i++) {
+        var unused = producer.send(new ProducerRecord<>("backlog", new byte[1]));
+      }
+    }
+    application.backlog = Optional.of("backlog");
   }
 
   private static void workSlowly() {
