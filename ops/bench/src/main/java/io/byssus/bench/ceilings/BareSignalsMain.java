@@ -17,7 +17,8 @@ import org.apache.kafka.streams.kstream.Produced;
 /**
  * What a user of Kafka Streams would write for a signal, as a process of its own: events of one
  * topic that count, by their users, into another. Exactly once, committed as often as a replayer
- * does. Says {@code ready RUNNING} on standard output when it runs. Ends with its standard input.
+ * does with a backlog. Says {@code ready RUNNING} on standard output when it runs. Ends with its
+ * standard input.
  */
 public final class BareSignalsMain {
   private static final JsonMapper JSON = new JsonMapper();
@@ -34,7 +35,7 @@ public final class BareSignalsMain {
     settings.put(StreamsConfig.APPLICATION_ID_CONFIG, "bare-signals");
     settings.put(StreamsConfig.BOOTSTRAP_SERVERS_CONFIG, args[0]);
     settings.put(StreamsConfig.PROCESSING_GUARANTEE_CONFIG, StreamsConfig.EXACTLY_ONCE_V2);
-    settings.put(StreamsConfig.COMMIT_INTERVAL_MS_CONFIG, 100);
+    settings.put(StreamsConfig.COMMIT_INTERVAL_MS_CONFIG, 1_000);
     settings.put(StreamsConfig.producerPrefix("linger.ms"), 5);
     settings.put(StreamsConfig.consumerPrefix("auto.offset.reset"), "earliest");
     StreamsBuilder builder = new StreamsBuilder();

@@ -84,6 +84,7 @@ public final class BackupClients implements KafkaClientSupplier {
   public Consumer<byte[], byte[]> getConsumer(Map<String, Object> config) {
     Consumer<byte[], byte[]> consumer = kafka.consumer(clientId(config), config);
     var timeout = new PollTimeout();
+    var commits = new CommitInterval();
     return proxy(
         Consumer.class,
         (proxy, method, args) -> {
@@ -93,7 +94,7 @@ public final class BackupClients implements KafkaClientSupplier {
             if (!records.isEmpty()) {
               timeout.received(System.nanoTime());
             }
-            CommitInterval.adjust(consumer, records);
+            commits.adjust(consumer, records);
             polled.run();
             return records;
           }

@@ -2,6 +2,8 @@ package io.byssus.replayer.streams;
 
 import java.lang.reflect.Field;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.common.TopicPartition;
@@ -10,7 +12,7 @@ import org.apache.kafka.streams.processor.internals.StreamThread;
 /**
  * Lengthens the commit interval of a Kafka Streams thread while it has a backlog. On a saturated
  * host, the thread otherwise spends most of its time in commits and never catches up. Kafka Streams
- * has no API to change the interval; see decision 0078.
+ * has no API to change the interval; see decision 0078. Not thread-safe.
  */
 final class CommitInterval {
 
@@ -18,20 +20,29 @@ final class CommitInterval {
   static final Duration WITH_BACKLOG = Duration.ofSeconds(1);
 
   private static final int BACKLOG_RECORDS = 1_000;
+
+  /** A short backlog must not delay results further. */
+  private static final long MIN_BACKLOG_NANOS = Duration.ofSeconds(2).toNanos();
+
   private static final Field MILLIS = field();
 
-  private CommitInterval() {}
+  private final Map<TopicPartition, Long> behindSince = new HashMap<>();
 
   /** Sets the interval with which the calling thread processes the records of a poll. */
-  static void adjust(Consumer<?, ?> consumer, ConsumerRecords<?, ?> polled) {
+  void adjust(Consumer<?, ?> consumer, ConsumerRecords<?, ?> polled) {
     if (!(Thread.currentThread() instanceof StreamThread thread)) {
       return;
     }
-    long waiting = polled.count();
+    long now = System.nanoTime();
+    boolean backlog = false;
     for (TopicPartition partition : polled.partitions()) {
-      waiting += consumer.currentLag(partition).orElse(0);
+      if (consumer.currentLag(partition).orElse(0) < BACKLOG_RECORDS) {
+        behindSince.remove(partition);
+      } else {
+        backlog |= now - behindSince.computeIfAbsent(partition, first -> now) >= MIN_BACKLOG_NANOS;
+      }
     }
-    Duration interval = waiting >= BACKLOG_RECORDS ? WITH_BACKLOG : StreamsSettings.COMMIT_INTERVAL;
+    Duration interval = backlog ? WITH_BACKLOG : StreamsSettings.COMMIT_INTERVAL;
     try {
       MILLIS.setLong(thread, interval.toMillis());
     } catch (IllegalAccessException e) {

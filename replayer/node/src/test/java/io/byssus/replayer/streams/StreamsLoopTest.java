@@ -80,6 +80,7 @@ final class StreamsLoopTest {
           topic ->
               builder.stream(topic, Consumed.with(Serdes.ByteArray(), Serdes.ByteArray()))
                   .foreach((key, value) -> backlog.ifPresent(still -> workSlowly())));
+      settings.put("max.poll.records", 50);
       streams = new KafkaStreams(builder.build(), settings, new BackupClients(kafka, backup, gate));
       return streams;
     }
@@ -160,6 +161,7 @@ final class StreamsLoopTest {
     var partition = new TopicPartition("backlog", 0);
     Set<Long> offsets = new ConcurrentSkipListSet<>();
     startLoop();
+    await().atMost(TIMEOUT).until(() -> topics.committed(NAME).getOrDefault(partition, 0L) > 200);
     long start = System.nanoTime();
 
     await()
@@ -170,7 +172,7 @@ final class StreamsLoopTest {
               return offsets.size() == 8;
             });
 
-    // The first three values can precede the first long interval.
+    // Eight values span six intervals, and the first commit can become visible late.
     Duration elapsed = Duration.ofNanos(System.nanoTime() - start);
     assertTrue(elapsed.dividedBy(CommitInterval.WITH_BACKLOG) >= 5, offsets + " in " + elapsed);
     application.backlog = Optional.empty();
