@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -28,10 +29,15 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
 
-/** One run: events flow while processes are killed, and then every result is compared. */
+/**
+ * One run: events flow while processes are killed in the first load, in steady flow and in a
+ * rebuild of the aggregates. Then every result is compared.
+ */
 final class SignalsRun {
   private static final String TOPIC = "visits";
   private static final int EVENTS_OF_A_USER = 50;
+  static final int PHASES = 3;
+  private static final Duration PHASE_TIMEOUT = Duration.ofMinutes(5);
 
   private static final String DEFINITIONS =
       """
@@ -90,7 +96,10 @@ final class SignalsRun {
   private final TestCluster cluster;
   private final int events;
   private final int perSecond;
+
+  /** The kills of each phase. */
   private final Map<Victim, Integer> kills;
+
   private final Seed seed;
   private final Duration limit;
   private final AtomicInteger written = new AtomicInteger();
@@ -118,22 +127,55 @@ final class SignalsRun {
     createTopic();
     ExecutorService writer = Executors.newSingleThreadExecutor();
     try (ByssusClient client = cluster.client().build()) {
-      client.definitions().apply(DEFINITIONS);
-      Future<Void> writing = writer.submit(() -> write(arriving));
-      RandomKills.of(kills, Map.of(), seed.part(2)).run(cluster, () -> written + " events");
-      writing.get();
+      int history = arriving.size() / (2 * PHASES);
+      write(arriving.subList(0, history));
+      // Only the rebuilt aggregates have the expected values.
+      client.definitions().apply(DEFINITIONS.replace("compute: max", "compute: min"));
+      runPhase(1, arriving, writer);
+      await(
+          "the first load",
+          () -> client.definitions().list().stream().allMatch(one -> one.serving().isPresent()));
+      runPhase(2, arriving, writer);
+      await("the start of the rebuild", () -> !client.definitions().apply(DEFINITIONS).isEmpty());
+      runPhase(3, arriving, writer);
+      await("the rebuild", () -> isRebuilt(client, "traffic") && isRebuilt(client, "stays"));
       ExpectedResults expected = new ExpectedResults(visits);
-      return compare(client, "films", expected.films())
+      return compare(client, "traffic", expected.traffic())
+          + TrainingSetCheck.compare(cluster, visits, limit)
+          + compare(client, "films", expected.films())
           + compare(client, "sessions", expected.sessions())
           + compare(client, "previous", expected.previous())
-          + compare(client, "traffic", expected.traffic())
-          + TrainingSetCheck.compare(cluster, visits, limit)
           + compare(client, "stays", expected.stays())
           + compare(client, "fans", expected.fans())
           + compare(client, "fans-members", Map.of());
     } finally {
       writer.shutdownNow();
     }
+  }
+
+  private void runPhase(int phase, List<String> arriving, ExecutorService writer) throws Exception {
+    List<String> part = arriving.subList(written.get(), arriving.size() * phase / PHASES);
+    Future<Void> writing = writer.submit(() -> write(part));
+    RandomKills.of(kills, Map.of(), seed.part(1 + phase)).run(cluster, () -> written + " events");
+    writing.get();
+  }
+
+  private static void await(String what, Callable<Boolean> condition) {
+    Awaitility.await(what)
+        .atMost(PHASE_TIMEOUT)
+        .pollInterval(Duration.ofSeconds(1))
+        .ignoreExceptions()
+        .until(condition);
+  }
+
+  private static boolean isRebuilt(ByssusClient client, String aggregate) {
+    return client
+        .definitions()
+        .get("Aggregate", aggregate)
+        .serving()
+        .orElseThrow()
+        .yaml()
+        .contains("max");
   }
 
   private void createTopic() throws Exception {
@@ -153,7 +195,7 @@ final class SignalsRun {
     long begin = System.nanoTime();
     try (var producer = new KafkaProducer<byte[], byte[]>(settings, bytes, bytes)) {
       for (String event : arriving) {
-        long due = begin + written.get() * TimeUnit.SECONDS.toNanos(1) / perSecond;
+        long due = begin + sent.size() * TimeUnit.SECONDS.toNanos(1) / perSecond;
         long early = due - System.nanoTime();
         if (early > TimeUnit.MILLISECONDS.toNanos(20)) {
           TimeUnit.NANOSECONDS.sleep(early);

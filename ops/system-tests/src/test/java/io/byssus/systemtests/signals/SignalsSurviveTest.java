@@ -1,7 +1,9 @@
 package io.byssus.systemtests.signals;
 
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.byssus.cluster.NodeRole;
 import io.byssus.cluster.ProcessesConfig;
 import io.byssus.systemtests.FaultSuite;
 import io.byssus.systemtests.TestCluster;
@@ -31,26 +33,53 @@ final class SignalsSurviveTest {
         config -> config.withNodes(1, 1, 1).withReplayers(2),
         5_000,
         500,
-        Map.of(Victim.REPLAYER, 2, Victim.KAFKA, 1),
+        Map.of(Victim.REPLAYER, 1, Victim.KAFKA, 1),
         Seed.of("SignalsSurviveTest"));
+  }
+
+  @Test
+  void theSameRunFailsIfTheStoreLosesWrites() throws Exception {
+    Seed seed = Seed.of("SignalsSurviveTest");
+    TestCluster.with(
+        "planted-signals",
+        8,
+        config ->
+            config
+                .withNodes(1, 1, 1)
+                .withReplayers(1)
+                .withProperty(NodeRole.SERVER, "byssus.test.skip-every", "20"),
+        cluster -> {
+          var run = new SignalsRun(cluster, 5_000, 500, Map.of(), seed, Duration.ofSeconds(30));
+          Throwable found = assertThrows(Throwable.class, run::run);
+          System.out.printf("with the planted fault, %.400s%n", found.getMessage());
+          assertTrue(
+              found.getMessage().matches("(?s)(traffic: |.*the training set).*expected.*"),
+              found::toString);
+        });
   }
 
   @Test
   void theLongRunFindsNothingEither() {
     Map<Victim, Integer> kills =
         Map.of(
-            Victim.REPLAYER, 12,
-            Victim.KAFKA, 6,
-            Victim.SERVER, 5,
-            Victim.DISPATCHER, 4,
-            Victim.LEADER, 3);
+            Victim.REPLAYER,
+            4,
+            Victim.KAFKA,
+            2,
+            Victim.SERVER,
+            2,
+            Victim.DISPATCHER,
+            2,
+            Victim.LEADER,
+            1);
     int events = 100_000;
     RandomRuns.of("SignalsSurviveTest", 1, Duration.ZERO, 1)
         .run(
             seed -> {
               run(config -> config.withNodes(3, 2, 2).withReplayers(2), events, 400, kills, seed);
               Map<String, Integer> faults = new TreeMap<>();
-              kills.forEach((victim, times) -> faults.put("kill of " + victim, times));
+              kills.forEach(
+                  (victim, times) -> faults.put("kill of " + victim, times * SignalsRun.PHASES));
               FaultSuite.ran(seed.value(), faults, events, 0);
             });
   }
@@ -69,7 +98,7 @@ final class SignalsSurviveTest {
         cluster -> {
           int results = new SignalsRun(cluster, events, perSecond, kills, seed, LIMIT).run();
           System.out.printf(
-              "signals, seed %d: %,d events, %s killed, %,d results are right%n",
+              "signals, seed %d: %,d events, %s killed per phase, %,d results are right%n",
               seed.value(), events, kills, results);
           assertTrue(results > 0);
         });
