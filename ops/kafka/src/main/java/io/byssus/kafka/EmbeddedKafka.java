@@ -99,6 +99,7 @@ public final class EmbeddedKafka implements AutoCloseable {
       directory.formatOnce();
       int advertised = advertisedPort == 0 ? sockets.clientPort() : advertisedPort;
       kafka = new EmbeddedKafka(directory, sockets, advertised, faults);
+      RequestHistograms.register();
       kafka.controller.startup();
       kafka.broker.startup();
       log.info(
