@@ -17,6 +17,8 @@
 
   <properties>
     <test.slow.forks>2</test.slow.forks>
+    <!-- The classes share a broker and databases; see AdmissionControl in ops/testkit. -->
+    <test.jvm.module>-Dtest.admission.keep=true</test.jvm.module>
   </properties>
 
   <dependencies>

@@ -16,6 +16,19 @@
   <name>replayer/node (integration tests)</name>
 
   <dependencies>
+    <!-- Only for the build order: these tests use the core that the system tests leave idle at the end. -->
+    <dependency>
+      <groupId>io.byssus</groupId>
+      <artifactId>byssus-cli-integration</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <dependency>
       <groupId>io.byssus</groupId>
       <artifactId>byssus-replayer</artifactId>

@@ -11,6 +11,7 @@ import java.nio.channels.FileLock;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
@@ -30,10 +31,18 @@ import org.junit.jupiter.api.parallel.Isolated;
 public final class AdmissionControl implements BeforeAllCallback {
   static final String PROPERTY = "test.admission";
 
+  /**
+   * If this system property is true, a JVM keeps its first slot until it exits. It is for classes
+   * that share servers, which would use processor time during every wait for a slot.
+   */
+  private static final String KEEP_PROPERTY = "test.admission.keep";
+
   private static final int MAX_CLASSES_PER_PROCESSOR = 3;
   private static final double MAX_CPU_LOAD = 0.8;
   private static final Duration SAMPLE = Duration.ofMillis(500);
   private static final long QUEUE_BYTE = 0;
+
+  private static final AtomicReference<FileChannel> kept = new AtomicReference<>();
 
   /** Called by the service loader. */
   public AdmissionControl() {}
@@ -53,6 +62,15 @@ public final class AdmissionControl implements BeforeAllCallback {
       TestJvm.flags();
       int processors = Runtime.getRuntime().availableProcessors();
       boolean alone = context.getRequiredTestClass().isAnnotationPresent(Isolated.class);
+      if (Boolean.getBoolean(KEEP_PROPERTY)) {
+        if (alone) {
+          throw new IllegalStateException("An isolated class cannot run with " + KEEP_PROPERTY);
+        }
+        if (kept.get() == null) {
+          kept.set(admit(Path.of(file), processors, false, new SmoothedLoad()));
+        }
+        return;
+      }
       // The store closes the channel after the class.
       context
           .getStore(Namespace.create(AdmissionControl.class))
@@ -111,12 +129,16 @@ public final class AdmissionControl implements BeforeAllCallback {
    */
   private static final class SmoothedLoad implements LoadProbe {
     private double average = 1;
+    private boolean started;
 
     @Override
     public double measure() throws InterruptedException {
       var system = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
       // Each call reports the load since the previous call, or a negative number if it is unknown.
-      system.getCpuLoad();
+      if (!started) {
+        system.getCpuLoad();
+        started = true;
+      }
       Thread.sleep(SAMPLE.toMillis());
       double load = system.getCpuLoad();
       average += ((load < 0 ? 1 : load) - average) / 6;
