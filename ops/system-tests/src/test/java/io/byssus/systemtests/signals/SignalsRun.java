@@ -188,8 +188,8 @@ final class SignalsRun {
     Map<String, Object> settings =
         Map.of(
             "bootstrap.servers", cluster.kafka(),
-            "delivery.timeout.ms", (int) limit.toMillis(),
-            "max.block.ms", limit.toMillis());
+            "delivery.timeout.ms", (int) PHASE_TIMEOUT.toMillis(),
+            "max.block.ms", PHASE_TIMEOUT.toMillis());
     var bytes = new ByteArraySerializer();
     List<Future<RecordMetadata>> sent = new ArrayList<>();
     long begin = System.nanoTime();
