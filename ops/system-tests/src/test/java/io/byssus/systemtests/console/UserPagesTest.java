@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.openqa.selenium.Keys;
 
-/** The Users pages, with a signal, a session and a segment that read one topic. */
+/** The Users pages, with a signal, a session, a segment and an aggregate of one topic. */
 @Tag("slow")
 final class UserPagesTest {
   private static final String HTML = "<img src=x onerror=alert(1)>";
@@ -39,6 +39,16 @@ final class UserPagesTest {
       kind: Segment
       metadata: {name: active}
       spec: {topic: visits, id: event.id, enter: 'true', lasts: 14d, partitions: 1}
+      ---
+      apiVersion: byssus/v1
+      kind: Aggregate
+      metadata: {name: totals}
+      spec:
+        topic: visits
+        id: event.id
+        over: [1d, 7d]
+        values: [{name: ids, compute: sum, of: event.id}]
+        partitions: 1
       """;
   private static final String CHAIN =
       """
@@ -107,6 +117,7 @@ final class UserPagesTest {
     BROWSER.awaitText(".badge", "Member of active");
     BROWSER.awaitText(".value pre", HTML, "9007199254740993");
     BROWSER.awaitCount("main img", 0);
+    BROWSER.awaitText(".value pre", "\"ids_1d\": 5", "\"ids_7d\": 6");
     BROWSER.screenshot("user-timeline");
 
     // The membership and the latest session began before this period, and overlap it.
