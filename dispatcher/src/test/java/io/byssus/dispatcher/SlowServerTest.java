@@ -19,8 +19,16 @@ class SlowServerTest {
     CompletableFuture<Void> release = new CompletableFuture<>();
     try (TestCluster cluster = new TestCluster(2)) {
       cluster.put("p", "s", "v");
-      for (int i = 0; i < 300; i++) {
-        cluster.get("p", "s" + i);
+      // On a busy machine these reads use up the hedge budget. Forty without a hedge earn two.
+      int reads = 0;
+      boolean hedged = true;
+      while (reads < 300 || hedged) {
+        assertTrue(reads < 20_000, "the hedge budget never recovered");
+        double sentBefore = metric(cluster.dispatcher, "byssus_dispatcher_hedges_sent");
+        for (int i = 0; i < 40; i++) {
+          cluster.get("p", "s" + reads++);
+        }
+        hedged = metric(cluster.dispatcher, "byssus_dispatcher_hedges_sent") > sentBefore;
       }
       // On a slow machine, some of these were outrun too.
       double wonBefore = metric(cluster.dispatcher, "byssus_dispatcher_hedges_won");
@@ -42,7 +50,7 @@ class SlowServerTest {
       double sent = metric(cluster.dispatcher, "byssus_dispatcher_hedges_sent");
       double wonHere = won - wonBefore;
       assertTrue(wonHere > 0 && won <= sent, wonHere + " of " + sent);
-      assertTrue(sent <= 330 / 20.0, sent + " second questions");
+      assertTrue(sent <= (reads + 30) / 20.0, sent + " second questions");
       await().atMost(Duration.ofSeconds(10)).until(() -> cluster.server(1).cancelled() >= wonHere);
     } finally {
       release.complete(null);
