@@ -170,7 +170,8 @@ final class ReplayLoop implements AutoCloseable {
       }
       feeds.values().stream().filter(ShardFeed::over).toList().forEach(this::forget);
       if (feeds.isEmpty() || !logIsOurs.getAsBoolean()) {
-        awaitCommand(feeds.isEmpty() ? Long.MAX_VALUE : POLL.toNanos());
+        // This step may already have taken the command with which close() wakes the loop.
+        awaitCommand(feeds.isEmpty() && loop.isOpen() ? Long.MAX_VALUE : POLL.toNanos());
         return;
       }
       if (metForeign) {
