@@ -22,7 +22,7 @@
     <iceberg.version>1.12.0</iceberg.version>
     <test.heap>1g</test.heap>
     <!-- The options that spark-submit sets; ModuleOptionsTest compares them with Spark's list. -->
-    <test.jvm.module>@src/test/jvm.options</test.jvm.module>
+    <test.jvm.module>-Xms${test.heap} @src/test/jvm.options</test.jvm.module>
     <shaded>io.byssus.spark.shaded</shaded>
   </properties>
 

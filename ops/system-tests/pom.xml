@@ -17,10 +17,10 @@
 
   <properties>
     <!-- See ClassDataArchive in ops/testkit. A collection scans hundreds of threads, so it should be rare. -->
-    <test.jvm.module>-Dtest.class-data=${test.class-data} -Xms1g -Xmn600m</test.jvm.module>
+    <test.jvm.module>-Dtest.class-data=${test.class-data} ${test.jvm.system}</test.jvm.module>
     <!-- Some tests run the nodes of their cluster in the test JVM. -->
     <test.heap>1400m</test.heap>
-    <test.slow.forks>5</test.slow.forks>
+    <test.jvm.system>-Xms1g -Xmn600m</test.jvm.system>
   </properties>
 
   <dependencies>
@@ -211,4 +211,15 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- Classes run side by side in one JVM, which loads and compiles the nodes' code only once. -->
+      <id>slow</id>
+      <properties>
+        <test.heap>6g</test.heap>
+        <test.jvm.system>-Xms6g -Xmn1500m -XX:MetaspaceSize=1g -Djunit.jupiter.execution.parallel.enabled=true</test.jvm.system>
+      </properties>
+    </profile>
+  </profiles>
 </project>

@@ -1,5 +1,6 @@
 package io.byssus.cluster;
 
+import io.byssus.kafka.KafkaNodeMain;
 import io.byssus.kafka.KafkaNodeSettings;
 import io.byssus.runtime.Await;
 import java.io.IOException;
@@ -15,8 +16,8 @@ import java.util.Properties;
 import org.apache.kafka.common.Uuid;
 
 /**
- * The Kafka of a throw-away cluster that has several brokers. Their controller is a process that is
- * no node of the cluster: nothing is to happen to it.
+ * The Kafka of a throw-away cluster that has several brokers. Their controller is no node of the
+ * cluster: nothing is to happen to it.
  */
 final class BrokerGroup {
   private static final String MAIN = "io.byssus.kafka.KafkaNodeMain";
@@ -28,10 +29,11 @@ final class BrokerGroup {
   private final Path controllerSettings;
   private final ChildProcess controller;
 
-  /** Writes the settings of all, with {@code more} for each broker; starts nothing. */
-  BrokerGroup(Path directory, List<ClusterNode> brokers, Map<String, Object> more)
-      throws IOException {
-    this.brokers = List.copyOf(brokers);
+  /** Writes the settings of the controller and of the brokers among the nodes; starts nothing. */
+  BrokerGroup(ProcessesConfig config, List<ClusterNode> nodes) throws IOException {
+    brokers = nodes.stream().filter(node -> node.role() == NodeRole.KAFKA).toList();
+    Path directory = config.directory();
+    Map<String, Object> more = config.settings().getOrDefault(NodeRole.KAFKA, Map.of());
     Path folder = Files.createDirectories(directory.resolve(CONTROLLER));
     controllerSettings = folder.resolve("kafka.properties");
     controller = new ChildProcess(CONTROLLER, directory.resolve(CONTROLLER + ".log"));
@@ -71,9 +73,14 @@ final class BrokerGroup {
   }
 
   /** Starts the controller where it does not run. */
-  void startController(JvmShape jvm) throws IOException {
-    if (!controller.isAlive()) {
-      JavaCommand command = command(controllerSettings, jvm, Map.of());
+  void startController(ProcessesConfig config, EmbeddedNodes embedded) throws IOException {
+    if (controller.isAlive() || embedded.isRunning(CONTROLLER)) {
+      return;
+    }
+    if (config.embedded().test(CONTROLLER)) {
+      embedded.add(CONTROLLER, KafkaNodeMain.embed(controllerSettings, clusterId));
+    } else {
+      JavaCommand command = command(controllerSettings, config.jvm(NodeRole.KAFKA), Map.of());
       controller.start(command.words(), command.environment());
     }
   }
@@ -94,6 +101,11 @@ final class BrokerGroup {
                 .formatted(broker.name(), listed, brokers.size(), timeout.toSeconds()));
       }
     }
+  }
+
+  /** Starts a broker in this JVM. It runs until the result is closed. */
+  AutoCloseable embed(ClusterNode broker) throws IOException {
+    return KafkaNodeMain.embed(broker.configuration(), clusterId);
   }
 
   /** How a broker is started. */

@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -67,39 +68,28 @@ public final class ClusterProcesses implements AutoCloseable {
       Files.createDirectories(config.directory().resolve(NodeSettings.PLUGINS));
       Files.createDirectories(config.directory().resolve(NodeSettings.SECRETS));
     }
-    for (NodeRole role : NodeRole.values()) {
-      for (int number = 1; number <= config.count(role); number++) {
-        boolean alone = role == NodeRole.KAFKA && config.brokers() == 1;
-        String name = alone ? role.command() : role.command() + "-" + number;
-        ClusterNode node = ClusterNode.place(name, role, config.directory(), ports);
-        nodes.put(name, config.advertisesOtherPorts() ? node.behindOtherPorts(ports) : node);
-        processes.add(new ChildProcess(name, config.directory().resolve(name + ".log")));
-        setEmbedded(name, config.embedded().contains(role));
-      }
-    }
-    List<ClusterNode> all = List.copyOf(nodes.values());
+    List<ClusterNode> all = config.place(ports);
+    all.forEach(node -> nodes.put(node.name(), node));
     for (ClusterNode node : all) {
-      Files.createDirectories(node.data());
+      prepare(node);
+      setEmbedded(node.name(), config.embedded().test(node.name()));
       if (node.role() != NodeRole.KAFKA) {
         configure(node.name(), Map.of());
       }
     }
-    brokers =
-        config.brokers() == 1
-            ? Optional.empty()
-            : Optional.of(
-                new BrokerGroup(
-                    config.directory(),
-                    all.stream().filter(node -> node.role() == NodeRole.KAFKA).toList(),
-                    config.settings().getOrDefault(NodeRole.KAFKA, Map.of())));
+    brokers = config.brokers() == 1 ? Optional.empty() : Optional.of(new BrokerGroup(config, all));
     brokers.ifPresent(group -> processes.add(group.controller()));
   }
 
   /** Adds a node on new ports, to be configured and started. No other thread may use this. */
   public void add(String name, NodeRole role) throws IOException {
     nodes.put(name, ClusterNode.place(name, role, config.directory(), ports));
-    processes.add(new ChildProcess(name, config.directory().resolve(name + ".log")));
-    Files.createDirectories(node(name).data());
+    prepare(node(name));
+  }
+
+  private void prepare(ClusterNode node) throws IOException {
+    processes.add(new ChildProcess(node.name(), config.directory().resolve(node.name() + ".log")));
+    Files.createDirectories(node.data());
   }
 
   /** The names of all nodes of a role. */
@@ -204,7 +194,7 @@ public final class ClusterProcesses implements AutoCloseable {
   /** Starts every node that does not run; returns at once. */
   public void startAll() throws IOException {
     if (brokers.isPresent()) {
-      brokers.get().startController(config.jvm(NodeRole.KAFKA));
+      brokers.get().startController(config, embedded);
     }
     for (String node : nodes.keySet()) {
       if (!isRunning(node)) {
@@ -231,6 +221,12 @@ public final class ClusterProcesses implements AutoCloseable {
     start(node, Map.of());
   }
 
+  /** Starts a stopped node in this JVM, typically after its last kill; see {@link #setEmbedded}. */
+  public void startEmbedded(String node) throws IOException {
+    setEmbedded(node, true);
+    start(node);
+  }
+
   /**
    * Starts a node with system properties of its own, beside its role's; returns at once.
    *
@@ -238,8 +234,10 @@ public final class ClusterProcesses implements AutoCloseable {
    */
   public void start(String name, Map<String, String> properties) throws IOException {
     ClusterNode node = node(name);
+    boolean inGroup = node.role() == NodeRole.KAFKA && brokers.isPresent();
     if (isEmbedded(name) && properties.isEmpty()) {
-      embedded.start(node, e -> log.error("{} has failed", name, e));
+      Consumer<Throwable> onFault = e -> log.error("{} has failed", name, e);
+      embedded.add(name, inGroup ? brokers.get().embed(node) : EmbeddedNodes.open(node, onFault));
       return;
     }
     Map<String, String> all = new LinkedHashMap<>();
@@ -248,7 +246,7 @@ public final class ClusterProcesses implements AutoCloseable {
     String classPath = classPaths.getOrDefault(name, config.classPath());
     JvmShape jvm = config.jvm(node.role()).withFlags(classPathFlags.apply(classPath));
     JavaCommand command =
-        node.role() == NodeRole.KAFKA && brokers.isPresent()
+        inGroup
             ? brokers.get().command(node, jvm, all)
             : new JavaCommand(jvm, all, config.mainClass(node.role()), node.arguments());
     process(name).start(command.words(), Map.of("CLASSPATH", classPath));

@@ -26,16 +26,12 @@ final class EmbeddedNodes implements AutoCloseable {
   private final ProcessLifecycle all = new ProcessLifecycle(new Readiness());
   private final Map<String, ProcessLifecycle> running = new ConcurrentHashMap<>();
 
-  /**
-   * Starts a node from its configuration file.
-   *
-   * @param onFault receives a fatal failure after the start
-   */
-  void start(ClusterNode node, Consumer<Throwable> onFault) throws IOException {
+  /** Takes ownership of a running node. */
+  void add(String name, AutoCloseable node) {
     ProcessLifecycle one = new ProcessLifecycle(new Readiness());
-    one.closeAtStop(node.name(), open(node, onFault));
-    running.put(node.name(), one);
-    all.closeAtStop(node.name(), (AutoCloseable) one::stop);
+    one.closeAtStop(name, node);
+    running.put(name, one);
+    all.closeAtStop(name, (AutoCloseable) one::stop);
   }
 
   boolean isRunning(String node) {
@@ -56,7 +52,11 @@ final class EmbeddedNodes implements AutoCloseable {
     running.clear();
   }
 
-  /** Starts a node that runs until the result is closed. */
+  /**
+   * Starts a node from its configuration file. It runs until the result is closed.
+   *
+   * @param onFault receives a fatal failure after the start
+   */
   static AutoCloseable open(ClusterNode node, Consumer<Throwable> onFault) throws IOException {
     Path file = node.configuration();
     return switch (node.role()) {

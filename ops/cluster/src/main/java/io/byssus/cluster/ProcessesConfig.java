@@ -1,16 +1,20 @@
 package io.byssus.cluster;
 
+import io.byssus.ports.FreePorts;
 import io.byssus.runtime.SecurityMode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * Configuration of a temporary cluster of local processes.
@@ -27,12 +31,12 @@ import java.util.function.Consumer;
  *     as {@code lease: 2s} of the control plane
  * @param properties system properties, by role
  * @param jvms the JVM, by role, if it differs from the default for short-lived processes
- * @param brokers 1, or 3 with a controller that is a process of its own
+ * @param brokers 1, or 3 with a separate controller
  * @param advertisesOtherPorts whether nodes advertise ports on which they do not listen, so that a
  *     proxy must forward to each; see {@link ClusterProcesses#listenAddress}
  * @param classPath the nodes' initial class path, by default that of this JVM; see {@link
  *     ClusterProcesses#runFrom}
- * @param embedded the roles whose nodes run in this JVM instead of their own
+ * @param embedded whether the node with a name runs in this JVM instead of its own
  */
 public record ProcessesConfig(
     Path directory,
@@ -47,7 +51,7 @@ public record ProcessesConfig(
     int brokers,
     boolean advertisesOtherPorts,
     String classPath,
-    Set<NodeRole> embedded) {
+    Predicate<String> embedded) {
 
   /** Checks the numbers. */
   public ProcessesConfig {
@@ -67,14 +71,25 @@ public record ProcessesConfig(
     settings = Map.copyOf(settings);
     properties = Map.copyOf(properties);
     jvms = Map.copyOf(jvms);
-    embedded = Set.copyOf(embedded);
   }
 
   /** Returns the defaults: 3 control-plane members, 3 servers, 1 dispatcher and 1 broker. */
   public static ProcessesConfig usual(Path directory, String main) {
     String classPath = System.getProperty("java.class.path");
     return new ProcessesConfig(
-        directory, main, 3, 3, 1, 0, Map.of(), Map.of(), Map.of(), 1, false, classPath, Set.of());
+        directory,
+        main,
+        3,
+        3,
+        1,
+        0,
+        Map.of(),
+        Map.of(),
+        Map.of(),
+        1,
+        false,
+        classPath,
+        node -> false);
   }
 
   /** Returns a copy with the given numbers of nodes. */
@@ -161,15 +176,38 @@ public record ProcessesConfig(
   /**
    * Returns a copy in which the nodes of the given roles run in this JVM. They start in a fraction
    * of the time, but cannot be killed or suspended, and have no log file, JVM options or system
-   * properties of their own. Kafka can be embedded only with one broker.
+   * properties of their own.
    */
   public ProcessesConfig withEmbedded(NodeRole... roles) {
-    return copy(next -> next.embedded = Set.of(roles));
+    return copy(next -> next.embedded = hasRole(Set.of(roles)));
   }
 
   /** Like {@link #withEmbedded} for all roles but the given ones. */
   public ProcessesConfig withEmbeddedExcept(NodeRole first, NodeRole... others) {
-    return copy(next -> next.embedded = EnumSet.complementOf(EnumSet.of(first, others)));
+    return copy(next -> next.embedded = hasRole(EnumSet.of(first, others)).negate());
+  }
+
+  /** Embeds all nodes except the named ones, such as {@code server-2}. */
+  public ProcessesConfig withEmbeddedExcept(String... nodes) {
+    return copy(next -> next.embedded = Predicate.not(Set.of(nodes)::contains));
+  }
+
+  private static Predicate<String> hasRole(Set<NodeRole> roles) {
+    return node -> roles.stream().map(NodeRole::command).anyMatch(node::startsWith);
+  }
+
+  /** Names the nodes and reserves their ports. */
+  List<ClusterNode> place(FreePorts ports) throws IOException {
+    List<ClusterNode> nodes = new ArrayList<>();
+    for (NodeRole role : NodeRole.values()) {
+      for (int number = 1; number <= count(role); number++) {
+        boolean alone = role == NodeRole.KAFKA && brokers == 1;
+        String name = alone ? role.command() : role.command() + "-" + number;
+        ClusterNode node = ClusterNode.place(name, role, directory, ports);
+        nodes.add(advertisesOtherPorts ? node.behindOtherPorts(ports) : node);
+      }
+    }
+    return nodes;
   }
 
   JvmShape jvm(NodeRole role) {
@@ -235,6 +273,6 @@ public record ProcessesConfig(
     int brokers = brokers();
     boolean advertisesOtherPorts = advertisesOtherPorts();
     String classPath = classPath();
-    Set<NodeRole> embedded = embedded();
+    Predicate<String> embedded = embedded();
   }
 }

@@ -2,7 +2,6 @@ package io.byssus.demo;
 
 import io.byssus.cluster.ClusterProcesses;
 import io.byssus.cluster.ExitCleanUp;
-import io.byssus.cluster.NodeRole;
 import io.byssus.cluster.ProcessesConfig;
 import io.byssus.cluster.ThrowAwayFolder;
 import java.io.IOException;
@@ -32,12 +31,12 @@ final class DemoCluster {
     this.temporary = temporary;
   }
 
-  /** The nodes of a demo that kills only replayers. The others start faster in the demo's JVM. */
+  /**
+   * The nodes of a demo that kills at most the first replayer. The others start faster in the
+   * demo's JVM.
+   */
   static ProcessesConfig withReplayers(ProcessesConfig usual, int servers, int replayers) {
-    return usual
-        .withNodes(1, servers, 1)
-        .withReplayers(replayers)
-        .withEmbeddedExcept(NodeRole.REPLAYER);
+    return usual.withNodes(1, servers, 1).withReplayers(replayers).withEmbeddedExcept("replayer-1");
   }
 
   /** What a demo shows. */

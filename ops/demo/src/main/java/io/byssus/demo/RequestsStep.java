@@ -38,7 +38,7 @@ final class RequestsStep {
     cluster.process(killed).kill();
     screen.line("killed " + killed);
     send(requests.subList(half, requests.size()));
-    cluster.start(killed);
+    cluster.startEmbedded(killed);
     screen.line(String.format("wrote %,d web requests to Kafka", requests.size()));
     screen.measured(
         "writing the web requests to Kafka (one replayer killed)", System.nanoTime() - begin);

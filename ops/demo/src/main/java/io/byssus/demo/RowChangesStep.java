@@ -49,7 +49,7 @@ final class RowChangesStep {
               "killed %s with SIGKILL, then deleted %,d rows and updated 599; the changes were"
                   + " readable %s after the kill",
               VICTIM, deleted, DemoScreen.seconds(System.nanoTime() - killed)));
-      cluster.start(VICTIM);
+      cluster.startEmbedded(VICTIM);
       cluster.awaitServing(java.util.List.of(VICTIM), Patience.STILL);
     }
   }

@@ -6,6 +6,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Properties;
+import kafka.server.KafkaConfig;
+import kafka.server.KafkaRaftServer;
+import org.apache.kafka.common.utils.Time;
 
 /**
  * A node of a Kafka cluster as a process of its own, as production runs it: {@code
@@ -24,15 +27,31 @@ public final class KafkaNodeMain {
     if (List.of(args).contains("--exit-with-stdin")) {
       StandardInput.exitAtItsEnd();
     }
+    prepare(Path.of(args[0]), args[1]);
+    kafka.Kafka.main(new String[] {args[0]});
+  }
+
+  /**
+   * Starts the node in this JVM, and returns when it serves. A broker's controller must run until
+   * the broker is closed.
+   */
+  public static AutoCloseable embed(Path settingsFile, String clusterId) throws IOException {
+    var server =
+        new KafkaRaftServer(new KafkaConfig(prepare(settingsFile, clusterId), false), Time.SYSTEM);
+    server.startup();
+    return server::shutdown;
+  }
+
+  private static Properties prepare(Path settingsFile, String clusterId) throws IOException {
     Properties settings = new Properties();
-    try (InputStream file = Files.newInputStream(Path.of(args[0]))) {
+    try (InputStream file = Files.newInputStream(settingsFile)) {
       settings.load(file);
     }
     BrokerDirectory.format(
         Path.of(settings.getProperty("log.dirs")),
         Integer.parseInt(settings.getProperty("node.id")),
-        args[1],
+        clusterId,
         settings.getProperty("controller.listener.names").split(",")[0]);
-    kafka.Kafka.main(new String[] {args[0]});
+    return settings;
   }
 }

@@ -70,7 +70,7 @@ final class BrokerFaultsTest {
           config ->
               config
                   .withNodes(1, 2, 1)
-                  .withEmbedded(NodeRole.CONTROL_PLANE, NodeRole.SERVER, NodeRole.DISPATCHER)
+                  .withEmbedded(NodeRole.values())
                   .withThreeBrokers()
                   .withOtherPortsAdvertised());
 

@@ -106,7 +106,7 @@ final class LostMajorityTest {
       operator.awaitSuccess(client.backups().verify(backup, true));
     }
     operator.loseDisk("server-1");
-    operator.start("server-1");
+    operator.startEmbedded("server-1");
     Awaitility.await("the replicas are rebuilt from the store")
         .atMost(TIMEOUT)
         .ignoreExceptions()
@@ -142,7 +142,7 @@ final class LostMajorityTest {
 
     // The setting is still in the survivor's file.
     operator.kill(SURVIVOR);
-    operator.start(SURVIVOR);
+    operator.startEmbedded(SURVIVOR);
     assertEquals(List.of(FIRST, SECOND, SURVIVOR), members());
 
     operator.kill(SECOND);

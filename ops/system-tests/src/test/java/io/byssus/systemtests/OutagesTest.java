@@ -36,12 +36,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Kafka away, the whole control plane away, a server away for long. */
 @Tag("slow")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class) // Nodes are embedded after their last kill.
 final class OutagesTest {
   private static final int RECORDS = 40;
   private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -53,6 +57,7 @@ final class OutagesTest {
       new TestClusterExtension("outages", 4, config -> config.withNodes(3, 2, 1));
 
   @Test
+  @Order(1)
   void withoutKafkaWritesFailByNameReadsGoOnAndAllRecoversWithoutARestart() throws Exception {
     TestCluster cluster = EXTENSION.cluster();
     ClusterProcesses processes = cluster.processes();
@@ -98,7 +103,7 @@ final class OutagesTest {
         assertEquals("before" + i, namespace.get(record(i), session).orElseThrow().valueUtf8());
       }
 
-      processes.start("kafka");
+      processes.startEmbedded("kafka");
       Awaitility.await("a write is taken again")
           .atMost(LIMIT)
           .ignoreExceptionsMatching(
@@ -121,6 +126,7 @@ final class OutagesTest {
   }
 
   @Test
+  @Order(3)
   void withoutTheControlPlaneReadsAndWritesGoOnAndProcessesStartFromTheirMapOnDisk()
       throws Exception {
     TestCluster cluster = EXTENSION.cluster();
@@ -140,7 +146,7 @@ final class OutagesTest {
 
       for (String node : List.of("server-2", "dispatcher-1")) {
         processes.process(node).kill();
-        processes.start(node);
+        processes.startEmbedded(node);
         processes.awaitServing(node, LIMIT);
       }
       fill(namespace, "restarted");
@@ -150,9 +156,9 @@ final class OutagesTest {
       fill(namespace, "alone");
       assertHolds(namespace, "alone");
 
-      processes.start("server-1");
+      processes.startEmbedded("server-1");
       for (String member : members) {
-        processes.start(member);
+        processes.startEmbedded(member);
       }
       processes.awaitReady(LIMIT);
       Awaitility.await("every node is up again")
@@ -166,6 +172,7 @@ final class OutagesTest {
   }
 
   @Test
+  @Order(2)
   void aServerThatWasAwayForLongIsFoundWithinSeconds() throws Exception {
     TestCluster cluster = EXTENSION.cluster();
     ClusterProcesses processes = cluster.processes();

@@ -61,11 +61,7 @@ final class ReplayerLoginTest {
     TestCluster.with(
         "login",
         2,
-        config ->
-            config
-                .withNodes(1, 1, 1)
-                .withEmbedded(NodeRole.CONTROL_PLANE, NodeRole.SERVER, NodeRole.DISPATCHER)
-                .withThreeBrokers(),
+        config -> config.withNodes(1, 1, 1).withEmbedded(NodeRole.values()).withThreeBrokers(),
         cluster -> {
           try (Topics topics = new Topics(cluster.kafka());
               EmbeddedMariaDb database =

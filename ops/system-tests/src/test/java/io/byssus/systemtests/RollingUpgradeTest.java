@@ -122,7 +122,7 @@ final class RollingUpgradeTest {
     operator.awaitTrimmed();
     operator.awaitHealthyBackups();
     operator.loseDisk("server-1");
-    operator.start("server-1");
+    operator.startEmbedded("server-1");
     operator.awaitSettled();
   }
 

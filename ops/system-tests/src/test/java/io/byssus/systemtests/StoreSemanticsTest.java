@@ -67,7 +67,7 @@ final class StoreSemanticsTest {
           config ->
               config
                   .withNodes(1, 2, 2)
-                  .withEmbedded(NodeRole.KAFKA, NodeRole.CONTROL_PLANE)
+                  .withEmbeddedExcept("server-1", "dispatcher-1", "dispatcher-2")
                   .withSetting(NodeRole.CONTROL_PLANE, "namespace-grace", GRACE.toSeconds() + "s"));
 
   @Test
@@ -176,7 +176,7 @@ final class StoreSemanticsTest {
           }
         }
       }
-      processes.start("dispatcher-2");
+      processes.startEmbedded("dispatcher-2");
       processes.awaitServing("dispatcher-2", LIMIT);
       writes.forEach(CompletableFuture::join);
       ReadOptions session = ReadOptions.defaults().withConsistency(Consistency.SESSION);

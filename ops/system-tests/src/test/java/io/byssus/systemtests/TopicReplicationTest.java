@@ -121,8 +121,7 @@ final class TopicReplicationTest {
         config ->
             config
                 .withNodes(1, 1, 1)
-                .withEmbedded(
-                    NodeRole.CONTROL_PLANE, NodeRole.SERVER, NodeRole.DISPATCHER, NodeRole.REPLAYER)
+                .withEmbedded(NodeRole.values())
                 .withReplayers(1)
                 .withThreeBrokers()
                 .withSetting(NodeRole.KAFKA, "auto.create.topics.enable", true),
@@ -139,7 +138,7 @@ final class TopicReplicationTest {
           cluster
               .processes()
               .nodes(NodeRole.KAFKA)
-              .forEach(b -> cluster.processes().process(b).kill());
+              .forEach(b -> cluster.processes().stop(b, Duration.ofMinutes(1)));
           long start = System.nanoTime();
           String status = admin(cluster, "status").output();
           assertTrue(

@@ -10,9 +10,8 @@ import io.byssus.client.Key;
 import io.byssus.client.Namespace;
 import io.byssus.client.ReadOptions;
 import io.byssus.client.admin.ClusterSettings;
-import io.byssus.cluster.ClusterProcesses;
-import java.util.Map;
-import java.util.stream.Collectors;
+import io.byssus.cluster.NodeRole;
+import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -24,11 +23,15 @@ final class WrongInitTest {
 
   @Test
   void everyProcessFollowsWithoutBeingRestarted() throws Exception {
-    TestCluster.with("wrong-init", 4, config -> config.withNodes(1, 2, 1), this::correct);
+    TestCluster.with(
+        "wrong-init",
+        4,
+        config -> config.withNodes(1, 2, 1).withEmbedded(NodeRole.values()),
+        this::correct);
   }
 
-  private void correct(TestCluster cluster) {
-    Map<String, Long> before = pids(cluster.processes());
+  private void correct(TestCluster cluster) throws InterruptedException {
+
     try (ByssusClient client = cluster.client().build()) {
       String id = client.admin().describeCluster().id();
       ClusterSettings sameName = new ClusterSettings("test", 7, 2, 2, 1);
@@ -46,11 +49,7 @@ final class WrongInitTest {
       assertEquals(9, client.admin().listShards().size());
       assertThrows(AlreadyExistsException.class, () -> client.admin().replaceCluster(sameName));
     }
-    assertEquals(before, pids(cluster.processes()));
-  }
-
-  private static Map<String, Long> pids(ClusterProcesses processes) {
-    return processes.nodes().stream()
-        .collect(Collectors.toMap(node -> node, node -> processes.process(node).pid()));
+    // Nothing restarts a node that has ended.
+    cluster.processes().awaitReady(Duration.ofMinutes(1));
   }
 }

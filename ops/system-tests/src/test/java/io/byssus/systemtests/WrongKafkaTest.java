@@ -41,8 +41,11 @@ import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
@@ -50,6 +53,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * the servers hold nor, when the right Kafka is back, a single acknowledged write is missing.
  */
 @Tag("slow")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class) // Nodes are embedded after their last kill.
 final class WrongKafkaTest {
   private static final int SHARDS = 2;
   private static final int RECORDS = 50;
@@ -102,6 +106,7 @@ final class WrongKafkaTest {
   }
 
   @Test
+  @Order(3)
   void anEmptyKafkaIsRefusedWhenEverythingStarts() throws Exception {
     List<String> all = new ArrayList<>(processes.nodes());
     for (String node : all) {
@@ -123,8 +128,6 @@ final class WrongKafkaTest {
 
     for (String node : all) {
       assertTrue(processes.stop(node, LIMIT), node);
-      // The other tests kill every node except this one.
-      processes.setEmbedded(node, node.equals("control-plane-1"));
     }
     assertTrue(tables().containsAll(before), () -> before + " became " + uncheckedTables());
     putRightKafkaBack();
@@ -134,6 +137,7 @@ final class WrongKafkaTest {
   }
 
   @Test
+  @Order(2)
   void aTopicThatWasDeletedAndCreatedAnewIsRefusedWhileEverythingRuns() throws Exception {
     assertTrue(processes.process("kafka").stop(LIMIT));
     Directories.copy(data, right);
@@ -150,12 +154,13 @@ final class WrongKafkaTest {
 
     processes.process("kafka").kill();
     putRightKafkaBack();
-    processes.start("kafka");
-    restart();
+    processes.startEmbedded("kafka");
+    restart(/* embedded= */ true);
     assertAllIsThere();
   }
 
   @Test
+  @Order(1)
   void anotherClustersKafkaIsRefusedWhileEverythingRunsAndWritesGoOn() throws Exception {
     Path other = anotherClustersKafka();
     ConcurrentLinkedQueue<Integer> acknowledged = new ConcurrentLinkedQueue<>();
@@ -176,7 +181,7 @@ final class WrongKafkaTest {
       processes.process("kafka").kill();
       putRightKafkaBack();
       processes.start("kafka");
-      restart();
+      restart(/* embedded= */ false);
       int before = acknowledged.size();
       Awaitility.await("writes go on again")
           .atMost(LIMIT)
@@ -244,11 +249,12 @@ final class WrongKafkaTest {
   }
 
   /** What an operator does: who has seen another history than its own stays refused till then. */
-  private void restart() throws Exception {
+  private void restart(boolean embedded) throws Exception {
     processes.awaitServing("kafka", LIMIT);
     for (NodeRole role : List.of(NodeRole.SERVER, NodeRole.DISPATCHER)) {
       for (String node : processes.nodes(role)) {
         processes.process(node).kill();
+        processes.setEmbedded(node, embedded);
         processes.start(node);
       }
     }

@@ -8,10 +8,16 @@ import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
+import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
@@ -42,7 +48,13 @@ public final class AdmissionControl implements BeforeAllCallback {
   private static final Duration SAMPLE = Duration.ofMillis(500);
   private static final long QUEUE_BYTE = 0;
 
-  private static final AtomicReference<FileChannel> kept = new AtomicReference<>();
+  private static final AtomicReference<FileLock> kept = new AtomicReference<>();
+
+  /** Never closed, because that would release the slots of all classes of this JVM. */
+  private static final Map<Path, FileChannel> channels = new HashMap<>();
+
+  /** Queues the classes of this JVM, which a file lock cannot do. Guards {@link #channels}. */
+  private static final Lock queue = new ReentrantLock(true);
 
   /** Called by the service loader. */
   public AdmissionControl() {}
@@ -71,7 +83,7 @@ public final class AdmissionControl implements BeforeAllCallback {
         }
         return;
       }
-      // The store closes the channel after the class.
+      // The store releases the slot after the class.
       context
           .getStore(Namespace.create(AdmissionControl.class))
           .put("slot", admit(Path.of(file), processors, alone, new SmoothedLoad()));
@@ -79,48 +91,63 @@ public final class AdmissionControl implements BeforeAllCallback {
   }
 
   /** Waits for a slot, which is held until the result is closed. */
-  static FileChannel admit(Path file, int processors, boolean alone, LoadProbe load)
+  static FileLock admit(Path file, int processors, boolean alone, LoadProbe load)
       throws IOException, InterruptedException {
-    Files.createDirectories(file.getParent());
-    FileChannel slots = FileChannel.open(file, CREATE, WRITE);
+    queue.lockInterruptibly();
     try {
+      FileChannel slots = open(file);
       if (alone) {
-        // Lets other classes pass, because the machine would be half idle while it empties.
-        slots.lock(QUEUE_BYTE + 1, (long) processors * MAX_CLASSES_PER_PROCESSOR, false);
-        return slots;
+        // Lets other JVMs pass, because the machine would be half idle while it empties. JUnit
+        // runs no other class of this JVM meanwhile.
+        return slots.lock(QUEUE_BYTE + 1, (long) processors * MAX_CLASSES_PER_PROCESSOR, false);
       }
       try (FileLock turn = slots.lock(QUEUE_BYTE, 1, false)) {
-        boolean idle = false;
-        while (!tryAdmit(slots, processors, idle)) {
-          idle = load.measure() < MAX_CPU_LOAD;
+        Optional<FileLock> own = tryAdmit(slots, processors, false);
+        while (own.isEmpty()) {
+          own = tryAdmit(slots, processors, load.measure() < MAX_CPU_LOAD);
         }
+        return own.get();
       }
-      return slots;
-    } catch (IOException | InterruptedException | RuntimeException e) {
-      slots.close();
-      throw e;
+    } finally {
+      queue.unlock();
     }
   }
 
-  private static boolean tryAdmit(FileChannel slots, int processors, boolean idle)
+  private static FileChannel open(Path file) throws IOException {
+    if (!channels.containsKey(file)) {
+      Files.createDirectories(file.getParent());
+      channels.put(file, FileChannel.open(file, CREATE, WRITE));
+    }
+    return channels.get(file);
+  }
+
+  private static Optional<FileLock> tryAdmit(FileChannel slots, int processors, boolean idle)
       throws IOException {
-    FileLock own = null;
+    Optional<FileLock> own = Optional.empty();
     int running = 0;
     for (int slot = 1; slot <= processors * MAX_CLASSES_PER_PROCESSOR; slot++) {
-      FileLock free = slots.tryLock(slot, 1, false);
-      if (free == null) {
+      Optional<FileLock> free = tryLock(slots, slot);
+      if (free.isEmpty()) {
         running++;
-      } else if (own == null) {
+      } else if (own.isEmpty()) {
         own = free;
       } else {
-        free.release();
+        free.get().release();
       }
     }
-    if (own != null && running >= processors && !idle) {
-      own.release();
-      return false;
+    if (own.isPresent() && running >= processors && !idle) {
+      own.get().release();
+      return Optional.empty();
     }
-    return own != null;
+    return own;
+  }
+
+  private static Optional<FileLock> tryLock(FileChannel slots, int slot) throws IOException {
+    try {
+      return Optional.ofNullable(slots.tryLock(slot, 1, false));
+    } catch (OverlappingFileLockException heldInThisJvm) {
+      return Optional.empty();
+    }
   }
 
   /**

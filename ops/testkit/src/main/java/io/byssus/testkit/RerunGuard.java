@@ -2,12 +2,14 @@ package io.byssus.testkit;
 
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.DynamicTestInvocationContext;
 import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
 import org.junit.jupiter.api.extension.InvocationInterceptor;
 import org.opentest4j.TestAbortedException;
 
@@ -27,14 +29,15 @@ public final class RerunGuard
   // Static, because a rerun creates new extensions.
   private static final Map<String, Throwable> FINAL_FAILURES = new ConcurrentHashMap<>();
 
-  private long seedsBeforeClass;
+  private static final Namespace SEEDS = Namespace.create(RerunGuard.class);
 
   /** Called by the service loader. */
   public RerunGuard() {}
 
   @Override
   public void beforeAll(ExtensionContext context) {
-    seedsBeforeClass = Seed.drawn();
+    // Per class, because classes run concurrently. A nested class shares the flag.
+    context.getStore(SEEDS).computeIfAbsent("drawn", key -> Seed.trackDraws());
     refuseRerun(context);
   }
 
@@ -66,8 +69,9 @@ public final class RerunGuard
     afterEach(context);
   }
 
-  private void record(ExtensionContext context, Throwable failure) {
-    boolean randomised = Seed.drawn() != seedsBeforeClass;
+  private static void record(ExtensionContext context, Throwable failure) {
+    AtomicBoolean drawn = context.getStore(SEEDS).get("drawn", AtomicBoolean.class);
+    boolean randomised = drawn != null && drawn.get();
     if (!(failure instanceof TestAbortedException) && (randomised || hasAssertion(failure))) {
       FINAL_FAILURES.putIfAbsent(context.getUniqueId(), failure);
     }

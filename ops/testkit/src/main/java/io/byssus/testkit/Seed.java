@@ -1,6 +1,7 @@
 package io.byssus.testkit;
 
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
 
@@ -15,20 +16,24 @@ public record Seed(long value) {
   public static final String PROPERTY = "seed";
 
   private static final String ALGORITHM = "L64X128MixRandom";
-  private static final AtomicLong DRAWN = new AtomicLong();
+  private static final ThreadLocal<AtomicBoolean> DRAWN = new InheritableThreadLocal<>();
 
   /** The seed asked for, or else a new one; printed with what is needed to replay it. */
   public static Seed of(String test) {
     String given = System.getProperty(PROPERTY);
     var seed = new Seed(given == null ? System.nanoTime() & 0xFFFF_FFFFL : Long.parseLong(given));
     System.out.println(test + ": replay with -D" + PROPERTY + "=" + seed.value);
-    DRAWN.incrementAndGet();
+    Optional.ofNullable(DRAWN.get()).ifPresent(drawn -> drawn.set(true));
     return seed;
   }
 
-  /** Returns how many seeds the tests of this JVM have drawn with {@link #of}. */
-  static long drawn() {
-    return DRAWN.get();
+  /**
+   * Returns a flag that {@link #of} sets in this thread and in the threads that it starts later.
+   */
+  static AtomicBoolean trackDraws() {
+    var drawn = new AtomicBoolean();
+    DRAWN.set(drawn);
+    return drawn;
   }
 
   /** A generator that yields the same numbers for the same seed. Not thread-safe. */

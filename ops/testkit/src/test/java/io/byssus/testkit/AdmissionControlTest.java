@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
-import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,6 +33,15 @@ final class AdmissionControlTest {
   void aFurtherClassWaitsUntilTheMachineIsIdle() throws Exception {
     startOther(false);
     assertEquals(3, samplesUntilAdmitted(() -> samples.get() < 3 ? BUSY : IDLE));
+  }
+
+  @Test
+  void aClassOfTheSameJvmCountsAndKeepsItsSlotWhenAnotherEnds() throws Exception {
+    try (FileLock first = AdmissionControl.admit(directory.resolve("lock"), 1, false, () -> BUSY)) {
+      assertEquals(3, samplesUntilAdmitted(() -> samples.get() < 3 ? BUSY : IDLE));
+      assertEquals(4, samplesUntilAdmitted(() -> IDLE));
+    }
+    assertEquals(4, samplesUntilAdmitted(() -> BUSY));
   }
 
   @Test
@@ -91,7 +100,7 @@ final class AdmissionControlTest {
 
     public static void main(String[] arguments) throws Exception {
       boolean alone = Boolean.parseBoolean(arguments[1]);
-      try (FileChannel slot = AdmissionControl.admit(Path.of(arguments[0]), 1, alone, () -> IDLE)) {
+      try (FileLock slot = AdmissionControl.admit(Path.of(arguments[0]), 1, alone, () -> IDLE)) {
         System.out.println("admitted");
         System.in.readAllBytes();
       }

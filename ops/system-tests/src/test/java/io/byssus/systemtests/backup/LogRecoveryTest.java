@@ -157,7 +157,7 @@ final class LogRecoveryTest {
   private void anotherKafkaNeedsAConfirmation() throws Exception {
     writeToAllShards();
     operator.loseDisk("kafka");
-    operator.start("kafka");
+    operator.startEmbedded("kafka");
     String error =
         operator.awaitEnd(start(RecoveryPreference.NONE, false), OperationState.FAILED).error();
     assertTrue(error.contains("--log-is-gone"), error);

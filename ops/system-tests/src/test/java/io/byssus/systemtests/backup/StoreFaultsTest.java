@@ -96,7 +96,8 @@ final class StoreFaultsTest {
     // Only the store can rebuild the shards.
     operator.loseDisk("server-1");
     operator.loseDisk("server-2");
-    operator.start("server-1", "server-2");
+    operator.start("server-1");
+    operator.startEmbedded("server-2");
     assertIntactAndContinue();
   }
 
@@ -105,6 +106,7 @@ final class StoreFaultsTest {
     stopLastServer("server-2");
     Instant lastGoodUpload = Instant.now();
     useAnotherStore("server-2");
+    cluster.processes().setEmbedded("server-2", false);
     operator.start("server-2");
 
     var finding = operator.awaitFinding("snapshot-failed", "the upload of server server-2");
@@ -112,7 +114,7 @@ final class StoreFaultsTest {
     operator.assertLogKept(lastGoodUpload, Instant.now().plus(OBSERVATION));
     assertTrue(lastBackup().started().isBefore(lastGoodUpload));
 
-    operator.start("server-1");
+    operator.startEmbedded("server-1");
     operator.awaitTrimmed();
   }
 
@@ -154,7 +156,7 @@ final class StoreFaultsTest {
     // Without a running server, no new snapshot replaces the damaged ones.
     stopLastServer("server-1");
     flipAByteOfEveryDataFile(objects().resolve("shards").resolve("0"));
-    operator.start("server-2");
+    operator.startEmbedded("server-2");
 
     operator.awaitHalted(0, "server-2", "NEEDS_SNAPSHOT: .*\\.sst is damaged.*");
     assertTrue(operator.awaitFinding("object-damaged", ".sst is damaged").needsAction());
@@ -185,7 +187,7 @@ final class StoreFaultsTest {
    */
   private void stopLastServer(String node) throws Exception {
     readEverything(Consistency.LINEARIZABLE, record -> {});
-    assertTrue(cluster.processes().process(node).stop(ClusterOperator.TIMEOUT));
+    assertTrue(cluster.processes().stop(node, ClusterOperator.TIMEOUT));
   }
 
   private void readEverything(Consistency consistency, Consumer<StoredRecord> check) {

@@ -18,7 +18,7 @@ import org.awaitility.Awaitility;
 
 /** {@code byssus demo} in its own JVM, on the test class path instead of the launcher's build. */
 final class DemoProcess implements AutoCloseable {
-  private static final Duration TIMEOUT = Duration.ofMinutes(15);
+  static final Duration TIMEOUT = Duration.ofMinutes(15);
   private static final Duration STOP_TIMEOUT = Duration.ofMinutes(2);
   private static final int LOG_LINES = 400;
 
@@ -26,11 +26,16 @@ final class DemoProcess implements AutoCloseable {
   private final Path temporary;
 
   DemoProcess(Path folder, String demo) throws IOException {
+    this(folder, ByssusMain.class, "demo", demo);
+  }
+
+  /** Starts a main class that runs demos. */
+  DemoProcess(Path folder, Class<?> main, String... arguments) throws IOException {
     temporary = Files.createDirectory(folder.resolve("tmp"));
-    process = new ChildProcess("demo " + demo, folder.resolve("demo.log"));
+    process = new ChildProcess("demo", folder.resolve("demo.log"));
     List<String> command = TestJvm.command(1024);
-    command.addAll(
-        List.of("-Djava.io.tmpdir=" + temporary, ByssusMain.class.getName(), "demo", demo));
+    command.addAll(List.of("-Djava.io.tmpdir=" + temporary, main.getName()));
+    command.addAll(List.of(arguments));
     process.start(
         command,
         Map.of(
@@ -74,7 +79,7 @@ final class DemoProcess implements AutoCloseable {
     assertFilesAreRemoved();
   }
 
-  private void assertFilesAreRemoved() throws IOException {
+  void assertFilesAreRemoved() throws IOException {
     try (Stream<Path> files = Files.list(temporary)) {
       assertEquals(
           List.of(),
@@ -82,7 +87,7 @@ final class DemoProcess implements AutoCloseable {
     }
   }
 
-  private String output() {
+  String output() {
     return process.logTail(LOG_LINES);
   }
 

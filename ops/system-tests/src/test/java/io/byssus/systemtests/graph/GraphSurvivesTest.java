@@ -26,7 +26,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /**
  * A segment, a view, stored responses, Redis and a webhook's receiver equal an independent
  * computation, whatever is killed meanwhile. {@code -Dseed=N} replays the kills and the random
- * choices of changes. {@code PlannersDemoIT} is the short form.
+ * choices of changes. {@code demo planners} is the short form.
  */
 @Tag("faults")
 @ExtendWith(FaultSuite.class)

@@ -32,7 +32,7 @@ final class MovesUnderLoadTest {
         config ->
             config
                 .withNodes(3, 4, 2)
-                .withEmbedded(NodeRole.KAFKA, NodeRole.CONTROL_PLANE, NodeRole.DISPATCHER)
+                .withEmbeddedExcept("server-2")
                 .withSetting(NodeRole.CONTROL_PLANE, "replace-after", "10s"),
         cluster -> {
           cluster.createNamespace("moving");

@@ -85,7 +85,7 @@ final class PolicyOutageTest {
     processes.awaitServing(DISPATCHER, TIMEOUT);
     assertEnforced(cluster, kept, revoked);
 
-    processes.start(MEMBER);
+    processes.startEmbedded(MEMBER);
     processes.awaitServing(MEMBER, TIMEOUT);
     try (ByssusClient admin = cluster.client().build()) {
       assertEquals(1, admin.access().describe().tokens().size());

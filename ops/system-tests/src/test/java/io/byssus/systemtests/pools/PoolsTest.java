@@ -247,7 +247,7 @@ final class PoolsTest {
           await("the metric shows it").until(() -> pools.metric(LEADER, MISMATCHED) == 1);
           OperationDescription comparison = client.pools().compare(shard);
           operator.kill(LEADER);
-          operator.start(LEADER);
+          operator.startEmbedded(LEADER);
           assertEquals(1, operator.awaitSuccess(comparison).progress().problems());
           pools.admin("compare --shard " + shard, 8, "[server-1] and [server-2]", "no majority");
           pools.admin("status", 1, "no majority");

@@ -142,7 +142,7 @@ final class InheritedSignals {
     client.signals().forget(List.of("user-1"));
     events.values().removeIf(event -> event.user().equals("user-1"));
     byssus.apply(0, "admin rebuild-definitions --no-wait");
-    cluster.processes().start(REPLAYER);
+    cluster.processes().startEmbedded(REPLAYER);
     awaitResults(288);
 
     byssus.apply(0, "signals forget user-2");

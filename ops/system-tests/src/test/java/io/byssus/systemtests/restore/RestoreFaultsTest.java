@@ -176,8 +176,7 @@ final class RestoreFaultsTest {
   }
 
   private void restart(String node) throws Exception {
-    cluster.processes().setEmbedded(node, true);
-    cluster.processes().start(node);
+    cluster.processes().startEmbedded(node);
     cluster.processes().awaitServing(node, TIMEOUT);
   }
 

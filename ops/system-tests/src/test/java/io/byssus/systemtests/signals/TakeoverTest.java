@@ -69,12 +69,7 @@ final class TakeoverTest {
     TestCluster.with(
         "takeover",
         4,
-        config ->
-            config
-                .withNodes(1, 1, 1)
-                .withEmbedded(
-                    NodeRole.KAFKA, NodeRole.CONTROL_PLANE, NodeRole.SERVER, NodeRole.DISPATCHER)
-                .withReplayers(2),
+        config -> config.withNodes(1, 1, 1).withEmbeddedExcept("replayer-1").withReplayers(2),
         cluster -> {
           try (ByssusClient client = cluster.client().build();
               Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.kafka()))) {

@@ -103,13 +103,7 @@ final class SourcesJoinTest {
     TestCluster.with(
         "sources-join",
         2,
-        config ->
-            config
-                .withNodes(1, 1, 1)
-                .withEmbedded(
-                    NodeRole.KAFKA, NodeRole.CONTROL_PLANE, NodeRole.SERVER, NodeRole.DISPATCHER)
-                .withReplayers(1)
-                .withProperty(NodeRole.REPLAYER, "aws.disableEc2Metadata", "true"),
+        config -> config.withNodes(1, 1, 1).withEmbedded(NodeRole.values()).withReplayers(1),
         this::run);
   }
 
