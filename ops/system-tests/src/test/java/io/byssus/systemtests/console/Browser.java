@@ -27,8 +27,8 @@ import org.openqa.selenium.logging.LogType;
 import org.openqa.selenium.remote.RemoteWebDriver;
 
 /**
- * Operates the console as a user does. Register it in a static field; all classes share one
- * Chromium, and a class is skipped if Chromium is not installed.
+ * Operates the console as a user does. Register it in a static field; each class has its own
+ * Chromium, and is skipped if Chromium is not installed.
  *
  * <p>A test fails if the browser logs an error or a warning. That includes uncaught exceptions,
  * violations of the content security policy, and failed requests that the test has not {@linkplain
@@ -57,7 +57,6 @@ public final class Browser implements BeforeAllCallback, AfterEachCallback {
   public void beforeAll(ExtensionContext context) {
     driver =
         context
-            .getRoot()
             .getStore(Namespace.create(Browser.class))
             .computeIfAbsent(Chromium.class, absent -> Chromium.start(), Chromium.class)
             .driver();
