@@ -240,6 +240,7 @@ final class PoolsTest {
                 .withSetting(NodeRole.SERVER, "pool", "blue")
                 .withSetting(NodeRole.CONTROL_PLANE, "compare-every", "5s"),
         () -> {
+          operator.awaitSettled();
           pools.admin("compare", 0, ALL_EQUAL);
           pools.stop("server-2");
           int shard = pools.plant("server-2");
