@@ -2,6 +2,7 @@ package io.byssus.changes.binlog;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
+import com.google.common.collect.Iterables;
 import io.byssus.changes.columns.Connector;
 import io.byssus.changes.columns.Options;
 import io.byssus.changes.database.DatabaseException;
@@ -31,6 +32,12 @@ import java.util.stream.Stream;
 final class ServerTextReader implements TableReader {
   /** Rows may be large. */
   private static final int FETCHED_ROWS = 16;
+
+  /**
+   * The server compares each row that it reads with every key of the statement, so the cost of a
+   * statement grows with the square of their number.
+   */
+  private static final int KEYS_PER_STATEMENT = 100;
 
   /** No such database, or no such table. */
   private static final Set<Integer> NOT_FOUND = Set.of(1049, 1146);
@@ -134,13 +141,23 @@ final class ServerTextReader implements TableReader {
   @Override
   public void withKeys(Collection<List<String>> keys, BiConsumer<List<String>, byte[]> rows)
       throws DatabaseException {
-    read(KeyCondition.of(keyParts, keys), columns, rows);
+    lookUp(keys, columns, rows);
   }
 
   @Override
   public void keys(Collection<List<String>> keys, Consumer<List<String>> present)
       throws DatabaseException {
-    read(KeyCondition.of(keyParts, keys), List.of(), (found, row) -> present.accept(found));
+    lookUp(keys, List.of(), (found, row) -> present.accept(found));
+  }
+
+  private void lookUp(
+      Collection<List<String>> keys,
+      List<ServerTextColumn> fields,
+      BiConsumer<List<String>, byte[]> rows)
+      throws DatabaseException {
+    for (List<List<String>> some : Iterables.partition(keys, KEYS_PER_STATEMENT)) {
+      read(KeyCondition.of(keyParts, some), fields, rows);
+    }
   }
 
   private void read(

@@ -8,6 +8,7 @@ import io.byssus.mariadb.EmbeddedMariaDb;
 import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.RowKey;
 import io.byssus.tables.TableName;
+import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -15,6 +16,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -83,6 +86,37 @@ class TableRowsTest {
       }
     }
     assertEquals("", String.join("\n", problems));
+  }
+
+  @Test
+  void aPageOfKeysIsFoundWithoutScanningTheTable() throws Exception {
+    database.execute(
+        "CREATE DATABASE probed",
+        "CREATE TABLE probed.t(id INT PRIMARY KEY, v SMALLINT, KEY (v))",
+        "INSERT INTO probed.t SELECT seq, seq DIV 4 FROM probed.seq_1_to_4000",
+        "ANALYZE TABLE probed.t");
+    Set<RowKey> keys =
+        IntStream.rangeClosed(1, 999)
+            .mapToObj(i -> RowKey.of(List.of(String.valueOf(4 * i))))
+            .collect(Collectors.toSet());
+    try (TableRows rows = Capture.rows(Capture.spec(database.port(), "probed.t"))) {
+      assertTrue(rows.open(new TableName("probed", "t")));
+      long before = scannedIndexEntries();
+
+      assertEquals(keys, rows.present(keys));
+
+      long scanned = scannedIndexEntries() - before;
+      assertTrue(scanned < 4000, scanned + " index entries were scanned");
+    }
+  }
+
+  private long scannedIndexEntries() throws SQLException {
+    try (var connection = database.connect();
+        var statement = connection.createStatement();
+        var status = statement.executeQuery("SHOW GLOBAL STATUS LIKE 'Handler_read_next'")) {
+      assertTrue(status.next());
+      return status.getLong("Value");
+    }
   }
 
   private void create(String table, String type, List<String> keys) throws Exception {
