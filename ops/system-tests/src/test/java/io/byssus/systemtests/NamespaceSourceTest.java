@@ -29,10 +29,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** A change source of a namespace, run by the replayer of a cluster with security. */
 @Tag("slow")
 @Timeout(240)
+@ResourceLock("change source local.plans")
 final class NamespaceSourceTest {
   private static final int RECORDS = 2_500;
 

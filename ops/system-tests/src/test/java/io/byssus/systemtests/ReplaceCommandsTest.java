@@ -43,10 +43,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** {@code import --replace} and its rollback on a cluster with security, and the usual mistakes. */
 @Tag("slow")
 @Timeout(300)
+@ResourceLock("change source local.plans")
 final class ReplaceCommandsTest {
   private static final String HEADER = "id,value\n";
 

@@ -25,12 +25,14 @@ import org.awaitility.Awaitility;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
  * Every client of Kafka that a replayer has logs in with the one configuration, and needs no rights
  * but those that ops/deploy names.
  */
 @Tag("slow")
+@ResourceLock("change source test.shop")
 final class ReplayerLoginTest {
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final String USER = "replayer";

@@ -63,10 +63,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** The SDK and the command line against a cluster that enforces security. */
 @Tag("slow")
 @Timeout(600)
+@ResourceLock("change source local.shop")
 final class SecureClientsTest {
   private static final Key KEY = Key.of("a", "b");
   private static final ReadOptions LATEST =

@@ -37,9 +37,11 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** Each family works in mode {@code enforce} with the permissions that the manual lists. */
 @Tag("slow")
+@ResourceLock("change source local.shop")
 final class SecureFamiliesTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final Key KEY = Key.of("1");

@@ -28,9 +28,11 @@ import org.awaitility.Awaitility;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** A definition of every kind, on three brokers that create topics on first use with one copy. */
 @Tag("slow")
+@ResourceLock("change source test.shop")
 final class TopicReplicationTest {
   private static final Replication SAFE = new Replication(3, 2);
 

@@ -23,9 +23,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** The Cluster and Data areas follow kills, moves, backups, load and views without a reload. */
 @Tag("slow")
+@ResourceLock("change source test.orders")
 final class ClusterEventsTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
   private static final int REPLICAS = 16;

@@ -45,6 +45,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
  * Captures a namespace during random writes, task crashes, snapshots and gaps. After each round the
@@ -53,6 +54,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("slow")
 @Tag("random")
+@ResourceLock("change source of SteppedTask")
 final class NamespaceDifferentialTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final int STEPS = 12;

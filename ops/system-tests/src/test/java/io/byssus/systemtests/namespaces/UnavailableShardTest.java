@@ -17,9 +17,11 @@ import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** A task that starts while a shard is unavailable follows the other shards. */
 @Tag("slow")
+@ResourceLock("change source of SteppedTask")
 final class UnavailableShardTest {
   private static final int SHARDS = 2;
   private static final NamespaceOrigin ORIGIN = new NamespaceOrigin("records");

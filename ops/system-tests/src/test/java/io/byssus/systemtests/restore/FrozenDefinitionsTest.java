@@ -40,9 +40,11 @@ import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** Definitions are frozen by a log recovery and rebuilt, first with their topics, then without. */
 @Tag("slow")
+@ResourceLock("change source test.shop")
 final class FrozenDefinitionsTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final JsonMapper JSON = new JsonMapper();

@@ -25,12 +25,14 @@ import java.util.function.Predicate;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
  * Joins on unique, binary and collated keys, joins with results, and indexes, through real capture
  * and a real store.
  */
 @Tag("slow")
+@ResourceLock("change source test.shop")
 final class JoinKeysTest {
   private static final String DEFINITIONS =
       """

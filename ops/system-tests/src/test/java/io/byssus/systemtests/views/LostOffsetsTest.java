@@ -25,12 +25,14 @@ import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
  * Views and a sink continue where they stopped after Kafka has dropped their groups' offsets.
  * Deleting the groups stands in for a week without replayers.
  */
 @Tag("slow")
+@ResourceLock("change source test.shop")
 final class LostOffsetsTest {
   /** More than a page of references, so that a change of their customer goes through the pagers. */
   private static final int ORDERS = 2_500;

@@ -33,12 +33,14 @@ import java.util.random.RandomGenerator;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
  * One view joins a PostgreSQL table, a MariaDB table, a namespace and a DynamoDB table. The test
  * computes the documents from its own record of the writes.
  */
 @Tag("slow")
+@ResourceLock("change source test.orders")
 final class SourcesJoinTest {
   private static final int ORDERS = 120;
   private static final int CUSTOMERS = 25;
