@@ -240,8 +240,8 @@ final class PoolsTest {
                 .withSetting(NodeRole.SERVER, "pool", "blue")
                 .withSetting(NodeRole.CONTROL_PLANE, "compare-every", "5s"),
         () -> {
-          operator.awaitSettled();
-          pools.admin("compare", 0, ALL_EQUAL);
+          // The first comparison can begin while the replicas are still being built.
+          await("all shards are equal").untilAsserted(() -> pools.admin("compare", 0, ALL_EQUAL));
           pools.stop("server-2");
           int shard = pools.plant("server-2");
           operator.start("server-2");
