@@ -12,7 +12,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -31,8 +30,7 @@ public final class ResultSink implements AutoCloseable {
   ResultSink(
       String group,
       OffsetBackup backup,
-      ChangeTopics topics,
-      Predicate<TableName> tables,
+      SinkTopics topics,
       Function<Consumer<Duration>, SinkTarget> target,
       DeadLetterTopic deadLetters,
       ReplayerContext context) {
@@ -44,7 +42,6 @@ public final class ResultSink implements AutoCloseable {
             group,
             backup,
             topics,
-            tables,
             new BatchCarrier(this.target, this.deadLetters),
             Clock.systemUTC());
   }
@@ -80,8 +77,7 @@ public final class ResultSink implements AutoCloseable {
     return new ResultSink(
             group,
             backup,
-            topics,
-            namespaces::containsKey,
+            SinkTopics.of(topics, namespaces.keySet()),
             target,
             new DeadLetterTopic(context, deadLetters, () -> {}),
             context)
@@ -100,15 +96,14 @@ public final class ResultSink implements AutoCloseable {
       String group,
       OffsetBackup backup,
       ChangeTopics topics,
-      Predicate<TableName> tables,
+      Set<TableName> tables,
       SinkTarget target,
       String deadLetters,
       ReplayerContext context) {
     return new ResultSink(
             group,
             backup,
-            topics,
-            tables,
+            SinkTopics.of(topics, tables),
             measured -> target,
             new DeadLetterTopic(context, deadLetters, () -> {}),
             context)

@@ -19,7 +19,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
@@ -61,6 +60,7 @@ final class SinkLoop implements AutoCloseable {
 
   private static final long LOOK_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final long READY_LOOK_NANOS = TimeUnit.SECONDS.toNanos(3);
+  private static final int IDLE_POLL_MILLIS = 500;
   private static final int LONGEST_POLL_MILLIS = 200;
   private static final int LONGEST_WORKING_POLL_MILLIS = 20;
 
@@ -69,7 +69,7 @@ final class SinkLoop implements AutoCloseable {
   private final OffsetBackup backup;
   private final GroupMember member;
   private final ChangeTopics topics;
-  private final Predicate<TableName> wanted;
+  private final SinkTopics wanted;
   private final BatchCarrier carrier;
   private final MissedDeletions missed;
   private final ServiceLoop loop;
@@ -87,18 +87,12 @@ final class SinkLoop implements AutoCloseable {
   private long lookAt = System.nanoTime();
   private int workingPollMillis = 1;
 
-  /**
-   * A loop that is to be started.
-   *
-   * @param topics of the generation that is read
-   * @param wanted the tables that are carried
-   */
+  /** A loop that is to be started. */
   SinkLoop(
       KafkaClients kafka,
       String group,
       OffsetBackup backup,
-      ChangeTopics topics,
-      Predicate<TableName> wanted,
+      SinkTopics wanted,
       BatchCarrier carrier,
       Clock clock) {
     this.kafka = kafka;
@@ -106,7 +100,7 @@ final class SinkLoop implements AutoCloseable {
     this.backup = backup;
     // Partitions that stay where they are go on while others move.
     this.member = new GroupMember(kafka, group, group, CooperativeStickyAssignor.class);
-    this.topics = topics;
+    this.topics = wanted.names();
     this.wanted = wanted;
     this.carrier = carrier;
     this.missed = new MissedDeletions(kafka, topics, clock);
@@ -182,9 +176,12 @@ final class SinkLoop implements AutoCloseable {
     if (partitions.values().stream().noneMatch(SinkPartition::isWorking)) {
       workingPollMillis = 1;
 
-      boolean due = partitions.values().stream().anyMatch(one -> one.toCommit().isPresent());
-      return Math.min(
-          LONGEST_POLL_MILLIS, due ? commits.pollMillis(System.nanoTime()) : Long.MAX_VALUE);
+      if (partitions.values().stream().anyMatch(one -> one.toCommit().isPresent())) {
+        return Math.min(LONGEST_POLL_MILLIS, commits.pollMillis(System.nanoTime()));
+      }
+      // Records end a poll early, but an assignment or the time for a retry does not.
+      boolean waiting = partitions.isEmpty() || !consumer.paused().isEmpty();
+      return waiting ? LONGEST_POLL_MILLIS : IDLE_POLL_MILLIS;
     }
     int now = workingPollMillis;
     workingPollMillis = Math.min(2 * now, LONGEST_WORKING_POLL_MILLIS);
@@ -350,17 +347,9 @@ final class SinkLoop implements AutoCloseable {
 
   /** Finds the tables' topics, and subscribes to those that are new. */
   private Set<TopicPartition> findSources() {
-    Set<TopicPartition> sources = new HashSet<>();
+    Set<TopicPartition> sources = wanted.partitions(consumer);
     Set<String> found = new HashSet<>(consumer.subscription());
-    consumer
-        .listTopics(KAFKA_LIMIT)
-        .forEach(
-            (topic, partitionsOf) -> {
-              if (topics.table(topic).filter(wanted).isPresent()) {
-                found.add(topic);
-                partitionsOf.forEach(p -> sources.add(new TopicPartition(topic, p.partition())));
-              }
-            });
+    sources.forEach(source -> found.add(source.topic()));
     if (!found.equals(consumer.subscription())) {
       consumer.subscribe(found, new Rebalances());
     }

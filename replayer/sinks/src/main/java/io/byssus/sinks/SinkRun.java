@@ -73,8 +73,9 @@ public final class SinkRun implements GenerationRun {
         new ResultSink(
             names.group(),
             backup,
-            input.topics(),
-            this::carries,
+            spec.derived()
+                .map(table -> SinkTopics.of(input.topics(), Set.of(table.table())))
+                .orElseGet(() -> SinkTopics.matching(input.topics(), this::carries)),
             measured -> target,
             deadLetters,
             context);

@@ -378,8 +378,7 @@ class SinkLoopTest {
             clients,
             names.group(),
             new OffsetBackup(clients, "test", names.group()),
-            topics,
-            table -> true,
+            SinkTopics.matching(topics, table -> true),
             new BatchCarrier(mirror, buried),
             current.withZone(ZoneOffset.UTC));
     loop.start();

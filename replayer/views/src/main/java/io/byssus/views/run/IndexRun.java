@@ -12,6 +12,7 @@ import io.byssus.views.pipeline.RowIndexer;
 import io.byssus.views.spec.ViewIndex;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.function.BooleanSupplier;
 
@@ -43,7 +44,7 @@ final class IndexRun implements AutoCloseable {
             names.indexGroup(),
             new OffsetBackup(context.kafka(), context.clusterName(), names.application()),
             names.topics(),
-            names.documents()::equals,
+            Set.of(names.documents()),
             new IndexTarget(plan, indexer),
             names.deadLetters(),
             context);

@@ -30,6 +30,7 @@ import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
@@ -108,7 +109,7 @@ final class ViewTasks implements AutoCloseable {
                 names.pagers(),
                 backup,
                 names.topics(),
-                names.pages()::equals,
+                Set.of(names.pages()),
                 pages,
                 names.deadLetters(),
                 context));
@@ -137,7 +138,7 @@ final class ViewTasks implements AutoCloseable {
                   source.indexers(),
                   backup,
                   source.indexedTopics(),
-                  source.tables()::contains,
+                  source.tables(),
                   new RowTarget(
                       inputs.numbers(source),
                       source.isDerived(),

@@ -1,0 +1,64 @@
+package io.byssus.sinks;
+
+import io.byssus.tables.ChangeTopics;
+import io.byssus.tables.TableName;
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.consumer.Consumer;
+import org.apache.kafka.common.PartitionInfo;
+import org.apache.kafka.common.TopicPartition;
+
+/** The topics of a generation that a sink reads. They may be created while the sink runs. */
+final class SinkTopics {
+  private final ChangeTopics names;
+  private final Predicate<TableName> selected;
+
+  /** Empty if the tables are not known in advance. */
+  private final List<String> expected;
+
+  private SinkTopics(ChangeTopics names, Predicate<TableName> selected, List<String> expected) {
+    this.names = names;
+    this.selected = selected;
+    this.expected = expected;
+  }
+
+  /** Selects a fixed set of tables. */
+  static SinkTopics of(ChangeTopics names, Set<TableName> tables) {
+    return new SinkTopics(names, tables::contains, tables.stream().map(names::topic).toList());
+  }
+
+  /** Selects all present and future tables that match. */
+  static SinkTopics matching(ChangeTopics names, Predicate<TableName> selected) {
+    return new SinkTopics(names, selected, List.of());
+  }
+
+  ChangeTopics names() {
+    return names;
+  }
+
+  /**
+   * Returns the partitions that exist. A list of all topics grows with the whole Kafka cluster, so
+   * it is requested only while another selected topic can appear.
+   */
+  Set<TopicPartition> partitions(Consumer<?, ?> consumer) {
+    boolean allFound = !expected.isEmpty() && consumer.subscription().containsAll(expected);
+    return (allFound ? cached(consumer) : listed(consumer))
+        .flatMap(Collection::stream)
+        .map(partition -> new TopicPartition(partition.topic(), partition.partition()))
+        .collect(Collectors.toSet());
+  }
+
+  private Stream<List<PartitionInfo>> cached(Consumer<?, ?> consumer) {
+    return expected.stream().map(topic -> consumer.partitionsFor(topic, SinkLoop.KAFKA_LIMIT));
+  }
+
+  private Stream<List<PartitionInfo>> listed(Consumer<?, ?> consumer) {
+    return consumer.listTopics(SinkLoop.KAFKA_LIMIT).entrySet().stream()
+        .filter(topic -> names.table(topic.getKey()).filter(selected).isPresent())
+        .map(topic -> topic.getValue());
+  }
+}
