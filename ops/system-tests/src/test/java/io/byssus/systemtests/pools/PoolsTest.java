@@ -240,8 +240,11 @@ final class PoolsTest {
                 .withSetting(NodeRole.SERVER, "pool", "blue")
                 .withSetting(NodeRole.CONTROL_PLANE, "compare-every", "5s"),
         () -> {
-          // The first comparison can begin while the replicas are still being built.
-          await("all shards are equal").untilAsserted(() -> pools.admin("compare", 0, ALL_EQUAL));
+          operator.awaitSettled();
+          // A request joins the running comparison, which may have begun before the replicas were
+          // built.
+          client.operations().await(client.pools().compare().id(), step -> {});
+          pools.admin("compare", 0, ALL_EQUAL);
           pools.stop("server-2");
           int shard = pools.plant("server-2");
           operator.start("server-2");
