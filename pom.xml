@@ -153,9 +153,6 @@
     <test.surefire>!integration &amp; !slow &amp; !faults</test.surefire>
     <test.class-data>record</test.class-data>
     <test.jvm.tier/>
-    <test.forks>1</test.forks>
-    <!-- A module with many slow classes raises this. -->
-    <test.slow.forks>1</test.slow.forks>
     <test.sockets>forbidden</test.sockets>
     <test.deferred>false</test.deferred>
     <skipITs>${test.deferred}</skipITs>
@@ -863,7 +860,6 @@
             </includes>
             <groups>(${test.selected}) &amp; !(${test.surefire})</groups>
             <skipITs>${skipITs}</skipITs>
-            <forkCount>${test.forks}</forkCount>
             <trimStackTrace>false</trimStackTrace>
             <environmentVariables>
               <BYSSUS_CONFIG>${project.build.directory}/contexts</BYSSUS_CONFIG>
@@ -1106,7 +1102,6 @@
         <test.selected>slow &amp; !faults</test.selected>
         <test.class-data>use</test.class-data>
         <test.jvm.tier>-Djunit.jupiter.extensions.autodetection.enabled=true "-Dtest.admission=${maven.multiModuleProjectDirectory}/target/admission.lock"</test.jvm.tier>
-        <test.forks>${test.slow.forks}</test.forks>
         <!-- Keeps the longest classes away from the end in every clone. It overrides @Order, which the default tier needs. -->
         <failsafe.runOrder>alphabetical</failsafe.runOrder>
         <!-- Skips Surefire, which would start a JVM per module and find no test. -->

@@ -16,7 +16,6 @@
   <name>replayer/changes (integration tests)</name>
 
   <properties>
-    <test.slow.forks>2</test.slow.forks>
     <!-- The classes share a broker and databases; see AdmissionControl in ops/testkit. -->
     <test.jvm.module>-Dtest.admission.keep=true</test.jvm.module>
   </properties>

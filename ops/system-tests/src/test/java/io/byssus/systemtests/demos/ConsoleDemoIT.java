@@ -15,8 +15,10 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 @Tag("slow")
+@Isolated("its load runs until its start ends, so sharing the processors doubles its cost")
 final class ConsoleDemoIT {
   @Test
   void itServesTheConsoleUntilItIsStopped(@TempDir Path folder) throws Exception {

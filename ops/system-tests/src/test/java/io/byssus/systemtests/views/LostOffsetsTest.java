@@ -25,14 +25,12 @@ import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
  * Views and a sink continue where they stopped after Kafka has dropped their groups' offsets.
  * Deleting the groups stands in for a week without replayers.
  */
 @Tag("slow")
-@ResourceLock("change source test.shop")
 final class LostOffsetsTest {
   /** More than a page of references, so that a change of their customer goes through the pagers. */
   private static final int ORDERS = 2_500;
@@ -47,7 +45,7 @@ final class LostOffsetsTest {
       apiVersion: byssus/v1
       kind: Sink
       metadata: {name: mirror}
-      spec: {from: shop, tables: [shop.account], namespaces: {}}
+      spec: {from: lost-offsets, tables: [shop.account], namespaces: {}}
       """;
 
   @Test
@@ -67,7 +65,7 @@ final class LostOffsetsTest {
         ByssusClient client = cluster.client().build();
         Topics topics = new KafkaClients(cluster.kafka()).topics("test")) {
       execute(database, "UPDATE shop.orders SET customer_id = 1 WHERE id > 100");
-      client.definitions().apply(database.definitions(2) + SINK);
+      client.definitions().apply(database.definitions("lost-offsets", 2) + SINK);
       awaitEqual(client, database);
       execute(
           database,

@@ -160,6 +160,11 @@ public final class Orders implements AutoCloseable {
             "{name: balances, orderBy: {balance: number}}");
   }
 
+  /** All definitions, with another name for the change source. */
+  String definitions(String source, int partitions) {
+    return definitions(partitions).replaceAll("(name|from): shop", "$1: " + source);
+  }
+
   /** The definitions of the change source {@code shop} and the view {@code orders}. */
   public String sourceAndOrdersView(int partitions) {
     return SOURCE_AND_ORDERS_VIEW.formatted(port, EmbeddedMariaDb.CAPTURE_USER, partitions);
