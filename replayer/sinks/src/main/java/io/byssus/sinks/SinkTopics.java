@@ -17,23 +17,22 @@ final class SinkTopics {
   private final ChangeTopics names;
   private final Predicate<TableName> selected;
 
-  /** Empty if the tables are not known in advance. */
-  private final List<String> expected;
+  private final int maxTopics;
 
-  private SinkTopics(ChangeTopics names, Predicate<TableName> selected, List<String> expected) {
+  private SinkTopics(ChangeTopics names, Predicate<TableName> selected, int maxTopics) {
     this.names = names;
     this.selected = selected;
-    this.expected = expected;
+    this.maxTopics = maxTopics;
   }
 
   /** Selects a fixed set of tables. */
   static SinkTopics of(ChangeTopics names, Set<TableName> tables) {
-    return new SinkTopics(names, tables::contains, tables.stream().map(names::topic).toList());
+    return new SinkTopics(names, tables::contains, tables.size());
   }
 
   /** Selects all present and future tables that match. */
   static SinkTopics matching(ChangeTopics names, Predicate<TableName> selected) {
-    return new SinkTopics(names, selected, List.of());
+    return new SinkTopics(names, selected, Integer.MAX_VALUE);
   }
 
   ChangeTopics names() {
@@ -43,17 +42,20 @@ final class SinkTopics {
   /**
    * Returns the partitions that exist. A list of all topics grows with the whole Kafka cluster, so
    * it is requested only while another selected topic can appear.
+   *
+   * @param consumer subscribed to the topics that earlier calls found
    */
   Set<TopicPartition> partitions(Consumer<?, ?> consumer) {
-    boolean allFound = !expected.isEmpty() && consumer.subscription().containsAll(expected);
+    boolean allFound = consumer.subscription().size() == maxTopics;
     return (allFound ? cached(consumer) : listed(consumer))
         .flatMap(Collection::stream)
         .map(partition -> new TopicPartition(partition.topic(), partition.partition()))
         .collect(Collectors.toSet());
   }
 
-  private Stream<List<PartitionInfo>> cached(Consumer<?, ?> consumer) {
-    return expected.stream().map(topic -> consumer.partitionsFor(topic, SinkLoop.KAFKA_LIMIT));
+  private static Stream<List<PartitionInfo>> cached(Consumer<?, ?> consumer) {
+    return consumer.subscription().stream()
+        .map(topic -> consumer.partitionsFor(topic, SinkLoop.KAFKA_LIMIT));
   }
 
   private Stream<List<PartitionInfo>> listed(Consumer<?, ?> consumer) {
