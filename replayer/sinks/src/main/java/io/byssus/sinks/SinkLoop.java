@@ -5,7 +5,6 @@ import io.byssus.replayer.OffsetBackup;
 import io.byssus.runtime.ServiceLoop;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.sinks.tracking.MissedDeletions;
-import io.byssus.tables.ChangeTopics;
 import io.byssus.tables.TableName;
 import java.time.Clock;
 import java.time.Duration;
@@ -61,14 +60,13 @@ final class SinkLoop implements AutoCloseable {
   private static final long LOOK_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final long READY_LOOK_NANOS = TimeUnit.SECONDS.toNanos(3);
   private static final int IDLE_POLL_MILLIS = 500;
-  private static final int LONGEST_POLL_MILLIS = 200;
+  private static final int WAITING_POLL_MILLIS = 200;
   private static final int LONGEST_WORKING_POLL_MILLIS = 20;
 
   private final KafkaClients kafka;
   private final String group;
   private final OffsetBackup backup;
   private final GroupMember member;
-  private final ChangeTopics topics;
   private final SinkTopics wanted;
   private final BatchCarrier carrier;
   private final MissedDeletions missed;
@@ -100,10 +98,9 @@ final class SinkLoop implements AutoCloseable {
     this.backup = backup;
     // Partitions that stay where they are go on while others move.
     this.member = new GroupMember(kafka, group, group, CooperativeStickyAssignor.class);
-    this.topics = wanted.names();
     this.wanted = wanted;
     this.carrier = carrier;
-    this.missed = new MissedDeletions(kafka, topics, clock);
+    this.missed = new MissedDeletions(kafka, wanted.names(), clock);
     this.loop =
         ServiceLoop.named("sink-" + group)
             .backoff(Duration.ofMillis(500), Duration.ofSeconds(30))
@@ -177,11 +174,11 @@ final class SinkLoop implements AutoCloseable {
       workingPollMillis = 1;
 
       if (partitions.values().stream().anyMatch(one -> one.toCommit().isPresent())) {
-        return Math.min(LONGEST_POLL_MILLIS, commits.pollMillis(System.nanoTime()));
+        return Math.min(WAITING_POLL_MILLIS, commits.pollMillis(System.nanoTime()));
       }
       // Records end a poll early, but an assignment or the time for a retry does not.
       boolean waiting = partitions.isEmpty() || !consumer.paused().isEmpty();
-      return waiting ? LONGEST_POLL_MILLIS : IDLE_POLL_MILLIS;
+      return waiting ? WAITING_POLL_MILLIS : IDLE_POLL_MILLIS;
     }
     int now = workingPollMillis;
     workingPollMillis = Math.min(2 * now, LONGEST_WORKING_POLL_MILLIS);
@@ -195,7 +192,8 @@ final class SinkLoop implements AutoCloseable {
     }
     Map<TopicPartition, OffsetAndMetadata> committed = consumer.committed(assigned, KAFKA_LIMIT);
     for (TopicPartition source : assigned) {
-      topics
+      wanted
+          .names()
           .table(source.topic())
           .map(table -> partition(source, table, committed.get(source)))
           .ifPresent(
@@ -335,7 +333,7 @@ final class SinkLoop implements AutoCloseable {
     offsets.look(sources, consumer, KAFKA_LIMIT);
     Set<TableName> complete =
         offsets.arrived().stream()
-            .flatMap(topic -> topics.table(topic).stream())
+            .flatMap(topic -> wanted.names().table(topic).stream())
             .collect(Collectors.toSet());
     // A source makes the topics of all tables before it ends the first snapshot.
     boolean ready =
