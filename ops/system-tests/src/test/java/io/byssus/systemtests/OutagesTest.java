@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import io.byssus.client.Acknowledgement;
 import io.byssus.client.ByssusClient;
+import io.byssus.client.ByssusClientException;
 import io.byssus.client.Consistency;
 import io.byssus.client.DeadlineExceededException;
 import io.byssus.client.IndeterminateException;
@@ -34,6 +35,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.MethodOrderer;
@@ -88,15 +90,7 @@ final class OutagesTest {
 
       processes.process("kafka").kill();
       assertFails(ErrorCode.LOG_UNAVAILABLE, () -> raw.put(atTheDoor, RawClient.PATIENT));
-      NotWrittenException refused =
-          assertThrows(
-              NotWrittenException.class,
-              () ->
-                  namespace.put(
-                      Key.of("unsure", "3"),
-                      "no".getBytes(),
-                      WriteOptions.defaults().withDeadline(Duration.ofSeconds(2))));
-      assertEquals(ErrorCode.LOG_UNAVAILABLE, refused.code());
+      Key refused = awaitRefusedWrite(namespace);
       assertHolds(namespace, "before");
       for (int i = 0; i < RECORDS; i++) {
         ReadOptions session = ReadOptions.defaults().withConsistency(Consistency.SESSION);
@@ -118,7 +112,7 @@ final class OutagesTest {
       assertHolds(namespace, "after");
       assertEquals("perhaps", namespace.get(Key.of("unsure")).orElseThrow().valueUtf8());
       assertTrue(namespace.get(Key.of("unsure", "2")).isEmpty());
-      assertTrue(namespace.get(Key.of("unsure", "3")).isEmpty());
+      assertTrue(namespace.get(refused).isEmpty());
       assertTrue(Replicas.assertEqual(cluster) > RECORDS);
       pids.remove("kafka");
       pids.forEach((node, pid) -> assertEquals(pid, processes.process(node).pid(), node));
@@ -198,6 +192,22 @@ final class OutagesTest {
       processes.start("server-2");
       processes.awaitServing("server-2", LIMIT);
     }
+  }
+
+  /** A write is indeterminate if an attempt is in flight at its deadline, so each has a new key. */
+  private static Key awaitRefusedWrite(Namespace namespace) {
+    AtomicInteger sortKey = new AtomicInteger(2);
+    Awaitility.await("the SDK reports that the log is unavailable")
+        .atMost(LIMIT)
+        .pollDelay(Duration.ZERO)
+        .until(() -> refuses(namespace, Key.of("unsure", "" + sortKey.incrementAndGet())));
+    return Key.of("unsure", "" + sortKey.get());
+  }
+
+  private static boolean refuses(Namespace namespace, Key key) {
+    WriteOptions soon = WriteOptions.defaults().withDeadline(Duration.ofSeconds(2));
+    var failure = assertThrows(ByssusClientException.class, () -> namespace.put(key, "no", soon));
+    return failure instanceof NotWrittenException && failure.code() == ErrorCode.LOG_UNAVAILABLE;
   }
 
   private static void awaitCaughtUp(String server, int shards) {

@@ -82,10 +82,11 @@ final class ReplayerLoginTest {
                   .definitions()
                   .apply(DEFINITIONS.formatted(database.port(), EmbeddedMariaDb.CAPTURE_USER));
               await(() -> assertEquals("{\"id\":1,\"note\":\"a\"}", read(client, "1")));
+              // Before the update, which could supersede the large row in the sink's batch.
+              await(() -> assertTrue(ours(topics).toString().contains("dead-letters")));
               database.execute("UPDATE shop.orders SET note = 'b'");
               await(() -> assertEquals("{\"id\":2,\"note\":\"b\"}", read(client, "2")));
               client.changes("shop").takeSnapshot("shop.orders");
-              assertTrue(ours(topics).stream().anyMatch(name -> name.endsWith("dead-letters")));
 
               client.definitions().delete("Sink", "mirror");
               client.definitions().delete("ChangeSource", "shop");

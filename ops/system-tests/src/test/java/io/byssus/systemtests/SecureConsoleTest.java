@@ -75,8 +75,10 @@ final class SecureConsoleTest {
             .granting(AccessLevel.READ, "namespace/shop-orders")
             .granting(AccessLevel.DESCRIBE, "namespace/shop-*");
     secure.admin().access().applyRoles(role);
+    String token = secure.admin().access().createToken("analyst").text();
+    secure.awaitEnforced();
     open("");
-    BROWSER.type("token", secure.admin().access().createToken("analyst").text(), Keys.ENTER);
+    BROWSER.type("token", token, Keys.ENTER);
     BROWSER.await(
         () -> assertEquals(List.of("shop-orders", "shop-prices"), BROWSER.texts("tbody a")));
     BROWSER.click("shop-prices");

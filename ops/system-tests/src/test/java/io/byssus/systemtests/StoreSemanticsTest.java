@@ -71,9 +71,9 @@ final class StoreSemanticsTest {
                   .withSetting(NodeRole.CONTROL_PLANE, "namespace-grace", GRACE.toSeconds() + "s"));
 
   @Test
-  @Tag("slow")
-  void aNamespaceIsChangedDeletedTakenBackAndDroppedForGoodWithAllItHeld() {
-    TestCluster cluster = OWN.cluster();
+  void aNamespaceIsChangedDeletedAndUndeleted() {
+    // The other cluster's grace period can end before a busy machine undeletes the namespace.
+    TestCluster cluster = SHARED.cluster();
     try (ByssusClient client = cluster.client().build()) {
       NamespaceDescription created = client.admin().createNamespace(NamespaceSettings.of("life"));
       Namespace namespace = client.namespace("life");
@@ -92,10 +92,22 @@ final class StoreSemanticsTest {
       Awaitility.await("it is back")
           .atMost(LIMIT)
           .until(() -> value(namespace, Key.of("p7")).equals(Optional.of("kept")));
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void aDeletedNamespaceIsDroppedWithAllItsRecords() {
+    TestCluster cluster = OWN.cluster();
+    try (ByssusClient client = cluster.client().build()) {
+      NamespaceDescription created = client.admin().createNamespace(NamespaceSettings.of("life"));
+      WriteOptions applied = WriteOptions.defaults().withAcknowledgement(Acknowledgement.APPLIED);
+      for (int i = 0; i < 20; i++) {
+        client.namespace("life").put(Key.of("p" + i), "dropped", applied);
+      }
+      assertTrue(Replicas.recordsOf(cluster, created.id()) > 0);
 
       client.admin().deleteNamespace("life");
-      awaitUnknown(namespace);
-      assertTrue(Replicas.recordsOf(cluster, created.id()) > 0);
       Awaitility.await("nothing of it is left on any replica")
           .atMost(LIMIT)
           .until(() -> Replicas.recordsOf(cluster, created.id()) == 0);
@@ -231,7 +243,8 @@ final class StoreSemanticsTest {
     TestCluster cluster = OWN.cluster();
     String name = "many-" + directReads;
     cluster.createNamespace(name);
-    try (ByssusClient client = cluster.client().directReads(directReads).build()) {
+    var patient = cluster.client().readDeadline(LIMIT).writeDeadline(LIMIT);
+    try (ByssusClient client = patient.directReads(directReads).build()) {
       RandomScans scans = new RandomScans(client.namespace(name), Seed.of("StoreSemanticsTest"));
       scans.write();
       scans.compare();

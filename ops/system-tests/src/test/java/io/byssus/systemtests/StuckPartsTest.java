@@ -58,7 +58,7 @@ final class StuckPartsTest {
   private static final Duration SHORT = Duration.ofMillis(500);
 
   /** A timer that fires late on a busy machine is no failure. */
-  private static final Duration LATE = Duration.ofSeconds(5);
+  private static final Duration LATE = Duration.ofSeconds(25);
 
   /** What is in use after a collection varies by less. */
   private static final long HEAP_MEBIBYTES = 48;
@@ -152,7 +152,8 @@ final class StuckPartsTest {
       throws Exception {
     TestCluster cluster = EXTENSION.cluster();
     cluster.createNamespace("log");
-    try (ByssusClient client = cluster.clientOf("dispatcher-1")) {
+    // A call that ignores its own deadline must not end in time by a default one.
+    try (ByssusClient client = cluster.client().readDeadline(LIMIT).writeDeadline(LIMIT).build()) {
       Namespace namespace = client.namespace("log");
       write(namespace, 200, applied());
       Map<String, Footprint> before = footprints(cluster);

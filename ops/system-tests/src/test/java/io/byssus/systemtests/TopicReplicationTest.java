@@ -4,13 +4,19 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.byssus.cli.ByssusCommand;
+import io.byssus.cli.core.Streams;
 import io.byssus.client.ByssusClient;
 import io.byssus.cluster.NodeRole;
 import io.byssus.mariadb.EmbeddedMariaDb;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.runtime.kafka.Replication;
 import io.byssus.runtime.kafka.Topics;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -171,8 +177,7 @@ final class TopicReplicationTest {
     client.signals().send("visits", List.of("{\"user\":\"ada\",\"time\":1700000000000,\"id\":1}"));
   }
 
-  private static void repairsTopicsOfAnOlderRelease(TestCluster cluster, Topics topics)
-      throws IOException {
+  private static void repairsTopicsOfAnOlderRelease(TestCluster cluster, Topics topics) {
     List<String> older = List.of("test.connect.offset", "visits");
     older.forEach(topic -> lowerToOneCopy(topics, topic));
     await(() -> assertEquals(Set.copyOf(older), unsafe(topics).keySet()));
@@ -186,11 +191,11 @@ final class TopicReplicationTest {
           assertTrue(status.output().contains("'byssus admin repair-topics'"), status.output());
           assertEquals(1, status.exitCode());
         });
-    String listed = admin(cluster, "repair-topics", "--dry-run", "--json").output();
+    String listed = admin(cluster, "repair-topics", "--dry-run", "--json", "--timeout=1m").output();
     assertTrue(listed.contains("{\"topic\":\"visits\",\"replication_factor\":1,"), listed);
     assertEquals(Set.copyOf(older), unsafe(topics).keySet(), "a dry run changes nothing");
 
-    Result repair = admin(cluster, "repair-topics");
+    Result repair = admin(cluster, "repair-topics", "--timeout=1m");
     System.out.println(repair.output());
     assertEquals(0, repair.exitCode(), repair.output());
     await(() -> assertEquals(Map.of(), unsafe(topics)));
@@ -229,14 +234,16 @@ final class TopicReplicationTest {
 
   private record Result(int exitCode, String output) {}
 
-  private static Result admin(TestCluster cluster, String... arguments) throws IOException {
+  /** Runs in this JVM, so that a command's duration does not include the start of a process. */
+  private static Result admin(TestCluster cluster, String... arguments) {
     List<String> words = new ArrayList<>(List.of("admin"));
     words.addAll(List.of(arguments));
     words.addAll(List.of("--endpoint", cluster.processes().address("dispatcher-1")));
-    Path directory = Files.createTempDirectory(cluster.directory(), "admin-");
-    try (var command = CliProcess.start(directory, "admin", words.toArray(String[]::new))) {
-      return new Result(command.awaitExit(), command.output());
-    }
+    var output = new ByteArrayOutputStream();
+    var both = new PrintStream(output, true, StandardCharsets.UTF_8);
+    var streams = new Streams(InputStream.nullInputStream(), both, both, false);
+    int exitCode = ByssusCommand.execute(streams, words.toArray(String[]::new));
+    return new Result(exitCode, output.toString(StandardCharsets.UTF_8));
   }
 
   private static void await(ThrowingRunnable assertion) {

@@ -41,6 +41,8 @@ import org.awaitility.Awaitility;
  * that the SDK would retry.
  */
 final class CheckedCalls implements AutoCloseable {
+  private static final Duration DEADLINE = Duration.ofSeconds(30);
+
   private final List<ByssusClient> clients = new ArrayList<>();
   private final ExecutorService threads = Executors.newFixedThreadPool(2);
   private final List<Future<?>> callers = new ArrayList<>();
@@ -62,6 +64,8 @@ final class CheckedCalls implements AutoCloseable {
               .client()
               .endpoints(cluster.processes().address(dispatcher))
               .directReads(direct)
+              .readDeadline(DEADLINE)
+              .writeDeadline(DEADLINE)
               .build());
     }
     for (int i = 0; i < 2; i++) {

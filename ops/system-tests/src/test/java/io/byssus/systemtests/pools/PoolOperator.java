@@ -40,7 +40,7 @@ final class PoolOperator {
     int actual =
         ByssusCommand.execute(
             new Streams(InputStream.nullInputStream(), out, out, false),
-            ("admin " + command + " --endpoint " + endpoint).split(" "));
+            ("admin " + command + " --timeout 1m --endpoint " + endpoint).split(" "));
     String output = bytes.toString(StandardCharsets.UTF_8);
     System.out.println("$ byssus admin " + command + "\n" + output + "(exit code " + actual + ")");
     assertEquals(exitCode, actual, output);

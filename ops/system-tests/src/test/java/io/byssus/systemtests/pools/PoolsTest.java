@@ -118,9 +118,14 @@ final class PoolsTest {
       cluster.processes().configure(node, Map.of("pool", "green"));
     }
     operator.start("server-3", "server-4", "dispatcher-2");
-    pools.admin("status", 0, "pool green is unused");
+    awaitHealthyStatus("pool green is unused");
     pools.admin("cut-over green", 2, "pools add green");
     pools.admin("pools add gren", 3, "the pools are: default, green");
+  }
+
+  /** The status reflects the last heartbeats, in which a replica can briefly be behind. */
+  private void awaitHealthyStatus(String text) {
+    await(text).pollDelay(Duration.ZERO).untilAsserted(() -> pools.admin("status", 0, text));
   }
 
   private void awaitBothPoolsReady() {
@@ -227,7 +232,7 @@ final class PoolsTest {
       calls.awaitRounds(30);
     }
     pools.admin("pools list", 0, "green  serving");
-    pools.admin("status", 0, "the cluster is healthy");
+    awaitHealthyStatus("the cluster is healthy");
   }
 
   @Test
