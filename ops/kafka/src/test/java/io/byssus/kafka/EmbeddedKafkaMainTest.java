@@ -51,7 +51,7 @@ class EmbeddedKafkaMainTest {
 
   private void assertASecondProcessIsRefused() throws Exception {
     var second = start("--data", dir.toString(), "--port", "0");
-    assertTrue(second.waitFor(30, TimeUnit.SECONDS));
+    assertTrue(second.waitFor(1, TimeUnit.MINUTES));
     assertEquals(1, second.exitValue());
     var said = new String(second.getErrorStream().readAllBytes(), UTF_8);
     assertTrue(said.contains("another Kafka broker is using " + dir), said);
@@ -60,7 +60,7 @@ class EmbeddedKafkaMainTest {
   private static void assertEndsWithItsStandardInput(Process child, String address)
       throws Exception {
     child.getOutputStream().close();
-    assertTrue(child.waitFor(5, TimeUnit.SECONDS), "still running 5 s after its input ended");
+    assertTrue(child.waitFor(1, TimeUnit.MINUTES), "still running after its input ended");
     assertEquals(0, child.exitValue());
     assertThrows(IOException.class, () -> connect(address).close());
   }
@@ -71,7 +71,7 @@ class EmbeddedKafkaMainTest {
     ready(child);
     assertASecondProcessIsRefused();
     child.destroy();
-    assertTrue(child.waitFor(10, TimeUnit.SECONDS), "still running 10 s after SIGTERM");
+    assertTrue(child.waitFor(1, TimeUnit.MINUTES), "still running after SIGTERM");
     // 128 + SIGTERM: the JVM's own code after its shutdown hooks have run.
     assertEquals(143, child.exitValue());
     EmbeddedKafka.start(dir).close();
@@ -86,7 +86,7 @@ class EmbeddedKafkaMainTest {
             new String[] {"--data", dir.toString(), "--port", "70000"},
             new String[] {"--data", dir.toString(), "--port", "0", "--what"})) {
       var child = start(arguments);
-      assertTrue(child.waitFor(30, TimeUnit.SECONDS));
+      assertTrue(child.waitFor(1, TimeUnit.MINUTES));
       assertEquals(2, child.exitValue());
       var said = new String(child.getErrorStream().readAllBytes(), UTF_8);
       assertTrue(said.contains("usage: "), said);

@@ -5,12 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.kafka.EmbeddedKafka;
+import io.byssus.runtime.Await;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.tables.TopicClock.Stage;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneOffset;
@@ -84,6 +86,7 @@ class TopicClockTest {
       send(producer, partition);
       producer.commitTransaction();
     }
+    awaitEnd(partition, 3);
     commit(partition, 1);
     TopicClock time = clock(partition);
     for (int i = 0; i < LOOKS / 4; i++) {
@@ -106,10 +109,20 @@ class TopicClockTest {
       send(producer, partition);
       producer.commitTransaction();
     }
+    awaitEnd(partition, 3);
     commit(partition, 1);
     admin.deleteRecords(Map.of(partition, RecordsToDelete.beforeOffset(3))).all().get();
 
     assertTrue(begins(partition));
+  }
+
+  /** Kafka writes the marker of a transaction after it has acknowledged the commit. */
+  private static void awaitEnd(TopicPartition partition, long end) throws InterruptedException {
+    assertTrue(
+        Await.until(
+            Duration.ofMinutes(1),
+            Duration.ofMillis(10),
+            () -> new Topics(admin, "test").ends(List.of(partition)).get(partition) == end));
   }
 
   private static boolean begins(TopicPartition partition) throws Exception {

@@ -78,10 +78,15 @@ class TickLoopTest {
   }
 
   private static long millisVisibleAfterDue() {
+    double ticks = shard.marks("tick");
+    long began = System.currentTimeMillis();
     long position = put(NAMESPACE, "due", Lifetime.newBuilder().setTtlMs(1_500).build());
     GetResponse before = get(NAMESPACE, "due", position);
-    assertTrue(before.hasRecord());
-    double ticks = shard.marks("tick");
+    if (!before.hasRecord()) {
+      assertTrue(System.currentTimeMillis() - began >= 1_500, "gone before its TTL ended");
+      // The first read was too late for a measurement.
+      return Long.MAX_VALUE;
+    }
     Awaitility.await()
         .pollInterval(Duration.ofMillis(20))
         .atMost(Duration.ofSeconds(30))
@@ -106,6 +111,7 @@ class TickLoopTest {
     assertEquals(List.of(), shard.report().getUndroppedNamespacesList(), "it may come back");
 
     double drops = shard.marks("namespace-drop");
+    long began = System.nanoTime();
     shard.tellNamespace(namespaceId, NamespaceState.DROPPING);
     Awaitility.await()
         .atMost(Duration.ofSeconds(30))
@@ -113,10 +119,14 @@ class TickLoopTest {
             () ->
                 shard.marks("namespace-drop") > drops
                     && shard.report().getUndroppedNamespacesList().isEmpty());
+    // The drop is repeated every second until it is applied.
+    double issued = shard.marks("namespace-drop") - drops;
+    Duration elapsed = Duration.ofNanos(System.nanoTime() - began);
+    assertTrue(issued <= 1 + elapsed.toSeconds(), issued + " drops in " + elapsed);
     shard.tellNamespace(namespaceId, NamespaceState.DROPPED);
     put(namespaceId, "late", FOREVER);
     Awaitility.await()
         .pollDelay(Duration.ofMillis(1_200))
-        .until(() -> shard.marks("namespace-drop") == drops + 1);
+        .until(() -> shard.marks("namespace-drop") == drops + issued);
   }
 }

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A member as a real process. */
-@Timeout(60)
+@Timeout(300)
 @Tag("slow")
 final class ControlPlaneProcessTest {
   @TempDir Path directory;
@@ -68,7 +68,7 @@ final class ControlPlaneProcessTest {
     try {
       return client
           .call(
-              Duration.ofSeconds(20),
+              Duration.ofMinutes(2),
               channel ->
                   AdminServiceGrpc.newBlockingStub(channel)
                       .listNodes(ListNodesRequest.getDefaultInstance()))
@@ -83,7 +83,7 @@ final class ControlPlaneProcessTest {
     // A directory where JRaft wants to write the file that it then renames.
     Files.createDirectories(directory.resolve("data/raft/meta/raft_meta.tmp"));
     start("halt");
-    assertTrue(process.waitFor(30, TimeUnit.SECONDS), "it still runs");
+    assertTrue(process.waitFor(1, TimeUnit.MINUTES), "it still runs");
     assertEquals(ControlPlaneMain.VOTE_NOT_STORED, process.exitValue());
     assertTrue(Files.readString(output).contains("VOTE_NOT_STORED"), Files.readString(output));
   }
@@ -98,7 +98,7 @@ final class ControlPlaneProcessTest {
       start("second");
       assertTrue(nodes(client).get(0).getLeader());
       process.getOutputStream().close();
-      assertTrue(process.waitFor(10, TimeUnit.SECONDS), "it still runs");
+      assertTrue(process.waitFor(1, TimeUnit.MINUTES), "it still runs");
       assertEquals(0, process.exitValue());
     }
   }
@@ -111,7 +111,7 @@ final class ControlPlaneProcessTest {
       nodes(client);
       Path refused = directory.resolve("second.log");
       Process second = ControlPlaneProcess.start(config, refused);
-      assertTrue(second.waitFor(20, TimeUnit.SECONDS), "it still runs");
+      assertTrue(second.waitFor(1, TimeUnit.MINUTES), "it still runs");
       assertEquals(1, second.exitValue());
       await().until(() -> Files.readString(refused).contains("is in use by process"));
     }

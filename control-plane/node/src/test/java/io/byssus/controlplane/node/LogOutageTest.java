@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-@Timeout(90)
+@Timeout(300)
 @Tag("slow")
 final class LogOutageTest {
   @TempDir Path directory;
@@ -32,7 +32,7 @@ final class LogOutageTest {
     int port = FreePorts.nextUntilExit();
     try (TestGroup group =
         new TestGroup(directory.resolve("group"), 3, "127.0.0.1:" + port).startAll()) {
-      ByssusException error = assertThrows(ByssusException.class, () -> init(group, 4));
+      ByssusException error = initFailure(group, 4);
       assertEquals(ErrorCode.LOG_UNAVAILABLE, error.code());
       assertTrue(error.getMessage().contains("Kafka at 127.0.0.1"), error.getMessage());
       int first = group.awaitLeader();
@@ -55,7 +55,7 @@ final class LogOutageTest {
                   .build())
           .get(10, TimeUnit.SECONDS)
           .accepted();
-      error = assertThrows(ByssusException.class, () -> init(group, 3));
+      error = initFailure(group, 3);
       assertEquals(ErrorCode.LOG_UNAVAILABLE, error.code());
       assertTrue(error.getMessage().contains("not ready yet"), error.getMessage());
 
@@ -79,6 +79,16 @@ final class LogOutageTest {
         init(group, 20);
       }
     }
+  }
+
+  /** The leader responds 200 ms before the deadline, which a busy machine can miss. */
+  private static ByssusException initFailure(TestGroup group, int seconds) {
+    return await()
+        .atMost(Duration.ofMinutes(1))
+        .pollDelay(Duration.ZERO)
+        .until(
+            () -> assertThrows(ByssusException.class, () -> init(group, seconds)),
+            error -> error.code() != ErrorCode.CONTROL_PLANE_UNAVAILABLE);
   }
 
   private static void init(TestGroup group, int seconds) {

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.byssus.bench.Measurements;
 import io.byssus.bench.engine.BenchCase;
 import io.byssus.bench.engine.CaseResult;
 import io.byssus.bench.engine.CaseRun;
@@ -78,7 +79,7 @@ class ServerMemoryTest {
   }
 
   private static CaseResult.Figures figures(CaseResult row) {
-    return row.figures().orElseThrow(() -> new AssertionError(row.trouble()));
+    return Measurements.require(row.figures(), row.trouble());
   }
 
   private Stage stage(List<String> told) {

@@ -103,7 +103,11 @@ final class Mirrors implements AutoCloseable {
 
   /** Polls until a check passes. */
   void until(Check check) throws Exception {
-    long deadline = System.nanoTime() + TIMEOUT.toNanos();
+    until(TIMEOUT, check);
+  }
+
+  void until(Duration timeout, Check check) throws Exception {
+    long deadline = System.nanoTime() + timeout.toNanos();
     while (true) {
       poll();
       try {

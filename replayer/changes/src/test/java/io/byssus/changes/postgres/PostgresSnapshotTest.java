@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -33,6 +34,8 @@ import org.postgresql.PGConnection;
 /** When snapshots are taken, and that they finish. Each test has its own tables on one server. */
 @Tag("slow")
 class PostgresSnapshotTest {
+  private static final Duration HUGE_VALUE_TIMEOUT = Duration.ofMinutes(5);
+
   private static PostgresProcess server;
 
   @BeforeAll
@@ -289,9 +292,8 @@ class PostgresSnapshotTest {
           "INSERT INTO files VALUES (%s, NULL, 'a', 1)".formatted(huge),
           "UPDATE files SET escapes = 'b'");
       long before = threads.getCurrentThreadAllocatedBytes();
-      mirrors.untilEquals(
-          List.of("{\"kept\":null,\"escapes\":\"b\",\"id\":1}"),
-          () -> mirrors.rows("public.files"));
+      List<String> updated = List.of("{\"kept\":null,\"escapes\":\"b\",\"id\":1}");
+      mirrors.until(HUGE_VALUE_TIMEOUT, () -> assertEquals(updated, mirrors.rows("public.files")));
 
       server.execute(
           "INSERT INTO files VALUES ('', %s, 'x' || repeat(E'\\t\\\\', 3000000), 2)"
@@ -309,6 +311,7 @@ class PostgresSnapshotTest {
 
   private static void awaitOneTooLargeRow(Mirrors mirrors) throws Exception {
     mirrors.until(
+        HUGE_VALUE_TIMEOUT,
         () -> {
           String records = mirrors.records.toString();
           assertTrue(records.contains("too_large") && records.contains("{\"id\":2}"), records);

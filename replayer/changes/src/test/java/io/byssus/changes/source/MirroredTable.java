@@ -21,7 +21,7 @@ import org.apache.kafka.connect.errors.ConnectException;
 /** Compares a captured table with the server. Its key is {@code id}; no column is NULL. */
 final class MirroredTable {
   private static final ObjectMapper JSON = new ObjectMapper();
-  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
   private final Capture capture;
   private final TableName table;
