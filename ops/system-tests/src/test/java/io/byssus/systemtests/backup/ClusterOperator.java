@@ -256,6 +256,11 @@ public final class ClusterOperator implements AutoCloseable {
    * shard must have received a write after that time.
    */
   void assertLogKept(Instant since, Instant until) throws Exception {
+    assertTrue(observeLogKept(since, until), "the period ended before the log was observed");
+  }
+
+  /** Like {@link #assertLogKept}, but returns false if the period ended before the first check. */
+  boolean observeLogKept(Instant since, Instant until) throws Exception {
     List<Long> firstLater = offsets(OffsetSpec.forTimestamp(since.toEpochMilli() + 1));
     int observations = 0;
     for (List<Long> starts = logStarts(); Instant.now().isBefore(until); starts = logStarts()) {
@@ -267,7 +272,7 @@ public final class ClusterOperator implements AutoCloseable {
       observations++;
       Await.pause(Duration.ofMillis(250));
     }
-    assertTrue(observations > 0, "the period ended before the log was observed");
+    return observations > 0;
   }
 
   /** All records of a namespace, by a linearizable read; a character stands for a byte. */

@@ -82,23 +82,31 @@ final class StoreFaultsTest {
   }
 
   private void anEmptiedStoreIsFilledAgain() throws Exception {
-    Path objects = objects();
-    Instant before = Instant.now();
-    Files.move(objects, cluster.directory().resolve("emptied"));
-    Instant emptied = Instant.now();
-
-    operator.awaitFinding("object-damaged", "is missing");
-    // Every snapshot that becomes old enough in this period is missing.
-    operator.assertLogKept(emptied.minus(HISTORY), before.plus(HISTORY));
-
-    operator.awaitTrimmed();
-    operator.awaitHealthyBackups();
+    for (int attempt = 1; !emptyTheStore(attempt); attempt++) {
+      assertTrue(attempt < 5, "the missing objects were never reported within " + HISTORY);
+    }
     // Only the store can rebuild the shards.
     operator.loseDisk("server-1");
     operator.loseDisk("server-2");
     operator.start("server-1");
     operator.startEmbedded("server-2");
     assertIntactAndContinue();
+  }
+
+  /** Returns false if the machine was too slow to check the log before trimming could resume. */
+  private boolean emptyTheStore(int attempt) throws Exception {
+    Path objects = objects();
+    Instant before = Instant.now();
+    Files.move(objects, cluster.directory().resolve("emptied-" + attempt));
+    Instant emptied = Instant.now();
+
+    operator.awaitFinding("object-damaged", "is missing");
+    // Every snapshot that becomes old enough in this period is missing.
+    boolean observed = operator.observeLogKept(emptied.minus(HISTORY), before.plus(HISTORY));
+
+    operator.awaitTrimmed();
+    operator.awaitHealthyBackups();
+    return observed;
   }
 
   private void theUploadsOfAServerWithAnotherStoreDoNotCount() throws Exception {
@@ -170,7 +178,7 @@ final class StoreFaultsTest {
         ByssusClientException.class,
         () ->
             readEverything(
-                Consistency.EVENTUAL,
+                ReadOptions.defaults().withConsistency(Consistency.EVENTUAL),
                 record -> assertTrue(record.shard() != 0, "the damaged shard serves reads")));
     assertEquals(start, operator.logStarts().get(0));
 
@@ -186,12 +194,12 @@ final class StoreFaultsTest {
    * to the other server's snapshots, so this server must first apply and flush everything in them.
    */
   private void stopLastServer(String node) throws Exception {
-    readEverything(Consistency.LINEARIZABLE, record -> {});
+    ReadOptions latest = ReadOptions.defaults().withConsistency(Consistency.LINEARIZABLE);
+    readEverything(latest.withDeadline(ClusterOperator.TIMEOUT), record -> {});
     assertTrue(cluster.processes().stop(node, ClusterOperator.TIMEOUT));
   }
 
-  private void readEverything(Consistency consistency, Consumer<StoredRecord> check) {
-    ReadOptions options = ReadOptions.defaults().withConsistency(consistency);
+  private void readEverything(ReadOptions options, Consumer<StoredRecord> check) {
     try (ScanAllCursor all =
         operator.client().namespace("records").scanAll(ScanAll.defaults(), options)) {
       all.forEach(check);

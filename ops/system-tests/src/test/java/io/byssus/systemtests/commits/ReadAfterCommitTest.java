@@ -35,7 +35,8 @@ import org.junit.jupiter.api.function.Executable;
 
 /** Applications read their own commits of PostgreSQL, MySQL and MariaDB. */
 final class ReadAfterCommitTest {
-  private static final After NOW = After.now().withTimeout(Duration.ofMinutes(2));
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
+  private static final After NOW = After.now().withTimeout(TIMEOUT);
 
   private final Seed seed = Seed.of("ReadAfterCommitTest");
 
@@ -98,7 +99,7 @@ final class ReadAfterCommitTest {
                     "{apiVersion: byssus/v1, kind: Sink, metadata: {name: %s}, spec: {from: %1$s}}"
                         .formatted(bank.name));
             Awaitility.await()
-                .atMost(Duration.ofMinutes(2))
+                .atMost(TIMEOUT)
                 .until(
                     () ->
                         client.readAfter(bank.mirror(), NOW, ReadOptions::namespaceId)
@@ -196,7 +197,7 @@ final class ReadAfterCommitTest {
           try (Bank postgresql = Bank.postgresql(cluster.directory());
               Bank mysql = Bank.mysql(cluster.directory());
               Bank mariadb = Bank.mariadb(cluster.directory());
-              ByssusClient client = cluster.client().build()) {
+              ByssusClient client = cluster.client().readDeadline(TIMEOUT).build()) {
             scenario.run(cluster, client, List.of(postgresql, mysql, mariadb));
           }
         });

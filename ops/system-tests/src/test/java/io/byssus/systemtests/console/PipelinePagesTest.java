@@ -109,9 +109,10 @@ final class PipelinePagesTest {
   void theGraphShowsTablesBetweenDefinitionsAndTheirRates() {
     BROWSER.open(pipelines);
     BROWSER.awaitText(".node", "ChangeSource · mariadb", "shop", "Serving");
-    database.execute("UPDATE shop.orders SET note = 'changed' WHERE id = 2");
     BROWSER.await(
         () -> {
+          // Repeated, because a change counts towards the rate for only 10 s.
+          database.execute("UPDATE shop.orders SET note = UUID() WHERE id = 2");
           String orders = BROWSER.texts(".node[title^='Table shop.orders']").toString();
           assertTrue(orders.matches("(?s).*\\s(?!0/s)[\\d.]+/s.*"), orders);
         });
@@ -248,9 +249,18 @@ final class PipelinePagesTest {
     BROWSER.awaitText(".notice", "ChangeSource shop: not running", "199 other definitions");
     BROWSER.screenshot("pipelines-200");
 
+    // A stall of the machine delays one attempt, but slow code delays all of them.
+    int millis = redrawMillis();
+    for (int attempt = 1; attempt < 5 && millis >= 2000; attempt++) {
+      millis = redrawMillis();
+    }
+    assertTrue(millis < 2000, millis + " ms");
+  }
+
+  /** Sets a filter, and measures the time to draw all nodes again when it is cleared. */
+  private static int redrawMillis() {
     BROWSER.type("Filter by name or kind", "table39");
     BROWSER.awaitText("header", "5 of 200 definitions");
-    // The limit allows for a busy machine. The time includes drawing all nodes again.
     Number millis =
         (Number)
             BROWSER.script(
@@ -264,6 +274,6 @@ final class PipelinePagesTest {
                 """);
     assertEquals(200, BROWSER.texts(".node:not(.endpoint)").size());
     System.out.println("Drew 200 definitions in " + millis.intValue() + " ms");
-    assertTrue(millis.intValue() < 2000, millis + " ms");
+    return millis.intValue();
   }
 }

@@ -96,6 +96,8 @@ final class ExamplesTest {
         local.output().replaceFirst("(?s).*HTTP API are at (\\S+).*", "$1"));
     replacements.put("127.0.0.1:3306", "127.0.0.1:" + database.port());
     replacements.put("127.0.0.1:6379", "127.0.0.1:" + redis.port());
+    // On a busy machine, a commit can take longer than the default timeout to reach a view.
+    replacements.put("--after now", "--after now --timeout 2m");
     return new ExampleRunner(directory, shell, database, replacements);
   }
 

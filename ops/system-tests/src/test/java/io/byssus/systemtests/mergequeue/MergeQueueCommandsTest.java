@@ -112,6 +112,7 @@ final class MergeQueueCommandsTest {
     List<String> command = TestJvm.command(160);
     command.addAll(List.of(ByssusMain.class.getName(), "mq"));
     command.addAll(List.of(arguments));
+    command.add("--timeout=1m");
     command.add("--endpoint=" + cluster.endpoint());
     ProcessBuilder builder = new ProcessBuilder(command).directory(clone.toFile());
     builder.environment().put("CLASSPATH", TestJvm.classPath());

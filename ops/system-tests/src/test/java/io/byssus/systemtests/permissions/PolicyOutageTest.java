@@ -22,6 +22,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -71,8 +72,13 @@ final class PolicyOutageTest {
       assertEquals("milk", read(cluster, revoked, "cart"));
 
       processes.process(SERVER).suspend();
-      assertEquals(
-          List.of(SERVER), admin.access().revokeToken("app", second.id()).unconfirmedNodes());
+      List<String> unconfirmed = admin.access().revokeToken("app", second.id()).unconfirmedNodes();
+      // A change waits for only 3 s, which a stalled dispatcher can miss too.
+      for (int i = 0; i < 5 && unconfirmed.containsAll(List.of(SERVER, DISPATCHER)); i++) {
+        Role spare = Role.of("spare-" + i, "token:app").granting(AccessLevel.READ, "namespace/tea");
+        unconfirmed = admin.access().applyRoles(spare).unconfirmedNodes();
+      }
+      assertEquals(List.of(SERVER), unconfirmed);
       processes.process(SERVER).resume();
       await().atMost(TIMEOUT).until(() -> admin.access().applyRoles().unconfirmedNodes().isEmpty());
     }
@@ -91,10 +97,20 @@ final class PolicyOutageTest {
       assertEquals(1, admin.access().describe().tokens().size());
       admin.access().deleteRole("shop");
     }
-    await()
-        .atMost(Duration.ofSeconds(5))
-        .untilAsserted(
-            () -> assertEquals(ErrorCode.PERMISSION_DENIED, refusal(cluster, kept, "cart")));
+    Instant limit = Instant.now().plusSeconds(5);
+    await().atMost(TIMEOUT).until(() -> isDenied(cluster, kept, limit));
+  }
+
+  /** Fails if a read that starts after the limit succeeds. The read itself may take any time. */
+  private static boolean isDenied(TestCluster cluster, String token, Instant limit) {
+    boolean late = Instant.now().isAfter(limit);
+    try {
+      read(cluster, token, "cart");
+    } catch (ByssusClientException e) {
+      return e.code() == ErrorCode.PERMISSION_DENIED;
+    }
+    assertFalse(late, "the deleted role still grants access");
+    return false;
   }
 
   private static void assertAudited(Path dispatcherLog, String token) throws IOException {

@@ -246,7 +246,7 @@ final class FrozenDefinitionsTest {
   private String byssus(int exit, String words) {
     var output = new ByteArrayOutputStream();
     var both = new PrintStream(output, true, UTF_8);
-    String line = words + " --endpoint " + cluster.processes().address("dispatcher-1");
+    String line = words + " --timeout 1m --endpoint " + cluster.processes().address("dispatcher-1");
     var streams = new Streams(InputStream.nullInputStream(), both, both, false);
     assertEquals(exit, ByssusCommand.execute(streams, line.split(" ")), () -> line + "\n" + output);
     return output.toString(UTF_8);

@@ -36,6 +36,7 @@ final class RestoreDifferentialTest {
   private static final int ROUNDS = 4;
   private static final int WRITES = 100;
   private static final int PARTITION_KEYS = 40;
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
   /** A restore must be requested within this time after the snapshot that follows its moment. */
   private static final Duration LOG_HISTORY = Duration.ofSeconds(20);
@@ -69,7 +70,8 @@ final class RestoreDifferentialTest {
                             .withStore(Map.of("url", "file:" + config.directory().resolve("store")))
                             .withBackups(Duration.ofHours(1), LOG_HISTORY),
                     cluster -> {
-                      try (ByssusClient opened = cluster.client().build()) {
+                      try (ByssusClient opened =
+                          cluster.client().readDeadline(TIMEOUT).writeDeadline(TIMEOUT).build()) {
                         client = opened;
                         random = seed.random();
                         run(cluster.directory().resolve("store"));

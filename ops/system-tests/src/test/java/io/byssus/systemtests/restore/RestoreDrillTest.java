@@ -239,7 +239,8 @@ final class RestoreDrillTest {
     var output = new ByteArrayOutputStream();
     var both = new PrintStream(output, true, UTF_8);
     var streams = new Streams(new ByteArrayInputStream(input.getBytes(UTF_8)), both, both, false);
-    int actual = ByssusCommand.execute(streams, (words + " --endpoint " + endpoint).split(" "));
+    String line = words + " --timeout 1m --endpoint " + endpoint;
+    int actual = ByssusCommand.execute(streams, line.split(" "));
     assertEquals(exit, actual, () -> words + "\n" + output);
     return output.toString(UTF_8);
   }

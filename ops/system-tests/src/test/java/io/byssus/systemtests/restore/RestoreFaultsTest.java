@@ -55,7 +55,8 @@ final class RestoreFaultsTest {
         started -> {
           cluster = started;
           store = Files.createDirectory(cluster.directory().resolve("store"));
-          try (ByssusClient opened = cluster.client().build()) {
+          try (ByssusClient opened =
+              cluster.client().readDeadline(TIMEOUT).writeDeadline(TIMEOUT).build()) {
             client = opened;
             NamespaceHistory history =
                 new NamespaceHistory(

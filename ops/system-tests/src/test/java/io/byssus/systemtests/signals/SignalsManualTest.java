@@ -130,6 +130,7 @@ final class SignalsManualTest {
   private void forget(LocalCluster cluster, String user) throws Exception {
     List<String> command = new ArrayList<>(TestJvm.command(160));
     command.addAll(List.of(ByssusMain.class.getName(), "signals", "forget", user));
+    command.add("--timeout=1m");
     command.add("--endpoint=" + cluster.endpoint());
     Path output = folder.resolve("forget.out");
     ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);

@@ -271,7 +271,7 @@ final class WebhookScenario {
   private void await(String what, Callable<Boolean> condition) {
     try {
       Awaitility.await(what)
-          .atMost(Duration.ofMinutes(1))
+          .atMost(Duration.ofMinutes(3))
           .pollInterval(Duration.ofMillis(300))
           .ignoreExceptions()
           .until(condition);

@@ -74,7 +74,7 @@ final class IndexedView {
     assertThrows(
         InvalidRequestException.class, () -> client.views().find("buyers", SPENDERS.from("many")));
 
-    String query = "spenders NL --above -10.5 --reverse --after now";
+    String query = "spenders NL --above -10.5 --reverse --after now --timeout 2m";
     List<String> expected = select("country = 'NL' AND spent > -10.5 ORDER BY spent DESC, id DESC");
     List<String> first = command(0, query + " --limit 3");
     List<String> lines = new ArrayList<>(first.subList(0, 3));

@@ -44,6 +44,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 final class SourcesJoinTest {
   private static final int ORDERS = 120;
   private static final int CUSTOMERS = 25;
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final List<String> CODES = List.of("tea", "Tea", "tea ", "thé", "pot");
   private static final String DEFINITIONS =
       """
@@ -122,7 +123,8 @@ final class SourcesJoinTest {
                 FreePorts.nextUntilExit());
         var mariaDb = EmbeddedMariaDb.start(cluster.directory().resolve("mariadb"));
         var dynamoDb = FakeDynamoDb.start();
-        ByssusClient client = cluster.client().build()) {
+        ByssusClient client =
+            cluster.client().readDeadline(TIMEOUT).writeDeadline(TIMEOUT).build()) {
       postgres.execute("CREATE TABLE orders (id int PRIMARY KEY, customer_id bigint, code text)");
       mariaDb.execute(
           "CREATE DATABASE crm", "CREATE TABLE crm.customers (id INT PRIMARY KEY, name TEXT)");
