@@ -76,13 +76,20 @@ final class RestoreFaultsTest {
   }
 
   private void aKilledServerIsReplaced() throws Exception {
-    OperationDescription restore = startSlowly("killed");
-    String server = await(restore, now -> now.progress().done() >= 2).nodeId();
+    // The last shard takes only seconds, so a restore can finish while this JVM is stalled.
+    OperationDescription restore;
+    int attempts = 0;
+    do {
+      restore = awaitOrEnd(startSlowly("killed-" + attempts), now -> now.progress().done() >= 2);
+      attempts++;
+    } while (restore.state() == OperationState.SUCCEEDED && attempts < 3);
+    assertEquals(OperationState.RUNNING, restore.state(), restore.toString());
+    String server = restore.nodeId();
     Awaitility.await().until(() -> Files.exists(workDirectory(server)));
 
     cluster.processes().process(server).kill();
     await(restore, now -> !now.nodeId().isEmpty() && !now.nodeId().equals(server));
-    client.admin().setQuota("killed", Quota.NONE);
+    client.admin().setQuota(restore.arguments().get("into"), Quota.NONE);
     restart(server);
 
     moment.assertRestoredBy(client, restore);
@@ -192,17 +199,21 @@ final class RestoreFaultsTest {
   /** Waits for a state of an operation, which must not end meanwhile. */
   private OperationDescription await(
       OperationDescription operation, Predicate<OperationDescription> state) {
-    OperationDescription found =
-        Awaitility.await()
-            .atMost(TIMEOUT)
-            .until(
-                () ->
-                    client.operations().list().stream()
-                        .filter(each -> each.id() == operation.id())
-                        .findFirst()
-                        .orElseThrow(),
-                state.or(now -> now.state() != OperationState.RUNNING));
+    OperationDescription found = awaitOrEnd(operation, state);
     assertEquals(OperationState.RUNNING, found.state(), found::toString);
     return found;
+  }
+
+  private OperationDescription awaitOrEnd(
+      OperationDescription operation, Predicate<OperationDescription> state) {
+    return Awaitility.await()
+        .atMost(TIMEOUT)
+        .until(
+            () ->
+                client.operations().list().stream()
+                    .filter(each -> each.id() == operation.id())
+                    .findFirst()
+                    .orElseThrow(),
+            state.or(now -> now.state() != OperationState.RUNNING));
   }
 }
