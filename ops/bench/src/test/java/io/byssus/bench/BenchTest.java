@@ -43,7 +43,7 @@ class BenchTest {
 
       assertEquals(1, rows.size());
       CaseResult row = rows.get(0);
-      Measurements.require(row.figures(), row.trouble());
+      assertTrue(row.figures().isPresent(), row::trouble);
       assertTrue(row.figures().get().subject().median() > 0, row::toString);
       assertEquals(2, row.curves().size());
       assertEquals(List.of(), client.admin().listNamespaces());
@@ -82,7 +82,7 @@ class BenchTest {
     new Bench(config, line -> {}).run(rows::add);
 
     assertEquals(3, rows.size());
-    rows.forEach(row -> Measurements.require(row.figures(), row.trouble()));
+    rows.forEach(row -> assertTrue(row.figures().isPresent(), row::trouble));
   }
 
   @Test

@@ -67,7 +67,7 @@ class GrowthBenchTest {
     for (GrowthLine line : lines) {
       assertEquals(List.of(1L, 10L, 100L), line.marks().stream().map(Mark::x).toList());
       for (Mark mark : line.marks().subList(0, 2)) {
-        Measurements.require(mark.figures(), mark.trouble());
+        assertTrue(mark.figures().isPresent(), mark::trouble);
         assertTrue(mark.figures().get().min() > 0, mark::toString);
         assertNotEquals(Growth.UNKNOWN, line.growth(mark));
       }

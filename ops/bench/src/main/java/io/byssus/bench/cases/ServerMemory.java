@@ -150,7 +150,9 @@ final class ServerMemory {
   }
 
   private double firstTenth() {
-    return highest(sample -> sample.after().compareTo(watched.dividedBy(PARTS)) <= 0);
+    return highest(
+        sample ->
+            sample.equals(seen.get(0)) || sample.after().compareTo(watched.dividedBy(PARTS)) <= 0);
   }
 
   private double highest(Predicate<Sample> which) {

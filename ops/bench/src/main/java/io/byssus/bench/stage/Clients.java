@@ -2,6 +2,7 @@ package io.byssus.bench.stage;
 
 import io.byssus.client.ByssusClient;
 import io.byssus.client.ByssusClientBuilder;
+import java.time.Duration;
 import java.util.List;
 
 /** Clients that measure. */
@@ -16,6 +17,8 @@ final class Clients {
   static ByssusClient of(ByssusClientBuilder cluster, boolean direct) {
     return cluster
         .directReads(direct)
+        // A saturated machine must yield a poor figure, not a failed case.
+        .readDeadline(Duration.ofMinutes(1))
         .callbackExecutor(Runnable::run)
         .userAgent("byssus-bench")
         .build();

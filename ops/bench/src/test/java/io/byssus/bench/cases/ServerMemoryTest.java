@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.byssus.bench.Measurements;
 import io.byssus.bench.engine.BenchCase;
 import io.byssus.bench.engine.CaseResult;
 import io.byssus.bench.engine.CaseRun;
@@ -79,7 +78,7 @@ class ServerMemoryTest {
   }
 
   private static CaseResult.Figures figures(CaseResult row) {
-    return Measurements.require(row.figures(), row.trouble());
+    return row.figures().orElseThrow(() -> new AssertionError(row.trouble()));
   }
 
   private Stage stage(List<String> told) {

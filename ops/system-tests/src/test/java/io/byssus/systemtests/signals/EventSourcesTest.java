@@ -73,7 +73,11 @@ final class EventSourcesTest {
         LocalCluster.start(
             new LocalClusterConfig(
                 folder.resolve("local"), OptionalInt.of(1), OptionalInt.of(2), 0));
-    client = ByssusClient.connect(cluster.endpoint());
+    client =
+        ByssusClient.builder()
+            .endpoints(cluster.endpoint())
+            .readDeadline(Duration.ofMinutes(1))
+            .build();
     kafka = new KafkaClients(cluster.addresses(NodeRole.KAFKA).get(0));
   }
 
