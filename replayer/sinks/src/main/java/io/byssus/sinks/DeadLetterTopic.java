@@ -58,7 +58,7 @@ public final class DeadLetterTopic implements DeadLetters {
   }
 
   /** How many dead letters this process has written. */
-  long count() {
+  public long count() {
     return count.sum();
   }
 

@@ -34,6 +34,12 @@ public final class GroupMember {
             Map.entry("max.partition.fetch.bytes", 512 * 1024)));
   }
 
+  /** Changes a setting of the consumers that are opened afterwards. */
+  public GroupMember with(String setting, Object value) {
+    settings.put(setting, value);
+    return this;
+  }
+
   /** Opens a consumer, which the caller closes. */
   public Consumer<byte[], byte[]> open() {
     current = kafka.consumer(clientId, settings);

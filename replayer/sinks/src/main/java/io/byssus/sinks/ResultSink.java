@@ -136,6 +136,11 @@ public final class ResultSink implements AutoCloseable {
     return loop.report().assigned();
   }
 
+  /** The feed, for its thread-safe reports. */
+  public SinkFeed feed() {
+    return loop.feed();
+  }
+
   /** What this process carries. */
   public List<PartStatus> parts() {
     return loop.report().parts();

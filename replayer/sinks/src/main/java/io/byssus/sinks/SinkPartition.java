@@ -8,13 +8,14 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 
-/** How far a partition is that this process carries. For the thread of its {@link SinkLoop}. */
+/** How far a partition is that this process carries. For the thread of its {@link SinkFeed}. */
 final class SinkPartition {
   private static final Duration FIRST_PAUSE = Duration.ofMillis(200);
   private static final Duration MAX_PAUSE = Duration.ofSeconds(5);
@@ -53,6 +54,9 @@ final class SinkPartition {
   private String error = "";
   private long records;
 
+  /** Records from this offset on are fetched, but not applied. */
+  private long limit;
+
   /** A batch that is with the target. */
   private record Work(
       long first,
@@ -65,7 +69,8 @@ final class SinkPartition {
   /**
    * @param committed what the group committed last; null: nothing
    */
-  SinkPartition(TablePartition table, OffsetAndMetadata committed) {
+  SinkPartition(TablePartition table, OffsetAndMetadata committed, long limit) {
+    this.limit = limit;
     this.table = table;
     this.done = committed;
     this.committed = committed;
@@ -75,9 +80,11 @@ final class SinkPartition {
     return table;
   }
 
-  /** While the target fails, the records that were read from Kafka and not acknowledged. */
+  /** The fetched records that are not acknowledged, while the target fails or they are held. */
   long stuckRecords() {
-    return error.isEmpty() ? 0 : waiting.size() + works.stream().mapToLong(Work::changes).sum();
+    return error.isEmpty() && !isHeld()
+        ? 0
+        : waiting.size() + works.stream().mapToLong(Work::changes).sum();
   }
 
   /** Takes records to the target, or keeps them until it is free. */
@@ -95,16 +102,39 @@ final class SinkPartition {
   }
 
   private void goOn(BatchCarrier carrier) {
-    while (!waiting.isEmpty() && works.size() < carrier.batchesAtATime()) {
+    while (hasNext() && works.size() < carrier.batchesAtATime()) {
       List<ConsumerRecord<byte[], byte[]>> batch = new ArrayList<>();
       long bytes = 0;
-      while (!waiting.isEmpty() && batch.size() < MOST_IN_BATCH && bytes < MOST_BYTES_IN_BATCH) {
+      while (hasNext() && batch.size() < MOST_IN_BATCH && bytes < MOST_BYTES_IN_BATCH) {
         batch.add(waiting.remove());
         bytes += bytes(batch.get(batch.size() - 1));
       }
       waitingBytes -= bytes;
       begin(batch, bytes, carrier);
     }
+  }
+
+  private boolean hasNext() {
+    return !waiting.isEmpty() && waiting.peek().offset() < limit;
+  }
+
+  void raiseLimit(long offset) {
+    limit = Math.max(limit, offset);
+  }
+
+  /** Whether the next record is beyond the limit. */
+  boolean isHeld() {
+    return !waiting.isEmpty() && !hasNext();
+  }
+
+  /** The offset after the records that are held, if there are any. */
+  OptionalLong heldEnd() {
+    return isHeld() ? OptionalLong.of(waiting.getLast().offset() + 1) : OptionalLong.empty();
+  }
+
+  /** Whether all records before the limit are acknowledged. */
+  boolean isAtLimit() {
+    return works.isEmpty() && (isHeld() || (done == null ? 0 : done.offset()) >= limit);
   }
 
   private OffsetAndMetadata next() {
@@ -210,7 +240,9 @@ final class SinkPartition {
    * consumer sends it no other.
    */
   boolean resumesSoon(long nowNanos) {
-    return waitingBytes >= MOST_WAITING_BYTES && nowNanos - beganAt < QUICK_BATCH_NANOS;
+    return hasNext()
+        && waitingBytes >= MOST_WAITING_BYTES
+        && nowNanos - beganAt < QUICK_BATCH_NANOS;
   }
 
   boolean isWorking() {

@@ -47,7 +47,7 @@ record SinkReport(
     // A failing partition is not fetched, so the consumer would not notice that its end moves.
     consumer.endOffsets(
         partitions.keySet().stream().filter(p -> !partitions.get(p).error().isEmpty()).toList(),
-        SinkLoop.KAFKA_LIMIT);
+        SinkFeed.KAFKA_TIMEOUT);
     Map<String, PartStatus.Builder> parts = new TreeMap<>();
     partitions.forEach(
         (source, partition) -> {

@@ -39,6 +39,10 @@ final class SinkTopics {
     return names;
   }
 
+  boolean includes(String topic) {
+    return names.table(topic).filter(selected).isPresent();
+  }
+
   /**
    * Returns the partitions that exist. A list of all topics grows with the whole Kafka cluster, so
    * it is requested only while another selected topic can appear.
@@ -46,21 +50,20 @@ final class SinkTopics {
    * @param consumer subscribed to the topics that earlier calls found
    */
   Set<TopicPartition> partitions(Consumer<?, ?> consumer) {
-    boolean allFound = consumer.subscription().size() == maxTopics;
-    return (allFound ? cached(consumer) : listed(consumer))
+    List<String> found = consumer.subscription().stream().filter(this::includes).toList();
+    return (found.size() == maxTopics ? cached(consumer, found) : listed(consumer))
         .flatMap(Collection::stream)
         .map(partition -> new TopicPartition(partition.topic(), partition.partition()))
         .collect(Collectors.toSet());
   }
 
-  private static Stream<List<PartitionInfo>> cached(Consumer<?, ?> consumer) {
-    return consumer.subscription().stream()
-        .map(topic -> consumer.partitionsFor(topic, SinkLoop.KAFKA_LIMIT));
+  private static Stream<List<PartitionInfo>> cached(Consumer<?, ?> consumer, List<String> topics) {
+    return topics.stream().map(topic -> consumer.partitionsFor(topic, SinkFeed.KAFKA_TIMEOUT));
   }
 
   private Stream<List<PartitionInfo>> listed(Consumer<?, ?> consumer) {
-    return consumer.listTopics(SinkLoop.KAFKA_LIMIT).entrySet().stream()
-        .filter(topic -> names.table(topic.getKey()).filter(selected).isPresent())
+    return consumer.listTopics(SinkFeed.KAFKA_TIMEOUT).entrySet().stream()
+        .filter(topic -> includes(topic.getKey()))
         .map(topic -> topic.getValue());
   }
 }

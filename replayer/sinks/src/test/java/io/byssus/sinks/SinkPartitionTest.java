@@ -26,11 +26,11 @@ class SinkPartitionTest {
   /** As after a source that died in its first transaction. */
   @Test
   void whatHoldsNoRecordIsCommittedOnlyBehindOneThatWasCarried() {
-    var fresh = new SinkPartition(FIRST, null);
+    var fresh = new SinkPartition(FIRST, null, Long.MAX_VALUE);
     fresh.passed(new OffsetAndMetadata(5));
     assertEquals(Optional.empty(), fresh.toCommit());
 
-    var begun = new SinkPartition(FIRST, new OffsetAndMetadata(3));
+    var begun = new SinkPartition(FIRST, new OffsetAndMetadata(3), Long.MAX_VALUE);
     begun.passed(new OffsetAndMetadata(5));
     assertEquals(5, begun.toCommit().orElseThrow().offset());
   }
@@ -78,7 +78,7 @@ class SinkPartitionTest {
   void whatIsReadMeanwhileIsTheNextBatch() {
     var target = new SlowTarget();
     var carrier = new BatchCarrier(target, null);
-    var partition = new SinkPartition(FIRST, null);
+    var partition = new SinkPartition(FIRST, null, Long.MAX_VALUE);
     for (int offset = 0; offset < 4; offset++) {
       partition.take(row(offset), new OffsetAndMetadata(offset + 1), carrier);
     }
@@ -103,7 +103,7 @@ class SinkPartitionTest {
   void noMoreIsReadThanMayWaitAndItGoesInBatches() {
     var target = new SlowTarget();
     var carrier = new BatchCarrier(target, null);
-    var partition = new SinkPartition(FIRST, null);
+    var partition = new SinkPartition(FIRST, null, Long.MAX_VALUE);
     int count = 0;
     long startNanos = System.nanoTime();
     while (!partition.rests()) {
