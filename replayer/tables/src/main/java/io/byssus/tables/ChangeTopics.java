@@ -89,6 +89,11 @@ public record ChangeTopics(String prefix) {
     return prefix + "probes";
   }
 
+  /** The topic of {@link Cut}s, which exists once they have been requested. */
+  public String cuts() {
+    return prefix + "cuts";
+  }
+
   /** The topic in which Debezium keeps the history of the tables' definitions. */
   public String schemaHistory() {
     return prefix + "schema-history";

@@ -146,6 +146,9 @@ final class BinlogReader extends MariaDbStreamingChangeEventSource {
       if (!transactions.isOpen() && type != EventType.ROTATE && tracker.isWaiting()) {
         tracker.reach(out.position(header.getNextPosition()));
       }
+      if (!transactions.isOpen()) {
+        out.markCommit();
+      }
     } catch (InterruptedException e) {
       stopped = true;
       Thread.currentThread().interrupt();

@@ -2,6 +2,7 @@ package io.byssus.changes.binlog;
 
 import com.google.common.collect.Lists;
 import io.byssus.changes.database.ColumnNotice;
+import io.byssus.changes.database.CommitMark;
 import io.byssus.changes.database.TableNotice;
 import io.byssus.tables.SnapshotRequest;
 import io.byssus.tables.TableName;
@@ -39,6 +40,7 @@ final class ChangeOutput {
   private int eventIndex;
   private Instant eventTime;
   private boolean noticed;
+  private boolean unmarked;
 
   ChangeOutput(ExactSources.Parts parts, MariaDbPartition partition, MariaDbOffsetContext offset) {
     this.parts = parts;
@@ -80,6 +82,7 @@ final class ChangeOutput {
    */
   void row(TableId table, Serializable[] before, Serializable[] after, int row, int done)
       throws InterruptedException {
+    unmarked = true;
     offset.getSource().setRowNumber(row);
     offset.setInitialSkips(eventIndex, done);
     offset.event(table, eventTime);
@@ -108,6 +111,7 @@ final class ChangeOutput {
   private void notice(TableNotice.Kind kind, TableId table, List<String> keys, String reason)
       throws InterruptedException {
     noticed = true;
+    unmarked = true;
     enqueue(
         new TableNotice(
             partition.getSourcePartition(),
@@ -157,6 +161,14 @@ final class ChangeOutput {
       heartbeat();
     } else {
       parts.dispatcher().dispatchHeartbeatEvent(partition, offset);
+    }
+  }
+
+  /** Reports that no transaction is open. */
+  void markCommit() throws InterruptedException {
+    if (unmarked) {
+      unmarked = false;
+      enqueue(new CommitMark(partition()));
     }
   }
 

@@ -58,12 +58,15 @@ public record Probe(String id, List<TableName> tables) {
     }
   }
 
-  /** The probes or responses among some records. Records that only store a position are empty. */
+  /**
+   * The probes or responses among some records. Records that only store a position are empty, and
+   * requests for cuts have a key.
+   */
   public static <T> List<T> decode(ConsumerRecords<byte[], byte[]> records, Class<T> type) {
     List<T> messages = new ArrayList<>();
     for (ConsumerRecord<byte[], byte[]> record : records) {
       try {
-        if (record.serializedValueSize() > 0) {
+        if (record.key() == null && record.serializedValueSize() > 0) {
           Optional.ofNullable(JSON.readValue(record.value(), type)).ifPresent(messages::add);
         }
       } catch (IOException e) {

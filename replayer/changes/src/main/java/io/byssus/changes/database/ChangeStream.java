@@ -13,8 +13,9 @@ import org.apache.kafka.connect.source.SourceTaskContext;
 
 /**
  * The committed changes of a database in commit order. Records are {@link RowChange}s, {@link
- * StreamMark}s, {@link TableNotice}s and {@link ColumnNotice}s. A record of another source
- * partition only stores state. Without a stored offset, a stream starts at the end of the
+ * StreamMark}s, {@link TableNotice}s and {@link ColumnNotice}s. If the database has one log, a
+ * {@link CommitMark} follows the changes and table notices of each transaction. A record of another
+ * source partition only stores state. Without a stored offset, a stream starts at the end of the
  * database's log and names its tables, whose rows are then read by {@link #copy}. The life cycle is
  * that of a Kafka Connect source task. Not thread-safe.
  */
@@ -90,6 +91,11 @@ public interface ChangeStream {
 
   /** Whether changes of a table may have been skipped without a {@link TableNotice} so far. */
   default boolean isSkipping(TableName table) {
+    return false;
+  }
+
+  /** Whether returned rows of a table may be newer than the last {@link CommitMark}. */
+  default boolean isAhead(TableName table) {
     return false;
   }
 

@@ -204,6 +204,11 @@ final class PostgresStream implements ChangeStream {
   }
 
   @Override
+  public boolean isAhead(TableName table) {
+    return follower.isAhead(table);
+  }
+
+  @Override
   public Optional<TableCopy> copy(CopyRequest request) throws DatabaseException {
     if (lost != null) {
       throw new DatabaseException(DatabaseException.Kind.NOT_READY, lost);

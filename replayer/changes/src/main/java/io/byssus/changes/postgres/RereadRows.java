@@ -80,7 +80,12 @@ final class RereadRows {
 
   /** Whether rows of the change's table may have been published in a later state. */
   boolean isAnyAhead(Change change) {
-    return change.lsn() < someKeys.getOrDefault(change.table().oid(), 0L);
+    return isAnyAhead(change.table(), change.lsn());
+  }
+
+  /** Whether published rows may reflect a transaction that committed at or after an LSN. */
+  boolean isAnyAhead(TableDefinition table, long lsn) {
+    return lsn < someKeys.getOrDefault(table.oid(), 0L);
   }
 
   private boolean needsRead(Change change) {

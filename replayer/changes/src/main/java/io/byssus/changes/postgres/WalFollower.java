@@ -2,6 +2,7 @@ package io.byssus.changes.postgres;
 
 import io.byssus.changes.database.ChangeStream;
 import io.byssus.changes.database.ColumnNotice;
+import io.byssus.changes.database.CommitMark;
 import io.byssus.changes.database.CopyRequest;
 import io.byssus.changes.database.DatabaseException;
 import io.byssus.changes.database.LogEnd;
@@ -57,6 +58,8 @@ final class WalFollower implements AutoCloseable {
   private Event lastEvent;
   private WalOffset offset;
   private boolean closed;
+  private boolean unmarked;
+  private long markedLsn;
   private long connectedAt = System.nanoTime();
   private long nextHeartbeat = System.nanoTime();
   private volatile long heartbeat;
@@ -118,6 +121,9 @@ final class WalFollower implements AutoCloseable {
     if (queue.isEmpty() && invisible.isEmpty()) {
       advance(records);
     }
+    if (offset.changes() == 0) {
+      markCommit(offset.lsn(), records);
+    }
     TableTracker.Stored versions = tracker.save();
     if (versions != null) {
       tracker
@@ -170,6 +176,10 @@ final class WalFollower implements AutoCloseable {
   private int add(Change change, List<SourceRecord> records) {
     Event event = change.event();
     TableName table = change.table().name();
+    if (change.lsn() > offset.lsn()) {
+      markCommit(change.lsn(), records);
+    }
+    unmarked = true;
     offset = offset.after(event.transaction(), event.index(), reread.state());
     WalPosition position = offset.position(change.lsn(), event.row());
     if (change.op() == null) {
@@ -194,6 +204,15 @@ final class WalFollower implements AutoCloseable {
     return change.row().columns() == null ? 0 : change.row().columns().length;
   }
 
+  /** Reports that exactly the transactions before an LSN were returned. */
+  private void markCommit(long lsn, List<SourceRecord> records) {
+    markedLsn = lsn;
+    if (unmarked) {
+      unmarked = false;
+      records.add(new CommitMark(partition));
+    }
+  }
+
   /** Moves the offset past all that was read, including what produced no record. */
   private void advance(List<SourceRecord> records) {
     if (lastEvent != null) {
@@ -207,8 +226,10 @@ final class WalFollower implements AutoCloseable {
     WalPosition position = offset.position(offset.lsn(), 0);
     tracker.advance(
         offset.lsn(),
-        (kind, table, reason) ->
-            records.add(new TableNotice(partition, offset.toMap(), kind, table, reason, position)));
+        (kind, table, reason) -> {
+          unmarked = true;
+          records.add(new TableNotice(partition, offset.toMap(), kind, table, reason, position));
+        });
     if (offset.lsn() > heartbeat && reader.isVerified() && System.nanoTime() - nextHeartbeat >= 0) {
       records.add(StreamMark.heartbeat(partition, offset.toMap()));
       heartbeat = offset.lsn();
@@ -272,6 +293,11 @@ final class WalFollower implements AutoCloseable {
 
   boolean isSkipping(TableName table) {
     return tracker.isSkipping(table);
+  }
+
+  boolean isAhead(TableName name) {
+    TableDefinition table = tracker.definition(name);
+    return table != null && reread.isAnyAhead(table, markedLsn);
   }
 
   /** Whether all transactions that committed before an LSN were returned. */

@@ -4,6 +4,7 @@ import static io.byssus.changes.database.ChangeStream.SNAPSHOT;
 
 import io.byssus.changes.database.ChangeStream;
 import io.byssus.changes.database.ColumnNotice;
+import io.byssus.changes.database.CommitMark;
 import io.byssus.changes.database.Database;
 import io.byssus.changes.database.DatabaseCheck;
 import io.byssus.changes.database.DebeziumStream;
@@ -30,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.connect.data.Struct;
 import org.apache.kafka.connect.errors.ConnectException;
@@ -63,6 +65,7 @@ public final class ChangeSourceTask extends SourceTask {
   private RequestReader requests;
   private ProbeReader probes;
   private ProbeResponder responder;
+  private CutPlanner cuts;
   private TableCopies copies;
   private TableEvents tables;
   private WithheldTables withheld;
@@ -155,7 +158,11 @@ public final class ChangeSourceTask extends SourceTask {
     }
     changes = server.stream();
     changes.initialize(position == null ? new WithoutPosition(context) : context);
-    named(() -> changes.start(config));
+    try {
+      changes.start(config);
+    } catch (KafkaException | DebeziumException e) {
+      throw CaptureFault.named(e, topics.source());
+    }
     Clock clock = Clock.systemUTC();
     var due = new DueCopies(System::nanoTime, progress);
     copies =
@@ -177,6 +184,7 @@ public final class ChangeSourceTask extends SourceTask {
     responder =
         new ProbeResponder(
             changes, due, status, topics::requestsEnd, requests::position, System::nanoTime);
+    cuts = new CutPlanner(changes, topics, due::isUnsettled, System::nanoTime);
   }
 
   private void abandonPosition(String obstacle) {
@@ -209,17 +217,21 @@ public final class ChangeSourceTask extends SourceTask {
       asked.forEach(this::add);
     }
     if (isFollowing()) {
+      cuts.begin().ifPresent(cut -> out.cut(cut, at(position), records));
       tables.emptyLeftOut(at(position), records);
       copies.open(at(position), records);
     }
-    List<SourceRecord> captured = named(changes::poll);
+    List<SourceRecord> captured = pollStream();
     int taken = captured == null ? 0 : captured.size();
     for (int i = 0; i < taken; i++) {
       translate(captured.get(i), records);
     }
     if (isFollowing()) {
       copies.poll(taken, at(position), records);
-      responder.poll(probes.poll(), taken).forEach(one -> out.respond(one, at(position), records));
+      cuts.end(taken, records);
+      responder
+          .poll(probes.poll(cuts::request), taken)
+          .forEach(one -> out.respond(one, at(position), records));
     }
     withheld.save(records);
     TopicRecords.extend(stream, progress.fields(), records);
@@ -242,21 +254,9 @@ public final class ChangeSourceTask extends SourceTask {
     return ControlRecords.isChange((byte[]) record.key(), (byte[]) record.value());
   }
 
-  private interface Work<T> {
-    T run() throws InterruptedException;
-  }
-
-  private void named(Runnable work) {
+  private List<SourceRecord> pollStream() throws InterruptedException {
     try {
-      work.run();
-    } catch (KafkaException | DebeziumException e) {
-      throw CaptureFault.named(e, topics.source());
-    }
-  }
-
-  private <T> T named(Work<T> work) throws InterruptedException {
-    try {
-      return work.run();
+      return changes.poll();
     } catch (RetriableException e) {
       throw e;
     } catch (KafkaException | DebeziumException e) {
@@ -280,6 +280,11 @@ public final class ChangeSourceTask extends SourceTask {
 
   private Position at(Map<String, ?> offset) {
     return new Position(stream, offset);
+  }
+
+  @Override
+  public void commitRecord(SourceRecord record, RecordMetadata written) {
+    cuts.written(record, written.offset());
   }
 
   /** Called after all records given out so far were committed. */
@@ -340,13 +345,17 @@ public final class ChangeSourceTask extends SourceTask {
       position = FaultPoint.LATE_POSITIONS.isPlanted() ? previous(record) : record.sourceOffset();
     }
     if (record instanceof RowChange change) {
+      cuts.changed();
       tables.change(change, at(position), records);
+    } else if (record instanceof CommitMark) {
+      cuts.committed(records.size());
     } else if (record instanceof StreamMark mark) {
       mark.started().ifPresent(found -> load(found, records));
       out.position(at(position), records);
     } else if (record instanceof ColumnNotice notice) {
       tables.columns(notice, at(position), records);
     } else if (record instanceof TableNotice notice) {
+      cuts.noticed(notice.table());
       tables.notice(notice, at(position), records);
     } else if (!(record.value() instanceof Struct value)) {
       if (!record.sourcePartition().equals(stream)) {
@@ -355,6 +364,7 @@ public final class ChangeSourceTask extends SourceTask {
     } else if (record.topic().startsWith(DebeziumStream.HEARTBEATS)) {
       out.position(at(position), records);
     } else if (value.schema().field("op") != null) {
+      cuts.changed();
       tables.change(record, (DebeziumStream) changes, at(position), records);
     }
   }

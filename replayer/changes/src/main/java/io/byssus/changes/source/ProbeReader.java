@@ -2,10 +2,12 @@ package io.byssus.changes.source;
 
 import io.byssus.changes.commits.Probe;
 import io.byssus.runtime.kafka.Topics;
+import io.byssus.tables.Cut;
 import java.time.Duration;
 import java.util.List;
 import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.Consumer;
+import org.apache.kafka.clients.consumer.ConsumerRecords;
 
 /**
  * Reads the probes that arrive after its start. Dispatchers repeat earlier ones. For one thread.
@@ -20,9 +22,13 @@ final class ProbeReader implements AutoCloseable {
     consumer.seekToEnd(consumer.assignment());
   }
 
-  /** Returns the new probes without waiting. */
-  List<Probe> poll() {
-    return Probe.decode(consumer.poll(Duration.ZERO), Probe.class);
+  /**
+   * Returns the new probes without waiting, and passes on the topics for which cuts are requested.
+   */
+  List<Probe> poll(java.util.function.Consumer<String> cuts) {
+    ConsumerRecords<byte[], byte[]> records = consumer.poll(Duration.ZERO);
+    records.forEach(record -> Cut.requested(record).forEach(cuts));
+    return Probe.decode(records, Probe.class);
   }
 
   @Override

@@ -101,6 +101,16 @@ class TableTopics implements AutoCloseable {
     return other(names.probes(), SHORT_LIVED);
   }
 
+  /** The topic of cuts, which is created if necessary. */
+  String cuts() {
+    return other(names.cuts(), SHORT_LIVED);
+  }
+
+  /** The table of a topic; empty if there is no such topic of this source. */
+  Optional<TableName> table(String topic) {
+    return names.table(topic).filter(this::exists);
+  }
+
   /** Creates the topic for the schema history, which Debezium would create with fewer copies. */
   void createSchemaHistory() {
     other(
@@ -132,7 +142,12 @@ class TableTopics implements AutoCloseable {
 
   /** The end of each partition of a table's topic: the offset that its next record gets. */
   List<Long> ends(TableName table) {
-    return ends(topic(table), partitions);
+    return ends(topic(table));
+  }
+
+  /** As {@link #ends(TableName)}, for an existing topic. */
+  List<Long> ends(String topic) {
+    return ends(topic, partitions);
   }
 
   /** The offset that the next request for a snapshot gets. */

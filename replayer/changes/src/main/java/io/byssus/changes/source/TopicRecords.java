@@ -3,6 +3,7 @@ package io.byssus.changes.source;
 import io.byssus.changes.commits.Probe;
 import io.byssus.model.Limits;
 import io.byssus.tables.ControlRecords;
+import io.byssus.tables.Cut;
 import io.byssus.tables.RowKey;
 import io.byssus.tables.SnapshotRequest;
 import io.byssus.tables.TableName;
@@ -63,6 +64,11 @@ final class TopicRecords {
   /** Adds a record of no table, for its position. */
   void position(Position position, List<SourceRecord> records) {
     records.add(record(topics.positions(), 0, null, new byte[0], position));
+  }
+
+  /** Adds a cut. */
+  void cut(Cut cut, Position position, List<SourceRecord> records) {
+    records.add(record(topics.cuts(), 0, null, cut.toJson(), position));
   }
 
   /** Adds the response to a probe. */

@@ -50,13 +50,14 @@ final class CopyModel {
   private final Set<CopyRule> omitted;
   private final ModelDatabase database;
   private final ModelProbes probes;
+  private final ModelCuts cuts;
   private final List<DueCopies.Due> requests = new ArrayList<>();
   private final Map<Map<String, ?>, Map<String, ?>> offsets = new HashMap<>();
   private final Map<String, Mirrored> mirror = new TreeMap<>();
   private final Map<String, Integer> newest = new HashMap<>();
 
-  /** The keys of the mirror after each record of the topic. */
-  private final List<Set<String>> history = new ArrayList<>(List.of(Set.of()));
+  /** The mirror after each record of the topic. */
+  private final List<Map<String, Integer>> history = new ArrayList<>(List.of(Map.of()));
 
   /** The table's rows when each outstanding watermark was requested, by the log's end then. */
   private final Map<String, Set<String>> watermarks = new HashMap<>();
@@ -74,6 +75,7 @@ final class CopyModel {
     this.omitted = omitted;
     database = new ModelDatabase(random, omitted);
     probes = new ModelProbes(TABLE, database);
+    cuts = new ModelCuts(database, history, omitted);
   }
 
   /** Throws an {@link AssertionError} if an invariant is violated. */
@@ -90,6 +92,9 @@ final class CopyModel {
         watermarks.put(text, Set.copyOf(database.rows.keySet()));
         request(
             SnapshotRequest.ofWatermark(TABLE, text), omitted.contains(CopyRule.WATERMARK_WAITS));
+      }
+      if (random.nextInt(20) == 0) {
+        request(new SnapshotRequest(Optional.of(TABLE), List.of()), false);
       }
       if (random.nextInt(5) == 0) {
         probes.start();
@@ -122,8 +127,9 @@ final class CopyModel {
       } else if (record.topic().equals("rows")) {
         TableRecord read = TableRecordReader.read((byte[]) record.key(), (byte[]) record.value());
         if (withRows || !isFromSnapshot(record)) {
+          cuts.planner().written(record, topicEnd);
           apply(read, topicEnd++);
-          history.add(Set.copyOf(mirror.keySet()));
+          history.add(Map.copyOf(Maps.transformValues(mirror, Mirrored::value)));
         }
       }
     }
@@ -175,48 +181,18 @@ final class CopyModel {
       return Optional.empty();
     }
     return Optional.of(
-        history.get(indexed).stream()
+        history.get(indexed).keySet().stream()
             .filter(key -> partitionKeys.contains(key.substring(0, 1)))
             .sorted()
             .map(key -> ModelDatabase.row(key, null))
             .iterator());
   }
 
-  private final class Topics extends TableTopics {
-    Topics() {
-      super(null, null, 1);
-    }
-
-    @Override
-    Set<TableName> tables() {
-      return Set.of(TABLE);
-    }
-
-    @Override
-    String requests() {
-      return "requests";
-    }
-
-    @Override
-    String positions() {
-      return "positions";
-    }
-
-    @Override
-    String topic(TableName table) {
-      return "rows";
-    }
-
-    @Override
-    List<Long> ends(TableName table) {
-      return List.of(topicEnd);
-    }
-  }
-
   /** The steps of {@link ChangeSourceTask#poll}, and the stream that they read. */
   private final class Task implements ChangeStream {
+    private final TableTopics topics = new ModelTopics(TABLE, () -> topicEnd);
     private final CaptureStatus status = CaptureStatus.start("model");
-    private final TopicRecords out = new TopicRecords(new Topics(), status);
+    private final TopicRecords out = new TopicRecords(topics, status);
     private final CopyProgress progress = new CopyProgress(offsets.getOrDefault(STREAM, Map.of()));
     private final DueCopies due = new DueCopies(() -> nanos, progress);
     private final TableCopies copies;
@@ -232,7 +208,7 @@ final class CopyModel {
       copies =
           new TableCopies(
               this,
-              new Topics(),
+              topics,
               CopyModel.this::published,
               out,
               status,
@@ -247,6 +223,7 @@ final class CopyModel {
       LongSupplier end =
           () -> omitted.contains(CopyRule.PROBE_AWAITS_REQUESTS) ? nextRequest : requests.size();
       responder = new ProbeResponder(this, due, status, end, () -> nextRequest, () -> nanos);
+      cuts.start(this, topics, due);
     }
 
     private void readRequests() {
@@ -270,13 +247,16 @@ final class CopyModel {
         starting = false;
         copies.load(List.of(TABLE), position(), records);
       } else {
+        cuts.begin(random.nextBoolean());
         copies.open(position(), records);
       }
       int taken = Math.min(random.nextInt(4), database.log.size() - streamed);
       for (int i = 0; i < taken; i++) {
         translate(database.log.get(streamed++), records);
+        cuts.streamed(streamed, records.size());
       }
       copies.poll(taken, position(), records);
+      cuts.planner().end(taken, records);
       responses = responder.poll(random.nextInt(4) > 0 ? probes.repeat() : List.of(), taken);
       TopicRecords.extend(STREAM, progress.fields(), records);
       return records;
@@ -319,6 +299,7 @@ final class CopyModel {
           && nextRequest == requests.size()
           && !due.isSuspect(TABLE)
           && watermarks.isEmpty()
+          && cuts.isAtEnd()
           && probes.repeat().isEmpty()
           && progress.fields().isEmpty()
           && due.next().isEmpty();
@@ -331,7 +312,10 @@ final class CopyModel {
 
     @Override
     public Optional<LogEnd> end() {
-      int end = omitted.contains(CopyRule.PROBE_QUERIES_DATABASE) ? streamed : database.log.size();
+      int end =
+          omitted.contains(CopyRule.PROBE_QUERIES_DATABASE) || cuts.ignoresEnd()
+              ? streamed
+              : database.log.size();
       return Optional.of(new LogEnd(List.of("" + end), taken -> streamed >= end));
     }
 

@@ -23,5 +23,13 @@ enum CopyRule {
   /** A probe waits for the snapshots that were requested before its end, also unread ones. */
   PROBE_AWAITS_REQUESTS,
   /** A new task treats the table of every unfinished request as unsettled. */
-  UNSETTLED_AFTER_RESTART
+  UNSETTLED_AFTER_RESTART,
+  /** A cut lies at a commit, not at the end of a poll. */
+  CUT_AT_COMMIT,
+  /** A new task, which may resume within a transaction, first reaches the end of the log. */
+  CUT_AFTER_START,
+  /** A cut omits a table that needs a snapshot. */
+  CUT_OMITS_UNSETTLED,
+  /** It also omits the table if the snapshot ends after the commit, in the same poll. */
+  UNSETTLED_AT_COMMIT
 }

@@ -18,6 +18,7 @@ import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.IntSupplier;
@@ -48,6 +49,10 @@ final class ModelDatabase {
 
   final List<Event> log = new ArrayList<>();
   final Map<String, Integer> rows = new TreeMap<>();
+
+  /** The rows after each transaction, by the end of the log. */
+  final NavigableMap<Integer, Map<String, Integer>> commits = new TreeMap<>();
+
   boolean quiet;
 
   private final RandomGenerator random;
@@ -60,6 +65,7 @@ final class ModelDatabase {
     for (int i = random.nextInt(20); i > 0; i--) {
       rows.put(key(), 0);
     }
+    commits.put(0, Map.copyOf(rows));
   }
 
   private String key() {
@@ -79,6 +85,13 @@ final class ModelDatabase {
     if (quiet || random.nextInt(odds) > 0) {
       return;
     }
+    do {
+      write();
+    } while (random.nextInt(3) == 0);
+    commits.put(log.size(), Map.copyOf(rows));
+  }
+
+  private void write() {
     int position = log.size() + 1;
     int kind = random.nextInt(40);
     String key = key();

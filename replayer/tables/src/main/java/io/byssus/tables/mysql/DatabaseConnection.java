@@ -115,6 +115,11 @@ public record DatabaseConnection(
   }
 
   @Override
+  public boolean hasCommits() {
+    return true;
+  }
+
+  @Override
   public Needs needs() {
     // A rollback can return to a stored user that expands to any secret.
     Needs needs = new Needs();

@@ -32,6 +32,11 @@ public interface Origin {
     return List.of();
   }
 
+  /** Whether the system has one log of transactions, so that capture can write cuts. */
+  default boolean hasCommits() {
+    return false;
+  }
+
   /** The tables of an origin that names them itself; empty if {@code tables} selects them. */
   default List<String> tables() {
     return List.of();

@@ -118,6 +118,11 @@ public record PostgresOrigin(
   }
 
   @Override
+  public boolean hasCommits() {
+    return true;
+  }
+
+  @Override
   public Needs needs() {
     return new Needs()
         .connection(

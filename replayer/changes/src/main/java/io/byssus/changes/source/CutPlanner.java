@@ -1,0 +1,189 @@
+package io.byssus.changes.source;
+
+import com.google.common.collect.Maps;
+import io.byssus.changes.database.ChangeStream;
+import io.byssus.changes.database.DatabaseException;
+import io.byssus.changes.database.LogEnd;
+import io.byssus.tables.Cut;
+import io.byssus.tables.TableName;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import org.apache.kafka.connect.source.SourceRecord;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finds the last commit of each poll, and returns its {@link Cut} in the next poll, when Kafka has
+ * assigned the offsets. See decision 0079. Not thread-safe.
+ */
+final class CutPlanner {
+  private static final Logger log = LoggerFactory.getLogger(CutPlanner.class);
+
+  /** A request that was not repeated for this time has no reader. */
+  private static final long EXPIRY_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+  private final ChangeStream stream;
+  private final TableTopics topics;
+  private final Predicate<TableName> needsSnapshot;
+  private final LongSupplier nanos;
+  private final Set<String> requested = new HashSet<>();
+  private final Map<String, Tracked> tracked = new HashMap<>();
+
+  /** The tables that had a notice after the last commit. */
+  private final Set<TableName> noticed = new HashSet<>();
+
+  /** A stream can resume within a transaction, or repeat one, so no cut precedes this end. */
+  private Optional<LogEnd> start = Optional.empty();
+
+  private boolean started;
+  private boolean inTransaction;
+
+  /** How many records of this poll precede its last commit; negative if it has none. */
+  private int boundary = -1;
+
+  private boolean planned;
+  private Cut last;
+
+  private static final class Tracked {
+    final TableName table;
+    final List<Long> ends;
+
+    /** How many records of each partition follow the planned cut. */
+    final int[] later;
+
+    long requestedAt;
+    boolean settled;
+
+    Tracked(TableName table, List<Long> ends) {
+      this.table = table;
+      this.ends = new ArrayList<>(ends);
+      later = new int[ends.size()];
+    }
+
+    List<Long> offsets() {
+      return IntStream.range(0, later.length).mapToObj(p -> ends.get(p) - later[p]).toList();
+    }
+  }
+
+  /** {@code needsSnapshot} returns whether a table lacks changes until a snapshot has ended. */
+  CutPlanner(
+      ChangeStream stream,
+      TableTopics topics,
+      Predicate<TableName> needsSnapshot,
+      LongSupplier nanos) {
+    this.stream = stream;
+    this.topics = topics;
+    this.needsSnapshot = needsSnapshot;
+    this.nanos = nanos;
+  }
+
+  /** Includes a topic in later cuts, and has the next cut written even if it is unchanged. */
+  void request(String topic) {
+    requested.add(topic);
+  }
+
+  /**
+   * Begins a poll, and returns the cut to write. All earlier records must have been {@link
+   * #written}.
+   */
+  Optional<Cut> begin() {
+    Optional<Cut> cut =
+        planned ? Optional.of(cut()).filter(next -> !next.equals(last)) : Optional.empty();
+    last = cut.orElse(last);
+    planned = false;
+    boundary = -1;
+    long now = nanos.getAsLong();
+    if (!requested.isEmpty()) {
+      accept(now);
+    }
+    tracked.values().removeIf(one -> now - one.requestedAt > EXPIRY_NANOS);
+    tracked.values().forEach(one -> one.settled = !needsSnapshot.test(one.table));
+    return cut;
+  }
+
+  private Cut cut() {
+    return new Cut(
+        Maps.transformValues(Maps.filterValues(tracked, one -> one.settled), Tracked::offsets));
+  }
+
+  private void accept(long now) {
+    for (String topic : requested) {
+      if (!tracked.containsKey(topic)) {
+        topics
+            .table(topic)
+            .ifPresent(table -> tracked.put(topic, new Tracked(table, topics.ends(topic))));
+      }
+      Optional.ofNullable(tracked.get(topic)).ifPresent(one -> one.requestedAt = now);
+    }
+    requested.clear();
+    last = null;
+    try {
+      start = start.isPresent() || stream.isAway() ? start : stream.end();
+    } catch (DatabaseException e) {
+      log.warn("Failed to query the end of the database's log, and will retry: {}", e.getMessage());
+    }
+  }
+
+  /** Records a change of a row. */
+  void changed() {
+    inTransaction = true;
+  }
+
+  /** Records a notice about a table. */
+  void noticed(TableName table) {
+    inTransaction = true;
+    noticed.add(table);
+  }
+
+  /** Records a commit that follows this many records of the poll. */
+  void committed(int records) {
+    inTransaction = false;
+    noticed.clear();
+    boundary = started ? records : -1;
+  }
+
+  /** Ends a poll that has taken {@code taken} records from the stream. */
+  void end(int taken, List<SourceRecord> records) {
+    started = started || start.filter(end -> end.isReached().test(taken)).isPresent();
+    int included = inTransaction ? boundary : records.size();
+    planned = started && included >= 0 && !tracked.isEmpty() && !stream.isAway();
+    if (!planned) {
+      return;
+    }
+    for (Tracked one : tracked.values()) {
+      // The end of a snapshot, or a notice that ends the skipping, can follow the commit.
+      boolean settledLater = inTransaction && (!one.settled || noticed.contains(one.table));
+      one.settled =
+          !settledLater
+              && !needsSnapshot.test(one.table)
+              && !stream.isSkipping(one.table)
+              && !stream.isAhead(one.table);
+      Arrays.fill(one.later, 0);
+    }
+    for (SourceRecord record : records.subList(included, records.size())) {
+      Tracked one = tracked.get(record.topic());
+      if (one != null) {
+        one.later[record.kafkaPartition()]++;
+      }
+    }
+  }
+
+  /** Records the offset of a committed record. Those of one poll and partition are consecutive. */
+  void written(SourceRecord record, long offset) {
+    Tracked one = tracked.get(record.topic());
+    if (one != null) {
+      int partition = record.kafkaPartition();
+      one.ends.set(partition, Math.max(one.ends.get(partition), offset + 1));
+    }
+  }
+}

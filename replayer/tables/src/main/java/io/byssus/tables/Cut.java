@@ -1,0 +1,60 @@
+package io.byssus.tables;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.byssus.expressions.JsonValues;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.producer.ProducerRecord;
+
+/**
+ * The offsets at which the topics of some tables equal their database at one commit. Capture writes
+ * cuts to {@link ChangeTopics#cuts} for as long as a reader repeats its {@link #request}.
+ *
+ * @param offsets by topic, the first offset after the commit in each partition. A table is absent
+ *     while its topic lacks changes or has later ones.
+ */
+public record Cut(Map<String, List<Long>> offsets) {
+  /** How often a reader repeats its request. A new capture task reads only later requests. */
+  public static final Duration REQUEST_INTERVAL = Duration.ofSeconds(2);
+
+  private static final byte[] REQUEST_KEY = "cuts".getBytes(UTF_8);
+
+  public Cut {
+    offsets = Map.copyOf(offsets);
+  }
+
+  /** Returns the record that requests cuts of some topics of a source. */
+  public static ProducerRecord<byte[], byte[]> request(ChangeTopics source, Set<String> topics) {
+    return new ProducerRecord<>(
+        source.probes(), 0, REQUEST_KEY, String.join(",", topics).getBytes(UTF_8));
+  }
+
+  /** Returns the topics of a {@link #request}; none for another record. */
+  public static List<String> requested(ConsumerRecord<byte[], byte[]> record) {
+    return Arrays.equals(record.key(), REQUEST_KEY) && record.value() != null
+        ? List.of(new String(record.value(), UTF_8).split(",", -1))
+        : List.of();
+  }
+
+  /** The stored form. */
+  public byte[] toJson() {
+    return JsonValues.write(Map.of("offsets", offsets));
+  }
+
+  /** Reads {@link #toJson}. */
+  public static Cut fromJson(byte[] json) {
+    Map<String, List<Long>> offsets = new HashMap<>();
+    ((Map<?, ?>) JsonValues.readObject(json).get("offsets"))
+        .forEach(
+            (topic, ends) ->
+                offsets.put(
+                    (String) topic, ((List<?>) ends).stream().map(Long.class::cast).toList()));
+    return new Cut(offsets);
+  }
+}
