@@ -41,6 +41,11 @@ public abstract class SteppedProcess {
     return awaited == null ? !results.isEmpty() || hasWork() : awaited.getAsBoolean();
   }
 
+  /** Whether it has started a round and not finished it. */
+  public final boolean isInRound() {
+    return !results.isEmpty();
+  }
+
   /** Takes up to so many steps of the round. */
   public final void advance(int steps) {
     budget = steps;

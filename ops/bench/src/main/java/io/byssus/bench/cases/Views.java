@@ -35,7 +35,12 @@ final class Views {
 
   private final Stage stage;
 
-  private record Tables(String name, Shape shape) {}
+  private record Tables(String name, Shape shape) {
+    Tables transactional() {
+      return new Tables(
+          "whole" + name, new Shape(shape.orders(), shape.customers(), shape.toMany(), true));
+    }
+  }
 
   private Views(Stage stage) {
     this.stage = stage;
@@ -70,7 +75,7 @@ final class Views {
             "p99 latency from a row's commit until its view document is readable, at half of the"
                 + " peak throughput",
             "ms",
-            new Contender("a view with one joined row", views::atHalfLoad),
+            new Contender("a view with one joined row", () -> views.atHalfLoad(TO_ONE)),
             second,
             CONDUCT),
         views.againstStreams("views", "orders with their customer", TO_ONE, 10_000),
@@ -79,6 +84,17 @@ final class Views {
             "orders with their customer, three items and the items' products",
             TO_MANY,
             4_000),
+        views.againstRows("transactions", "views", TO_ONE),
+        views.againstRows("transactions-to-many", "views-to-many", TO_MANY),
+        new BenchCase(
+            "commit-to-document",
+            "the latency of the case change-to-document with 'atomicity: transaction'",
+            "ms",
+            new Contender(
+                "a view with one joined row", () -> views.atHalfLoad(TO_ONE.transactional())),
+            List.of(
+                new Ceiling(new Contender("half a second", () -> length -> 500), Target.atMost(1))),
+            CONDUCT),
         new BenchCase(
             "views-find",
             "pages of 20 documents from an index of a view, through the dispatcher, "
@@ -123,6 +139,18 @@ final class Views {
         CONDUCT);
   }
 
+  private BenchCase againstRows(String name, String like, Tables tables) {
+    return new BenchCase(
+        name,
+        "the rate of the case " + like + " with 'atomicity: transaction'",
+        "documents/s",
+        new Contender("atomicity: transaction", () -> rate(view(tables.transactional()))),
+        List.of(
+            new Ceiling(
+                new Contender("atomicity: row", () -> rate(view(tables))), Target.atLeast(1))),
+        CONDUCT);
+  }
+
   private OrderChanges view(Tables tables) throws Exception {
     return stage.views().view(tables.name, tables.shape);
   }
@@ -149,12 +177,12 @@ final class Views {
     return CHANGES / seconds;
   }
 
-  private Running atHalfLoad() throws Exception {
-    OrderChanges orders = view(TO_ONE);
+  private Running atHalfLoad(Tables tables) throws Exception {
+    OrderChanges orders = view(tables);
     double half = rate(orders).measure(Duration.ZERO) / 2;
     stage.report("measuring latency at " + Math.round(half) + " row changes per second");
     return length ->
-        probed(TO_ONE, CaptureProbes.P99, CaptureProbes.steady(orders::change, half, length));
+        probed(tables, CaptureProbes.P99, CaptureProbes.steady(orders::change, half, length));
   }
 
   private Running besideFanOut() throws Exception {

@@ -3,11 +3,15 @@ package io.byssus.bench.stage;
 import io.byssus.client.Key;
 import io.byssus.client.Namespace;
 import io.byssus.runtime.kafka.KafkaClients;
+import io.byssus.runtime.kafka.Topics;
+import io.byssus.tables.Cut;
 import io.byssus.tables.RowKey;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
@@ -15,6 +19,8 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.TopicPartition;
 
 /**
  * Changes of orders, and the documents that they must lead to. They are written into their topics
@@ -28,6 +34,10 @@ public final class OrderChanges implements AutoCloseable {
   private static final int ITEMS = 3;
   private static final int PRODUCTS = 10_000;
   private static final int LAST = 200;
+
+  /** Capture writes a cut for each poll, which has at most about this many changes. */
+  private static final int CHANGES_PER_CUT = 8_192;
+
   private static final int READ_AT_ONCE = 1_000;
   private static final String NOTE = "n".repeat(80);
 
@@ -43,13 +53,22 @@ public final class OrderChanges implements AutoCloseable {
 
   private int renamings;
   private long changes;
+  private Optional<String> cuts = Optional.empty();
+  private final Map<TopicPartition, Long> ends = new ConcurrentHashMap<>();
+  private long uncut;
 
   /**
    * How large the tables are.
    *
    * @param toMany whether each order has three items, each with a product
+   * @param transactional whether a view of them has {@code atomicity: transaction}
    */
-  public record Shape(int orders, int customers, boolean toMany) {}
+  public record Shape(int orders, int customers, boolean toMany, boolean transactional) {
+    /** Tables for a view with {@code atomicity: row}. */
+    public Shape(int orders, int customers, boolean toMany) {
+      this(orders, customers, toMany, false);
+    }
+  }
 
   /**
    * @param topics what the tables' topics begin with
@@ -64,6 +83,11 @@ public final class OrderChanges implements AutoCloseable {
     this.shape = shape;
     this.documents = documents;
     this.revisions = new int[shape.orders];
+  }
+
+  /** Also writes cuts to a topic, as capture does for {@code atomicity: transaction}. */
+  void writeCuts(String topic) {
+    cuts = Optional.of(topic);
   }
 
   /** Writes every row; returns when all documents can be read. */
@@ -92,6 +116,7 @@ public final class OrderChanges implements AutoCloseable {
         writeOrder(order);
       }
     }
+    cut();
   }
 
   /** Renames every customer; returns when the last orders show it. */
@@ -133,6 +158,7 @@ public final class OrderChanges implements AutoCloseable {
   }
 
   private void await(IntStream orders) throws InterruptedException, TimeoutException {
+    cut();
     producer.flush();
     if (failure.get() != null) {
       throw new IllegalStateException(
@@ -213,7 +239,34 @@ public final class OrderChanges implements AutoCloseable {
             partition,
             key.getBytes(StandardCharsets.UTF_8),
             change.getBytes(StandardCharsets.UTF_8)),
-        (written, failed) -> failure.compareAndSet(null, failed));
+        this::written);
+    if (++uncut >= CHANGES_PER_CUT) {
+      cut();
+    }
+  }
+
+  private void written(RecordMetadata record, Exception failed) {
+    failure.compareAndSet(null, failed);
+    if (failed == null && cuts.isPresent()) {
+      ends.put(new TopicPartition(record.topic(), record.partition()), record.offset() + 1);
+    }
+  }
+
+  private void cut() {
+    if (cuts.isEmpty() || uncut == 0) {
+      return;
+    }
+    uncut = 0;
+    producer.flush();
+    Map<String, List<Long>> offsets = new HashMap<>();
+    for (String table : TABLES) {
+      offsets.put(
+          topics + table,
+          Topics.partitions(topics + table, EventTopic.PARTITIONS).stream()
+              .map(p -> ends.getOrDefault(p, 0L))
+              .toList());
+    }
+    producer.send(new ProducerRecord<>(cuts.get(), new Cut(offsets).toJson()), this::written);
   }
 
   @Override

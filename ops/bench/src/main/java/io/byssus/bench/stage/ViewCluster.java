@@ -8,6 +8,7 @@ import io.byssus.client.admin.ConflictRule;
 import io.byssus.client.admin.NamespaceSettings;
 import io.byssus.cluster.JvmShape;
 import io.byssus.clustermap.Threads;
+import io.byssus.tables.ChangeTopics;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.Statement;
@@ -43,6 +44,7 @@ public final class ViewCluster implements AutoCloseable {
       metadata: {name: %1$s}
       spec:
         from: bench
+        atomicity: %2$s
         table: bench.%1$s_orders
         joins:
           - {name: customer, one: bench.%1$s_customers, by: customer_id}
@@ -104,7 +106,12 @@ public final class ViewCluster implements AutoCloseable {
       }
     }
     cluster.client().definitions().apply(CapturingCluster.source(cluster, database));
-    cluster.serve("View", name, 1, (VIEW + (shape.toMany() ? TO_MANY : TO_ONE)).formatted(name));
+    cluster.serve(
+        "View",
+        name,
+        1,
+        (VIEW + (shape.toMany() ? TO_MANY : TO_ONE))
+            .formatted(name, shape.transactional() ? "transaction" : "row"));
     int source =
         cluster.client().definitions().get("ChangeSource", "bench").generations().get(0).number();
     return loaded(name, "bench.changes.bench." + source + ".bench." + name + "_", true, shape);
@@ -173,6 +180,9 @@ public final class ViewCluster implements AutoCloseable {
         cluster.add(
             new OrderChanges(
                 cluster.kafka(), topics, captured, shape, cluster.client().namespace(name)));
+    if (shape.transactional()) {
+      orders.writeCuts(ChangeTopics.ofTable(topics).cuts());
+    }
     orders.load();
     return orders;
   }

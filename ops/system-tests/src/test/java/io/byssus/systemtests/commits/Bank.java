@@ -109,6 +109,7 @@ final class Bank implements AutoCloseable {
                 .mapToObj(id -> "(" + id + ")")
                 .collect(Collectors.joining(",")));
     execute("INSERT INTO bank.accounts SELECT id, id, 0 FROM bank.customers");
+    Transfers.createTables(this);
     return DEFINITIONS.formatted(name, settings);
   }
 
@@ -119,6 +120,23 @@ final class Bank implements AutoCloseable {
   synchronized void execute(String sql) throws SQLException {
     try (Statement statement = connection.createStatement()) {
       statement.execute(sql);
+    }
+  }
+
+  /** Runs statements in one transaction. */
+  synchronized void commit(String... statements) throws SQLException {
+    execute("BEGIN");
+    for (String sql : statements) {
+      execute(sql);
+    }
+    execute("COMMIT");
+  }
+
+  synchronized long number(String query) throws SQLException {
+    try (Statement statement = connection.createStatement();
+        ResultSet row = statement.executeQuery(query)) {
+      row.next();
+      return row.getLong(1);
     }
   }
 

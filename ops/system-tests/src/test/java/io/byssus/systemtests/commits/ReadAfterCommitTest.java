@@ -27,13 +27,14 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 
-/** Applications read their own commits of PostgreSQL, MySQL and MariaDB. */
+/** Applications read their own commits of PostgreSQL, MySQL and MariaDB, and only whole ones. */
 final class ReadAfterCommitTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final After NOW = After.now().withTimeout(TIMEOUT);
@@ -52,6 +53,7 @@ final class ReadAfterCommitTest {
         NodeRole.values(),
         (cluster, client, banks) -> {
           var load = new CommitRounds(client, banks);
+          var whole = new Transfers(client, banks, "transaction");
           load.run(seed, 10, true, () -> load.rounds.get() >= 200);
           assertEquals(List.of(), List.copyOf(load.stale));
           load.run(seed, 10, false, () -> true);
@@ -60,6 +62,8 @@ final class ReadAfterCommitTest {
             checkRowsThatAreReadAgain(client, bank);
           }
           checkSwitch(client, banks.get(2));
+          whole.run(seed, () -> whole.updates.get() >= 500);
+          assertEquals(List.of(), List.copyOf(whole.wrong));
           checkErrors(client, banks.get(0));
         });
   }
@@ -151,7 +155,7 @@ final class ReadAfterCommitTest {
         embedded,
         (cluster, client, banks) -> {
           var load = new CommitRounds(client, banks);
-          var faults = new FutureTask<>(() -> disturb(cluster, load));
+          var faults = new FutureTask<>(() -> disturb(cluster, load.rounds, 12_000));
           Threads.start("faults", faults);
           try {
             load.run(
@@ -165,14 +169,42 @@ final class ReadAfterCommitTest {
         });
   }
 
-  /** Kills and pauses each replayer, with some rounds between two faults. */
-  private List<String> disturb(TestCluster cluster, CommitRounds load) throws Exception {
+  @Test
+  @Tag("faults")
+  void noSumIsWrongWhileReplayersAreKilledAndPaused() throws Exception {
+    run(
+        3,
+        new NodeRole[] {NodeRole.CONTROL_PLANE},
+        (cluster, client, banks) -> {
+          for (Bank bank : banks) {
+            client.definitions().apply(bank.create().split("---", -1)[0]);
+          }
+          var whole = new Transfers(client, banks, "transaction");
+          var faults = new FutureTask<>(() -> disturb(cluster, whole.updates, 3_000));
+          Threads.start("faults", faults);
+          try {
+            whole.run(seed, () -> faults.isDone() && whole.reads.get() >= 1_000_000);
+            System.out.printf("transfers, seed %d: %s, %s%n", seed.value(), faults.get(), whole);
+          } finally {
+            faults.cancel(true);
+          }
+          assertEquals(List.of(), List.copyOf(whole.wrong));
+          var rows = new Transfers(client, banks, "row");
+          rows.run(seed, () -> rows.reads.get() >= 100_000);
+          System.out.println("transfers, " + rows);
+          assertFalse(rows.wrong.isEmpty(), "views of single rows must fail the same check");
+        });
+  }
+
+  /** Kills and pauses each replayer, with some progress between two faults. */
+  private List<String> disturb(TestCluster cluster, AtomicInteger progress, int between)
+      throws Exception {
     List<String> replayers = new ArrayList<>(cluster.processes().nodes(NodeRole.REPLAYER));
     Collections.shuffle(replayers, new Random(seed.value()));
     List<String> faults = new ArrayList<>();
     for (int i = 0; i < 2 * replayers.size(); i++) {
-      int next = load.rounds.get() + 12_000;
-      Awaitility.await().atMost(Duration.ofMinutes(10)).until(() -> load.rounds.get() >= next);
+      int next = progress.get() + between;
+      Awaitility.await().atMost(Duration.ofMinutes(10)).until(() -> progress.get() >= next);
       String victim = replayers.get(i % replayers.size());
       if (i % 2 == 0) {
         cluster.processes().process(victim).kill();

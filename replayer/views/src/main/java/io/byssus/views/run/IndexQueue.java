@@ -48,6 +48,11 @@ final class IndexQueue {
     return added.indexed;
   }
 
+  /** Starts no round while an action runs, so that the batches that it adds share one. */
+  synchronized void together(Runnable action) {
+    action.run();
+  }
+
   private void work() {
     for (List<Waiting> round = next(); !round.isEmpty(); round = next()) {
       try {

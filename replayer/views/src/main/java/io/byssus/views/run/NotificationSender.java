@@ -17,9 +17,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicLongArray;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.TopicPartition;
 
 /** Writes notifications, and references that are still to be followed, into their topics. */
 final class NotificationSender implements Notifications, AutoCloseable {
@@ -35,6 +37,7 @@ final class NotificationSender implements Notifications, AutoCloseable {
   private final String notifications;
   private final String pages;
   private final int partitions;
+  private final AtomicLongArray ends;
 
   /**
    * @param partitions of either topic
@@ -46,6 +49,7 @@ final class NotificationSender implements Notifications, AutoCloseable {
     this.notifications = names.notifications();
     this.pages = names.topics().topic(names.pages());
     this.partitions = partitions;
+    this.ends = new AtomicLongArray(partitions);
   }
 
   @Override
@@ -77,7 +81,17 @@ final class NotificationSender implements Notifications, AutoCloseable {
     if (!sent.isEmpty()) {
       producer.flush();
     }
-    sent.forEach(one -> Topics.get(one, "queue documents for recomputation"));
+    for (Future<RecordMetadata> one : sent) {
+      RecordMetadata written = Topics.get(one, "queue documents for recomputation");
+      if (written.topic().equals(notifications)) {
+        ends.accumulateAndGet(written.partition(), written.offset() + 1, Math::max);
+      }
+    }
+  }
+
+  /** The offset after the last notification that this sender has written to a partition, or 0. */
+  long end(TopicPartition partition) {
+    return ends.get(partition.partition());
   }
 
   private Future<RecordMetadata> send(String topic, RowKey row, byte[] key, byte[] value) {

@@ -8,7 +8,9 @@ import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.proto.definitions.v1.PartStatus;
 import io.byssus.replayer.OffsetBackup;
 import io.byssus.runtime.kafka.Topics;
+import io.byssus.sinks.DeadLetterTopic;
 import io.byssus.sinks.ResultSink;
+import io.byssus.sinks.SinkFeed;
 import io.byssus.sinks.tracking.ExpiringCopy;
 import io.byssus.sinks.tracking.TrackerPlan;
 import io.byssus.sinks.tracking.TrackerRun;
@@ -32,7 +34,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -53,10 +58,12 @@ final class ViewTasks implements AutoCloseable {
   private static final Key BACKFILLED = Key.of("backfill", "done");
 
   private final Map<ViewSource, TrackerRun> copiers = new LinkedHashMap<>();
-  private final Map<ViewSource, ResultSink> indexers = new LinkedHashMap<>();
+  private final Map<ViewSource, SinkFeed> indexers = new LinkedHashMap<>();
+  private final List<LongSupplier> deadLetters = new ArrayList<>();
+  private final LongAdder documents = new LongAdder();
   private final ResultSink pager;
   private final PageTarget pages;
-  private final List<DocumentLoop> workers = new ArrayList<>();
+  private final List<ViewWorker> workers = new ArrayList<>();
   private final List<DocumentTemplate> templates = new ArrayList<>();
   private final Namespace rows;
   private final OffsetBackup backup;
@@ -83,6 +90,12 @@ final class ViewTasks implements AutoCloseable {
     for (int number = 0; number < Math.min(AT_A_TIME, inputs.partitions()); number++) {
       templates.add(inputs.template(context));
     }
+    boolean transactional = inputs.spec().isTransactional();
+    List<ViewSource> withCuts =
+        inputs.sources().stream()
+            .filter(source -> transactional && !source.isDerived())
+            .filter(source -> databases.specs().apply(source.name()).origin().hasCommits())
+            .toList();
     rows = context.client().namespace(names.rowNamespace());
     var filterFailure = new FilterFailureStore(rows, inputs.plan());
     ExecutorService threads = Threads.perTask("view-" + names.view());
@@ -92,13 +105,7 @@ final class ViewTasks implements AutoCloseable {
 
     this.plan = inputs.plan();
     backup = new OffsetBackup(context.kafka(), context.clusterName(), names.application());
-    for (int number = 0; number < templates.size(); number++) {
 
-      DocumentBuilder builder = new DocumentBuilder(inputs.plan(), store, templates.get(number));
-      workers.add(
-          closing(
-              new DocumentLoop(context.kafka(), names, backup, builder, filterFailure, number)));
-    }
     PageFollower follower = new PageFollower(inputs.plan(), store, sender, PAGE_SIZE);
     pages =
         new PageTarget(
@@ -121,6 +128,7 @@ final class ViewTasks implements AutoCloseable {
             (table, sweep, reader) -> KeyScan.rows(rows, table, sweep.until(), reader::accept));
     IndexQueue indexer =
         new IndexQueue(new RowIndexer(plan, store, sender, PAGE_SIZE)::index, threads, AT_A_TIME);
+    List<EpochSource> epochs = new ArrayList<>();
     for (ViewSource source : inputs.sources()) {
       if (source.expires()) {
         TableInput table = TableInput.derived(source.input());
@@ -131,27 +139,64 @@ final class ViewTasks implements AutoCloseable {
                 source.topics().topic(table.table()));
         copiers.put(source, closing(TrackerRun.start(copy, context)));
       }
-      indexers.put(
-          source,
-          closing(
-              ResultSink.start(
-                  source.indexers(),
-                  backup,
-                  source.indexedTopics(),
-                  source.tables(),
-                  new RowTarget(
-                      inputs.numbers(source),
-                      source.isDerived(),
-                      indexer::add,
-                      weigher,
-                      oldRows,
-                      threads,
-                      building.getAsBoolean()),
-                  names.deadLetters(),
-                  context)));
+      var target =
+          new RowTarget(
+              inputs.numbers(source),
+              source.isDerived(),
+              indexer::add,
+              weigher,
+              oldRows,
+              threads,
+              building.getAsBoolean());
+      if (transactional) {
+        indexers.put(source, limitedFeed(source, target, context));
+        epochs.add(new EpochSource(source, withCuts.contains(source), indexers.get(source)));
+      } else {
+        indexers.put(source, startFeed(source, target, context));
+      }
+    }
+    List<DocumentBuilder> builders =
+        templates.stream().map(template -> new DocumentBuilder(plan, store, template)).toList();
+    Supplier<DocumentWriter> writers =
+        () -> new DocumentWriter(context.kafka(), names, backup, filterFailure, documents);
+    if (transactional) {
+      var shared = new EpochLoop.Parts(indexer, sender, builders, writers, threads);
+      workers.add(new EpochLoop(context.kafka(), names, epochs, shared));
+    } else {
+      for (DocumentBuilder builder : builders) {
+        workers.add(new DocumentLoop(context.kafka(), names, writers, builder, workers.size()));
+      }
     }
     pages.start();
-    workers.forEach(DocumentLoop::start);
+    workers.forEach(worker -> closing(worker).start());
+  }
+
+  private SinkFeed startFeed(ViewSource source, RowTarget target, ReplayerContext context) {
+    ResultSink sink =
+        closing(
+            ResultSink.start(
+                source.indexers(),
+                backup,
+                source.indexedTopics(),
+                source.tables(),
+                target,
+                source.view().deadLetters(),
+                context));
+    deadLetters.add(sink::deadLetters);
+    return sink.feed();
+  }
+
+  private SinkFeed limitedFeed(ViewSource source, RowTarget target, ReplayerContext context) {
+    var letters = closing(new DeadLetterTopic(context, source.view().deadLetters(), () -> {}));
+    deadLetters.add(letters::count);
+    return SinkFeed.limited(
+        context.kafka(),
+        source.indexers(),
+        backup,
+        source.indexedTopics(),
+        source.tables(),
+        target,
+        letters);
   }
 
   private <T extends AutoCloseable> T closing(T part) {
@@ -161,12 +206,12 @@ final class ViewTasks implements AutoCloseable {
 
   /** Whether all tables are mirrored, as far as they went when their snapshots had ended. */
   boolean mirrored() {
-    return indexers.values().stream().allMatch(ResultSink::ready);
+    return indexers.values().stream().allMatch(SinkFeed::ready);
   }
 
   /** Whether this process is the one that does what needs to be done once. */
   boolean leads() {
-    return workers.stream().anyMatch(DocumentLoop::leads);
+    return workers.stream().anyMatch(ViewWorker::leads);
   }
 
   /** Notifies every root row, unless some replayer has done that; returns when it is durable. */
@@ -191,7 +236,7 @@ final class ViewTasks implements AutoCloseable {
   }
 
   long documents() {
-    return workers.stream().mapToLong(DocumentLoop::documents).sum();
+    return documents.sum();
   }
 
   long failures() {
@@ -199,15 +244,15 @@ final class ViewTasks implements AutoCloseable {
   }
 
   long deadLetters() {
-    return pager.deadLetters()
-        + indexers.values().stream().mapToLong(ResultSink::deadLetters).sum();
+    return pager.deadLetters() + deadLetters.stream().mapToLong(LongSupplier::getAsLong).sum();
   }
 
   /** Adds how the computation of documents goes. */
   void report(PartStatus.Builder documents) {
     documents.setRecords(documents()).addAllWarnings(backup.warnings());
+    workers.forEach(worker -> documents.addAllWarnings(worker.heldBy()));
     String problems =
-        Stream.concat(workers.stream().map(DocumentLoop::problem), Stream.of(pages.problem()))
+        Stream.concat(workers.stream().map(ViewWorker::problem), Stream.of(pages.problem()))
             .filter(problem -> !problem.isEmpty())
             .distinct()
             .collect(Collectors.joining("; "));

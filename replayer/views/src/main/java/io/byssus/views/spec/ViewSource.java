@@ -25,9 +25,15 @@ import org.apache.kafka.common.TopicPartition;
  * @param generation the generation of {@code input} that is read
  * @param tables the tables that the view reads
  * @param expires whether rows expire, so that the view reads them through an {@link ExpiringCopy}
+ * @param indexers the consumer group that mirrors the rows
  */
 public record ViewSource(
-    ViewNames view, DefinitionName input, int generation, Set<TableName> tables, boolean expires) {
+    ViewNames view,
+    DefinitionName input,
+    int generation,
+    Set<TableName> tables,
+    boolean expires,
+    String indexers) {
   public ViewSource {
     tables = Set.copyOf(tables);
   }
@@ -52,7 +58,8 @@ public record ViewSource(
         (input, own) -> {
           int number = generations.get(input);
           boolean copied = TableInput.isDerived(input) && expires.test(input, number);
-          sources.add(new ViewSource(view, input, number, own, copied));
+          String group = spec.isTransactional() ? view.workers() : view.indexers(id(input));
+          sources.add(new ViewSource(view, input, number, own, copied, group));
         });
     return sources;
   }
@@ -92,11 +99,6 @@ public record ViewSource(
   /** The topics that {@link #indexers} read. */
   public ChangeTopics indexedTopics() {
     return expires ? ExpiringCopy.topics(copier(view, input)) : topics();
-  }
-
-  /** The consumer group that mirrors the rows. */
-  public String indexers() {
-    return view.indexers(id(input));
   }
 
   /** The stages from the input's topics until a document is served. */

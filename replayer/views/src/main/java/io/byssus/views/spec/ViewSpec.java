@@ -31,6 +31,7 @@ import java.util.stream.Stream;
  * @param function a class that makes the document, in place of {@code document}
  * @param partitions among how many partitions the documents are divided
  * @param indexes the indexes on the documents
+ * @param atomicity empty if the definition does not set it
  */
 public record ViewSpec(
     ViewTable root,
@@ -39,7 +40,8 @@ public record ViewSpec(
     Map<String, Object> document,
     Optional<String> function,
     int partitions,
-    List<ViewIndex> indexes)
+    List<ViewIndex> indexes,
+    Optional<Atomicity> atomicity)
     implements DerivedTable {
   /** The name of the kind. */
   public static final String NAME = SinkSpec.VIEW;
@@ -64,7 +66,12 @@ public record ViewSpec(
       Map<String, Object> document,
       Optional<String> function,
       int partitions) {
-    this(root, where, joins, document, function, partitions, List.of());
+    this(root, where, joins, document, function, partitions, List.of(), Optional.empty());
+  }
+
+  /** Whether documents show only whole transactions. */
+  public boolean isTransactional() {
+    return atomicity.equals(Optional.of(Atomicity.TRANSACTION));
   }
 
   /** The kind whose definitions are also checked by what their tables are like. */
@@ -129,7 +136,12 @@ public record ViewSpec(
               field ->
                   function.isPresent()
                       ? Optional.empty()
-                      : fieldProblem(field, document, root, joins)));
+                      : fieldProblem(field, document, root, joins)),
+          spec.oneOf("atomicity", Atomicity.class)
+              .about(
+                  "with 'transaction', a document never shows part of a database transaction, and"
+                      + " one replayer runs the view; without this setting, 'row' applies")
+              .optional());
     }
 
     /** Finds an indexed field that no document can have, as far as that is known. */
@@ -183,6 +195,7 @@ public record ViewSpec(
       if (!spec.indexes().isEmpty()) {
         formats.put("indexes", TableInput.FORMAT);
       }
+      spec.atomicity().ifPresent(any -> formats.put("atomicity", TableInput.FORMAT));
       return formats;
     }
 

@@ -45,7 +45,13 @@ abstract class ModelTask<R> extends SteppedProcess implements RowStore, Notifica
 
   @Override
   protected final boolean hasWork() {
-    return position < topic.partitions.get(partition).size();
+    return position < end();
+  }
+
+  private int end() {
+    return Math.min(
+        topic.partitions.get(partition).size(),
+        model.epochs.map(epochs -> epochs.limit(this)).orElse(Integer.MAX_VALUE));
   }
 
   final Batch<R> poll() {
@@ -53,7 +59,7 @@ abstract class ModelTask<R> extends SteppedProcess implements RowStore, Notifica
         step(
             () -> {
               List<R> records = topic.partitions.get(partition);
-              int end = Math.min(records.size(), position + 1 + model.random.nextInt(4));
+              int end = Math.min(end(), position + 1 + model.random.nextInt(4));
               var taken = new Batch<>(position, List.copyOf(records.subList(position, end)));
               trace(() -> "takes from " + position + ": " + taken.records);
               return taken;

@@ -1,5 +1,6 @@
 package io.byssus.views.pipeline;
 
+import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
 import io.byssus.expressions.JsonValues;
 import io.byssus.tables.RowKey;
@@ -39,6 +40,9 @@ final class ViewModel {
 
   /** What two machines remember that own a partition in turn, if they do not forget it. */
   final List<List<EmittedDocuments>> machines = new ArrayList<>();
+
+  /** Empty for {@code atomicity: row}. */
+  Optional<ModelEpochs> epochs = Optional.empty();
 
   private final Set<ViewRule> leftOut;
   private final Optional<List<String>> trace;
@@ -97,6 +101,15 @@ final class ViewModel {
     new ViewModel(ModelViews.BY_VALUE, seed, Set.of(), Optional.empty()).run();
   }
 
+  /** One run of a view with {@code atomicity: transaction}. */
+  static void runInEpochs(List<PlannedView> views, Seed seed, Set<ViewRule> leftOut) {
+    var model = new ViewModel(views, seed, leftOut, Optional.empty());
+    model.epochs = Optional.of(new ModelEpochs(model));
+    model.commit(List.of());
+    model.epochs.get().elect(model.tasks);
+    model.run();
+  }
+
   boolean keeps(ViewRule rule) {
     return !leftOut.contains(rule);
   }
@@ -145,12 +158,14 @@ final class ViewModel {
       if (random.nextInt(lag) == 0) {
         rows.replicate();
       }
+      epochs.filter(any -> random.nextInt(8) == 0).ifPresent(ModelEpochs::step);
       Optional<ModelTask<?>> next = next();
       if (next.isPresent()) {
         take(next.get());
         waits.removeIf(this::hasEnded);
       } else if (transactions == 0
           && (backfills == 0 || !quiet)
+          && epochs.map(ModelEpochs::isAtEnd).orElse(true)
           && tasks.stream().noneMatch(ModelTask::isBusy)) {
         compare();
         return;
@@ -192,7 +207,12 @@ final class ViewModel {
   private void take(ModelTask<?> task) {
     if (takeovers > 0 && random.nextInt(20) == 0) {
       takeovers--;
-      takeOver(task);
+      if (epochs.isEmpty() || !ModelEpochs.belongsToOwner(task)) {
+        takeOver(task);
+      } else {
+        tasks.stream().filter(ModelEpochs::belongsToOwner).toList().forEach(this::takeOver);
+        epochs.get().elect(tasks);
+      }
       return;
     }
     task.advance(random.nextInt(4) == 0 ? 1 + random.nextInt(10) : 1);
@@ -234,6 +254,11 @@ final class ViewModel {
   private void commit(List<ModelDatabase.Change> transaction) {
     trace(() -> "the database commits " + transaction);
     transaction.forEach(change -> changes.append(change.table().table() + change.key(), change));
+    epochs.ifPresent(cuts -> cuts.commit(Maps.toMap(keys(), this::expected)));
+  }
+
+  private Optional<Map<String, Object>> expected(RowKey key) {
+    return database.document(view.spec(), Long.parseLong(key.partitionKey()));
   }
 
   private boolean isLoaded() {
@@ -272,6 +297,7 @@ final class ViewModel {
         () -> "document " + key + " version " + version + (changed ? " is served" : " is no news"));
     Map<String, Long> newest = newestSeen.computeIfAbsent(result.id(), id -> new HashMap<>());
     if (changed) {
+      epochs.ifPresent(cuts -> cuts.check(result.id(), document(result.id())));
       result
           .seen()
           .forEach(
@@ -288,8 +314,7 @@ final class ViewModel {
   private void compare() {
     for (RowKey key : keys()) {
       Optional<Map<String, Object>> is = document(key);
-      Optional<Map<String, Object>> must =
-          database.document(view.spec(), Long.parseLong(key.partitionKey()));
+      Optional<Map<String, Object>> must = expected(key);
       if (!is.equals(must)) {
         throw new Wrong("document " + key.partitionKey() + " is " + is + ", must be " + must);
       }

@@ -35,6 +35,20 @@ class ViewModelTest {
     assertTrue(runs > 0);
   }
 
+  @Test
+  @Tag("random")
+  void inEpochsEveryDocumentEqualsTheDatabaseAtOneCommit() {
+    int runs =
+        RandomRuns.of("ViewModelTest.epochs", 200, Duration.ofSeconds(2), 100_000)
+            .run(
+                seed ->
+                    ViewModel.runInEpochs(
+                        seed.value() % 3 == 0 ? ModelViews.BY_VALUE : ModelViews.ALL,
+                        seed,
+                        Set.of()));
+    assertTrue(runs > 0);
+  }
+
   @ParameterizedTest
   @EnumSource(ViewRule.class)
   void noRuleCanBeLeftOut(ViewRule rule) {
@@ -48,7 +62,11 @@ class ViewModelTest {
 
   private static boolean goesWrong(long seed, ViewRule rule) {
     try {
-      ViewModel.run(new Seed(seed), Set.of(rule), Optional.empty());
+      if (rule.isOfEpochs()) {
+        ViewModel.runInEpochs(ModelViews.ALL, new Seed(seed), Set.of(rule));
+      } else {
+        ViewModel.run(new Seed(seed), Set.of(rule), Optional.empty());
+      }
       return false;
     } catch (ViewModel.Wrong e) {
       return true;

@@ -22,7 +22,11 @@ enum ViewRule {
       "documents and offsets are committed together, which fails for a replaced worker", 25),
   RESULT_VERSION("a served document is not replaced by one that was emitted before it", 34),
   DELETIONS_NOTIFY("deletions notify during a quiet first load, too", 15551),
-  WAIT_EACH_LEVEL("a wait passes the indexers and pagers again for each level of joins", 5552);
+  WAIT_EACH_LEVEL("a wait passes the indexers and pagers again for each level of joins", 5552),
+  STOP_AT_CUT("documents are computed only while the rows are indexed exactly up to a cut", 0),
+  COMPUTE_BEFORE_NEXT_CUT("an epoch starts only while no document is being computed", 0),
+  ANNOUNCE_TARGET("an owner commits its target first, which fails if it was replaced", 239),
+  RESUME_TARGET("a new owner reaches its predecessor's target before it computes", 0);
 
   final String text;
 
@@ -32,5 +36,10 @@ enum ViewRule {
   ViewRule(String text, long knownSeed) {
     this.text = text;
     this.knownSeed = knownSeed;
+  }
+
+  /** Whether it concerns only views with {@code atomicity: transaction}. */
+  boolean isOfEpochs() {
+    return compareTo(STOP_AT_CUT) >= 0;
   }
 }
