@@ -44,9 +44,11 @@ record SinkReport(
       Map<TopicPartition, SinkPartition> partitions,
       Consumer<?, ?> consumer,
       Predicate<TopicPartition> unrepaired) {
-    // A failing partition is not fetched, so the consumer would not notice that its end moves.
+    // A failing or held partition is not fetched, so its end must be queried.
     consumer.endOffsets(
-        partitions.keySet().stream().filter(p -> !partitions.get(p).error().isEmpty()).toList(),
+        partitions.keySet().stream()
+            .filter(p -> !partitions.get(p).error().isEmpty() || partitions.get(p).isHeld())
+            .toList(),
         SinkFeed.KAFKA_TIMEOUT);
     Map<String, PartStatus.Builder> parts = new TreeMap<>();
     partitions.forEach(

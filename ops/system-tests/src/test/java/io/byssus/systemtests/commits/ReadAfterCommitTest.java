@@ -178,9 +178,21 @@ final class ReadAfterCommitTest {
         (cluster, client, banks) -> {
           for (Bank bank : banks) {
             client.definitions().apply(bank.create().split("---", -1)[0]);
+            Transfers.addLargeValue(bank, seed);
           }
           var whole = new Transfers(client, banks, "transaction");
-          var faults = new FutureTask<>(() -> disturb(cluster, whole.updates, 3_000));
+          var faults =
+              new FutureTask<>(
+                  () -> {
+                    List<String> done = disturb(cluster, whole.updates, 1_000);
+                    for (Bank bank : banks) {
+                      Transfers.commitLarge(bank);
+                    }
+                    for (Bank bank : banks) {
+                      client.views().get(whole.view(bank), Key.of("0"), NOW);
+                    }
+                    return done;
+                  });
           Threads.start("faults", faults);
           try {
             whole.run(seed, () -> faults.isDone() && whole.reads.get() >= 1_000_000);

@@ -13,6 +13,7 @@ import io.byssus.clustermap.Threads;
 import io.byssus.testkit.Seed;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -74,7 +75,24 @@ final class Transfers {
             .formatted(HOUSEHOLDS, HOUSEHOLDS * POTS));
   }
 
-  private String view(Bank bank) {
+  /** Makes capture read one row again whenever it changes in PostgreSQL. */
+  static void addLargeValue(Bank bank, Seed seed) throws SQLException {
+    byte[] note = new byte[8_000];
+    seed.random().nextBytes(note);
+    bank.execute(
+        "UPDATE bank.pots SET note = '%s' WHERE id = 0".formatted(HexFormat.of().formatHex(note)));
+  }
+
+  /** Commits a transfer with 80,000 other rows between its debit and its credit. */
+  static void commitLarge(Bank bank) throws SQLException {
+    bank.commit(
+        "UPDATE bank.households SET wallet = wallet - 1",
+        "INSERT INTO bank.pots SELECT 1000 + a.id * 400 + b.id * 2 + c.id, NULL, 0, '' FROM"
+            + " bank.customers a, bank.customers b, bank.customers c WHERE c.id < 2",
+        "UPDATE bank.households SET wallet = wallet + 1");
+  }
+
+  String view(Bank bank) {
     return bank.name + "-" + atomicity;
   }
 

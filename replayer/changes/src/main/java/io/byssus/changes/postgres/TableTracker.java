@@ -113,9 +113,15 @@ final class TableTracker {
     return versions.containsKey(table);
   }
 
-  /** Whether the next observation requests a snapshot of the table. */
+  /** Whether the next observation may request a snapshot of the table, or remove it. */
   boolean isSkipping(TableName table) {
-    return UNKNOWN.equals(versions.get(table));
+    String version = versions.get(table);
+    TableDefinition now = pending == null ? null : pending.tables.get(table);
+    boolean changes =
+        now == null
+            ? pending != null && version != null
+            : !now.version().equals(version) && !isKept(now);
+    return changes || UNKNOWN.equals(version) || newLabels.containsKey(table);
   }
 
   /** The definition of a table; null if it is unknown. */

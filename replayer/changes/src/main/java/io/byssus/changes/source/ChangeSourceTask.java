@@ -228,7 +228,7 @@ public final class ChangeSourceTask extends SourceTask {
     }
     if (isFollowing()) {
       copies.poll(taken, at(position), records);
-      cuts.end(taken, records);
+      cuts.end(taken, copies.missingTables(), records);
       responder
           .poll(probes.poll(cuts::request), taken)
           .forEach(one -> out.respond(one, at(position), records));

@@ -46,6 +46,7 @@ final class CutPlanner {
   private Optional<LogEnd> start = Optional.empty();
 
   private boolean started;
+  private long missingTables;
   private boolean inTransaction;
 
   /** How many records of this poll precede its last commit; negative if it has none. */
@@ -152,8 +153,19 @@ final class CutPlanner {
     boundary = started ? records : -1;
   }
 
-  /** Ends a poll that has taken {@code taken} records from the stream. */
-  void end(int taken, List<SourceRecord> records) {
+  /**
+   * Ends a poll.
+   *
+   * @param taken how many records it has taken from the stream
+   * @param missing see {@link TableCopies#missingTables}
+   */
+  void end(int taken, long missing, List<SourceRecord> records) {
+    if (missing != missingTables) {
+      // That table's topic is wrong until the stream reaches the DDL.
+      missingTables = missing;
+      start = Optional.empty();
+      started = false;
+    }
     started = started || start.filter(end -> end.isReached().test(taken)).isPresent();
     int included = inTransaction ? boundary : records.size();
     planned = started && included >= 0 && !tracked.isEmpty() && !stream.isAway();

@@ -125,7 +125,6 @@ final class DueCopies {
     }
     waitingKeys.add(table, keys);
     unread.add(request);
-    unsettled.add(table);
     return true;
   }
 
@@ -147,7 +146,7 @@ final class DueCopies {
    * not cause this, because it repeats the rows of a correct table.
    */
   boolean isUnsettled(TableName table) {
-    return unsettled.contains(table);
+    return unsettled.contains(table) || waitingKeys.contains(table);
   }
 
   /** Marks all suspect tables, because a new task does not have the causes of its requests. */

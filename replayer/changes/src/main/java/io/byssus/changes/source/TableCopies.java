@@ -59,6 +59,7 @@ final class TableCopies implements AutoCloseable {
   private List<Long> begin;
   private LogPosition newest;
   private boolean following;
+  private long missingTables;
 
   /**
    * Starts without requests.
@@ -175,6 +176,11 @@ final class TableCopies implements AutoCloseable {
     return writer.schemaDigest();
   }
 
+  /** How many snapshots were skipped because of DDL that the stream may not have reached. */
+  long missingTables() {
+    return missingTables;
+  }
+
   private boolean isCopying(TableName table) {
     return copy != null && table.equals(current.table());
   }
@@ -219,6 +225,7 @@ final class TableCopies implements AutoCloseable {
       return;
     }
     if (copy == null || !copy.hasKey()) {
+      missingTables++;
       // The stream reports the end of a table whose definition it still has.
       if (!database.isKnown(table)) {
         out.gone(table, position, records);

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.collect.Maps;
 import io.byssus.changes.commits.Probe;
-import io.byssus.changes.database.ChangeStream;
 import io.byssus.changes.database.CopyRequest;
 import io.byssus.changes.database.LogEnd;
 import io.byssus.changes.database.Row;
@@ -31,7 +30,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import org.apache.kafka.connect.source.SourceRecord;
-import org.apache.kafka.connect.source.SourceTaskContext;
 
 /**
  * Runs {@link TableCopies} and its collaborators against a {@link ModelDatabase}, with tasks that
@@ -189,7 +187,7 @@ final class CopyModel {
   }
 
   /** The steps of {@link ChangeSourceTask#poll}, and the stream that they read. */
-  private final class Task implements ChangeStream {
+  private final class Task implements ModelStream {
     private final TableTopics topics = new ModelTopics(TABLE, () -> topicEnd);
     private final CaptureStatus status = CaptureStatus.start("model");
     private final TopicRecords out = new TopicRecords(topics, status);
@@ -256,7 +254,7 @@ final class CopyModel {
         cuts.streamed(streamed, records.size());
       }
       copies.poll(taken, position(), records);
-      cuts.planner().end(taken, records);
+      cuts.planner().end(taken, copies.missingTables(), records);
       responses = responder.poll(random.nextInt(4) > 0 ? probes.repeat() : List.of(), taken);
       TopicRecords.extend(STREAM, progress.fields(), records);
       return records;
@@ -318,29 +316,5 @@ final class CopyModel {
               : database.log.size();
       return Optional.of(new LogEnd(List.of("" + end), taken -> streamed >= end));
     }
-
-    @Override
-    public boolean isKnown(TableName table) {
-      return true;
-    }
-
-    @Override
-    public boolean isResumable(Map<String, ?> offset) {
-      return true;
-    }
-
-    @Override
-    public boolean isAway() {
-      return false;
-    }
-
-    @Override
-    public void initialize(SourceTaskContext context) {}
-
-    @Override
-    public void start(Map<String, String> config) {}
-
-    @Override
-    public void stop() {}
   }
 }

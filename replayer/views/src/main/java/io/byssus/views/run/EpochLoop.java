@@ -52,6 +52,9 @@ final class EpochLoop implements ViewWorker {
   /** Fewer documents do not justify another thread's reads and Kafka transaction. */
   private static final int MIN_SHARE = 1_000;
 
+  /** Without documents to write, a consumer clears its predecessor's error after this time. */
+  private static final long RECOVERED_NANOS = Duration.ofSeconds(20).toNanos();
+
   private final KafkaClients kafka;
   private final ViewNames names;
   private final List<EpochSource> sources;
@@ -59,7 +62,7 @@ final class EpochLoop implements ViewWorker {
   private final GroupMember member;
   private final ServiceLoop loop;
   private volatile boolean leads;
-  private volatile boolean subscribed;
+  private volatile List<String> heldBy = List.of();
 
   /** The parts that both kinds of atomicity use. {@code threads} runs the builders concurrently. */
   record Parts(
@@ -101,9 +104,7 @@ final class EpochLoop implements ViewWorker {
 
   @Override
   public List<String> heldBy() {
-    return leads || !subscribed
-        ? sources.stream().flatMap(source -> source.heldBy().stream()).toList()
-        : List.of();
+    return heldBy;
   }
 
   @Override
@@ -124,7 +125,7 @@ final class EpochLoop implements ViewWorker {
       }
     } finally {
       leads = false;
-      subscribed = false;
+      heldBy = List.of();
     }
   }
 
@@ -140,6 +141,9 @@ final class EpochLoop implements ViewWorker {
     /** Whether only some of the collected documents are written. */
     private boolean computing;
 
+    private boolean subscribed;
+    private final long startedAt = System.nanoTime();
+
     private long refreshAt = System.nanoTime();
 
     Session(
@@ -153,21 +157,24 @@ final class EpochLoop implements ViewWorker {
 
     void step() throws InterruptedException, ExecutionException {
       if (!subscribed && !subscribe()) {
+        reportHolds();
         loop.pause(IDLE_POLL);
         return;
       }
       poll();
       try {
         boolean due = System.nanoTime() - refreshAt >= 0;
+        if (due) {
+          refresh();
+        }
         if (leads && (!sources.stream().allMatch(EpochSource::hasTarget) || finishEpoch())) {
           startEpoch(due);
         } else if (leads && due) {
           commit(true);
         }
-        if (due) {
-          refresh();
+        if (!computing && System.nanoTime() - startedAt > RECOVERED_NANOS) {
+          loop.succeeded();
         }
-        loop.succeeded();
       } catch (RebalanceInProgressException | CommitFailedException e) {
         log.info("View {} interrupts an epoch for a rebalance: {}", names.view(), e.toString());
       } catch (ByssusClientException e) {
@@ -227,6 +234,7 @@ final class EpochLoop implements ViewWorker {
       if (documents.size() > 0 && (allRead || computing || documents.isFull())) {
         computing = true;
         compute();
+        loop.succeeded();
       }
       computing &= documents.size() > 0;
       return allRead && !computing;
@@ -284,7 +292,15 @@ final class EpochLoop implements ViewWorker {
       }
     }
 
+    private void reportHolds() {
+      heldBy =
+          leads || !subscribed
+              ? sources.stream().flatMap(source -> source.heldBy().stream()).toList()
+              : List.of();
+    }
+
     private void refresh() {
+      reportHolds();
       refreshAt = System.nanoTime() + Cut.REQUEST_INTERVAL.toNanos();
       for (EpochSource source : sources) {
         if (leads) {

@@ -23,7 +23,7 @@ import org.apache.kafka.common.TopicPartition;
 /**
  * One input of an {@link EpochLoop}, and the offsets up to which the next epoch may index it. For a
  * SQL database, these are the newest {@link Cut} that has all of the view's tables. Other inputs
- * are indexed as far as they have been fetched. Only {@link #heldBy} is thread-safe.
+ * are indexed as far as they have been fetched. Not thread-safe.
  */
 final class EpochSource {
   /** Capture answers each request with a cut, so a longer silence has a cause. */
@@ -41,8 +41,9 @@ final class EpochSource {
   private long newestOffset;
   private long announcedOffset = -1;
   private Map<TopicPartition, Long> target = Map.of();
-  private volatile long usableAt = System.nanoTime();
-  private volatile String obstacle = "";
+  private long usableAt = System.nanoTime();
+  private long targetedAt = System.nanoTime();
+  private String obstacle = "";
 
   EpochSource(ViewSource source, boolean hasCuts, SinkFeed feed) {
     this.source = source;
@@ -75,6 +76,7 @@ final class EpochSource {
     target = Map.of();
     announcedOffset = -1;
     usableAt = System.nanoTime();
+    targetedAt = usableAt;
     obstacle = "";
     feed.assign(added);
     if (added.contains(cuts) && consumer.committed(Set.of(cuts)).get(cuts) == null) {
@@ -142,19 +144,26 @@ final class EpochSource {
   void advanceTarget() {
     if (hasNews()) {
       target = hasCuts ? Map.copyOf(newest) : feed.held();
+      targetedAt = System.nanoTime();
       feed.raiseLimits(target);
       feed.advance();
     }
   }
 
-  /** Describes why there has been no usable cut for some seconds. */
+  /** Describes why this input has kept documents unchanged for some seconds. */
   Optional<String> heldBy() {
-    String why = obstacle;
-    if (System.nanoTime() - usableAt < SILENCE_NANOS || (!hasCuts && why.isEmpty())) {
+    long now = System.nanoTime();
+    if (now - targetedAt > SILENCE_NANOS && !feed.isAtLimits()) {
+      return Optional.of(
+          "all documents wait until a large or failing batch of changes from %s is processed"
+              .formatted(source.input()));
+    }
+    if (now - usableAt < SILENCE_NANOS || (!hasCuts && obstacle.isEmpty())) {
       return Optional.empty();
     }
     return Optional.of(
         "waiting for %s, because %s; see 'byssus describe %1$s'"
-            .formatted(source.input(), why.isEmpty() ? "it has not reached a commit" : why));
+            .formatted(
+                source.input(), obstacle.isEmpty() ? "it has not reached a commit" : obstacle));
   }
 }
