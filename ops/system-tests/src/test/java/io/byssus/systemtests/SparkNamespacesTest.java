@@ -68,7 +68,7 @@ final class SparkNamespacesTest {
         ByssusClient client = ByssusClient.connect(cluster.endpoint());
         ChildProcess job = new ChildProcess("spark", data.resolve("spark.log"))) {
       List.of("places", "failed", "streamed", "slow").forEach(client.admin()::createNamespace);
-      client.admin().setQuota("slow", new Quota(100, false, 0));
+      client.admin().setQuota("slow", new Quota(40, false, 0));
       Files.write(data.resolve("filters"), FILTERS.stream().map(Filter::condition).toList());
       SparkJobIT.start(
           job,
@@ -78,6 +78,7 @@ final class SparkNamespacesTest {
           data.toString());
       Awaitility.await()
           .atMost(TIMEOUT)
+          .pollInterval(Duration.ofMillis(500))
           .ignoreExceptions()
           .until(() -> !job.isAlive() || isLoading(client));
       Files.createFile(data.resolve("cancel"));
@@ -104,7 +105,8 @@ final class SparkNamespacesTest {
   /** Reads can be refused for as long as the load uses up the quota, which shows the load too. */
   private static boolean isLoading(ByssusClient client) {
     try {
-      return client.namespace("slow").get(Key.of("0")).isPresent();
+      // Any record counts, because a retried write can follow thousands of later ones.
+      return count(client, "slow") > 0;
     } catch (OverloadedException e) {
       return e.code() == ErrorCode.OVERLOADED;
     }
