@@ -129,6 +129,19 @@ final class ReadAfterCommitTest {
     assertHeld("before FF/0", read, After.position(bank.name, "FF/0"));
     bank.stop();
     assertHeld("because its database is not responding", read, NOW);
+    Awaitility.await()
+        .atMost(Duration.ofMinutes(2))
+        .pollInterval(Duration.ofMillis(500))
+        .until(
+            () ->
+                client
+                    .definitions()
+                    .get("View", bank.name + "-transaction")
+                    .current()
+                    .orElseThrow()
+                    .parts()
+                    .toString(),
+            parts -> parts.contains("waiting for ChangeSource " + bank.name));
   }
 
   /** On a busy machine, a short wait can end while it still has another obstacle. */
