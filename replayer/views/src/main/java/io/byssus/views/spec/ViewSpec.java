@@ -139,7 +139,7 @@ public record ViewSpec(
                       : fieldProblem(field, document, root, joins)),
           spec.oneOf("atomicity", Atomicity.class)
               .about(
-                  "with 'transaction', a document never shows part of a database transaction, and"
+                  "with 'transaction', each transaction of a SQL database is applied whole, and"
                       + " one replayer runs the view; without this setting, 'row' applies")
               .optional());
     }
