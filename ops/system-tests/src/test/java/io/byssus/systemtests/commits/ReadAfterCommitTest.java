@@ -130,7 +130,7 @@ final class ReadAfterCommitTest {
     bank.stop();
     assertHeld("because its database is not responding", read, NOW);
     Awaitility.await()
-        .atMost(Duration.ofMinutes(2))
+        .atMost(TIMEOUT)
         .pollInterval(Duration.ofMillis(500))
         .until(
             () ->

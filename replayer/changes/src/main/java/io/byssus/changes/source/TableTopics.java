@@ -108,7 +108,7 @@ class TableTopics implements AutoCloseable {
 
   /** The table of a topic; empty if there is no such topic of this source. */
   Optional<TableName> table(String topic) {
-    return names.table(topic).filter(this::exists);
+    return names.table(topic).filter(table -> kafka.describe(topic).isPresent());
   }
 
   /** Creates the topic for the schema history, which Debezium would create with fewer copies. */

@@ -141,7 +141,6 @@ final class EpochLoop implements ViewWorker {
     /** Whether only some of the collected documents are written. */
     private boolean computing;
 
-    private boolean subscribed;
     private final long startedAt = System.nanoTime();
 
     private long refreshAt = System.nanoTime();
@@ -156,7 +155,7 @@ final class EpochLoop implements ViewWorker {
     }
 
     void step() throws InterruptedException, ExecutionException {
-      if (!subscribed && !subscribe()) {
+      if (consumer.subscription().isEmpty() && !subscribe()) {
         reportHolds();
         loop.pause(IDLE_POLL);
         return;
@@ -191,11 +190,11 @@ final class EpochLoop implements ViewWorker {
           Stream.concat(
                   Stream.of(names.notifications()), sources.stream().flatMap(EpochSource::topics))
               .toList();
-      subscribed = existing.containsAll(topics);
-      if (subscribed) {
-        consumer.subscribe(topics, this);
+      if (!existing.containsAll(topics)) {
+        return false;
       }
-      return subscribed;
+      consumer.subscribe(topics, this);
+      return true;
     }
 
     private void poll() {
@@ -294,7 +293,7 @@ final class EpochLoop implements ViewWorker {
 
     private void reportHolds() {
       heldBy =
-          leads || !subscribed
+          leads || consumer.subscription().isEmpty()
               ? sources.stream().flatMap(source -> source.heldBy().stream()).toList()
               : List.of();
     }
