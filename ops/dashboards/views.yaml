@@ -18,6 +18,14 @@ groups:
         annotations:
           summary: "View {{ $labels.definition }} is {{ $value | humanizeDuration }} behind its tables"
           description: "To see which source is behind, run: byssus views freshness {{ $labels.definition }}. Add replayers if they are overloaded"
+      - alert: ByssusViewStale
+        expr: min by (definition) (byssus_views_staleness_seconds) > 60
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "View {{ $labels.definition }} may lack its database's commits of the last {{ $value | humanizeDuration }}"
+          description: "For the source and the reason, run: byssus views freshness {{ $labels.definition }}"
       - alert: ByssusViewSlow
         expr: histogram_quantile(0.99, sum by (definition, le) (rate(byssus_views_latency_seconds_bucket[5m]))) > 2
         for: 10m

@@ -188,6 +188,10 @@ ByssusViewBehind:
   minutes: 6
   series:
     byssus_views_behind_seconds: [60, 61]
+ByssusViewStale:
+  minutes: 6
+  series:
+    byssus_views_staleness_seconds: [60, 61]
 ByssusViewSlow:
   minutes: 15
   series:

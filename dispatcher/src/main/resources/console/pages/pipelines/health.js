@@ -17,8 +17,16 @@ import { count, duration } from '../../lib/format.js';
  * The condition of a definition. `generation` is the one that readers see, or else the newest. `causes` are the
  * problems of its direct and indirect inputs. A figure is absent if the kind does not report it.
  * @typedef {{definition: Definition, generation: Generation, rate?: number, lag?: number, lagMs?: number,
- *     problems: Problem[], causes: Problem[], warnings: string[], tone: Tone, state: string}} Health
+ *     freshness?: Freshness, problems: Problem[], causes: Problem[], warnings: string[], tone: Tone, state: string}} Health
  */
+
+/**
+ * A view includes all commits before `asOfMs`, which is `ageMs` ago.
+ * @typedef {{asOfMs: number, ageMs: number, stale: boolean}} Freshness
+ */
+
+/** A view that has followed its databases more recently is shown as current. */
+const STALE_AFTER_MS = 15_000;
 
 /** How long replayers may take to report a new generation. */
 const START_TIMEOUT_MS = 30_000;
@@ -120,7 +128,7 @@ export function total(parts) {
 /**
  * @param {string} kind
  * @param {Generation} generation
- * @returns {{rate?: number, lag?: number, lagMs?: number}}
+ * @returns {{rate?: number, lag?: number, lagMs?: number, freshness?: Freshness}}
  */
 export function figures(kind, generation) {
   const parts = partsOf(generation);
@@ -134,11 +142,26 @@ export function figures(kind, generation) {
     return { rate, lagMs: lags.length > 0 ? Math.max(...lags) : undefined };
   }
   // Every replayer reports the lag of the whole generation, but only once a view has read its tables for the first time.
-  return { rate, lag: Math.max(total(tables).lag, ...main.map((part) => Number(part.lagRecords))) };
+  const lag = Math.max(total(tables).lag, ...main.map((part) => Number(part.lagRecords)));
+  const freshness = freshnessOf(generation);
+  return { rate, lag, ...(freshness && { freshness }), ...(freshness?.stale && { lagMs: freshness.ageMs }) };
 }
 
 /**
- * The lag in records, or as a duration for a change source.
+ * Returns the newest measurement that a replayer reports.
+ * @param {Generation} generation
+ * @returns {Freshness | undefined}
+ */
+function freshnessOf(generation) {
+  const [newest] = partsOf(generation)
+    .filter(({ stalenessMs }) => stalenessMs !== undefined)
+    .map((part) => ({ asOfMs: Number(part.commitsAsOfMs), ageMs: Number(part.stalenessMs) }))
+    .sort((a, b) => b.asOfMs - a.asOfMs || b.ageMs - a.ageMs);
+  return newest && { ...newest, stale: newest.ageMs > STALE_AFTER_MS };
+}
+
+/**
+ * The lag in records, or as a duration for a change source and for a stale view.
  * @param {{lag?: number, lagMs?: number}} figures
  */
 export function lagText({ lag, lagMs }) {
@@ -244,6 +267,7 @@ function summarise(problems, causes, generation, newest) {
   if (worst) return { tone: worst.tone, state: worst.state };
   if (causes.length > 0) return { tone: 'warn', state: generation.state === 'SERVING' ? 'Stale' : 'Waiting' };
   if (newest.state === 'REMOVING') return { tone: 'neutral', state: 'Removing' };
+  if (freshnessOf(generation)?.stale) return { tone: 'warn', state: 'Stale' };
   if (newest.state === 'BUILDING') return { tone: 'info', state: newest === generation ? 'Building' : 'Rebuilding' };
   return { tone: 'ok', state: 'Serving' };
 }

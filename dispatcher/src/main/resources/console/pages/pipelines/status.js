@@ -1,5 +1,5 @@
 // The Status tab of a definition: its problems and their causes, its figures, its inputs and readers, and its parts.
-import { count, duration, plural, rate } from '../../lib/format.js';
+import { clock, count, dateTime, duration, plural, rate } from '../../lib/format.js';
 import { html, useMemo } from '../../lib/preact.js';
 import { href } from '../../lib/router.js';
 import { may } from '../../lib/session.js';
@@ -17,9 +17,10 @@ const MAX_NOTICES = 10;
 
 /** @param {import('./definition.js').TabProps} props */
 export function Status({ health, all }) {
-  const { definition, generation, problems, causes } = health;
+  const { definition, generation, problems, causes, freshness } = health;
   const lag = lagText(health);
-  const lagUnit = health.lagMs === undefined ? 'records to process' : 'from a change to its capture';
+  const delay = freshness ? 'behind the database' : 'from a change to its capture';
+  const lagUnit = health.lagMs === undefined ? 'records to process' : delay;
   const id = keyOf(definition);
   const nodes = useMemo(() => lineage(nodesOf(all), (node) => node.id === id), [all]);
   const warnings = health.warnings.filter((warning) => !problems.some(({ text }) => text === warning));
@@ -45,6 +46,7 @@ export function Status({ health, all }) {
     <div class="stats">
       ${health.rate !== undefined && html`<${Stat} label="Rate" value=${rate(health.rate)} note="${unit}, over 10 seconds" />`}
       ${lag !== undefined && html`<${Stat} label="Lag" value=${lag} note=${lagUnit} />`}
+      ${freshness && html`<${Freshness} ...${freshness} />`}
       <${Stat} label="Parts with an error" value=${count(parts.filter(({ error }) => error).length)}
         note="of ${count(parts.length)}" tone=${parts[0]?.error ? 'bad' : undefined} />
       <${Stat} label="Generation" value=${generation.number} note=${html`applied <${Time} ms=${generation.appliedMs} />`} />
@@ -55,6 +57,13 @@ export function Status({ health, all }) {
         empty=${html`<${Empty} title="No replayer reports a part" command="byssus admin nodes" />`} />
     <//>
     <${Endpoints} health=${health} all=${all} />`;
+}
+
+/** @param {import('./health.js').Freshness} props */
+function Freshness({ asOfMs, ageMs, stale }) {
+  return stale
+    ? html`<${Stat} label="Stale since" value=${clock(asOfMs)} note="commits after ${dateTime(asOfMs)} may be missing" tone="warn" />`
+    : html`<${Stat} label="Freshness" value=${duration(ageMs)} note="all older commits are readable" />`;
 }
 
 /** @param {{health: import('./health.js').Health, all: import('./health.js').Health[]}} props */

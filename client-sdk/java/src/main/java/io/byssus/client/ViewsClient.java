@@ -11,6 +11,7 @@ import io.byssus.proto.views.v1.SourceChange;
 import io.byssus.proto.views.v1.ViewServiceGrpc;
 import io.byssus.proto.views.v1.WatchDocumentsRequest;
 import io.grpc.MethodDescriptor;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
@@ -155,11 +156,17 @@ public final class ViewsClient {
             source ->
                 new SourceFreshness(
                     source.getSource(),
-                    source.getAsOfMs() == 0
-                        ? Optional.empty()
-                        : Optional.of(Instant.ofEpochMilli(source.getAsOfMs())),
-                    source.getRecordsBehind()))
+                    time(source.getAsOfMs()),
+                    source.getRecordsBehind(),
+                    time(source.getCommitsAsOfMs()),
+                    time(source.getCommitsAsOfMs())
+                        .map(known -> Duration.ofMillis(source.getStalenessMs())),
+                    source.getHeldBy()))
         .toList();
+  }
+
+  private static Optional<Instant> time(long millis) {
+    return millis == 0 ? Optional.empty() : Optional.of(Instant.ofEpochMilli(millis));
   }
 
   private <Q, R> R call(MethodDescriptor<Q, R> method, Q request) {

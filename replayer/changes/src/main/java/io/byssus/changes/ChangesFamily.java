@@ -22,6 +22,7 @@ import io.byssus.sinks.webhook.WebhookRemoval;
 import io.byssus.sinks.webhook.WebhookRun;
 import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.ChangeTopics;
+import io.byssus.tables.ColumnUse;
 import io.byssus.tables.ServedFlow;
 import io.byssus.tables.TableFamily;
 import io.byssus.tables.TableGeneration;
@@ -31,7 +32,6 @@ import io.grpc.BindableService;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /** Registers change data capture: sources, sinks and verifications. */
 public final class ChangesFamily implements TableFamily {
@@ -106,7 +106,7 @@ public final class ChangesFamily implements TableFamily {
         .map(
             table ->
                 new ServedFlow(
-                    Map.of(from, Set.of(table)),
+                    Map.of(from, Map.of(table, ColumnUse.WHOLE_ROWS)),
                     List.of(new Stage(sink.group(), topics.partitions(source.topic(table))))));
   }
 

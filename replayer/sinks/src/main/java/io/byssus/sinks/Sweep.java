@@ -9,9 +9,15 @@ import java.util.List;
  * @param until the highest version that is removed, which is also the version of the removal: a row
  *     that was written since has a higher one
  * @param partitionKeys only rows with these; empty: all
+ * @param precautionary whether it can only find rows whose deletion capture could not detect
  */
-public record Sweep(long until, List<String> partitionKeys) {
+public record Sweep(long until, List<String> partitionKeys, boolean precautionary) {
   public Sweep {
     partitionKeys = List.copyOf(partitionKeys);
+  }
+
+  /** A sweep that is expected to remove rows. */
+  public Sweep(long until, List<String> partitionKeys) {
+    this(until, partitionKeys, false);
   }
 }

@@ -31,6 +31,7 @@ public final class ControlRecords {
   static final String BEGIN = "begin";
   static final String PARTITION_KEYS = "partition_keys";
   static final String TEXT = "text";
+  static final String STALE_COLUMNS = "stale_columns";
 
   private static final JsonFactory JSON = new JsonFactory();
 
@@ -62,7 +63,12 @@ public final class ControlRecords {
 
   /** The same with a {@link #SCHEMA_DIGEST}, unless that is empty. */
   public static byte[] endOfSnapshot(long begin, List<String> partitionKeys, String schemaDigest) {
-    return json(END_OF_SNAPSHOT, begin, partitionKeys, SCHEMA_DIGEST, schemaDigest);
+    return json(END_OF_SNAPSHOT, begin, PARTITION_KEYS, partitionKeys, SCHEMA_DIGEST, schemaDigest);
+  }
+
+  /** The end of a snapshot of a whole table whose only cause was DDL on some columns. */
+  public static byte[] endOfMigration(long begin, List<String> columns, String schemaDigest) {
+    return json(END_OF_SNAPSHOT, begin, STALE_COLUMNS, columns, SCHEMA_DIGEST, schemaDigest);
   }
 
   /** Key and value alike of {@link TableRecord.Truncated}. */
@@ -77,15 +83,15 @@ public final class ControlRecords {
 
   /** The value of {@link TableRecord.Watermark}. */
   public static byte[] watermark(String text) {
-    return json(WATERMARK, -1, List.of(), TEXT, text);
+    return json(WATERMARK, -1, "", List.of(), TEXT, text);
   }
 
   private static byte[] json(String what, long begin, List<String> partitionKeys) {
-    return json(what, begin, partitionKeys, TEXT, "");
+    return json(what, begin, PARTITION_KEYS, partitionKeys, TEXT, "");
   }
 
   private static byte[] json(
-      String what, long begin, List<String> partitionKeys, String field, String value) {
+      String what, long begin, String list, List<String> items, String field, String value) {
     var text = new StringWriter();
     try (JsonGenerator json = JSON.createGenerator(text)) {
       json.writeStartObject();
@@ -93,10 +99,10 @@ public final class ControlRecords {
       if (begin >= 0) {
         json.writeNumberField(BEGIN, begin);
       }
-      if (!partitionKeys.isEmpty()) {
-        json.writeArrayFieldStart(PARTITION_KEYS);
-        for (String key : partitionKeys) {
-          json.writeString(key);
+      if (!items.isEmpty()) {
+        json.writeArrayFieldStart(list);
+        for (String item : items) {
+          json.writeString(item);
         }
         json.writeEndArray();
       }

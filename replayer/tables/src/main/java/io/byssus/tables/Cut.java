@@ -2,10 +2,8 @@ package io.byssus.tables;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.byssus.expressions.JsonValues;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -18,8 +16,9 @@ import org.apache.kafka.clients.producer.ProducerRecord;
  *
  * @param offsets by topic, the first offset after the commit in each partition. A table is absent
  *     while its topic lacks changes or has later ones.
+ * @param stale by topic, the columns that are excepted
  */
-public record Cut(Map<String, List<Long>> offsets) {
+public record Cut(Map<String, List<Long>> offsets, Map<String, StaleColumns> stale) {
   /** How often a reader repeats its request. A new capture task reads only later requests. */
   public static final Duration REQUEST_INTERVAL = Duration.ofSeconds(2);
 
@@ -27,6 +26,17 @@ public record Cut(Map<String, List<Long>> offsets) {
 
   public Cut {
     offsets = Map.copyOf(offsets);
+    stale = Map.copyOf(stale);
+  }
+
+  /** A cut without stale columns. */
+  public Cut(Map<String, List<Long>> offsets) {
+    this(offsets, Map.of());
+  }
+
+  /** Whether the columns that a reader uses equal the commit. */
+  public boolean covers(String topic, ColumnUse use) {
+    return offsets.containsKey(topic) && !stale.getOrDefault(topic, StaleColumns.NONE).holds(use);
   }
 
   /** Returns the record that requests cuts of some topics of a source. */
@@ -44,17 +54,11 @@ public record Cut(Map<String, List<Long>> offsets) {
 
   /** The stored form. */
   public byte[] toJson() {
-    return JsonValues.write(Map.of("offsets", offsets));
+    return CaptureJson.write(this);
   }
 
   /** Reads {@link #toJson}. */
   public static Cut fromJson(byte[] json) {
-    Map<String, List<Long>> offsets = new HashMap<>();
-    ((Map<?, ?>) JsonValues.readObject(json).get("offsets"))
-        .forEach(
-            (topic, ends) ->
-                offsets.put(
-                    (String) topic, ((List<?>) ends).stream().map(Long.class::cast).toList()));
-    return new Cut(offsets);
+    return CaptureJson.read(json, Cut.class);
   }
 }

@@ -4,7 +4,6 @@ import io.byssus.definitions.DefinitionName;
 import io.byssus.tables.TopicClock.Stage;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 
 /**
  * How changes reach a served namespace.
@@ -13,7 +12,8 @@ import java.util.Set;
  * @param stages a {@link TopicClock} passes them once the namespace includes what the tables'
  *     topics contained at the clock's start
  */
-public record ServedFlow(Map<DefinitionName, Set<TableName>> tables, List<Stage> stages) {
+public record ServedFlow(
+    Map<DefinitionName, Map<TableName, ColumnUse>> tables, List<Stage> stages) {
   public ServedFlow {
     tables = Map.copyOf(tables);
     stages = List.copyOf(stages);

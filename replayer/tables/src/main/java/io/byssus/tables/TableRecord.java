@@ -58,10 +58,17 @@ public sealed interface TableRecord {
    * @param begin the partition's end when the snapshot began
    * @param partitionKeys the snapshot is of the rows with these partition keys alone; empty: of the
    *     whole table
+   * @param onlyColumns whether its only cause was DDL on some columns, which deletes no row
    */
-  record EndOfSnapshot(long begin, List<String> partitionKeys) implements TableRecord {
+  record EndOfSnapshot(long begin, List<String> partitionKeys, boolean onlyColumns)
+      implements TableRecord {
     public EndOfSnapshot {
       partitionKeys = List.copyOf(partitionKeys);
+    }
+
+    /** The end of a snapshot that may remove rows. */
+    public EndOfSnapshot(long begin, List<String> partitionKeys) {
+      this(begin, partitionKeys, false);
     }
   }
 

@@ -1,5 +1,6 @@
 package io.byssus.tables;
 
+import io.byssus.definitions.DefinitionName;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.runtime.kafka.RecordsAhead;
 import io.byssus.runtime.kafka.Topics;
@@ -132,6 +133,12 @@ public final class TopicClock {
   /** The consumer group of the stage that {@link #step} is waiting for. */
   public String group() {
     return stages.get(stage).group();
+  }
+
+  /** Describes that stage for the users of a definition. */
+  public String obstacle(DefinitionName definition) {
+    return "%s is %d records behind in consumer group %s; see 'byssus describe %1$s'"
+        .formatted(definition, lag, group());
   }
 
   /**

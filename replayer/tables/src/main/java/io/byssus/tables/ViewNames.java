@@ -72,9 +72,15 @@ public record ViewNames(String cluster, String view, int generation) {
     return prefix() + "sink";
   }
 
+  /** The group whose offsets only store how fresh the view is. It has no members. */
+  public String freshness() {
+    return prefix() + "freshness";
+  }
+
   /** All groups of a view that reads these sources. */
   public List<String> groups(Stream<String> sources) {
-    return Stream.concat(sources.map(this::indexers), Stream.of(pagers(), workers(), sink()))
+    return Stream.concat(
+            sources.map(this::indexers), Stream.of(pagers(), workers(), sink(), freshness()))
         .toList();
   }
 

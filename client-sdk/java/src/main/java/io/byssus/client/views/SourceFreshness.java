@@ -1,5 +1,6 @@
 package io.byssus.client.views;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -10,5 +11,20 @@ import java.util.Optional;
  * @param asOf the documents show every change that was captured by then; empty: they are so far
  *     behind that no such time was found within some seconds
  * @param recordsBehind how many records lie before the view, in all topics that changes pass
+ * @param commitsAsOf the documents include every commit of the source's database before this time;
+ *     empty for results of other definitions, during the first build, and before cluster format 4
+ * @param staleness the age of {@code commitsAsOf}, which is measured every two seconds
+ * @param heldBy why {@code commitsAsOf} is overdue; otherwise empty
  */
-public record SourceFreshness(String source, Optional<Instant> asOf, long recordsBehind) {}
+public record SourceFreshness(
+    String source,
+    Optional<Instant> asOf,
+    long recordsBehind,
+    Optional<Instant> commitsAsOf,
+    Optional<Duration> staleness,
+    String heldBy) {
+  /** Creates one without the time of the database's commits. */
+  public SourceFreshness(String source, Optional<Instant> asOf, long recordsBehind) {
+    this(source, asOf, recordsBehind, Optional.empty(), Optional.empty(), "");
+  }
+}

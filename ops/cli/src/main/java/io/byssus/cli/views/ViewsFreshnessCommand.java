@@ -9,6 +9,7 @@ import io.byssus.cli.text.Table;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.views.SourceFreshness;
 import java.util.List;
+import java.util.Locale;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -33,14 +34,27 @@ final class ViewsFreshnessCommand extends ClientCommand {
       sources.forEach(source -> Output.print(streams, json(source)));
       return ExitCodes.OK;
     }
-    Table table = new Table("SOURCE", "UP TO DATE AS OF", ">RECORDS BEHIND");
+    Table table = new Table("SOURCE", "UP TO DATE AS OF", ">RECORDS BEHIND", ">SECONDS BEHIND");
     for (SourceFreshness source : sources) {
       table.row(
           source.source(),
-          source.asOf().map(Object::toString).orElse("(too far behind to determine)"),
-          Long.toString(source.recordsBehind()));
+          source
+              .commitsAsOf()
+              .or(source::asOf)
+              .map(Object::toString)
+              .orElse("(too far behind to determine)"),
+          Long.toString(source.recordsBehind()),
+          source
+              .staleness()
+              .map(age -> String.format(Locale.ROOT, "%.1f", age.toMillis() / 1e3))
+              .orElse("-"));
     }
     table.lines().forEach(streams.out()::println);
+    sources.stream()
+        .map(SourceFreshness::heldBy)
+        .filter(why -> !why.isEmpty())
+        .distinct()
+        .forEach(streams.err()::println);
     return ExitCodes.OK;
   }
 
@@ -50,6 +64,10 @@ final class ViewsFreshnessCommand extends ClientCommand {
     source
         .asOf()
         .ifPresentOrElse(at -> object.put("as_of", "" + at), () -> object.putNull("as_of"));
-    return object.put("records_behind", source.recordsBehind());
+    return object
+        .put("records_behind", source.recordsBehind())
+        .put("commits_as_of", source.commitsAsOf().map(Object::toString).orElse(null))
+        .put("staleness_seconds", source.staleness().map(age -> age.toMillis() / 1e3).orElse(null))
+        .put("held_by", source.heldBy());
   }
 }

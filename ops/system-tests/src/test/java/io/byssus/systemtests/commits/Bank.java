@@ -23,7 +23,7 @@ final class Bank implements AutoCloseable {
   private static final String DEFINITIONS =
       """
       {apiVersion: byssus/v1, kind: ChangeSource, metadata: {name: %1$s}, spec: {partitions: 2,
-        tables: [bank.*], %1$s: {%2$s, passwordFile: %1$s}}}
+        tables: [bank.*], snapshotRowsPerSecond: 100, %1$s: {%2$s, passwordFile: %1$s}}}
       ---
       {apiVersion: byssus/v1, kind: Sink, metadata: {name: %1$s},
         spec: {from: %1$s, tables: [bank.accounts]}}
@@ -111,6 +111,12 @@ final class Bank implements AutoCloseable {
     execute("INSERT INTO bank.accounts SELECT id, id, 0 FROM bank.customers");
     Transfers.createTables(this);
     return DEFINITIONS.formatted(name, settings);
+  }
+
+  /** The clause that changes a column's type. */
+  String retype(String column, String type) {
+    return (name.equals("postgresql") ? "ALTER %s TYPE %s" : "MODIFY %s %s")
+        .formatted(column, type);
   }
 
   String mirror() {

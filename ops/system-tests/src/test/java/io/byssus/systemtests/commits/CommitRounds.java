@@ -7,7 +7,6 @@ import io.byssus.client.IndexQuery;
 import io.byssus.client.Key;
 import io.byssus.client.ReadOptions;
 import io.byssus.client.StoredRecord;
-import io.byssus.clustermap.Threads;
 import io.byssus.testkit.Seed;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -15,14 +14,10 @@ import java.util.List;
 import java.util.Queue;
 import java.util.Random;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.ExecutorCompletionService;
-import java.util.concurrent.ExecutorService;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
-import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
-import org.awaitility.Awaitility;
 
 /** Applications that each commit a new balance, and read it from a view, a mirror or an index. */
 final class CommitRounds {
@@ -41,15 +36,8 @@ final class CommitRounds {
     for (Bank bank : banks) {
       client.definitions().apply(bank.create());
     }
-    Awaitility.await()
-        .atMost(TIMEOUT)
-        .pollInterval(Duration.ofMillis(500))
-        .ignoreExceptions()
-        .until(
-            () ->
-                banks.stream()
-                    .flatMap(bank -> Stream.of(bank.name, bank.mirror()))
-                    .allMatch(name -> client.namespace(name).get(Key.of("0")).isPresent()));
+    Applications.awaitServed(
+        client, banks.stream().flatMap(bank -> Stream.of(bank.name, bank.mirror())).toList());
   }
 
   /**
@@ -58,29 +46,15 @@ final class CommitRounds {
    * @param waits false to read linearizably without waiting for the commit
    */
   void run(Seed seed, int applications, boolean waits, BooleanSupplier done) throws Exception {
-    RandomGenerator seeds = seed.random();
-    ExecutorService threads = Threads.perTask("application");
-    try {
-      var ended = new ExecutorCompletionService<Void>(threads);
-      for (int i = 0; i < applications * banks.size(); i++) {
-        Bank bank = banks.get(i % banks.size());
-        int id = i / banks.size();
-        var random = new Random(seeds.nextLong());
-        var unused =
-            ended.submit(
-                () -> {
-                  do {
-                    round(bank, id, random, waits);
-                  } while (!done.getAsBoolean());
-                  return null;
-                });
-      }
-      for (int i = 0; i < applications * banks.size(); i++) {
-        ended.take().get();
-      }
-    } finally {
-      threads.shutdownNow();
-    }
+    long[] seeds = seed.random().longs((long) applications * banks.size()).toArray();
+    Applications.run(
+        seeds.length,
+        i -> {
+          var random = new Random(seeds[i]);
+          do {
+            round(banks.get(i % banks.size()), i / banks.size(), random, waits);
+          } while (!done.getAsBoolean());
+        });
   }
 
   private void round(Bank bank, int id, Random random, boolean waits) throws SQLException {

@@ -1,5 +1,6 @@
 package io.byssus.systemtests.commits;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -12,6 +13,8 @@ import io.byssus.client.InvalidRequestException;
 import io.byssus.client.Key;
 import io.byssus.client.Namespace;
 import io.byssus.client.ReadOptions;
+import io.byssus.client.definitions.PartDescription;
+import io.byssus.client.views.SourceFreshness;
 import io.byssus.cluster.NodeRole;
 import io.byssus.clustermap.Threads;
 import io.byssus.runtime.Await;
@@ -20,6 +23,7 @@ import io.byssus.systemtests.TestCluster;
 import io.byssus.testkit.Seed;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -30,6 +34,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
@@ -58,13 +63,15 @@ final class ReadAfterCommitTest {
           assertEquals(List.of(), List.copyOf(load.stale));
           load.run(seed, 10, false, () -> true);
           assertFalse(load.stale.isEmpty(), "reads without the wait must fail the same check");
-          for (Bank bank : banks) {
-            checkRowsThatAreReadAgain(client, bank);
-          }
+          Applications.run(banks.size(), i -> checkRowsThatAreReadAgain(client, banks.get(i)));
           checkSwitch(client, banks.get(2));
+          whole.awaitServed();
+          Applications.run(banks.size(), i -> checkMigrations(client, whole, banks.get(i)));
           whole.run(seed, () -> whole.updates.get() >= 500);
           assertEquals(List.of(), List.copyOf(whole.wrong));
+          Applications.run(banks.size(), i -> checkUsedColumn(client, whole, banks.get(i)));
           checkErrors(client, banks.get(0));
+          checkStaleness(client, banks.get(0), banks.get(1));
         });
   }
 
@@ -86,6 +93,67 @@ final class ReadAfterCommitTest {
         "{\"total\":-5}",
         client.views().get(bank.name, Key.of("2"), NOW).orElseThrow().valueUtf8(),
         bank.name);
+  }
+
+  /** At the source's rate, each snapshot of the pots takes more than 90 seconds. */
+  private void checkMigrations(ByssusClient client, Transfers whole, Bank bank)
+      throws SQLException {
+    Transfers.addLargeValue(bank, seed);
+    Transfers.commitLarge(bank, 10_000);
+    for (String migration :
+        List.of(
+            "ADD a INT DEFAULT 7, ADD b INT",
+            "ADD c INT; DROP b",
+            "RENAME COLUMN a TO d",
+            bank.retype("d", "VARCHAR(9)"))) {
+      whole.runOnce(bank, seed);
+      for (String clauses : migration.split("; ", -1)) {
+        bank.execute("ALTER TABLE bank.pots " + clauses);
+        bank.execute("UPDATE bank.pots SET amount = amount WHERE id = 0");
+      }
+    }
+    whole.runOnce(bank, seed);
+    awaitStatus(client, "ChangeSource", bank.name, "bank.pots is suspect");
+  }
+
+  private static void checkUsedColumn(ByssusClient client, Transfers whole, Bank bank)
+      throws SQLException {
+    bank.execute("ALTER TABLE bank.pots " + bank.retype("amount", "BIGINT"));
+    awaitStatus(client, "View", whole.view(bank), "it is reading rows of bank.pots");
+    assertHeld(
+        "rows of the table bank.pots",
+        after -> () -> client.views().get(whole.view(bank), Key.of("0"), after),
+        NOW);
+  }
+
+  private static void checkStaleness(ByssusClient client, Bank stopped, Bank idle) {
+    Instant now = Instant.now();
+    await()
+        .until(
+            () -> client.views().freshness(idle.name).get(0),
+            found -> found.commitsAsOf().filter(now::isBefore).isPresent());
+    SourceFreshness stale =
+        await()
+            .until(
+                () -> client.views().freshness(stopped.name).get(0),
+                found -> found.heldBy().contains("its database is not responding"));
+    assertTrue(stale.commitsAsOf().orElseThrow().isBefore(now), stale.toString());
+    assertEquals(0, stale.recordsBehind());
+  }
+
+  private static void awaitStatus(ByssusClient client, String kind, String name, String text) {
+    await().until(() -> parts(client, kind, name).toString(), parts -> parts.contains(text));
+  }
+
+  private static List<PartDescription> parts(ByssusClient client, String kind, String name) {
+    return client.definitions().get(kind, name).current().orElseThrow().parts();
+  }
+
+  private static ConditionFactory await() {
+    return Awaitility.await()
+        .dontCatchUncaughtExceptions()
+        .atMost(TIMEOUT)
+        .pollInterval(Duration.ofMillis(500));
   }
 
   /** The mirror is rebuilt between the wait and the read. */
@@ -129,19 +197,6 @@ final class ReadAfterCommitTest {
     assertHeld("before FF/0", read, After.position(bank.name, "FF/0"));
     bank.stop();
     assertHeld("because its database is not responding", read, NOW);
-    Awaitility.await()
-        .atMost(TIMEOUT)
-        .pollInterval(Duration.ofMillis(500))
-        .until(
-            () ->
-                client
-                    .definitions()
-                    .get("View", bank.name + "-transaction")
-                    .current()
-                    .orElseThrow()
-                    .parts()
-                    .toString(),
-            parts -> parts.contains("waiting for ChangeSource " + bank.name));
   }
 
   /** On a busy machine, a short wait can end while it still has another obstacle. */
@@ -199,7 +254,7 @@ final class ReadAfterCommitTest {
                   () -> {
                     List<String> done = disturb(cluster, whole.updates, 1_000);
                     for (Bank bank : banks) {
-                      Transfers.commitLarge(bank);
+                      Transfers.commitLarge(bank, 80_000);
                     }
                     for (Bank bank : banks) {
                       client.views().get(whole.view(bank), Key.of("0"), NOW);

@@ -9,25 +9,22 @@ import io.byssus.client.Consistency;
 import io.byssus.client.Key;
 import io.byssus.client.ReadOptions;
 import io.byssus.client.StoredRecord;
-import io.byssus.clustermap.Threads;
 import io.byssus.testkit.Seed;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.ExecutorCompletionService;
-import java.util.concurrent.ExecutorService;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
-import org.awaitility.Awaitility;
 
 /**
  * Moves money between the wallets and pots of each household, and checks the sums in a view of each
@@ -83,13 +80,17 @@ final class Transfers {
         "UPDATE bank.pots SET note = '%s' WHERE id = 0".formatted(HexFormat.of().formatHex(note)));
   }
 
-  /** Commits a transfer with 80,000 other rows between its debit and its credit. */
-  static void commitLarge(Bank bank) throws SQLException {
-    bank.commit(
-        "UPDATE bank.households SET wallet = wallet - 1",
-        "INSERT INTO bank.pots SELECT 1000 + a.id * 400 + b.id * 2 + c.id, NULL, 0, '' FROM"
-            + " bank.customers a, bank.customers b, bank.customers c WHERE c.id < 2",
-        "UPDATE bank.households SET wallet = wallet + 1");
+  /** Commits a transfer with a multiple of 10,000 new pots between its debit and its credit. */
+  static void commitLarge(Bank bank, int rows) throws SQLException {
+    List<String> statements =
+        new ArrayList<>(List.of("UPDATE bank.households SET wallet = wallet - 1"));
+    for (int first = 1_000; first < rows; first += 10_000) {
+      statements.add(
+          "INSERT INTO bank.pots (id, household, amount) SELECT %d + a.id * 50 + b.id, %1$d + a.id, 1 FROM bank.customers a, bank.customers b WHERE b.id < 50"
+              .formatted(first));
+    }
+    statements.add("UPDATE bank.households SET wallet = wallet + 1, transfers = transfers + 1");
+    bank.commit(statements.toArray(String[]::new));
   }
 
   String view(Bank bank) {
@@ -98,30 +99,20 @@ final class Transfers {
 
   /** Waits until the views are served, and then transfers and reads until a condition holds. */
   void run(Seed seed, BooleanSupplier done) throws Exception {
-    Awaitility.await()
-        .atMost(TIMEOUT)
-        .pollInterval(Duration.ofMillis(500))
-        .ignoreExceptions()
-        .until(
-            () ->
-                banks.stream()
-                    .allMatch(bank -> client.namespace(view(bank)).get(Key.of("0")).isPresent()));
-    ExecutorService threads = Threads.perTask("transfers");
-    try {
-      var ended = new ExecutorCompletionService<Void>(threads);
-      banks.forEach(
-          bank -> {
-            var unused = ended.submit(() -> run(bank, seed.random(), done));
-          });
-      for (int i = 0; i < banks.size(); i++) {
-        ended.take().get();
-      }
-    } finally {
-      threads.shutdownNow();
-    }
+    awaitServed();
+    Applications.run(banks.size(), i -> run(banks.get(i), seed.random(), done));
   }
 
-  private Void run(Bank bank, RandomGenerator random, BooleanSupplier done) throws SQLException {
+  void awaitServed() {
+    Applications.awaitServed(client, banks.stream().map(this::view).toList());
+  }
+
+  /** Transfers once, and checks the documents after that commit. */
+  void runOnce(Bank bank, Seed seed) throws SQLException {
+    run(bank, seed.random(), () -> true);
+  }
+
+  private void run(Bank bank, RandomGenerator random, BooleanSupplier done) throws SQLException {
     int[] seen = new int[HOUSEHOLDS];
     var options = ReadOptions.defaults().withConsistency(Consistency.SESSION);
     long progressAt = System.nanoTime();
@@ -137,7 +128,6 @@ final class Transfers {
         bank.number("SELECT SUM(transfers) FROM bank.households"),
         IntStream.of(seen).sum(),
         view(bank));
-    return null;
   }
 
   private static void transfer(Bank bank, RandomGenerator random) throws SQLException {
@@ -162,7 +152,7 @@ final class Transfers {
   }
 
   /** Checks all documents, and returns whether one has advanced. */
-  private boolean read(Bank bank, ReadOptions options, int[] seen) {
+  boolean read(Bank bank, ReadOptions options, int[] seen) {
     List<Key> keys = IntStream.range(0, HOUSEHOLDS).mapToObj(id -> Key.of("" + id)).toList();
     Map<Key, StoredRecord> found = client.namespace(view(bank)).multiGet(keys, options).records();
     boolean advanced = false;

@@ -5,6 +5,7 @@ import io.byssus.changes.database.ColumnNotice;
 import io.byssus.changes.database.CommitMark;
 import io.byssus.changes.database.TableNotice;
 import io.byssus.tables.SnapshotRequest;
+import io.byssus.tables.StaleColumns;
 import io.byssus.tables.TableName;
 import io.debezium.connector.binlog.BinlogChangeRecordEmitter;
 import io.debezium.connector.binlog.BinlogOffsetContext;
@@ -105,22 +106,28 @@ final class ChangeOutput {
   }
 
   void notice(TableNotice.Kind kind, TableId table, String reason) throws InterruptedException {
-    notice(kind, table, List.of(), reason);
+    notice(kind, table, List.of(), StaleColumns.ALL, reason);
   }
 
-  private void notice(TableNotice.Kind kind, TableId table, List<String> keys, String reason)
+  private void notice(
+      TableNotice.Kind kind, TableId table, List<String> keys, StaleColumns stale, String reason)
       throws InterruptedException {
     noticed = true;
     unmarked = true;
     enqueue(
         new TableNotice(
-            partition.getSourcePartition(),
-            offset.getOffset(),
-            kind,
-            new TableName(table.catalog(), table.table()),
-            keys,
-            reason,
-            eventFile == null ? position(0) : new BinlogPosition(eventFile, eventStart)));
+                partition.getSourcePartition(),
+                offset.getOffset(),
+                kind,
+                new TableName(table.catalog(), table.table()),
+                keys,
+                reason,
+                eventFile == null ? position(0) : new BinlogPosition(eventFile, eventStart))
+            .limitedTo(stale));
+  }
+
+  void redefined(TableId table, StaleColumns stale, String reason) throws InterruptedException {
+    notice(TableNotice.Kind.REDEFINED, table, List.of(), stale, reason);
   }
 
   /** Reports the columns of a table, before any row that has them. */
@@ -142,7 +149,7 @@ final class ChangeOutput {
   /** As {@link #suspect}, for the rows with these partition keys. */
   void suspectRows(TableId table, List<String> keys, String reason) throws InterruptedException {
     for (List<String> some : Lists.partition(keys, SnapshotRequest.MAX_KEYS)) {
-      notice(TableNotice.Kind.SUSPECT, table, some, reason);
+      notice(TableNotice.Kind.SUSPECT, table, some, StaleColumns.ALL, reason);
     }
   }
 

@@ -25,6 +25,13 @@ record ColumnChange(
     /** The dropped index may have been the table's key. */
     DROPS_INDEX,
     DROPS_FOREIGN_KEY,
+    /** Adds a column with {@code FIRST} or {@code AFTER}. */
+    PLACES_COLUMN,
+    /**
+     * Renames a column, which counts as dropped and added, or has {@code IF [NOT] EXISTS}. It
+     * cannot be applied or undone.
+     */
+    INEXACT,
     /** Changes the default character set of later declarations. */
     SETS_CHARSET,
     /** Repartitions the table, or moves it to an engine that may not keep all rows and values. */
@@ -65,6 +72,7 @@ record ColumnChange(
         if (sql.at("PRIMARY", "`PRIMARY`", "\"PRIMARY\"", "VERSIONING", "CONVERT")) {
           return Optional.empty();
         }
+        change.note(sql.at("FIRST", "AFTER"), Effect.PLACES_COLUMN);
         change.note(sql.at("UNIQUE", "SERIAL"), Effect.ADDS_UNIQUE);
         change.note(sql.at("PARTITION", "PARTITIONING"), Effect.MOVES_ROWS);
         sql.skip();
@@ -90,13 +98,26 @@ record ColumnChange(
     }
     if (sql.at("MODIFY", "CHANGE")) {
       boolean repeatsName = sql.keyword().equals("CHANGE");
+      Optional<String> old = column(sql);
+      String name = repeatsName ? sql.name() : old.orElse("");
       Optional<ColumnDeclaration> declaration =
-          column(sql)
-              .filter(name -> !repeatsName || name.equals(sql.name()))
-              .flatMap(name -> ColumnDeclaration.parse(name, sql));
+          old.flatMap(any -> ColumnDeclaration.parse(name, sql));
       // A unique key serves as the table's key once its columns are NOT NULL.
       note(declaration.filter(d -> d.notNull() || d.isComputed()).isPresent(), Effect.ADDS_UNIQUE);
-      return declaration.map(modified::add).isPresent();
+      declaration.ifPresent(
+          found -> {
+            if (old.get().equals(name) && !has(Effect.INEXACT)) {
+              modified.add(found);
+            } else {
+              rename(old.get(), name);
+            }
+          });
+      return declaration.isPresent();
+    }
+    if (sql.accept("RENAME", "COLUMN")) {
+      Optional<String> old = column(sql).filter(any -> sql.accept("TO"));
+      old.ifPresent(name -> rename(name, sql.name()));
+      return old.isPresent();
     }
     return sql.at("ALTER", "FORCE", "ENABLE", "DISABLE")
         || sql.accept("RENAME", "INDEX")
@@ -128,8 +149,15 @@ record ColumnChange(
     }
   }
 
-  private static Optional<String> column(SqlTokens sql) {
+  private void rename(String from, String to) {
+    dropped.add(from);
+    added.add(to);
+    effects.add(Effect.INEXACT);
+  }
+
+  private Optional<String> column(SqlTokens sql) {
     sql.accept("COLUMN");
+    note(sql.accept("IF", "EXISTS") || sql.accept("IF", "NOT", "EXISTS"), Effect.INEXACT);
     return sql.at("(", "IF", "PRIMARY", "PARTITION", "SYSTEM", "PERIOD", "VECTOR")
         ? Optional.empty()
         : Optional.of(sql.name());
@@ -158,7 +186,7 @@ record ColumnChange(
    * Modified columns keep their old types.
    */
   Optional<Table> apply(Table before, boolean hasPrimaryKey) {
-    return added.isEmpty() && (hasPrimaryKey || !has(Effect.DROPS_INDEX))
+    return added.isEmpty() && !has(Effect.INEXACT) && (hasPrimaryKey || !has(Effect.DROPS_INDEX))
         ? without(before, dropped)
         : Optional.empty();
   }
@@ -168,7 +196,7 @@ record ColumnChange(
    * Modified columns keep their new types.
    */
   Optional<Table> undo(Table after, boolean hasPrimaryKey) {
-    return dropped.isEmpty() && (hasPrimaryKey || !has(Effect.ADDS_UNIQUE))
+    return dropped.isEmpty() && !has(Effect.INEXACT) && (hasPrimaryKey || !has(Effect.ADDS_UNIQUE))
         ? without(after, added)
         : Optional.empty();
   }

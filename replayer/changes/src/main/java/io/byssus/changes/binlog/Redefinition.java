@@ -2,13 +2,14 @@ package io.byssus.changes.binlog;
 
 import io.byssus.changes.binlog.ColumnChange.Effect;
 import io.byssus.changes.columns.Widening;
+import io.byssus.tables.StaleColumns;
 import io.debezium.relational.Column;
 import io.debezium.relational.Table;
 import io.debezium.relational.TableEditor;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /**
  * The effect of one DDL statement on one table: the definition after it, and whether it kept every
@@ -60,12 +61,43 @@ final class Redefinition {
                 () ->
                     before.flatMap(
                         t -> statement.columns().flatMap(c -> c.apply(t, hasPrimaryKey))))
+            .or(() -> hasPrimaryKey ? appended() : Optional.empty())
             .flatMap(this::withTypes);
   }
 
   /** The definition right after the statement, if it is known. */
   Optional<Table> after() {
     return after;
+  }
+
+  /**
+   * Derives a definition for a statement that appends columns, if no later statement replaces
+   * these.
+   */
+  private Optional<Table> appended() {
+    Optional<ColumnChange> change =
+        statement
+            .columns()
+            .filter(
+                c ->
+                    c.dropped().isEmpty()
+                        && !c.has(Effect.INEXACT)
+                        && !c.has(Effect.PLACES_COLUMN));
+    if (before.isEmpty() || change.isEmpty()) {
+      return Optional.empty();
+    }
+    Ahead newest = ahead.orElseThrow();
+    TableEditor editor = before.get().edit();
+    for (String name : change.get().added()) {
+      Column column = newest.definition.table().columnWithName(name);
+      if (column == null
+          || editor.columnWithName(name) != null
+          || !newest.all(c -> !c.addsOrDrops(name))) {
+        return Optional.empty();
+      }
+      editor.addColumn(column);
+    }
+    return Optional.of(editor.create());
   }
 
   private Optional<Table> withTypes(Table table) {
@@ -109,37 +141,47 @@ final class Redefinition {
    * @param isCaptured rejects the names of left-out columns
    */
   boolean keepsValues(Predicate<String> isCaptured) {
+    return stale(isCaptured).equals(StaleColumns.NONE)
+        && !statement.columns().orElseThrow().has(Effect.INEXACT)
+        && captured(before.orElseThrow(), isCaptured)
+            .equals(captured(after.orElseThrow(), isCaptured));
+  }
+
+  /** The captured columns whose values the statement may have changed. */
+  StaleColumns stale(Predicate<String> isCaptured) {
     if (before.isEmpty() || after.isEmpty() || statement.columns().isEmpty()) {
-      return false;
+      return StaleColumns.ALL;
     }
     ColumnChange change = statement.columns().get();
+    List<String> key = before.get().primaryKeyColumnNames();
     if (statement.ignoresErrors()
         || change.has(Effect.MOVES_ROWS)
-        || Stream.concat(change.added().stream(), change.dropped().stream()).anyMatch(isCaptured)
-        || !before.get().primaryKeyColumnNames().equals(after.get().primaryKeyColumnNames())) {
-      return false;
+        || !key.equals(after.get().primaryKeyColumnNames())) {
+      return StaleColumns.ALL;
     }
+    StaleColumns stale =
+        StaleColumns.between(
+            captured(before.get(), isCaptured),
+            captured(after.get(), isCaptured),
+            name -> keepsColumn(name, change));
+    return Collections.disjoint(stale.names(), key) ? stale : StaleColumns.ALL;
+  }
+
+  private boolean keepsColumn(String name, ColumnChange change) {
+    Column old = before.orElseThrow().columnWithName(name);
     // A generated column may depend on a new collation, or on a left-out column with new values.
     boolean changesInputs =
         (!change.added().isEmpty() && !change.dropped().isEmpty()) || !change.modified().isEmpty();
-    if (changesInputs
-        && ahead.filter(a -> a.definition.generated().stream().noneMatch(isCaptured)).isEmpty()) {
-      return false;
-    }
-    List<Column> old = captured(before.get(), isCaptured);
-    List<Column> now = captured(after.get(), isCaptured);
+    boolean generated = ahead.filter(a -> !a.definition.generated().contains(name)).isEmpty();
     // If a statement copies the table, a non-strict mode turns invalid dates into zero dates.
-    if (!statement.isStrict() && old.stream().anyMatch(c -> c.typeName().startsWith("DATE"))) {
-      return false;
-    }
-    boolean kept = old.size() == now.size();
-    for (int i = 0; kept && i < old.size(); i++) {
-      kept = keepsValues(old.get(i), now.get(i), change.declaration(old.get(i).name()));
-    }
-    return kept;
+    boolean zeroed = !statement.isStrict() && old.typeName().startsWith("DATE");
+    return !(changesInputs && generated)
+        && !zeroed
+        && !change.addsOrDrops(name)
+        && keepsType(old, after.orElseThrow().columnWithName(name), change.declaration(name));
   }
 
-  private boolean keepsValues(Column old, Column now, Optional<ColumnDeclaration> declaration) {
+  private boolean keepsType(Column old, Column now, Optional<ColumnDeclaration> declaration) {
     if (declaration.isEmpty()) {
       return TableDefinition.same(old, now);
     }
@@ -148,7 +190,7 @@ final class Redefinition {
         && Widening.keepsValues(old, now, statement.isStrict());
   }
 
-  private static List<Column> captured(Table table, Predicate<String> isCaptured) {
-    return table.columns().stream().filter(column -> isCaptured.test(column.name())).toList();
+  private static List<String> captured(Table table, Predicate<String> isCaptured) {
+    return table.retrieveColumnNames().stream().filter(isCaptured).toList();
   }
 }

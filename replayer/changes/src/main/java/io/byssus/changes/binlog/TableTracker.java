@@ -5,6 +5,7 @@ import io.byssus.changes.binlog.Redefinition.Ahead;
 import io.byssus.changes.binlog.TableDefinition.ForeignKey;
 import io.byssus.changes.database.TableNotice.Kind;
 import io.byssus.clustermap.Backoff;
+import io.byssus.tables.StaleColumns;
 import io.debezium.relational.Table;
 import io.debezium.relational.TableId;
 import java.sql.SQLException;
@@ -267,10 +268,11 @@ final class TableTracker {
                 statement,
                 known(id),
                 later.flatMap(all -> reading.definition.map(now -> new Ahead(now, all))));
-        if (!hidesCascades
-            && previous.containsKey(id)
-            && ColumnChange.ENGINES.contains(previous.get(id).engine())
-            && change.keepsValues(schema.columnFilter(id))) {
+        boolean keepsRows =
+            !hidesCascades
+                && previous.containsKey(id)
+                && ColumnChange.ENGINES.contains(previous.get(id).engine());
+        if (keepsRows && change.keepsValues(schema.columnFilter(id))) {
           alter(id, change.after().orElseThrow(), reason);
           doubtful.remove(id);
         } else {
@@ -278,7 +280,9 @@ final class TableTracker {
           if (known(id).isEmpty()) {
             skipping.add(id);
           }
-          out.notice(Kind.REDEFINED, id, reason);
+          StaleColumns stale = keepsRows ? change.stale(schema.columnFilter(id)) : StaleColumns.ALL;
+          boolean cascaded = doubtful.getOrDefault(id, Set.of()).contains(id);
+          out.redefined(id, cascaded ? StaleColumns.ALL : stale, reason);
         }
       }
     }

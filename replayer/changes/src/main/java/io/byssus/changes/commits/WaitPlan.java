@@ -10,6 +10,7 @@ import io.byssus.proto.internal.v1.ListStoredDefinitionsRequest;
 import io.byssus.proto.internal.v1.NamespaceEntry;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.tables.ChangeTopics;
+import io.byssus.tables.ColumnUse;
 import io.byssus.tables.ServedFlow;
 import io.byssus.tables.TableFlow;
 import io.byssus.tables.TableGeneration;
@@ -29,7 +30,9 @@ import java.util.Set;
  * @param probed the tables that it reads from each awaited source
  */
 record WaitPlan(
-    DefinitionName definition, Map<ChangeTopics, Set<TableName>> probed, List<Stage> stages) {
+    DefinitionName definition,
+    Map<ChangeTopics, Map<TableName, ColumnUse>> probed,
+    List<Stage> stages) {
   /**
    * Looks up a namespace's generation. Blocks.
    *
@@ -52,7 +55,7 @@ record WaitPlan(
         TableFlow.family(writer.definition())
             .served(writer, own, topics, context)
             .orElseThrow(WaitPlan::notDerived);
-    Map<ChangeTopics, Set<TableName>> probed = new HashMap<>();
+    Map<ChangeTopics, Map<TableName, ColumnUse>> probed = new HashMap<>();
     for (DefinitionName input :
         sources.isEmpty()
             ? flow.tables().keySet()

@@ -89,6 +89,11 @@ public interface ChangeStream {
     return Optional.empty();
   }
 
+  /** As {@link #end}, without a write to the database. It may precede asynchronous commits. */
+  default Optional<LogEnd> durableEnd() throws DatabaseException {
+    return end();
+  }
+
   /** Whether changes of a table may have been skipped without a {@link TableNotice} so far. */
   default boolean isSkipping(TableName table) {
     return false;

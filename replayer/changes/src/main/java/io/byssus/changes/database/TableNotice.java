@@ -1,5 +1,6 @@
 package io.byssus.changes.database;
 
+import io.byssus.tables.StaleColumns;
 import io.byssus.tables.TableName;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +30,7 @@ public final class TableNotice extends SourceRecord {
   private final List<String> partitionKeys;
   private final String reason;
   private final LogPosition position;
+  private StaleColumns stale = StaleColumns.ALL;
 
   /**
    * Creates a notice.
@@ -61,6 +63,17 @@ public final class TableNotice extends SourceRecord {
     this.partitionKeys = List.copyOf(partitionKeys);
     this.reason = reason;
     this.position = position;
+  }
+
+  /** Limits a {@code REDEFINED} notice to some columns, and returns it. */
+  public TableNotice limitedTo(StaleColumns columns) {
+    stale = columns;
+    return this;
+  }
+
+  /** What a {@code REDEFINED} notice makes stale. */
+  public StaleColumns stale() {
+    return stale;
   }
 
   /** What happened. */

@@ -156,9 +156,7 @@ final class Changes {
             .columns().stream().anyMatch(c -> c.generated() && !sent.contains(c.name()));
     Stream<Column> expected =
         table.columns().stream().filter(c -> !c.generated() || sent.contains(c.name()));
-    if (!captured(table, relation.columns().stream()).equals(captured(table, expected))) {
-      tracker.suspect(table, "its definition has changed");
-    }
+    tracker.compare(table, captured(table, expected), captured(table, relation.columns().stream()));
     List<Integer> enums =
         table.content().labels().keySet().stream().map(sent::indexOf).filter(i -> i >= 0).toList();
     format =

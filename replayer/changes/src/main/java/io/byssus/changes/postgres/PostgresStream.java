@@ -191,8 +191,17 @@ final class PostgresStream implements ChangeStream {
 
   @Override
   public Optional<LogEnd> end() throws DatabaseException {
+    return logEnd(false);
+  }
+
+  @Override
+  public Optional<LogEnd> durableEnd() throws DatabaseException {
+    return logEnd(true);
+  }
+
+  private Optional<LogEnd> logEnd(boolean durable) throws DatabaseException {
     try {
-      return Optional.of(follower.end());
+      return Optional.of(follower.end(durable));
     } catch (SQLException e) {
       throw Session.failure(e);
     }

@@ -135,6 +135,11 @@ final class ReplicationSlot {
         session.text("SELECT pg_logical_emit_message(true, 'byssus', '') - '0/0'"));
   }
 
+  /** The end of the WAL that is on disk. */
+  static long flushed(Session session) throws SQLException {
+    return Long.parseLong(session.text("SELECT pg_current_wal_flush_lsn() - '0/0'"));
+  }
+
   /** Describes the transaction for which a process that creates a slot is waiting. */
   static Optional<String> awaitedTransaction(Session session, int process) throws SQLException {
     return Optional.ofNullable(session.text(AWAITED, process)).map(ReplicationSlot::delayedBy);

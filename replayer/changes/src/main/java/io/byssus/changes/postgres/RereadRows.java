@@ -3,6 +3,7 @@ package io.byssus.changes.postgres;
 import io.byssus.changes.database.Row;
 import io.byssus.changes.database.RowChange.Op;
 import io.byssus.changes.postgres.Changes.Change;
+import io.byssus.tables.StaleColumns;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -11,6 +12,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -178,8 +180,10 @@ final class RereadRows {
           continue;
         }
         PostgresCopy.begin(session, table);
-        if (catalog.isNow(session, table, table::isContainedIn)) {
-          current.putAll(read(session, table, ofTable.stream().map(Change::key).toList()));
+        Optional<TableDefinition> readable =
+            catalog.table(session, table.oid()).flatMap(now -> readable(table, now));
+        if (readable.isPresent()) {
+          current.putAll(read(session, readable.get(), ofTable.stream().map(Change::key).toList()));
         } else {
           tracker.invalidate(table, "its definition has changed");
         }
@@ -215,5 +219,20 @@ final class RereadRows {
           new Current(layout.row(values), Integer.parseUnsignedInt(values[values.length - 1])));
     }
     return current;
+  }
+
+  /**
+   * The definition with which rows are read. As in {@link Changes}, DDL on columns skips no change.
+   */
+  private Optional<TableDefinition> readable(TableDefinition known, TableDefinition now) {
+    if (known.isContainedIn(now)) {
+      return Optional.of(known);
+    }
+    StaleColumns stale = known.staleUnder(now, Set.of());
+    if (stale.all() || catalog.selection().hidesColumnsOf(known.name())) {
+      return Optional.empty();
+    }
+    tracker.suspect(known, stale, "its definition has changed");
+    return Optional.of(now);
   }
 }

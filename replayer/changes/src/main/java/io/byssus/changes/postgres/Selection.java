@@ -22,14 +22,18 @@ record Selection(TableSelection entries) {
     return entries.masks(table, column);
   }
 
+  boolean hidesColumnsOf(TableName table) {
+    return Stream.concat(entries.leftOut().stream(), entries.masked().stream())
+        .anyMatch(entry -> matches(entry.substring(0, entry.lastIndexOf('.')), table));
+  }
+
   /**
    * Whether the columns of a change may have hidden values under other names than in the table's
    * definition, which may be older or newer. Left-out columns may be dropped, or added at the end.
    */
   boolean mayExpose(TableDefinition table, List<String> sent) {
     TableName name = table.name();
-    if (Stream.concat(entries.leftOut().stream(), entries.masked().stream())
-        .noneMatch(entry -> matches(entry.substring(0, entry.lastIndexOf('.')), name))) {
+    if (!hidesColumnsOf(name)) {
       return false;
     }
     int end = sent.size();

@@ -1,6 +1,7 @@
 package io.byssus.changes.postgres;
 
 import io.byssus.changes.postgres.TableDefinition.Column;
+import io.byssus.tables.StaleColumns;
 import io.byssus.tables.postgres.PostgresType;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -24,9 +25,20 @@ import java.util.function.Predicate;
  *
  * @param members the versions of the members of the captured enum columns, by their OIDs
  * @param labels the labels of each captured enum column
+ * @param identity the part of the shape that concerns no column
+ * @param columns the captured columns by their names
  */
 record TableContent(
-    Fingerprint fingerprint, NavigableMap<Long, String> members, Map<String, Set<String>> labels) {
+    Fingerprint fingerprint,
+    NavigableMap<Long, String> members,
+    Map<String, Set<String>> labels,
+    String identity,
+    Map<String, ColumnContent> columns) {
+  /**
+   * One column's share of a {@link Fingerprint}. Any DDL on the column changes its {@code version}.
+   */
+  record ColumnContent(String shape, String revision, String version, Set<String> members) {}
+
   /**
    * What is stored of a table's content.
    *
@@ -79,8 +91,12 @@ record TableContent(
       Fingerprint now = later.fingerprint;
       return shape.equals(now.shape)
           && (file == now.file || revisions.equals(now.revisions))
-          && (key == now.key || (keyFile != 0 && keyFile == now.keyFile))
+          && hasKeyOf(now)
           && members.equals(Catalog.version(later.members.headMap(lastMember, true).toString()));
+    }
+
+    private boolean hasKeyOf(Fingerprint now) {
+      return key == now.key || (keyFile != 0 && keyFile == now.keyFile);
     }
   }
 
@@ -91,7 +107,8 @@ record TableContent(
   static final String SQL =
       """
       (SELECT relfilenode FROM pg_class WHERE oid = key.indexrelid) AS key_file,
-      (SELECT array_agg(ARRAY[attnum::text, coalesce('default ' || d.oid, a.xmin::text)] ORDER BY attnum)
+      (SELECT array_agg(ARRAY[attnum::text, coalesce('default ' || d.oid, a.xmin::text), a.xmin::text]
+          ORDER BY attnum)
         FROM pg_attribute a LEFT JOIN pg_attrdef d ON adrelid = attrelid AND adnum = attnum
         WHERE attrelid = c.oid AND attnum > 0 AND NOT attisdropped) AS revisions
       """;
@@ -109,7 +126,9 @@ record TableContent(
       List<String> types,
       Predicate<String> isCaptured)
       throws SQLException {
-    var shape = new StringBuilder(identity + row.getLong("oid") + "|" + row.getString("published"));
+    String table = identity + row.getLong("oid") + "|" + row.getString("published");
+    var shape = new StringBuilder(table);
+    Map<String, ColumnContent> contents = new HashMap<>();
     var revisions = new StringBuilder();
     var members = new TreeMap<Long, String>();
     Map<String, Set<String>> labels = new HashMap<>();
@@ -120,6 +139,8 @@ record TableContent(
       if (!isCaptured.test(column.name())) {
         continue;
       }
+      int start = shape.length();
+      Set<String> own = new HashSet<>();
       var fields = (String[]) numbered.get(i);
       String type = jsonType(column) == PostgresType.TEXT ? "text" : types.get(i);
       // A new expression changes the values of a virtual column without a rewrite.
@@ -133,11 +154,14 @@ record TableContent(
         if (member[1].equals(type) && member[3] != null) {
           members.put(Long.valueOf(member[2].substring(0, member[2].indexOf(':'))), member[2]);
           labels.computeIfAbsent(column.name(), name -> new HashSet<>()).add(member[3]);
+          own.add(member[2]);
         } else {
           // Labels within arrays and composite values are not checked, so none may be added.
           shape.append(member[2]).append(',');
         }
       }
+      contents.put(
+          column.name(), new ColumnContent(shape.substring(start), fields[1], fields[2], own));
     }
     var fingerprint =
         new Fingerprint(
@@ -148,7 +172,30 @@ record TableContent(
             row.getLong("key_file"),
             members.isEmpty() ? 0 : members.lastKey(),
             Catalog.version(members.toString()));
-    return new TableContent(fingerprint, members, labels);
+    return new TableContent(fingerprint, members, labels, table, contents);
+  }
+
+  /**
+   * Applies {@link Fingerprint#isKeptBy} to each column.
+   *
+   * @param displaced columns that had another name, type or position in a change. They are kept
+   *     only if no DDL has touched them.
+   */
+  StaleColumns staleUnder(TableContent later, Set<String> displaced) {
+    if (!identity.equals(later.identity) || !fingerprint.hasKeyOf(later.fingerprint)) {
+      return StaleColumns.ALL;
+    }
+    return StaleColumns.between(
+        columns.keySet(),
+        later.columns.keySet(),
+        name -> {
+          ColumnContent old = columns.get(name);
+          ColumnContent now = later.columns.get(name);
+          return old.shape.equals(now.shape)
+              && (fingerprint.file == later.fingerprint.file || old.revision.equals(now.revision))
+              && now.members.containsAll(old.members)
+              && (!displaced.contains(name) || old.version.equals(now.version));
+        });
   }
 
   /** The type of a column, with {@code varchar} as {@code text}: their values are the same. */

@@ -1,10 +1,13 @@
 package io.byssus.changes.postgres;
 
 import io.byssus.changes.database.ColumnNotice;
+import io.byssus.tables.StaleColumns;
 import io.byssus.tables.TableName;
 import io.byssus.tables.postgres.PostgresType;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * A table as the catalog describes it at one moment.
@@ -57,6 +60,14 @@ record TableDefinition(
   boolean isContainedIn(TableDefinition later) {
     return content.fingerprint().isKeptBy(later.content)
         && later.partitions.entrySet().containsAll(partitions.entrySet());
+  }
+
+  /** What the DDL up to a later definition has made stale; see {@link TableContent#staleUnder}. */
+  StaleColumns staleUnder(TableDefinition later, Set<String> displaced) {
+    StaleColumns stale = content.staleUnder(later.content, displaced);
+    return partitions.equals(later.partitions) && Collections.disjoint(stale.names(), keyNames())
+        ? stale
+        : StaleColumns.ALL;
   }
 
   List<String> keyNames() {

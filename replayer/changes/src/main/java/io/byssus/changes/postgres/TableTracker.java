@@ -1,11 +1,16 @@
 package io.byssus.changes.postgres;
 
 import com.google.common.collect.HashMultimap;
+import com.google.common.collect.Lists;
 import com.google.common.collect.SetMultimap;
 import io.byssus.changes.database.TableNotice;
 import io.byssus.changes.postgres.TableContent.Fingerprint;
+import io.byssus.tables.StaleColumns;
 import io.byssus.tables.TableName;
+import io.byssus.tables.postgres.PostgresType;
+import java.util.Arrays;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -34,7 +39,7 @@ final class TableTracker {
 
   /** Receives what an observation has revealed. */
   interface Notices {
-    void add(TableNotice.Kind kind, TableName table, String reason);
+    void add(TableNotice.Kind kind, TableName table, StaleColumns stale, String reason);
   }
 
   private record Observation(Map<TableName, TableDefinition> tables, Set<Long> empty, long lsn) {}
@@ -49,6 +54,12 @@ final class TableTracker {
 
   /** The enum labels that changes contained, and that the definitions lack. */
   private final SetMultimap<TableName, Label> newLabels = HashMultimap.create();
+
+  /** What the changes since the last observation have made stale. */
+  private final Map<TableName, StaleColumns> stale = new HashMap<>();
+
+  /** The columns that were not at their position in one of those changes. */
+  private final SetMultimap<TableName, String> displaced = HashMultimap.create();
 
   private final Map<TableName, String> versions = new HashMap<>();
   private final Map<TableName, TableDefinition> byName = new HashMap<>();
@@ -142,16 +153,36 @@ final class TableTracker {
 
   /** Skips a table's changes from now on, until a new snapshot can replace them. */
   void invalidate(TableDefinition table, String reason) {
-    suspect(table, reason);
+    suspect(table, StaleColumns.ALL, reason);
     byName.remove(table.name());
     byOid.remove(table.oid());
   }
 
   /** Has a table read again after the next observation. Its changes continue. */
-  void suspect(TableDefinition table, String reason) {
+  void suspect(TableDefinition table, StaleColumns columns, String reason) {
+    stale.merge(table.name(), columns, StaleColumns::then);
     versions.put(table.name(), UNKNOWN);
     reasons.put(table.name(), reason);
     unsaved = true;
+  }
+
+  /** Compares the captured columns of a change with those of the table's definition. */
+  void compare(
+      TableDefinition table,
+      List<Map.Entry<String, PostgresType>> defined,
+      List<Map.Entry<String, PostgresType>> sent) {
+    int first = Arrays.mismatch(defined.toArray(), sent.toArray());
+    if (first >= 0) {
+      List<String> names = Lists.transform(defined, Map.Entry::getKey);
+      displaced.putAll(table.name(), names.subList(first, names.size()));
+      suspect(
+          table,
+          StaleColumns.between(
+              names,
+              Lists.transform(sent, Map.Entry::getKey),
+              name -> sent.contains(defined.get(names.indexOf(name)))),
+          "its definition has changed");
+    }
   }
 
   /** Notes an enum label that the table's definition lacks. The next observation must have it. */
@@ -229,16 +260,20 @@ final class TableTracker {
     }
     Set<TableName> gone = new HashSet<>(versions.keySet());
     gone.removeAll(pending.tables.keySet());
-    gone.forEach(table -> notices.add(TableNotice.Kind.GONE, table, "it was dropped or renamed"));
+    gone.forEach(
+        table ->
+            notices.add(
+                TableNotice.Kind.GONE, table, StaleColumns.ALL, "it was dropped or renamed"));
     for (TableDefinition table : pending.tables.values()) {
       if (!newLabels.get(table.name()).stream()
           .allMatch(label -> table.content().hasLabel(label.column, label.text))) {
-        suspect(table, "a member of an enum was renamed");
+        suspect(table, StaleColumns.ALL, "a member of an enum was renamed");
       } else if (isKept(table)) {
         put(table);
       }
     }
     Map<TableName, String> earlier = Map.copyOf(versions);
+    Map<Long, TableDefinition> known = Map.copyOf(byOid);
     versions.clear();
     byName.clear();
     byOid.clear();
@@ -251,13 +286,29 @@ final class TableTracker {
       }
       if (!table.version().equals(earlier.get(name))) {
         String reason = earlier.containsKey(name) ? "its definition has changed" : "it is new";
-        notices.add(TableNotice.Kind.REDEFINED, name, reasons.getOrDefault(name, reason));
+        notices.add(
+            TableNotice.Kind.REDEFINED,
+            name,
+            stale(known.get(table.oid()), table),
+            reasons.getOrDefault(name, reason));
       }
     }
     reasons.clear();
+    stale.clear();
+    displaced.clear();
     newLabels.clear();
     pending = null;
     unsaved = true;
+  }
+
+  private StaleColumns stale(TableDefinition known, TableDefinition now) {
+    if (known == null || !known.isCaptured()) {
+      return StaleColumns.ALL;
+    }
+    StaleColumns seen = stale.getOrDefault(now.name(), StaleColumns.NONE);
+    return Collections.disjoint(seen.names(), now.keyNames())
+        ? known.staleUnder(now, displaced.get(now.name())).then(seen)
+        : StaleColumns.ALL;
   }
 
   /** Returns the versions if they have changed since the last call, and null otherwise. */

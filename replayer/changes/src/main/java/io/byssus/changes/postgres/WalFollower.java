@@ -226,9 +226,11 @@ final class WalFollower implements AutoCloseable {
     WalPosition position = offset.position(offset.lsn(), 0);
     tracker.advance(
         offset.lsn(),
-        (kind, table, reason) -> {
+        (kind, table, stale, reason) -> {
           unmarked = true;
-          records.add(new TableNotice(partition, offset.toMap(), kind, table, reason, position));
+          records.add(
+              new TableNotice(partition, offset.toMap(), kind, table, reason, position)
+                  .limitedTo(stale));
         });
     if (offset.lsn() > heartbeat && reader.isVerified() && System.nanoTime() - nextHeartbeat >= 0) {
       records.add(StreamMark.heartbeat(partition, offset.toMap()));
@@ -286,8 +288,10 @@ final class WalFollower implements AutoCloseable {
     return offset.position(ReplicationSlot.mark(session), 0);
   }
 
-  LogEnd end() throws SQLException {
-    long lsn = session.quickly(() -> ReplicationSlot.mark(session));
+  LogEnd end(boolean durable) throws SQLException {
+    long lsn =
+        session.quickly(
+            () -> durable ? ReplicationSlot.flushed(session) : ReplicationSlot.mark(session));
     return new LogEnd(List.of(LogSequenceNumber.valueOf(lsn).asString()), taken -> hasPassed(lsn));
   }
 

@@ -180,11 +180,11 @@ public final class ChangeSourceTask extends SourceTask {
         new TableEvents(server, out, copies, status, clock, withheld, database.leftOut().keySet());
     long from = whole.map(Read::next).orElse(0L);
     asked.stream().filter(r -> r.next() > from).forEach(this::add);
-    due.unsettleAll();
+    due.restoreStale();
     responder =
         new ProbeResponder(
             changes, due, status, topics::requestsEnd, requests::position, System::nanoTime);
-    cuts = new CutPlanner(changes, topics, due::isUnsettled, System::nanoTime);
+    cuts = new CutPlanner(changes, topics, due::stale, System::nanoTime);
   }
 
   private void abandonPosition(String obstacle) {
@@ -270,8 +270,7 @@ public final class ChangeSourceTask extends SourceTask {
         .table()
         .ifPresent(
             table ->
-                copies.add(
-                    new DueCopies.Due(table, asked.request(), asked.next(), asked.cascade())));
+                copies.add(new DueCopies.Due(table, asked.request(), asked.next(), asked.key())));
   }
 
   private Position mark(long nextRequest) {

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.byssus.changes.source.DueCopies.Due;
+import io.byssus.tables.StaleColumns;
 import io.byssus.tables.TableName;
 import java.util.HashMap;
 import java.util.List;
@@ -29,6 +30,7 @@ final class CopyProgress {
   private static final int MAX_CURSOR_LENGTH = 32_768;
 
   private static final int MAX_SKIPPED = 10_000;
+  private static final int MAX_STALE_NAMES = 1_000;
   private static final ObjectMapper JSON =
       new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
 
@@ -45,10 +47,16 @@ final class CopyProgress {
    *
    * @param loading whether the first snapshot is running
    * @param finished the requests up to this offset are carried out, except for {@code skipped}
+   * @param stale null if the list is too long
    */
-  private record Stored(boolean loading, long finished, Set<Long> skipped, List<Copy> copies) {}
+  private record Stored(
+      boolean loading, long finished, Set<Long> skipped, List<Copy> copies, List<Stale> stale) {}
+
+  private record Stale(TableName table, StaleColumns columns) {}
 
   private final Map<TableName, Copy> copies = new HashMap<>();
+  private final Map<TableName, StaleColumns> stale = new HashMap<>();
+  private boolean staleWasStored;
   private boolean loading;
   private long finished;
   private Set<Long> skipped = Set.of();
@@ -62,6 +70,10 @@ final class CopyProgress {
         loading = stored.loading;
         finished = stored.finished;
         skipped = stored.skipped;
+        staleWasStored = stored.stale != null;
+        if (staleWasStored) {
+          stored.stale.forEach(one -> stale.put(one.table, one.columns));
+        }
         stored.copies.forEach(copy -> copies.put(new TableName(copy.database, copy.table), copy));
       } catch (JsonProcessingException e) {
         throw new ConnectException(
@@ -77,6 +89,28 @@ final class CopyProgress {
   void loading(boolean running) {
     loading = running;
     fields = null;
+  }
+
+  StaleColumns stale(TableName table) {
+    return stale.getOrDefault(table, StaleColumns.NONE);
+  }
+
+  void addStale(TableName table, StaleColumns more) {
+    stale.merge(table, more, StaleColumns::then);
+    fields = null;
+  }
+
+  void clearStale(TableName table) {
+    stale.remove(table);
+    fields = null;
+  }
+
+  /** Without stored causes, every table with an unfinished request may lack changes. */
+  void restoreStale(List<TableName> requested) {
+    stale.keySet().retainAll(Set.copyOf(requested));
+    if (!staleWasStored) {
+      requested.forEach(table -> addStale(table, StaleColumns.ALL));
+    }
   }
 
   /** The unfinished copy that satisfies a request. */
@@ -127,16 +161,31 @@ final class CopyProgress {
   /** The fields to add to the stream's offset; none if no snapshot is unfinished. */
   Map<String, ?> fields() {
     if (fields == null) {
-      fields = !loading && skipped.isEmpty() && copies.isEmpty() ? Map.of() : write();
+      fields =
+          !loading
+                  && skipped.isEmpty()
+                  && copies.isEmpty()
+                  && stale.values().stream().allMatch(StaleColumns::all)
+              ? Map.of()
+              : write();
     }
     return fields;
   }
 
   private Map<String, ?> write() {
     boolean fits = skipped.size() <= MAX_SKIPPED;
+    int names = stale.values().stream().mapToInt(one -> 1 + one.names().size()).sum();
     var stored =
         new Stored(
-            loading, fits ? finished : 0, fits ? skipped : Set.of(), List.copyOf(copies.values()));
+            loading,
+            fits ? finished : 0,
+            fits ? skipped : Set.of(),
+            List.copyOf(copies.values()),
+            names > MAX_STALE_NAMES
+                ? null
+                : stale.entrySet().stream()
+                    .map(one -> new Stale(one.getKey(), one.getValue()))
+                    .toList());
     try {
       return Map.of(FIELD, JSON.writeValueAsString(stored));
     } catch (JsonProcessingException e) {

@@ -5,6 +5,7 @@ import io.byssus.changes.database.ChangeStream;
 import io.byssus.changes.database.DatabaseException;
 import io.byssus.changes.database.LogEnd;
 import io.byssus.tables.Cut;
+import io.byssus.tables.StaleColumns;
 import io.byssus.tables.TableName;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -15,8 +16,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
-import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.slf4j.Logger;
@@ -34,7 +35,7 @@ final class CutPlanner {
 
   private final ChangeStream stream;
   private final TableTopics topics;
-  private final Predicate<TableName> needsSnapshot;
+  private final Function<TableName, StaleColumns> stale;
   private final LongSupplier nanos;
   private final Set<String> requested = new HashSet<>();
   private final Map<String, Tracked> tracked = new HashMap<>();
@@ -63,7 +64,7 @@ final class CutPlanner {
     final int[] later;
 
     long requestedAt;
-    boolean settled;
+    StaleColumns stale = StaleColumns.ALL;
 
     Tracked(TableName table, List<Long> ends) {
       this.table = table;
@@ -76,15 +77,15 @@ final class CutPlanner {
     }
   }
 
-  /** {@code needsSnapshot} returns whether a table lacks changes until a snapshot has ended. */
+  /** {@code stale} returns what a topic lacks until a snapshot has ended. */
   CutPlanner(
       ChangeStream stream,
       TableTopics topics,
-      Predicate<TableName> needsSnapshot,
+      Function<TableName, StaleColumns> stale,
       LongSupplier nanos) {
     this.stream = stream;
     this.topics = topics;
-    this.needsSnapshot = needsSnapshot;
+    this.stale = stale;
     this.nanos = nanos;
   }
 
@@ -108,13 +109,17 @@ final class CutPlanner {
       accept(now);
     }
     tracked.values().removeIf(one -> now - one.requestedAt > EXPIRY_NANOS);
-    tracked.values().forEach(one -> one.settled = !needsSnapshot.test(one.table));
+    tracked.values().forEach(one -> one.stale = stale.apply(one.table));
     return cut;
   }
 
   private Cut cut() {
+    Map<String, Tracked> listed = Maps.filterValues(tracked, one -> !one.stale.all());
     return new Cut(
-        Maps.transformValues(Maps.filterValues(tracked, one -> one.settled), Tracked::offsets));
+        Maps.transformValues(listed, Tracked::offsets),
+        Maps.filterValues(
+            Maps.transformValues(listed, one -> one.stale),
+            columns -> !columns.equals(StaleColumns.NONE)));
   }
 
   private void accept(long now) {
@@ -174,12 +179,11 @@ final class CutPlanner {
     }
     for (Tracked one : tracked.values()) {
       // The end of a snapshot, or a notice that ends the skipping, can follow the commit.
-      boolean settledLater = inTransaction && (!one.settled || noticed.contains(one.table));
-      one.settled =
-          !settledLater
-              && !needsSnapshot.test(one.table)
-              && !stream.isSkipping(one.table)
-              && !stream.isAhead(one.table);
+      StaleColumns earlier = inTransaction ? one.stale : StaleColumns.NONE;
+      one.stale =
+          noticed.contains(one.table) || stream.isSkipping(one.table) || stream.isAhead(one.table)
+              ? StaleColumns.ALL
+              : earlier.then(stale.apply(one.table));
       Arrays.fill(one.later, 0);
     }
     for (SourceRecord record : records.subList(included, records.size())) {

@@ -4,6 +4,7 @@ import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
 import io.byssus.clustermap.Backoff;
 import io.byssus.tables.SnapshotRequest;
+import io.byssus.tables.StaleColumns;
 import io.byssus.tables.TableName;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,12 +27,17 @@ final class DueCopies {
    * A request that is due.
    *
    * @param next the offset after it in the topic of requests
-   * @param cascade whether the source has written it for a cascade, or to postpone a watermark
+   * @param key see {@link RequestReader.Read}
    */
-  record Due(TableName table, SnapshotRequest request, long next, boolean cascade) {
+  record Due(TableName table, SnapshotRequest request, long next, String key) {
+    /** Whether the source has written it for a cascade, or to postpone a watermark. */
+    boolean cascade() {
+      return key.equals(RequestReader.CASCADE);
+    }
+
     /** Whether rows that the copy does not find get a delete record. */
     boolean deletesRows() {
-      return cascade && !request.partitionKeys().isEmpty();
+      return cascade() && !request.partitionKeys().isEmpty();
     }
 
     boolean isWatermark() {
@@ -71,7 +77,7 @@ final class DueCopies {
   private final Set<TableName> requested = new HashSet<>();
   private final Set<TableName> recurring = new HashSet<>();
   private final Set<TableName> waiting = new HashSet<>();
-  private final Set<TableName> unsettled = new HashSet<>();
+
   private final CopyProgress progress;
 
   /** The partition keys of unfinished cascades, including those of {@link #unread}. */
@@ -101,8 +107,8 @@ final class DueCopies {
    * @param mayRecur whether the cause can recur at any rate, so that the copy observes the pause
    * @return whether a request must be written; false if one is waiting already
    */
-  boolean need(TableName table, boolean mayRecur) {
-    unsettled.add(table);
+  boolean need(TableName table, StaleColumns stale, boolean mayRecur) {
+    progress.addStale(table, stale);
     boolean first = requested.add(table);
     if (!mayRecur) {
       recurring.remove(table);
@@ -142,16 +148,25 @@ final class DueCopies {
   }
 
   /**
-   * Whether the table's topic may lack committed changes. A snapshot that a user has requested does
-   * not cause this, because it repeats the rows of a correct table.
+   * How the table's topic may differ from the table. A snapshot that a user has requested does not
+   * cause this, because it repeats the rows of a correct table.
    */
-  boolean isUnsettled(TableName table) {
-    return unsettled.contains(table) || waitingKeys.contains(table);
+  StaleColumns stale(TableName table) {
+    return waitingKeys.contains(table) ? StaleColumns.ALL : progress.stale(table);
   }
 
-  /** Marks all suspect tables, because a new task does not have the causes of its requests. */
-  void unsettleAll() {
-    due.stream().map(Due::table).distinct().filter(this::isSuspect).forEach(unsettled::add);
+  /**
+   * The only columns that the copy for some requests corrects; ALL if a user may have found more.
+   */
+  StaleColumns cause(List<Due> satisfied) {
+    return satisfied.stream().allMatch(d -> d.key.equals(RequestReader.OWN))
+        ? stale(satisfied.get(0).table)
+        : StaleColumns.ALL;
+  }
+
+  /** Must be called once a new task has added the unfinished requests. */
+  void restoreStale() {
+    progress.restoreStale(due.stream().map(Due::table).distinct().filter(this::isSuspect).toList());
   }
 
   /** Whether a copy of the whole table is needed that has not started yet. */
@@ -165,10 +180,10 @@ final class DueCopies {
       return;
     }
     due.add(more);
-    if (more.cascade && !unread.remove(more.request)) {
+    if (more.cascade() && !unread.remove(more.request)) {
       waitingKeys.add(more.table, more.request.partitionKeys().size());
     }
-    if (more.cascade || progress.covers(more)) {
+    if (more.cascade() || progress.covers(more)) {
       return;
     }
     if (!more.isWatermark() && (!waiting.add(more.table) || !more.isWholeTable())) {
@@ -294,14 +309,14 @@ final class DueCopies {
     if (first.isWholeTable()) {
       progress.discard(first.table);
       urgent = highest;
-    } else if (first.cascade) {
+    } else if (first.cascade()) {
       satisfied.forEach(d -> waitingKeys.remove(d.table, d.request.partitionKeys().size()));
     } else if (due.stream()
-        .noneMatch(d -> !d.isWatermark() && !d.cascade && d.table.equals(first.table))) {
+        .noneMatch(d -> !d.isWatermark() && !d.cascade() && d.table.equals(first.table))) {
       waiting.remove(first.table);
     }
     if (!isSuspect(first.table)) {
-      unsettled.remove(first.table);
+      progress.clearStale(first.table);
     }
     return due.isEmpty() ? highest : due.get(0).next - 1;
   }

@@ -1,8 +1,8 @@
 package io.byssus.changes.source;
 
-import io.byssus.changes.commits.Probe;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.tables.Cut;
+import io.byssus.tables.Probe;
 import java.time.Duration;
 import java.util.List;
 import org.apache.kafka.clients.consumer.CloseOptions;

@@ -1,10 +1,10 @@
 package io.byssus.changes.source;
 
-import io.byssus.changes.commits.Probe;
-import io.byssus.changes.commits.Probe.Response;
 import io.byssus.changes.database.ChangeStream;
 import io.byssus.changes.database.DatabaseException;
 import io.byssus.changes.database.LogEnd;
+import io.byssus.tables.Probe;
+import io.byssus.tables.Probe.Response;
 import io.byssus.tables.TableName;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -120,7 +120,10 @@ final class ProbeResponder {
       }
     }
     try {
-      Optional<LogEnd> end = added.isEmpty() ? Optional.empty() : stream.end();
+      Optional<LogEnd> end =
+          added.isEmpty()
+              ? Optional.empty()
+              : added.stream().allMatch(Probe::passive) ? stream.durableEnd() : stream.end();
       for (Probe probe : added) {
         end.ifPresentOrElse(
             found -> pending.put(probe.id(), new Pending(probe, found, now)),
@@ -139,7 +142,7 @@ final class ProbeResponder {
    * read.
    */
   private Optional<String> advance(Pending one) {
-    List<TableName> tables = one.probe.tables();
+    List<TableName> tables = one.probe.tables().stream().map(Probe.Table::name).toList();
     if (!one.reached) {
       return Optional.of("it has not read the database's log up to " + one.end.positions().get(0));
     }
@@ -155,14 +158,24 @@ final class ProbeResponder {
         return snapshotOf(tables, stream::isSkipping);
       }
       // Their requests may be among the records of this poll, and so have no offsets yet.
-      one.unsettled = tables.stream().filter(due::isUnsettled).toList();
-      return snapshotOf(tables, due::isUnsettled);
+      one.unsettled = stale(one.probe);
+      return snapshotOf(one.unsettled, table -> true);
     }
     if (one.requests < 0) {
       one.requests = requestsEnd.getAsLong();
     }
     boolean unread = requestsRead.getAsLong() < one.requests;
-    return snapshotOf(one.unsettled, table -> unread || due.hasBefore(table, one.requests));
+    List<TableName> stale = stale(one.probe);
+    return snapshotOf(
+        one.unsettled,
+        table -> stale.contains(table) && (unread || due.hasBefore(table, one.requests)));
+  }
+
+  private List<TableName> stale(Probe probe) {
+    return probe.tables().stream()
+        .filter(table -> due.stale(table.name()).holds(table.use()))
+        .map(Probe.Table::name)
+        .toList();
   }
 
   private static Optional<String> snapshotOf(List<TableName> tables, Predicate<TableName> waits) {

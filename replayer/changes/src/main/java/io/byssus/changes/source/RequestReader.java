@@ -6,7 +6,6 @@ import io.byssus.tables.SnapshotRequest;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -24,11 +23,14 @@ import org.slf4j.LoggerFactory;
  * Reads the requests for snapshots, from the first one on that was not carried out. For one thread.
  */
 final class RequestReader implements AutoCloseable {
-  /** A request, the offset after it, and whether its record has the key {@link #CASCADE}. */
-  record Read(SnapshotRequest request, long next, boolean cascade) {}
+  /** A request, the offset after it, and the key of its record; empty for a user's request. */
+  record Read(SnapshotRequest request, long next, String key) {}
 
   /** Marks a request in the record's key, because earlier releases reject unknown fields. */
   static final String CASCADE = "cascade";
+
+  /** Marks the other requests that the source itself has written. */
+  static final String OWN = "own";
 
   private static final Logger log = LoggerFactory.getLogger(RequestReader.class);
   private static final String NEXT_REQUEST = "next_request";
@@ -97,9 +99,8 @@ final class RequestReader implements AutoCloseable {
     records.nextOffsets().values().forEach(next -> position = next.offset());
     for (ConsumerRecord<byte[], byte[]> record : records) {
       try {
-        boolean cascade = Arrays.equals(record.key(), CASCADE.getBytes(StandardCharsets.UTF_8));
-        requests.add(
-            new Read(SnapshotRequest.fromJson(record.value()), record.offset() + 1, cascade));
+        String key = record.key() == null ? "" : new String(record.key(), StandardCharsets.UTF_8);
+        requests.add(new Read(SnapshotRequest.fromJson(record.value()), record.offset() + 1, key));
       } catch (IllegalArgumentException e) {
         log.warn(
             "Skipping an invalid snapshot request in {} at offset {}: {}",

@@ -11,6 +11,7 @@ import io.byssus.changes.source.DueCopies.Due;
 import io.byssus.changes.source.TopicRecords.Position;
 import io.byssus.tables.RowKey;
 import io.byssus.tables.SnapshotRequest;
+import io.byssus.tables.StaleColumns;
 import io.byssus.tables.TableName;
 import java.io.IOException;
 import java.util.Collection;
@@ -110,7 +111,7 @@ final class TableCopies implements AutoCloseable {
     for (TableName table : tables) {
       topics.topic(table);
       loading.add(table);
-      if (due.need(table, false)) {
+      if (due.need(table, StaleColumns.ALL, false)) {
         out.request(table, position, records);
       }
     }
@@ -123,6 +124,7 @@ final class TableCopies implements AutoCloseable {
    */
   void suspect(
       TableName table,
+      StaleColumns stale,
       String reason,
       boolean mayRecur,
       Position position,
@@ -130,7 +132,7 @@ final class TableCopies implements AutoCloseable {
     if (!loading.contains(table) || !due.isNeeded(table)) {
       status.suspect(table, reason);
     }
-    if (due.need(table, mayRecur)) {
+    if (due.need(table, stale, mayRecur)) {
       out.request(table, position, records);
     }
   }
@@ -143,7 +145,7 @@ final class TableCopies implements AutoCloseable {
       status.suspect(table, notice.reason());
       out.cascade(request, position, records);
     } else {
-      suspect(table, notice.reason(), true, position, records);
+      suspect(table, StaleColumns.ALL, notice.reason(), true, position, records);
     }
   }
 
@@ -310,8 +312,11 @@ final class TableCopies implements AutoCloseable {
       out.cascade(request, position, records);
       skip(position, records);
     } else {
+      StaleColumns cause = due.cause(satisfied);
       if (current.isWatermark()) {
         out.watermark(current.table(), request.watermark(), position, records);
+      } else if (!cause.all()) {
+        out.endOfMigration(current.table(), begin, cause, schemaDigest(), position, records);
       } else {
         out.endOfSnapshot(
             current.table(), begin, request.partitionKeys(), schemaDigest(), position, records);

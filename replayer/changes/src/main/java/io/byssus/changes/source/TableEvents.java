@@ -8,6 +8,7 @@ import io.byssus.changes.database.RowChange;
 import io.byssus.changes.database.RowFormat;
 import io.byssus.changes.database.TableNotice;
 import io.byssus.changes.source.TopicRecords.Position;
+import io.byssus.tables.StaleColumns;
 import io.byssus.tables.TableName;
 import java.time.Clock;
 import java.util.HashMap;
@@ -97,7 +98,7 @@ final class TableEvents {
       throw e;
     } catch (RuntimeException e) {
       String reason = "a row cannot be written as JSON: " + CaptureFault.text(e);
-      copies.suspect(table, reason, true, position, records);
+      copies.suspect(table, StaleColumns.ALL, reason, true, position, records);
     }
   }
 
@@ -134,11 +135,11 @@ final class TableEvents {
         withheld.guard().gone(table);
         out.gone(table, position, records);
       }
-      case REDEFINED -> redefined(table, notice.reason(), position, records);
+      case REDEFINED -> redefined(table, notice.stale(), notice.reason(), position, records);
       case ALTERED -> {
         // A longer key can exceed the limit, and a dropped column can remove an obstacle.
         if (status.isLeftOut(table) || server.check(table).isPresent()) {
-          redefined(table, notice.reason(), position, records);
+          redefined(table, StaleColumns.ALL, notice.reason(), position, records);
         }
       }
       case SUSPECT -> {
@@ -154,12 +155,19 @@ final class TableEvents {
     withheld
         .guard()
         .apply(notice.table(), notice.event())
-        .forEach(table -> redefined(table, "its columns have changed", position, records));
+        .forEach(
+            table ->
+                redefined(table, StaleColumns.ALL, "its columns have changed", position, records));
   }
 
   private void redefined(
-      TableName table, String reason, Position position, List<SourceRecord> records) {
+      TableName table,
+      StaleColumns stale,
+      String reason,
+      Position position,
+      List<SourceRecord> records) {
     Optional<String> obstacle = withheld.guard().obstacle(table).or(() -> server.check(table));
+    StaleColumns lacking = status.isLeftOut(table) ? StaleColumns.ALL : stale;
     status.exists(table, true);
     copies.outdated(table);
     status.forget(table);
@@ -167,7 +175,7 @@ final class TableEvents {
       status.leftOut(table, obstacle.get());
       out.gone(table, position, records);
     } else {
-      copies.suspect(table, reason, false, position, records);
+      copies.suspect(table, lacking, reason, false, position, records);
     }
   }
 }

@@ -1,11 +1,13 @@
 package io.byssus.changes.source;
 
-import io.byssus.changes.commits.Probe;
 import io.byssus.model.Limits;
+import io.byssus.tables.CaptureJson;
 import io.byssus.tables.ControlRecords;
 import io.byssus.tables.Cut;
+import io.byssus.tables.Probe;
 import io.byssus.tables.RowKey;
 import io.byssus.tables.SnapshotRequest;
+import io.byssus.tables.StaleColumns;
 import io.byssus.tables.TableName;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -73,7 +75,7 @@ final class TopicRecords {
 
   /** Adds the response to a probe. */
   void respond(Probe.Response response, Position position, List<SourceRecord> records) {
-    records.add(record(topics.positions(), 0, null, Probe.encode(response), position));
+    records.add(record(topics.positions(), 0, null, CaptureJson.write(response), position));
   }
 
   /**
@@ -119,6 +121,23 @@ final class TopicRecords {
             position));
   }
 
+  /** As {@link #endOfSnapshot}, for a snapshot of a whole table that only some columns needed. */
+  void endOfMigration(
+      TableName table,
+      List<Long> begin,
+      StaleColumns stale,
+      String schemaDigest,
+      Position position,
+      List<SourceRecord> records) {
+    List<String> columns = stale.names().stream().sorted().toList();
+    records.addAll(
+        everywhere(
+            table,
+            ControlRecords.endOfSnapshotKey(List.of()),
+            p -> ControlRecords.endOfMigration(begin.get(p), columns, schemaDigest),
+            position));
+  }
+
   /** Adds to every partition that everything before a request stands before it. */
   void watermark(TableName table, String text, Position position, List<SourceRecord> records) {
     byte[] value = ControlRecords.watermark(text);
@@ -153,7 +172,8 @@ final class TopicRecords {
   /** Adds a request for a snapshot of a table, for this source itself. */
   void request(TableName table, Position position, List<SourceRecord> records) {
     byte[] request = new SnapshotRequest(Optional.of(table), List.of()).toJson();
-    records.add(record(topics.requests(), 0, null, request, position));
+    byte[] key = RequestReader.OWN.getBytes(StandardCharsets.UTF_8);
+    records.add(record(topics.requests(), 0, key, request, position));
   }
 
   /** Adds a request for the rows of a cascade or for a postponed watermark. */

@@ -1,9 +1,11 @@
 package io.byssus.changes.differential;
 
+import io.byssus.tables.TableName;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -109,5 +111,24 @@ final class Catalog {
         row.getString(6).equals("YES"),
         row.getString(7).equals("PRI"),
         String.valueOf(row.getString(8)).matches(".*(VIRTUAL|STORED) GENERATED.*"));
+  }
+
+  /**
+   * When MariaDB adds a primary key to a partitioned table, it turns a null key into 0 and leaves
+   * the row in its partition, so that another partition can have the same key (seed 703187007).
+   */
+  static boolean hasMisplacedRows(Connection connection, TableName name) throws SQLException {
+    String check =
+        "CHECK TABLE `%s`.`%s` EXTENDED"
+            .formatted(name.database(), name.table().replace("`", "``"));
+    try (Statement statement = connection.createStatement();
+        ResultSet messages = statement.executeQuery(check)) {
+      while (messages.next()) {
+        if (messages.getString("Msg_text").contains("misplaced row")) {
+          return true;
+        }
+      }
+      return false;
+    }
   }
 }

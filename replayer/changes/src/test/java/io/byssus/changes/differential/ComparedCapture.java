@@ -8,6 +8,7 @@ import io.byssus.changes.database.DatabaseException;
 import io.byssus.changes.differential.Catalog.Column;
 import io.byssus.changes.differential.Catalog.Table;
 import io.byssus.changes.source.Capture;
+import io.byssus.changes.source.MigrationCheck;
 import io.byssus.changes.source.TableRows;
 import io.byssus.mariadb.DatabaseServer;
 import io.byssus.tables.ChangeSourceSpec;
@@ -17,7 +18,6 @@ import io.byssus.tables.TableRecord;
 import io.byssus.tables.TableRecordReader;
 import io.byssus.tables.mysql.DatabaseConnection;
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
@@ -70,6 +70,7 @@ final class ComparedCapture implements AutoCloseable {
   private final Map<TableName, TopicMirror> mirrors = new HashMap<>();
   private final Set<TableName> reported = new HashSet<>();
   private final ExecutorService writer = Executors.newSingleThreadExecutor();
+  private final MigrationCheck migrations = new MigrationCheck();
   private String newestMarker = "";
   private int markers;
   private long records;
@@ -180,6 +181,7 @@ final class ComparedCapture implements AutoCloseable {
       return;
     }
     records++;
+    migrations.apply(record);
     mirrors.computeIfAbsent(record.table(), table -> new TopicMirror()).apply(record);
     if (value.contains(RandomValues.NEVER_COMMITTED)) {
       differs(record.table(), "a rolled-back row was published", record.key());
@@ -188,6 +190,7 @@ final class ComparedCapture implements AutoCloseable {
 
   /** Reports the first difference of each table. Call {@link #catchUp} first. */
   void compare(String database) throws SQLException {
+    migrations.assertClaimsHold();
     Set<TableName> captured = new HashSet<>();
     Set<TableName> keyless = new HashSet<>();
     for (Table table : Catalog.tables(connection, database)) {
@@ -288,7 +291,7 @@ final class ComparedCapture implements AutoCloseable {
     Map<List<String>, Map<String, String>> expected = new HashMap<>();
     for (Map<String, String> row : ServerText.rows(connection, table, mysql)) {
       List<String> key = table.key().stream().map(c -> row.get(c.name())).toList();
-      if (expected.put(key, row) != null && hasMisplacedRows(name)) {
+      if (expected.put(key, row) != null && Catalog.hasMisplacedRows(connection, name)) {
         System.out.println(name + " is not compared: the server has two rows with the key " + key);
         reported.add(name);
         return;
@@ -338,25 +341,6 @@ final class ComparedCapture implements AutoCloseable {
                     aroundDifference(actual, expected),
                     aroundDifference(expected, actual)));
       }
-    }
-  }
-
-  /**
-   * When MariaDB adds a primary key to a partitioned table, it turns a null key into 0 and leaves
-   * the row in its partition, so that another partition can have the same key (seed 703187007).
-   */
-  private boolean hasMisplacedRows(TableName name) throws SQLException {
-    String check =
-        "CHECK TABLE `%s`.`%s` EXTENDED"
-            .formatted(name.database(), name.table().replace("`", "``"));
-    try (Statement statement = connection.createStatement();
-        ResultSet messages = statement.executeQuery(check)) {
-      while (messages.next()) {
-        if (messages.getString("Msg_text").contains("misplaced row")) {
-          return true;
-        }
-      }
-      return false;
     }
   }
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.changes.postgres.RandomTable.Ddl;
 import io.byssus.changes.source.Capture.Written;
+import io.byssus.changes.source.MigrationCheck;
 import io.byssus.databases.PostgresProcess;
 import io.byssus.ports.FreePorts;
 import io.byssus.tables.SnapshotRequest;
@@ -54,6 +55,7 @@ class PostgresDifferentialTest {
   private PostgresProcess server;
   private long rows;
   private long records;
+  private long claims;
 
   @Test
   void mirrorsEqualTheirTables() throws Exception {
@@ -70,7 +72,9 @@ class PostgresDifferentialTest {
           "ALTER ROLE capture SET extra_float_digits = -3");
       RandomRuns.of("PostgresDifferentialTest", 1, Duration.ofSeconds(20), 30)
           .run(seed -> new Run(seed).run());
-      System.out.printf("PostgresDifferentialTest: %d rows compared, %d records%n", rows, records);
+      System.out.printf(
+          "PostgresDifferentialTest: %d rows compared, %d records, %d ends of migrations%n",
+          rows, records, claims);
       assertTrue(rows > 0);
     } finally {
       server.close();
@@ -117,6 +121,13 @@ class PostgresDifferentialTest {
           compare();
         }
         records += mirrors.records.size();
+        var migrations = new MigrationCheck();
+        mirrors.records.forEach(migrations::apply);
+        migrations.assertClaimsHold();
+        claims +=
+            mirrors.records.stream()
+                .filter(r -> r.isEnd() && r.value().contains("stale_columns"))
+                .count();
         assertEquals(
             List.of(), mirrors.failures.stream().filter(f -> !f.contains("a request to")).toList());
       } finally {

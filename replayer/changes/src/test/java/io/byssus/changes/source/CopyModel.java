@@ -2,10 +2,10 @@ package io.byssus.changes.source;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.collect.Maps;
-import io.byssus.changes.commits.Probe;
 import io.byssus.changes.database.CopyRequest;
 import io.byssus.changes.database.LogEnd;
 import io.byssus.changes.database.Row;
@@ -13,7 +13,9 @@ import io.byssus.changes.database.SnapshotRate;
 import io.byssus.changes.database.TableCopy;
 import io.byssus.changes.database.TableNotice;
 import io.byssus.changes.source.TopicRecords.Position;
+import io.byssus.tables.Probe;
 import io.byssus.tables.SnapshotRequest;
+import io.byssus.tables.StaleColumns;
 import io.byssus.tables.TableName;
 import io.byssus.tables.TableRecord;
 import io.byssus.tables.TableRecordReader;
@@ -89,10 +91,11 @@ final class CopyModel {
         String text = String.valueOf(database.log.size());
         watermarks.put(text, Set.copyOf(database.rows.keySet()));
         request(
-            SnapshotRequest.ofWatermark(TABLE, text), omitted.contains(CopyRule.WATERMARK_WAITS));
+            SnapshotRequest.ofWatermark(TABLE, text),
+            omitted.contains(CopyRule.WATERMARK_WAITS) ? RequestReader.CASCADE : "");
       }
       if (random.nextInt(20) == 0) {
-        request(new SnapshotRequest(Optional.of(TABLE), List.of()), false);
+        request(new SnapshotRequest(Optional.of(TABLE), List.of()), "");
       }
       if (random.nextInt(5) == 0) {
         probes.start();
@@ -113,15 +116,17 @@ final class CopyModel {
     assertEquals(Map.of(), watermarks);
   }
 
-  private void request(SnapshotRequest request, boolean cascade) {
-    requests.add(new DueCopies.Due(TABLE, request, requests.size() + 1L, cascade));
+  private void request(SnapshotRequest request, String key) {
+    requests.add(new DueCopies.Due(TABLE, request, requests.size() + 1L, key));
   }
 
   private void commit(List<SourceRecord> records, boolean withRows) {
     for (SourceRecord record : records) {
       offsets.put(record.sourcePartition(), record.sourceOffset());
       if (record.topic().equals("requests")) {
-        request(SnapshotRequest.fromJson((byte[]) record.value()), record.key() != null);
+        request(
+            SnapshotRequest.fromJson((byte[]) record.value()),
+            new String((byte[]) record.key(), UTF_8));
       } else if (record.topic().equals("rows")) {
         TableRecord read = TableRecordReader.read((byte[]) record.key(), (byte[]) record.value());
         if (withRows || !isFromSnapshot(record)) {
@@ -167,7 +172,8 @@ final class CopyModel {
               assertTrue(
                   row.offset >= end.begin() || database.rows.getOrDefault(key, -1) != row.value,
                   "the snapshot skipped row " + key));
-      mirror.values().removeIf(row -> row.offset < end.begin());
+      boolean swept = mirror.values().removeIf(row -> row.offset < end.begin());
+      assertFalse(swept && end.onlyColumns(), "the snapshot of some columns removed a row");
       loaded = true;
     }
   }
@@ -216,7 +222,7 @@ final class CopyModel {
               next -> new Position(REQUESTS, Map.of("next", (int) next)));
       readRequests();
       if (!omitted.contains(CopyRule.UNSETTLED_AFTER_RESTART)) {
-        due.unsettleAll();
+        due.restoreStale();
       }
       LongSupplier end =
           () -> omitted.contains(CopyRule.PROBE_AWAITS_REQUESTS) ? nextRequest : requests.size();
@@ -278,11 +284,18 @@ final class CopyModel {
         } else if (isUnfinished()) {
           return;
         }
-        copies.suspect(TABLE, "redefined", false, position(), records);
+        StaleColumns stale =
+            event.names().isEmpty()
+                ? StaleColumns.ALL
+                : new StaleColumns(false, Set.of(), Set.copyOf(event.names()));
+        if (omitted.contains(CopyRule.CAUSES_ADD_UP)) {
+          progress.clearStale(TABLE);
+        }
+        copies.suspect(TABLE, stale, "redefined", false, position(), records);
       } else if (!omitted.contains(CopyRule.LATER_REQUEST) || !isUnfinished()) {
         var at = new ModelDatabase.Position(streamed);
         var notice =
-            new TableNotice(STREAM, Map.of(), event.notice(), TABLE, event.partitionKeys(), "", at);
+            new TableNotice(STREAM, Map.of(), event.notice(), TABLE, event.names(), "", at);
         copies.suspect(notice, position(), records);
       }
     }

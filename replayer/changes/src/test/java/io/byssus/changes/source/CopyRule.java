@@ -22,8 +22,10 @@ enum CopyRule {
   PROBE_QUERIES_DATABASE,
   /** A probe waits for the snapshots that were requested before its end, also unread ones. */
   PROBE_AWAITS_REQUESTS,
-  /** A new task treats the table of every unfinished request as unsettled. */
+  /** Without stored causes, a new task treats the table of every unfinished request as stale. */
   UNSETTLED_AFTER_RESTART,
+  /** A migration of some columns does not replace an earlier cause of the table's snapshot. */
+  CAUSES_ADD_UP,
   /** A cut lies at a commit, not at the end of a poll. */
   CUT_AT_COMMIT,
   /** A new task, which may resume within a transaction, first reaches the end of the log. */

@@ -6,6 +6,7 @@ import io.byssus.changes.database.CopyRequest;
 import io.byssus.changes.database.LogEnd;
 import io.byssus.changes.database.TableCopy;
 import io.byssus.tables.Cut;
+import io.byssus.tables.StaleColumns;
 import io.byssus.tables.TableName;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +28,10 @@ final class CutPlannerTest {
   private long nanos;
   private final CutPlanner planner =
       new CutPlanner(
-          new FixedStream(), new ModelTopics(TABLE, () -> 7), table -> false, () -> nanos);
+          new FixedStream(),
+          new ModelTopics(TABLE, () -> 7),
+          table -> StaleColumns.NONE,
+          () -> nanos);
 
   private Optional<Cut> nextCut(Runnable poll) {
     planner.request("rows");

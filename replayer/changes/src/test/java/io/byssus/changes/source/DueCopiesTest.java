@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.changes.source.DueCopies.Due;
 import io.byssus.tables.SnapshotRequest;
+import io.byssus.tables.StaleColumns;
 import io.byssus.tables.TableName;
 import java.util.List;
 import java.util.Map;
@@ -24,12 +25,12 @@ class DueCopiesTest {
 
   @Test
   void causesShareARequestUntilItsCopyStarts() {
-    assertTrue(due.need(A, true));
-    assertFalse(due.need(A, true));
+    assertTrue(due.need(A, StaleColumns.ALL, true));
+    assertFalse(due.need(A, StaleColumns.ALL, true));
     Due first = request(A);
     Due second = request(A);
     assertEquals(List.of(first, second), due.start(first));
-    assertTrue(due.need(A, true));
+    assertTrue(due.need(A, StaleColumns.ALL, true));
   }
 
   @Test
@@ -49,12 +50,12 @@ class DueCopiesTest {
   void afterABurstARecurringCauseWaitsAMillisecondPerRowButAUserDoesNot() {
     due.done(due.start(request(A)));
     due.charge(A, 1_000_000);
-    due.need(A, true);
+    due.need(A, StaleColumns.ALL, true);
     Due burst = request(A);
     assertEquals(Optional.of(burst), due.next());
     due.done(due.start(burst));
     due.charge(A, 5_000);
-    due.need(A, true);
+    due.need(A, StaleColumns.ALL, true);
     Due recurring = request(A);
     nanos += TimeUnit.MILLISECONDS.toNanos(4_999);
     assertEquals(Optional.empty(), due.next());
@@ -63,7 +64,7 @@ class DueCopiesTest {
 
     due.done(due.start(recurring));
     due.charge(A, 5_000);
-    due.need(A, true);
+    due.need(A, StaleColumns.ALL, true);
     Due again = request(A);
     request(A);
     assertEquals(Optional.of(again), due.next());
@@ -76,7 +77,7 @@ class DueCopiesTest {
     progress.advance(A, first.next(), List.of(0L), "7");
     restart(first);
 
-    assertTrue(due.need(A, true));
+    assertTrue(due.need(A, StaleColumns.ALL, true));
     Due second = request(A);
     assertEquals(List.of(first), due.start(first));
     due.done(List.of(first));
@@ -101,7 +102,7 @@ class DueCopiesTest {
   void aCursorWithoutARequestDoesNotReplaceTheNextRequest() {
     progress.advance(A, 1, List.of(0L), "7");
     due.discard(A);
-    assertTrue(due.need(A, false));
+    assertTrue(due.need(A, StaleColumns.ALL, false));
   }
 
   @Test
@@ -142,7 +143,7 @@ class DueCopiesTest {
   private Due cascade(TableName table, String key) {
     var request = new SnapshotRequest(Optional.of(table), List.of(key));
     assertTrue(due.needRows(table, request));
-    var cascade = new Due(table, request, ++offset, true);
+    var cascade = new Due(table, request, ++offset, RequestReader.CASCADE);
     due.add(cascade);
     return cascade;
   }
@@ -154,8 +155,7 @@ class DueCopiesTest {
   }
 
   private Due request(TableName table) {
-    var request =
-        new Due(table, new SnapshotRequest(Optional.of(table), List.of()), ++offset, false);
+    var request = new Due(table, new SnapshotRequest(Optional.of(table), List.of()), ++offset, "");
     due.add(request);
     return request;
   }

@@ -3,17 +3,20 @@ package io.byssus.changes.source;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.changes.database.ChangeStream;
+import io.byssus.tables.ColumnUse;
 import io.byssus.tables.Cut;
+import io.byssus.tables.StaleColumns;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
 /**
  * Runs the {@link CutPlanner}s of {@link CopyModel}. At each cut, the topic must equal the table at
- * a commit that is not before the previous cut's.
+ * a commit that is not before the previous cut's, apart from the stale columns.
  */
 final class ModelCuts {
   private static final String TOPIC = "rows";
+  private static final ColumnUse KEYS = new ColumnUse(Set.of("a", "b"), false);
 
   private final ModelDatabase database;
   private final List<Map<String, Integer>> history;
@@ -36,9 +39,10 @@ final class ModelCuts {
             stream,
             topics,
             table ->
-                due.isUnsettled(table)
-                    && !omitted.contains(CopyRule.CUT_OMITS_UNSETTLED)
-                    && !(beginning && omitted.contains(CopyRule.UNSETTLED_AT_COMMIT)),
+                !omitted.contains(CopyRule.CUT_OMITS_UNSETTLED)
+                        && !(beginning && omitted.contains(CopyRule.UNSETTLED_AT_COMMIT))
+                    ? due.stale(table)
+                    : StaleColumns.NONE,
             () -> 0);
   }
 
@@ -54,17 +58,24 @@ final class ModelCuts {
     beginning = true;
     planner
         .begin()
-        .map(cut -> Cut.fromJson(cut.toJson()).offsets().get(TOPIC))
-        .ifPresent(ends -> check(ends.get(0)));
+        .map(cut -> Cut.fromJson(cut.toJson()))
+        .filter(cut -> cut.covers(TOPIC, KEYS))
+        .ifPresent(
+            cut -> check(cut.offsets().get(TOPIC).get(0), cut.covers(TOPIC, ColumnUse.WHOLE_ROWS)));
     beginning = false;
   }
 
-  private void check(long next) {
+  private void check(long next, boolean values) {
+    Map<String, Integer> rows = history.get((int) next);
     assertTrue(next >= offset, "a cut went back");
     offset = next;
     commit =
         database.commits.tailMap(commit, true).entrySet().stream()
-            .filter(each -> each.getValue().equals(history.get((int) next)))
+            .filter(
+                each ->
+                    values
+                        ? each.getValue().equals(rows)
+                        : each.getValue().keySet().equals(rows.keySet()))
             .findFirst()
             .orElseThrow(() -> new AssertionError("the cut at " + next + " is at no commit"))
             .getKey();

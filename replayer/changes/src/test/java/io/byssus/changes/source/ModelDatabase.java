@@ -26,7 +26,8 @@ import java.util.random.RandomGenerator;
 
 /**
  * The table and the log of {@link CopyModel}. A key has two columns of one digit, and a row's value
- * is the position of its last change.
+ * is the position of its last change. A migration of the column v changes all values, and keeps the
+ * keys.
  */
 final class ModelDatabase {
   /** A position in the log. */
@@ -40,12 +41,16 @@ final class ModelDatabase {
     public void write(JsonGenerator json) {}
   }
 
-  /** A changed row, or a notice if {@code row} is null. */
-  record Event(Row row, TableNotice.Kind notice, List<String> partitionKeys) {
+  /**
+   * A changed row, or a notice if {@code row} is null. {@code names} are partition keys or columns.
+   */
+  record Event(Row row, TableNotice.Kind notice, List<String> names) {
     Event(Row row, TableNotice.Kind notice) {
       this(row, notice, List.of());
     }
   }
+
+  static final Event MIGRATION = new Event(null, TableNotice.Kind.REDEFINED, List.of("v"));
 
   final List<Event> log = new ArrayList<>();
   final Map<String, Integer> rows = new TreeMap<>();
@@ -111,6 +116,9 @@ final class ModelDatabase {
     } else if (kind < 14) {
       rows.remove(key);
       log.add(new Event(row(key, null), null));
+    } else if (kind >= 37) {
+      rows.replaceAll((any, value) -> position);
+      log.add(MIGRATION);
     } else if (kind < 20) {
       cascade(key, position);
     } else {

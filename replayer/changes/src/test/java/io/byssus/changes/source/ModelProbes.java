@@ -2,7 +2,8 @@ package io.byssus.changes.source;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.byssus.changes.commits.Probe;
+import io.byssus.tables.ColumnUse;
+import io.byssus.tables.Probe;
 import io.byssus.tables.TableName;
 import java.util.List;
 import java.util.Map;
@@ -28,7 +29,9 @@ final class ModelProbes {
   }
 
   List<Probe> repeat() {
-    return open.keySet().stream().map(id -> new Probe(id, List.of(table))).toList();
+    return open.keySet().stream()
+        .map(id -> new Probe(id, List.of(new Probe.Table(table, ColumnUse.WHOLE_ROWS)), false))
+        .toList();
   }
 
   /** Checks a committed response against the mirror's values. */

@@ -55,6 +55,11 @@ public record Link(
     return number + "/";
   }
 
+  /** The {@link #prefix} of a reference's sort key; empty for that of a row. */
+  static String prefixOf(String sortKey) {
+    return sortKey.substring(0, sortKey.indexOf('/') + 1);
+  }
+
   /** Greater than the sort keys of all references of this link. */
   public String end() {
     return number + "0";

@@ -9,6 +9,7 @@ import io.byssus.sinks.SinkFeed;
 import io.byssus.tables.Cut;
 import io.byssus.tables.RowKey;
 import io.byssus.tables.ViewNames;
+import io.byssus.views.pipeline.CachingRowStore;
 import io.byssus.views.pipeline.DocumentBuilder;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -64,8 +65,9 @@ final class EpochLoop implements ViewWorker {
   private volatile boolean leads;
   private volatile List<String> heldBy = List.of();
 
-  /** The parts that both kinds of atomicity use. {@code threads} runs the builders concurrently. */
+  /** The collaborators. {@code threads} runs the builders concurrently. */
   record Parts(
+      CachingRowStore cache,
       IndexQueue indexer,
       NotificationSender sender,
       List<DocumentBuilder> builders,
@@ -125,6 +127,7 @@ final class EpochLoop implements ViewWorker {
       }
     } finally {
       leads = false;
+      parts.cache.disable();
       heldBy = List.of();
     }
   }
@@ -225,6 +228,7 @@ final class EpochLoop implements ViewWorker {
         return false;
       }
       if (notified.isEmpty()) {
+        parts.cache.enable();
         documents.partitions().forEach(p -> notified.put(p, parts.sender.end(p)));
       }
       boolean allRead =
@@ -324,6 +328,7 @@ final class EpochLoop implements ViewWorker {
     @Override
     public void onPartitionsRevoked(Collection<TopicPartition> revoked) {
       leads = false;
+      parts.cache.disable();
       computing = false;
       notified.clear();
       sources.forEach(source -> source.feed.drop(revoked));

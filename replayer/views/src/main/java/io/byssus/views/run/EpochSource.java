@@ -1,6 +1,7 @@
 package io.byssus.views.run;
 
 import io.byssus.sinks.SinkFeed;
+import io.byssus.tables.ColumnUse;
 import io.byssus.tables.Cut;
 import io.byssus.tables.TableName;
 import io.byssus.views.spec.ViewSource;
@@ -22,7 +23,7 @@ import org.apache.kafka.common.TopicPartition;
 
 /**
  * One input of an {@link EpochLoop}, and the offsets up to which the next epoch may index it. For a
- * SQL database, these are the newest {@link Cut} that has all of the view's tables. Other inputs
+ * SQL database, these are a {@link Cut} that covers all columns that the view uses. Other inputs
  * are indexed as far as they have been fetched. Not thread-safe.
  */
 final class EpochSource {
@@ -32,25 +33,22 @@ final class EpochSource {
   final SinkFeed feed;
   private final ViewSource source;
   private final boolean hasCuts;
-  private final Set<String> topics;
+  private final Map<String, ColumnUse> uses = new HashMap<>();
+  private final Set<String> topics = uses.keySet();
   private final TopicPartition cuts;
 
-  /** The offsets of the newest usable cut; empty if this owner has none. */
-  private final Map<TopicPartition, Long> newest = new HashMap<>();
-
-  private long newestOffset;
+  private CutQueue queue = new CutQueue();
   private long announcedOffset = -1;
-  private Map<TopicPartition, Long> target = Map.of();
+
   private long usableAt = System.nanoTime();
   private long targetedAt = System.nanoTime();
   private String obstacle = "";
 
-  EpochSource(ViewSource source, boolean hasCuts, SinkFeed feed) {
+  EpochSource(ViewSource source, Map<TableName, ColumnUse> tables, boolean hasCuts, SinkFeed feed) {
     this.source = source;
     this.hasCuts = hasCuts;
     this.feed = feed;
-    topics =
-        source.tables().stream().map(source.indexedTopics()::topic).collect(Collectors.toSet());
+    tables.forEach((table, use) -> uses.put(source.indexedTopics().topic(table), use));
     cuts = new TopicPartition(source.topics().cuts(), 0);
   }
 
@@ -72,8 +70,7 @@ final class EpochSource {
 
   /** Starts at the predecessor's target, part of which may be in the store, or at a later cut. */
   void assign(Consumer<?, ?> consumer, Collection<TopicPartition> added) {
-    newest.clear();
-    target = Map.of();
+    queue = new CutQueue();
     announcedOffset = -1;
     usableAt = System.nanoTime();
     targetedAt = usableAt;
@@ -88,21 +85,20 @@ final class EpochSource {
   void take(ConsumerRecords<byte[], byte[]> records) {
     feed.take(records);
     for (ConsumerRecord<byte[], byte[]> record : records.records(cuts)) {
-      Map<String, List<Long>> offsets = Cut.fromJson(record.value()).offsets();
-      if (!offsets.keySet().containsAll(topics)) {
-        obstacle =
-            "it is reading rows of "
-                + tables(topic -> !offsets.containsKey(topic))
-                + " from the database";
+      Cut cut = Cut.fromJson(record.value());
+      Predicate<String> stale = topic -> !cut.covers(topic, uses.get(topic));
+      if (topics.stream().anyMatch(stale)) {
+        obstacle = "it is reading rows of " + tables(stale) + " from the database";
         continue;
       }
+      Map<TopicPartition, Long> ends = new HashMap<>();
       for (String topic : topics) {
-        List<Long> ends = offsets.get(topic);
-        for (int p = 0; p < ends.size(); p++) {
-          newest.merge(new TopicPartition(topic, p), ends.get(p), Math::max);
+        List<Long> offsets = cut.offsets().get(topic);
+        for (int p = 0; p < offsets.size(); p++) {
+          ends.put(new TopicPartition(topic, p), offsets.get(p));
         }
       }
-      newestOffset = record.offset();
+      queue.add(record.offset(), ends);
       usableAt = System.nanoTime();
       obstacle = "";
     }
@@ -118,34 +114,35 @@ final class EpochSource {
 
   /** Whether the indexed rows will reach a commit. Without a target, they may be between two. */
   boolean hasTarget() {
-    return !hasCuts || !target.isEmpty();
+    return !hasCuts || !queue.taken().ends().isEmpty();
   }
 
   /** Whether {@link #advanceTarget} has an effect. */
   boolean hasNews() {
+    Map<TopicPartition, Long> next = queue.next().ends();
     return hasCuts
-        ? !newest.equals(target) && feed.partitions().containsAll(newest.keySet())
+        ? !next.equals(queue.taken().ends()) && feed.partitions().containsAll(next.keySet())
         : !feed.held().isEmpty();
   }
 
   /** The offset that must be committed before {@link #advanceTarget}; empty if it is. */
   Map<TopicPartition, OffsetAndMetadata> announcement() {
-    return newest.isEmpty() || announcedOffset == newestOffset
+    return announcedOffset == queue.next().offset()
         ? Map.of()
-        : Map.of(cuts, new OffsetAndMetadata(newestOffset));
+        : Map.of(cuts, new OffsetAndMetadata(queue.next().offset()));
   }
 
   /** Records that the {@link #announcement} is committed. */
   void announced() {
-    announcedOffset = newest.isEmpty() ? -1 : newestOffset;
+    announcedOffset = queue.next().offset();
   }
 
   /** Starts to index the next epoch. */
   void advanceTarget() {
     if (hasNews()) {
-      target = hasCuts ? Map.copyOf(newest) : feed.held();
+      queue.take();
       targetedAt = System.nanoTime();
-      feed.raiseLimits(target);
+      feed.raiseLimits(hasCuts ? queue.taken().ends() : feed.held());
       feed.advance();
     }
   }

@@ -72,6 +72,11 @@ final class NotificationSender implements Notifications, AutoCloseable {
             .toList());
   }
 
+  /** The producer, which other tasks of the view may share. */
+  Producer<byte[], byte[]> producer() {
+    return producer;
+  }
+
   /** Whether a notification is one of {@link #force}. */
   static boolean isForced(byte[] value) {
     return Arrays.equals(value, FORCED);

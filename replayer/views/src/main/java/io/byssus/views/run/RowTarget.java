@@ -29,9 +29,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Indexes the changes of a change source's tables, or the results of a definition. */
 final class RowTarget implements SinkTarget {
+  private static final Logger log = LoggerFactory.getLogger(RowTarget.class);
+
   /** Room beside a row for what it referred to before, and for the key columns of a result. */
   private static final int MOST_ROW_BYTES = Limits.MAX_VALUE_BYTES - (32 << 10);
 
@@ -170,9 +174,26 @@ final class RowTarget implements SinkTarget {
 
   @Override
   public CompletableFuture<Void> sweep(TablePartition from, Sweep sweep) {
-    return CompletableFuture.runAsync(
-        () -> oldRows.list(tables.get(from.table()), sweep, old -> remove(from, sweep, old)),
-        threads);
+    CompletableFuture<Void> swept =
+        CompletableFuture.runAsync(
+            () -> oldRows.list(tables.get(from.table()), sweep, old -> remove(from, sweep, old)),
+            threads);
+    // In a first load, this sweep also replaces earlier ones that compaction has removed.
+    if (!sweep.precautionary() || !from.complete()) {
+      return swept;
+    }
+    // The scan of a large view takes minutes, for which a migration must not stop it.
+    var unused =
+        swept.exceptionally(
+            failure -> {
+              log.warn(
+                  "Failed to scan a view for rows of {} that were deleted without a trace in the"
+                      + " log",
+                  from.table(),
+                  failure);
+              return null;
+            });
+    return CompletableFuture.completedFuture(null);
   }
 
   /** Rows that a snapshot did not find any more count as deleted when it began. */

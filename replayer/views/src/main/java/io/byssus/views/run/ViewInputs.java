@@ -9,6 +9,7 @@ import io.byssus.tables.TableGeneration;
 import io.byssus.tables.TableName;
 import io.byssus.tables.ViewNames;
 import io.byssus.views.pipeline.DocumentTemplate;
+import io.byssus.views.pipeline.UsedColumns;
 import io.byssus.views.pipeline.ViewLayout;
 import io.byssus.views.pipeline.ViewPlan;
 import io.byssus.views.spec.ViewSource;
@@ -69,6 +70,10 @@ record ViewInputs(ViewNames names, ViewSpec spec, ViewPlan plan, List<ViewSource
     var plugins = new PluginClasses<>(context.plugins(), DocumentFunction.class);
     return new DocumentTemplate(
         spec.document(), spec.function().map(plugins::make), plan.layout().hasNumbers());
+  }
+
+  UsedColumns columns() {
+    return new UsedColumns(spec, plan.layout());
   }
 
   int partitions() {

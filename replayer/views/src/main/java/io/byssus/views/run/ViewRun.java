@@ -61,13 +61,12 @@ public final class ViewRun implements GenerationRun {
   private final ResultSink sink;
   private final Optional<IndexRun> indexes;
   private final Meters meters;
+  private final ViewLag lag;
   private final ViewProblems problems;
   private final ServiceLoop loop;
   private volatile String problem = "the view has not started yet";
   private volatile Optional<ViewTasks> tasks = Optional.empty();
   private volatile boolean refused;
-  private volatile long lag;
-  private volatile long reachedMs = CLOCK.millis();
 
   /** Used by the tasks, so it is closed after them; null between runs. */
   private Topics topics;
@@ -92,6 +91,7 @@ public final class ViewRun implements GenerationRun {
             : Optional.of(new IndexRun(names, spec.indexes(), context, () -> !isServed()));
     String number = Integer.toUnsignedString(names.generation());
     this.meters = new Meters(context.metrics(), "definition", names.view(), "generation", number);
+    this.lag = new ViewLag(CLOCK, meters);
     this.loop =
         ServiceLoop.named(names.application())
             .backoff(Duration.ofMillis(500), Duration.ofSeconds(5))
@@ -150,15 +150,7 @@ public final class ViewRun implements GenerationRun {
         .gauge(
             "byssus.views.running",
             "1 if the view runs on this replayer",
-            () -> problem.isEmpty() ? 1 : 0)
-        .gauge(
-            "byssus.views.lag",
-            "Row changes and document updates waiting to be processed, across all replayers",
-            () -> (double) lag)
-        .seconds(
-            "byssus.views.behind",
-            "Time since the view was last fully up to date",
-            () -> Math.max(0, CLOCK.millis() - reachedMs) / 1e3);
+            () -> problem.isEmpty() ? 1 : 0);
   }
 
   @Override
@@ -168,8 +160,8 @@ public final class ViewRun implements GenerationRun {
             .setPart("documents")
             .setRunning(problem.isEmpty())
             .setError(problem)
-            .setRefused(refused)
-            .setLagRecords(lag);
+            .setRefused(refused);
+    lag.report(documents);
     List<String> derived =
         spec.tables().filter(ViewTable::isDerived).map(ViewTable::table).distinct().toList();
     if (!derived.isEmpty() && !isServed()) {
@@ -298,8 +290,13 @@ public final class ViewRun implements GenerationRun {
   private void look(ViewInputs inputs, ViewTasks running, List<TopicPartition> results) {
     boolean notified = false;
     boolean said = false;
+    boolean measuring = false;
     Optional<TopicClock> clock = Optional.empty();
     while (loop.isOpen()) {
+      if (!measuring && isServed()) {
+        measuring = true;
+        running.measure(inputs, topics, context, lag::includes);
+      }
       problems.update(inputs.plan(), running.failures(), CLOCK.instant());
       if (running.mirrored()) {
         Optional<List<Stage>> upstream =
@@ -345,8 +342,7 @@ public final class ViewRun implements GenerationRun {
   private boolean step(TopicClock clock) {
     try {
       clock.step();
-      lag = clock.lag();
-      reachedMs = Math.max(reachedMs, clock.earliest());
+      lag.update(clock);
       loop.succeeded();
     } catch (KafkaException e) {
       if (!(e.getCause() instanceof RetriableException)) {

@@ -19,6 +19,7 @@ import io.byssus.tables.SourceWeights;
 import io.byssus.tables.TableInput;
 import io.byssus.tables.ViewNames;
 import io.byssus.views.pipeline.Affected;
+import io.byssus.views.pipeline.CachingRowStore;
 import io.byssus.views.pipeline.DocumentBuilder;
 import io.byssus.views.pipeline.DocumentTemplate;
 import io.byssus.views.pipeline.PageFollower;
@@ -36,6 +37,7 @@ import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -100,13 +102,14 @@ final class ViewTasks implements AutoCloseable {
     var filterFailure = new FilterFailureStore(rows, inputs.plan());
     ExecutorService threads = Threads.perTask("view-" + names.view());
     parts.push(threads::shutdownNow);
-    StoredRows store = closing(new StoredRows(rows, building));
+    StoredRows stored = closing(new StoredRows(rows, building));
+    var store = new CachingRowStore(stored);
     sender = closing(new NotificationSender(context.kafka(), names, inputs.partitions()));
 
     this.plan = inputs.plan();
     backup = new OffsetBackup(context.kafka(), context.clusterName(), names.application());
 
-    PageFollower follower = new PageFollower(inputs.plan(), store, sender, PAGE_SIZE);
+    PageFollower follower = new PageFollower(inputs.plan(), stored, sender, PAGE_SIZE);
     pages =
         new PageTarget(
             names.pagers(), follower, new NotificationThrottle(topics, names, inputs.partitions()));
@@ -150,7 +153,12 @@ final class ViewTasks implements AutoCloseable {
               building.getAsBoolean());
       if (transactional) {
         indexers.put(source, limitedFeed(source, target, context));
-        epochs.add(new EpochSource(source, withCuts.contains(source), indexers.get(source)));
+        epochs.add(
+            new EpochSource(
+                source,
+                inputs.columns().of(source),
+                withCuts.contains(source),
+                indexers.get(source)));
       } else {
         indexers.put(source, startFeed(source, target, context));
       }
@@ -160,7 +168,7 @@ final class ViewTasks implements AutoCloseable {
     Supplier<DocumentWriter> writers =
         () -> new DocumentWriter(context.kafka(), names, backup, filterFailure, documents);
     if (transactional) {
-      var shared = new EpochLoop.Parts(indexer, sender, builders, writers, threads);
+      var shared = new EpochLoop.Parts(store, indexer, sender, builders, writers, threads);
       workers.add(new EpochLoop(context.kafka(), names, epochs, shared));
     } else {
       for (DocumentBuilder builder : builders) {
@@ -202,6 +210,12 @@ final class ViewTasks implements AutoCloseable {
   private <T extends AutoCloseable> T closing(T part) {
     parts.push(part);
     return part;
+  }
+
+  /** Starts to measure the view's freshness. Must be called at most once. */
+  void measure(ViewInputs inputs, Topics topics, ReplayerContext context, LongConsumer asOf) {
+    closing(new FreshnessLoop(inputs, this::leads, sender.producer(), topics, context, asOf))
+        .start();
   }
 
   /** Whether all tables are mirrored, as far as they went when their snapshots had ended. */

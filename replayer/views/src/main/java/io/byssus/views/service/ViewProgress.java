@@ -14,13 +14,15 @@ import io.byssus.tables.TableName;
 import io.byssus.tables.TopicClock;
 import io.byssus.tables.TopicClock.Stage;
 import io.byssus.tables.ViewNames;
+import io.byssus.views.pipeline.UsedColumns;
+import io.byssus.views.pipeline.ViewLayout;
+import io.byssus.views.spec.Freshness;
 import io.byssus.views.spec.ViewSource;
 import io.byssus.views.spec.ViewSpec;
 import io.byssus.views.spec.ViewStages;
 import io.byssus.views.spec.ViewTable;
 import java.time.Clock;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -59,7 +61,11 @@ public final class ViewProgress {
     var view =
         new ViewProgress(topics, context.kafka(), context.clusterName(), expiring, generation);
     return new ServedFlow(
-        view.sources.stream().collect(Collectors.toMap(ViewSource::input, ViewSource::tables)),
+        view.sources.stream()
+            .collect(
+                Collectors.toMap(
+                    ViewSource::input,
+                    new UsedColumns(view.spec, ViewLayout.plain(view.spec))::of)),
         view.stages(view.sources));
   }
 
@@ -134,15 +140,19 @@ public final class ViewProgress {
 
   /** How fresh the documents are, as far as that is found out while it may wait. */
   SourceFreshness freshness(ViewSource source, BooleanSupplier waits) throws InterruptedException {
-    // A single pass, so that the lag of one source is not reported for the others.
-    List<Stage> stages = new ArrayList<>(source.stages(this::partitions));
-    ViewStages.index(spec, source.view(), this::partitions).ifPresent(stages::add);
+    List<Stage> stages = ViewStages.once(spec, source, this::partitions);
     var time = new TopicClock(topics, kafka, Clock.systemUTC(), stages);
     SourceFreshness.Builder freshness = SourceFreshness.newBuilder().setSource(source.name());
     if (await(time, waits)) {
       freshness.setAsOfMs(time.earliest());
     }
-    return freshness.setRecordsBehind(time.lag()).build();
+    Freshness commits = Freshness.read(topics, List.of(source)).get(source);
+    if (commits.asOfMs() > 0) {
+      freshness
+          .setCommitsAsOfMs(commits.asOfMs())
+          .setStalenessMs(Math.max(0, Clock.systemUTC().millis() - commits.asOfMs()));
+    }
+    return freshness.setRecordsBehind(time.lag()).setHeldBy(commits.heldBy()).build();
   }
 
   List<ViewSource> sources() {

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
 /** The stages that a caller awaits, so that it then reads no document older than a change. */
@@ -53,8 +54,15 @@ public final class ViewStages {
     return stages;
   }
 
+  /** A single pass, for measurements: the lag of one source must not count for the others. */
+  public static List<Stage> once(
+      ViewSpec spec, ViewSource source, Function<String, List<TopicPartition>> find) {
+    return Stream.concat(source.stages(find).stream(), index(spec, source.view(), find).stream())
+        .toList();
+  }
+
   /** The stage that maintains a view's indexes, if it has any. */
-  public static Optional<Stage> index(
+  private static Optional<Stage> index(
       ViewSpec spec, ViewNames view, Function<String, List<TopicPartition>> find) {
     return spec.indexes().isEmpty()
         ? Optional.empty()

@@ -24,6 +24,7 @@ final class ModelEpochs {
   private static final class Owner {
     final List<ModelTask<?>> tasks = new ArrayList<>();
     int target;
+    boolean caches;
   }
 
   ModelEpochs(ViewModel model) {
@@ -69,6 +70,7 @@ final class ModelEpochs {
   void step() {
     int number = model.random.nextInt(owners.size());
     Owner owner = owners.get(number);
+    owner.caches |= isAtTarget(owner);
     boolean current = number == owners.size() - 1;
     boolean computing =
         owner.tasks.stream().anyMatch(task -> task instanceof ModelWorker && task.isInRound());
@@ -77,6 +79,16 @@ final class ModelEpochs {
         && (current || !model.keeps(ViewRule.ANNOUNCE_TARGET))) {
       owner.target = model.random.nextInt(owner.target, commits.size());
       announced = current ? owner.target : announced;
+    }
+  }
+
+  /**
+   * Checks the premise of {@link CachingRowStore} for a task that has changed a row or a reference.
+   */
+  void checkWriter(ModelTask<?> task) {
+    Owner current = owners.get(owners.size() - 1);
+    if (!current.tasks.contains(task) && (current.caches || isAtTarget(current))) {
+      throw new ViewModel.Wrong("a replaced owner has changed what its successor may have cached");
     }
   }
 

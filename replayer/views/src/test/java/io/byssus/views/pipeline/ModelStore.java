@@ -90,6 +90,11 @@ final class ModelStore {
     }
   }
 
+  /** Reads a record without an effect on the run. */
+  Cell newest(String partitionKey, String sortKey) {
+    return at(records.getOrDefault(partitionKey, new TreeMap<>()).get(sortKey), Integer.MAX_VALUE);
+  }
+
   Cell get(String partitionKey, String sortKey, boolean linearizable) {
     int position = reach(partitionKey, linearizable);
     return at(records.getOrDefault(partitionKey, new TreeMap<>()).get(sortKey), position);

@@ -152,12 +152,23 @@ abstract class ModelTask<R> extends SteppedProcess implements RowStore, Notifica
     Optional<ByteString> value =
         isRow && !model.keeps(ViewRule.OWED_KEYS) ? withoutOwed(write.value()) : write.value();
     trace(() -> "writes " + write.target().text() + write.sortKey() + ": " + text(value));
-    return model.rows.write(
-        write.target().text(),
-        write.sortKey(),
-        write.version(),
-        value,
-        model.keeps(isRow ? ViewRule.VERSIONED_ROWS : ViewRule.VERSIONED_REFERENCES));
+    Optional<ByteString> before = content(write);
+    boolean won =
+        model.rows.write(
+            write.target().text(),
+            write.sortKey(),
+            write.version(),
+            value,
+            model.keeps(isRow ? ViewRule.VERSIONED_ROWS : ViewRule.VERSIONED_REFERENCES));
+    if (model.keepsAll() && !before.equals(content(write))) {
+      model.epochs.ifPresent(epochs -> epochs.checkWriter(this));
+    }
+    return won;
+  }
+
+  private Optional<ByteString> content(RowWrite write) {
+    Optional<ByteString> value = model.rows.newest(write.target().text(), write.sortKey()).value();
+    return write.sortKey().isEmpty() ? withoutOwed(value) : value;
   }
 
   private static Optional<ByteString> withoutOwed(Optional<ByteString> row) {

@@ -1,9 +1,5 @@
-package io.byssus.changes.commits;
+package io.byssus.tables;
 
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import io.byssus.tables.TableName;
-import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,20 +11,21 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Requests that capture report when the topics of some tables contain everything that the database
- * has committed so far. A dispatcher repeats it until it is complete.
+ * has committed so far. Its sender repeats it until it is complete.
  *
  * @param id random, and equal in all repetitions
+ * @param passive whether capture must not write to the database, and so may miss commits that are
+ *     not yet durable
  */
-public record Probe(String id, List<TableName> tables) {
+public record Probe(String id, List<Table> tables, boolean passive) {
   private static final Logger log = LoggerFactory.getLogger(Probe.class);
-  private static final ObjectMapper JSON =
-      new ObjectMapper()
-          .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-          .enable(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES);
 
   public Probe {
     tables = List.copyOf(tables);
   }
+
+  /** A table, and the columns that must be current. */
+  public record Table(TableName name, ColumnUse use) {}
 
   /**
    * Capture's response.
@@ -49,15 +46,6 @@ public record Probe(String id, List<TableName> tables) {
     return new Response(id, reason, List.of());
   }
 
-  /** The JSON of a probe or a response. */
-  public static byte[] encode(Record message) {
-    try {
-      return JSON.writeValueAsBytes(message);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
   /**
    * The probes or responses among some records. Records that only store a position are empty, and
    * requests for cuts have a key.
@@ -67,9 +55,9 @@ public record Probe(String id, List<TableName> tables) {
     for (ConsumerRecord<byte[], byte[]> record : records) {
       try {
         if (record.key() == null && record.serializedValueSize() > 0) {
-          Optional.ofNullable(JSON.readValue(record.value(), type)).ifPresent(messages::add);
+          Optional.ofNullable(CaptureJson.read(record.value(), type)).ifPresent(messages::add);
         }
-      } catch (IOException e) {
+      } catch (UncheckedIOException e) {
         log.warn("Skipping an invalid record in {} at offset {}", record.topic(), record.offset());
       }
     }

@@ -1,0 +1,128 @@
+package io.byssus.tables;
+
+import io.byssus.model.ByssusException;
+import io.byssus.model.ErrorCode;
+import io.byssus.runtime.kafka.KafkaClients;
+import io.byssus.runtime.kafka.Topics;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.clients.consumer.CloseOptions;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.Producer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * Sends {@link Probe}s, at most one at a time to each source, and reads the responses. Not
+ * thread-safe.
+ */
+public final class ProbeSender implements AutoCloseable {
+  /**
+   * A new capture task reads only later probes, and a repetition makes capture report its state.
+   */
+  private static final long REPEAT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+  private static final String SILENT = "it has not responded";
+
+  private final Producer<byte[], byte[]> producer;
+  private final KafkaConsumer<byte[], byte[]> responses;
+  private final Map<ChangeTopics, Open> open = new HashMap<>();
+
+  private static final class Open {
+    final Probe probe;
+    long sendAt = System.nanoTime();
+    String heldBy = SILENT;
+
+    Open(Probe probe) {
+      this.probe = probe;
+    }
+  }
+
+  /**
+   * Creates a sender. The caller closes {@code topics} and {@code producer}.
+   *
+   * @throws ByssusException LOG_UNAVAILABLE if a source has never started
+   */
+  public ProbeSender(
+      Collection<ChangeTopics> sources,
+      KafkaClients kafka,
+      Topics topics,
+      Producer<byte[], byte[]> producer) {
+    this.producer = producer;
+    List<TopicPartition> partitions = new ArrayList<>();
+    for (ChangeTopics source : sources) {
+      // A producer would let the broker create the topic, with the broker's settings.
+      if (topics.describe(source.probes()).isEmpty()) {
+        throw new ByssusException(ErrorCode.LOG_UNAVAILABLE, held(source, "it has not started"));
+      }
+      partitions.add(new TopicPartition(source.positions(), 0));
+    }
+    Map<TopicPartition, Long> ends = topics.ends(partitions);
+    responses = kafka.consumer("byssus-probes-" + UUID.randomUUID(), Map.of());
+    responses.assign(partitions);
+    ends.forEach(responses::seek);
+  }
+
+  /** Replaces a source's probe. The next {@link #poll} sends it. */
+  public void start(ChangeTopics source, Map<TableName, ColumnUse> tables, boolean passive) {
+    List<Probe.Table> all =
+        tables.entrySet().stream().map(t -> new Probe.Table(t.getKey(), t.getValue())).toList();
+    open.put(source, new Open(new Probe(UUID.randomUUID().toString(), all, passive)));
+  }
+
+  /** Returns the {@link Probe.Response#positions} of the probes that have become complete. */
+  public Map<ChangeTopics, List<String>> poll(Duration timeout) {
+    open.forEach(this::sendIfDue);
+    Map<ChangeTopics, List<String>> complete = new HashMap<>();
+    for (Probe.Response response : Probe.decode(responses.poll(timeout), Probe.Response.class)) {
+      open.forEach(
+          (source, one) -> {
+            if (one.probe.id().equals(response.id())) {
+              one.heldBy = response.heldBy();
+              if (one.heldBy.isEmpty()) {
+                complete.put(source, response.positions());
+              }
+            }
+          });
+    }
+    open.keySet().removeAll(complete.keySet());
+    return complete;
+  }
+
+  private void sendIfDue(ChangeTopics source, Open one) {
+    if (System.nanoTime() - one.sendAt >= 0) {
+      Topics.get(
+          producer.send(
+              new ProducerRecord<>(source.probes(), 0, null, CaptureJson.write(one.probe))),
+          "write to topic " + source.probes());
+      one.sendAt = System.nanoTime() + REPEAT_NANOS;
+    }
+  }
+
+  /** The offset up to which a source's responses are read. */
+  public long position(ChangeTopics source) {
+    return responses.position(new TopicPartition(source.positions(), 0));
+  }
+
+  /** Describes why a source's probe is incomplete; empty if it has none. */
+  public Optional<String> heldBy(ChangeTopics source) {
+    return Optional.ofNullable(open.get(source)).map(one -> held(source, one.heldBy));
+  }
+
+  private static String held(ChangeTopics source, String reason) {
+    return "ChangeSource %s is behind, because %s; see 'byssus describe ChangeSource %1$s'"
+        .formatted(source.source(), reason);
+  }
+
+  @Override
+  public void close() {
+    responses.close(CloseOptions.timeout(Duration.ZERO));
+  }
+}

@@ -1,0 +1,55 @@
+package io.byssus.tables;
+
+import com.google.common.collect.Sets;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * How a table's topic may differ from the table until a snapshot has ended.
+ *
+ * @param all whether any value may differ, and rows may be missing or obsolete
+ * @param added new columns, which some rows lack
+ * @param changed columns that were dropped or may have other values
+ */
+public record StaleColumns(boolean all, Set<String> added, Set<String> changed) {
+  public static final StaleColumns NONE = new StaleColumns(false, Set.of(), Set.of());
+  public static final StaleColumns ALL = new StaleColumns(true, Set.of(), Set.of());
+
+  public StaleColumns {
+    added = all ? Set.of() : Set.copyOf(added);
+    changed = all ? Set.of() : Set.copyOf(changed);
+  }
+
+  /** Compares two lists of columns. {@code kept} is called for those that both have. */
+  public static StaleColumns between(
+      Collection<String> before, Collection<String> after, Predicate<String> kept) {
+    return new StaleColumns(
+        false,
+        Sets.difference(Set.copyOf(after), Set.copyOf(before)),
+        Sets.filter(Set.copyOf(before), name -> !after.contains(name) || !kept.test(name)));
+  }
+
+  /** Adds the effect of a later event. A new column remains new if that event changes it. */
+  public StaleColumns then(StaleColumns later) {
+    return later.equals(NONE)
+        ? this
+        : new StaleColumns(
+            all || later.all,
+            Sets.union(added, later.added),
+            Sets.union(changed, Sets.difference(later.changed, added)));
+  }
+
+  /** The added and the changed columns. */
+  public Set<String> names() {
+    return Sets.union(added, changed);
+  }
+
+  /** Whether a reader must wait for the snapshot. Whole rows gain a new column one by one. */
+  public boolean holds(ColumnUse use) {
+    return all
+        || (use.wholeRows() && !changed.isEmpty())
+        || !Collections.disjoint(names(), use.named());
+  }
+}

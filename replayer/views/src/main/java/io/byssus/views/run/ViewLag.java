@@ -1,0 +1,63 @@
+package io.byssus.views.run;
+
+import io.byssus.proto.definitions.v1.PartStatus;
+import io.byssus.runtime.Meters;
+import io.byssus.tables.TopicClock;
+import java.time.Clock;
+
+/**
+ * How far a generation is behind its topics and its databases. It outlasts restarts of the tasks.
+ * Thread-safe.
+ */
+final class ViewLag {
+  private final Clock clock;
+  private volatile long records;
+  private volatile long reachedMs;
+
+  /** The documents include all commits before this time; 0 while it is not measured. */
+  private volatile long asOfMs;
+
+  ViewLag(Clock clock, Meters meters) {
+    this.clock = clock;
+    reachedMs = clock.millis();
+    meters
+        .gauge(
+            "byssus.views.lag",
+            "Row changes and document updates waiting to be processed, across all replayers",
+            () -> (double) records)
+        .seconds(
+            "byssus.views.behind",
+            "Time since the view was last fully up to date",
+            () -> since(reachedMs) / 1e3)
+        .seconds(
+            "byssus.views.staleness",
+            "The readable documents include every commit of their databases that is older than"
+                + " this",
+            () -> asOfMs == 0 ? Double.NaN : since(asOfMs) / 1e3);
+  }
+
+  private long since(long millis) {
+    return Math.max(0, clock.millis() - millis);
+  }
+
+  /** Takes the progress in the view's topics. */
+  synchronized void update(TopicClock topics) {
+    records = topics.lag();
+    reachedMs = Math.max(reachedMs, topics.earliest());
+  }
+
+  /** Takes a result of {@link FreshnessLoop}. An unknown time counts from the first call. */
+  synchronized void includes(long millis) {
+    if (millis > 0 || asOfMs == 0) {
+      asOfMs = millis > 0 ? millis : clock.millis();
+    }
+  }
+
+  void report(PartStatus.Builder part) {
+    part.setLagRecords(records);
+    long asOf = asOfMs;
+    if (asOf > 0) {
+      part.setCommitsAsOfMs(asOf).setStalenessMs(since(asOf));
+    }
+  }
+}

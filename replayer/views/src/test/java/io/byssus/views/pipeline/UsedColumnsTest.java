@@ -1,0 +1,85 @@
+package io.byssus.views.pipeline;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.byssus.definitions.yaml.Definitions;
+import io.byssus.tables.ColumnUse;
+import io.byssus.tables.StaleColumns;
+import io.byssus.tables.TableName;
+import io.byssus.tables.ViewNames;
+import io.byssus.views.spec.ViewSource;
+import io.byssus.views.spec.ViewSpec;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class UsedColumnsTest {
+  private static final String VIEW =
+      """
+      {apiVersion: byssus/v1, kind: View, metadata: {name: v}, spec: {from: s, table: d.orders,
+        where: row.open, document: {a: ["%s"]}, joins: [{name: buyer, one: d.users, by: user},
+          {many: d.items, by: parent, orderBy: place, where: row.sold}]}}
+      """;
+
+  /**
+   * The last three fields list the additional columns of orders, users and items; * means whole
+   * rows.
+   */
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = ';',
+      quoteCharacter = '~',
+      textBlock =
+          """
+          row.a + row['b'] + row.buyer.c.d;                         a b; c;  ~~
+          has(row.a) ? row.?b.orValue(1) : size(row.items);         a b; ~~; ~~
+          row.buyer == null ? 0 : row.items[0].a;                   ~~;  ~~; a
+          sum(row.items.filter(i, i.a > 0).map(row, row.b));        ~~;  ~~; a b
+          row.items.exists(i, i.a == row.b);                        b;   ~~; a
+          row.items.map(i, {'x': i.a, 'y': row.buyer});             ~~;  *;  a
+          row.items.filter(i, i.a);                                 ~~;  ~~; * a
+          (row.a ? row.buyer : row.items[0]).b;                     a;   b;  b
+          row.buyer[row.a];                                         a;   *;  ~~
+          row.?buyer.optMap(u, u.a).orValue(0);                     ~~;  a;  ~~
+          row;                                                      *;   *;  *
+          """)
+  void columnsAreTracedThroughExpressions(
+      String expression, String orders, String users, String items) {
+    ViewSpec spec = Definitions.readStored(VIEW.formatted(expression), ViewSpec.KIND);
+    var source =
+        new ViewSource(new ViewNames("c", "v", 1), spec.root().input(), 1, Set.of(), false, "");
+    assertEquals(
+        Map.of(
+            new TableName("d", "orders"),
+            use("open user " + orders),
+            new TableName("d", "users"),
+            use(users),
+            new TableName("d", "items"),
+            use("parent place sold " + items)),
+        new UsedColumns(spec, ViewLayout.plain(spec)).of(source));
+  }
+
+  private static ColumnUse use(String names) {
+    return new ColumnUse(
+        Stream.of(names.split("[ *]", -1))
+            .filter(name -> !name.isEmpty())
+            .collect(Collectors.toSet()),
+        names.contains("*"));
+  }
+
+  @Test
+  void onlyAChangedColumnHoldsAReaderOfWholeRows() {
+    var added = new StaleColumns(false, Set.of("a"), Set.of());
+    var changed = new StaleColumns(false, Set.of(), Set.of("a"));
+    assertFalse(added.then(changed).holds(use("* b")));
+    assertTrue(changed.then(added).holds(use("* b")));
+    assertFalse(changed.holds(use("b")));
+    assertTrue(added.holds(use("a")));
+  }
+}
