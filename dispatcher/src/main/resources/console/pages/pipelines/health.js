@@ -21,7 +21,7 @@ import { count, duration } from '../../lib/format.js';
  */
 
 /**
- * A view includes all commits before `asOfMs`, which is `ageMs` ago.
+ * A view includes all commits before `asOfMs`, which is `ageMs` ago. If `asOfMs` is 0, the age is a lower bound.
  * @typedef {{asOfMs: number, ageMs: number, stale: boolean}} Freshness
  */
 

@@ -46,7 +46,7 @@ export function Status({ health, all }) {
     <div class="stats">
       ${health.rate !== undefined && html`<${Stat} label="Rate" value=${rate(health.rate)} note="${unit}, over 10 seconds" />`}
       ${lag !== undefined && html`<${Stat} label="Lag" value=${lag} note=${lagUnit} />`}
-      ${freshness && html`<${Freshness} ...${freshness} />`}
+      ${freshness && freshness.asOfMs > 0 && html`<${Freshness} ...${freshness} />`}
       <${Stat} label="Parts with an error" value=${count(parts.filter(({ error }) => error).length)}
         note="of ${count(parts.length)}" tone=${parts[0]?.error ? 'bad' : undefined} />
       <${Stat} label="Generation" value=${generation.number} note=${html`applied <${Time} ms=${generation.appliedMs} />`} />

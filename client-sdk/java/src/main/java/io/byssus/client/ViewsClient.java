@@ -161,7 +161,8 @@ public final class ViewsClient {
                     time(source.getCommitsAsOfMs()),
                     time(source.getCommitsAsOfMs())
                         .map(known -> Duration.ofMillis(source.getStalenessMs())),
-                    source.getHeldBy()))
+                    source.getHeldBy(),
+                    source.getAtomicity().equals("transaction")))
         .toList();
   }
 

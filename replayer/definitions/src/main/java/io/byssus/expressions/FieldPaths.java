@@ -1,5 +1,6 @@
 package io.byssus.expressions;
 
+import com.google.common.collect.Sets;
 import dev.cel.common.ast.CelExpr;
 import dev.cel.common.navigation.CelNavigableExpr;
 import java.util.HashMap;
@@ -85,7 +86,8 @@ public final class FieldPaths {
               : use(operands);
       case "_+_", "_?_:_", "or", "orValue", "value" -> operands;
       case "_==_", "_!=_" -> constant ? Set.of() : use(operands);
-      case "size", "hasValue" -> Set.of();
+      case "size" -> use(Sets.filter(operands, List::isEmpty));
+      case "hasValue" -> Set.of();
       default -> use(operands);
     };
   }

@@ -64,7 +64,7 @@ record PartitionBatch(List<Step> steps, boolean endsSnapshot) {
         // Nothing is older than the beginning of a new topic. An empty table has a mirror, too.
         steps.add(
             end.begin() > 0
-                ? new Remove(new Sweep(end.begin(), end.partitionKeys(), end.onlyColumns()))
+                ? new Remove(new Sweep(end.begin(), end.partitionKeys(), end.afterMigration()))
                 : new Write(new RowChanges(List.of())));
       } else if (read instanceof TableRecord.Truncated && record.offset() > 0) {
         steps.add(new Remove(new Sweep(record.offset(), List.of())));

@@ -9,9 +9,9 @@ import java.util.List;
  * @param until the highest version that is removed, which is also the version of the removal: a row
  *     that was written since has a higher one
  * @param partitionKeys only rows with these; empty: all
- * @param precautionary whether it can only find rows whose deletion capture could not detect
+ * @param afterMigration whether it can only find rows whose deletion capture could not detect
  */
-public record Sweep(long until, List<String> partitionKeys, boolean precautionary) {
+public record Sweep(long until, List<String> partitionKeys, boolean afterMigration) {
   public Sweep {
     partitionKeys = List.copyOf(partitionKeys);
   }

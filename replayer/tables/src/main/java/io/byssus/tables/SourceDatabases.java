@@ -41,4 +41,9 @@ public record SourceDatabases(
     }
     return tables;
   }
+
+  /** Whether a change source captures a SQL database. */
+  public boolean hasCommits(String source) {
+    return specs.apply(source).origin().hasCommits();
+  }
 }

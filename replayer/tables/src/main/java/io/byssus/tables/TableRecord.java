@@ -58,9 +58,9 @@ public sealed interface TableRecord {
    * @param begin the partition's end when the snapshot began
    * @param partitionKeys the snapshot is of the rows with these partition keys alone; empty: of the
    *     whole table
-   * @param onlyColumns whether its only cause was DDL on some columns, which deletes no row
+   * @param afterMigration whether its only cause was DDL on some columns, which deletes no row
    */
-  record EndOfSnapshot(long begin, List<String> partitionKeys, boolean onlyColumns)
+  record EndOfSnapshot(long begin, List<String> partitionKeys, boolean afterMigration)
       implements TableRecord {
     public EndOfSnapshot {
       partitionKeys = List.copyOf(partitionKeys);

@@ -73,7 +73,7 @@ public final class TableRecordReader {
 
   private static TableRecord readControl(String what, byte[] value) throws IOException {
     long begin = 0;
-    boolean onlyColumns = false;
+    boolean afterMigration = false;
     String text = "";
     List<String> partitionKeys = new ArrayList<>();
     try (JsonParser parser = JSON.createParser(value == null ? new byte[0] : value)) {
@@ -90,14 +90,14 @@ public final class TableRecordReader {
             partitionKeys.add(parser.getText());
           }
         } else {
-          onlyColumns |= field.equals(ControlRecords.STALE_COLUMNS);
+          afterMigration |= field.equals(ControlRecords.STALE_COLUMNS);
           parser.skipChildren();
         }
       }
     }
     return switch (what) {
       case ControlRecords.END_OF_SNAPSHOT ->
-          new TableRecord.EndOfSnapshot(begin, partitionKeys, onlyColumns);
+          new TableRecord.EndOfSnapshot(begin, partitionKeys, afterMigration);
       case ControlRecords.TRUNCATED -> new TableRecord.Truncated();
       case ControlRecords.WATERMARK -> new TableRecord.Watermark(text);
       default ->

@@ -12,9 +12,11 @@ import java.util.Optional;
  *     behind that no such time was found within some seconds
  * @param recordsBehind how many records lie before the view, in all topics that changes pass
  * @param commitsAsOf the documents include every commit of the source's database before this time;
- *     empty for results of other definitions, during the first build, and before cluster format 4
+ *     empty for inputs other than SQL databases, during the first build, and before cluster format
+ *     4
  * @param staleness the age of {@code commitsAsOf}, which is measured every two seconds
  * @param heldBy why {@code commitsAsOf} is overdue; otherwise empty
+ * @param transactional whether documents show only whole transactions of this source
  */
 public record SourceFreshness(
     String source,
@@ -22,9 +24,10 @@ public record SourceFreshness(
     long recordsBehind,
     Optional<Instant> commitsAsOf,
     Optional<Duration> staleness,
-    String heldBy) {
+    String heldBy,
+    boolean transactional) {
   /** Creates one without the time of the database's commits. */
   public SourceFreshness(String source, Optional<Instant> asOf, long recordsBehind) {
-    this(source, asOf, recordsBehind, Optional.empty(), Optional.empty(), "");
+    this(source, asOf, recordsBehind, Optional.empty(), Optional.empty(), "", false);
   }
 }

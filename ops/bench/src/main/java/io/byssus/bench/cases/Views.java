@@ -78,11 +78,11 @@ final class Views {
             new Contender("a view with one joined row", () -> views.atHalfLoad(TO_ONE)),
             second,
             CONDUCT),
-        views.againstStreams("views", "orders with their customer", TO_ONE, 10_000),
+        views.againstStreams("views", "orders with their customer", TO_ONE.transactional(), 10_000),
         views.againstStreams(
             "views-to-many",
             "orders with their customer, three items and the items' products",
-            TO_MANY,
+            TO_MANY.transactional(),
             4_000),
         views.againstRows("transactions", "views", TO_ONE),
         views.againstRows("transactions-to-many", "views-to-many", TO_MANY),
@@ -142,7 +142,7 @@ final class Views {
   private BenchCase againstRows(String name, String like, Tables tables) {
     return new BenchCase(
         name,
-        "the rate of the case " + like + " with 'atomicity: transaction'",
+        "the rate of the case " + like + ", compared with 'atomicity: row'",
         "documents/s",
         new Contender("atomicity: transaction", () -> rate(view(tables.transactional()))),
         List.of(

@@ -180,7 +180,7 @@ public final class ViewCluster implements AutoCloseable {
         cluster.add(
             new OrderChanges(
                 cluster.kafka(), topics, captured, shape, cluster.client().namespace(name)));
-    if (shape.transactional()) {
+    if (captured && shape.transactional()) {
       orders.writeCuts(ChangeTopics.ofTable(topics).cuts());
     }
     orders.load();

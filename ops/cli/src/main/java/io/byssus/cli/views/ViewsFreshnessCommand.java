@@ -34,20 +34,22 @@ final class ViewsFreshnessCommand extends ClientCommand {
       sources.forEach(source -> Output.print(streams, json(source)));
       return ExitCodes.OK;
     }
-    Table table = new Table("SOURCE", "UP TO DATE AS OF", ">RECORDS BEHIND", ">SECONDS BEHIND");
+    Table table =
+        new Table("SOURCE", "UP TO DATE AS OF", ">RECORDS BEHIND", ">SECONDS BEHIND", "ATOMICITY");
     for (SourceFreshness source : sources) {
       table.row(
           source.source(),
           source
               .commitsAsOf()
-              .or(source::asOf)
+              .or(() -> source.asOf().filter(any -> source.heldBy().isEmpty()))
               .map(Object::toString)
               .orElse("(too far behind to determine)"),
           Long.toString(source.recordsBehind()),
           source
               .staleness()
               .map(age -> String.format(Locale.ROOT, "%.1f", age.toMillis() / 1e3))
-              .orElse("-"));
+              .orElse("-"),
+          atomicity(source));
     }
     table.lines().forEach(streams.out()::println);
     sources.stream()
@@ -68,6 +70,11 @@ final class ViewsFreshnessCommand extends ClientCommand {
         .put("records_behind", source.recordsBehind())
         .put("commits_as_of", source.commitsAsOf().map(Object::toString).orElse(null))
         .put("staleness_seconds", source.staleness().map(age -> age.toMillis() / 1e3).orElse(null))
-        .put("held_by", source.heldBy());
+        .put("held_by", source.heldBy())
+        .put("atomicity", atomicity(source));
+  }
+
+  private static String atomicity(SourceFreshness source) {
+    return source.transactional() ? "transaction" : "row";
   }
 }

@@ -65,6 +65,7 @@ final class ReadAfterCommitTest {
           assertFalse(load.stale.isEmpty(), "reads without the wait must fail the same check");
           Applications.run(banks.size(), i -> checkRowsThatAreReadAgain(client, banks.get(i)));
           checkSwitch(client, banks.get(2));
+          checkDefaults(client, banks);
           whole.awaitServed();
           Applications.run(banks.size(), i -> checkMigrations(client, whole, banks.get(i)));
           whole.run(seed, () -> whole.updates.get() >= 500);
@@ -154,6 +155,16 @@ final class ReadAfterCommitTest {
         .dontCatchUncaughtExceptions()
         .atMost(TIMEOUT)
         .pollInterval(Duration.ofMillis(500));
+  }
+
+  /** Only PostgreSQL logs the rows that a cascade deletes. */
+  private static void checkDefaults(ByssusClient client, List<Bank> banks) {
+    assertEquals(
+        List.of(true, false, false),
+        banks.stream()
+            .map(bank -> client.views().freshness(bank.name).get(0).transactional())
+            .toList());
+    awaitStatus(client, "View", "mysql", "because bank.accounts has a cascading foreign key");
   }
 
   /** The mirror is rebuilt between the wait and the read. */

@@ -60,10 +60,11 @@ final class DefinitionsUpgradeTest {
 
   /**
    * Matches what may be new after the upgrade: the topics of probes, {@code OffsetBackup} and
-   * {@code DueTimes}, and the group with which Debezium reads its schema history at a restart.
+   * {@code DueTimes}, the group that stores a view's freshness, and the group with which Debezium
+   * reads its schema history at a restart.
    */
   private static final String NEW_IDENTITY =
-      "topic \\S+\\.(offsets|due-times|probes): .*|group \\S+-schemahistory";
+      "topic \\S+\\.(offsets|due-times|probes): .*|group \\S+(-schemahistory|\\.freshness)";
 
   private TestCluster cluster;
   private ByssusClient client;

@@ -118,7 +118,11 @@ final class LostOffsetsTest {
             .map(GroupListing::groupId)
             .filter(LostOffsetsTest::isOfViewOrSink)
             .toList();
-    assertEquals(4 * VIEWS.size() + 1, groups.size(), groups::toString);
+    // Only the view with atomicity: row has a group of indexers.
+    assertEquals(
+        3L * VIEWS.size() + 2,
+        groups.stream().filter(group -> !group.endsWith(".freshness")).count(),
+        groups::toString);
     ViewsRun.await(
         "the groups are empty and deleted",
         () -> {

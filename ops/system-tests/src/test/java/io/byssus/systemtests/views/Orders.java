@@ -56,6 +56,7 @@ public final class Orders implements AutoCloseable {
       spec:
         from: shop
         partitions: %d
+        atomicity: row
         table: shop.customer
         joins:
           - {name: latest, many: shop.orders, by: customer_id, orderBy: place, descending: true, limit: 3}

@@ -90,7 +90,7 @@ public interface ChangeStream {
   }
 
   /** As {@link #end}, without a write to the database. It may precede asynchronous commits. */
-  default Optional<LogEnd> durableEnd() throws DatabaseException {
+  default Optional<LogEnd> passiveEnd() throws DatabaseException {
     return end();
   }
 

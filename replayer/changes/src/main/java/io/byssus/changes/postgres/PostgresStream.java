@@ -195,13 +195,13 @@ final class PostgresStream implements ChangeStream {
   }
 
   @Override
-  public Optional<LogEnd> durableEnd() throws DatabaseException {
+  public Optional<LogEnd> passiveEnd() throws DatabaseException {
     return logEnd(true);
   }
 
-  private Optional<LogEnd> logEnd(boolean durable) throws DatabaseException {
+  private Optional<LogEnd> logEnd(boolean passive) throws DatabaseException {
     try {
-      return Optional.of(follower.end(durable));
+      return Optional.of(follower.end(passive));
     } catch (SQLException e) {
       throw Session.failure(e);
     }

@@ -7,6 +7,11 @@ import java.util.Optional;
 
 /** The replication slot of a generation. */
 final class ReplicationSlot {
+  private static final int WAL_PAGE_BYTES = 8 << 10;
+
+  /** A write after each switch of segments would keep an idle server archiving. */
+  private static final int MIN_SEGMENT_BYTES = 1 << 20;
+
   private static final String UNDEFINED_OBJECT = "42704";
   private static final int FIRST_FAILOVER_VERSION = 170_000;
 
@@ -135,9 +140,13 @@ final class ReplicationSlot {
         session.text("SELECT pg_logical_emit_message(true, 'byssus', '') - '0/0'"));
   }
 
-  /** The end of the WAL that is on disk. */
+  /**
+   * The end of the WAL that is on disk. The end of a page can lie within a record, which only a
+   * write flushes.
+   */
   static long flushed(Session session) throws SQLException {
-    return Long.parseLong(session.text("SELECT pg_current_wal_flush_lsn() - '0/0'"));
+    long lsn = Long.parseLong(session.text("SELECT pg_current_wal_flush_lsn() - '0/0'"));
+    return lsn % WAL_PAGE_BYTES == 0 && lsn % MIN_SEGMENT_BYTES != 0 ? mark(session) : lsn;
   }
 
   /** Describes the transaction for which a process that creates a slot is waiting. */

@@ -229,7 +229,8 @@ final class RereadRows {
       return Optional.of(known);
     }
     StaleColumns stale = known.staleUnder(now, Set.of());
-    if (stale.all() || catalog.selection().hidesColumnsOf(known.name())) {
+    List<String> names = now.columns().stream().map(TableDefinition.Column::name).toList();
+    if (stale.all() || catalog.selection().mayExpose(known, names)) {
       return Optional.empty();
     }
     tracker.suspect(known, stale, "its definition has changed");

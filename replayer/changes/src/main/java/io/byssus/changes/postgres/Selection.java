@@ -5,6 +5,7 @@ import io.byssus.tables.TablePatterns;
 import io.byssus.tables.TableSelection;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -22,18 +23,23 @@ record Selection(TableSelection entries) {
     return entries.masks(table, column);
   }
 
-  boolean hidesColumnsOf(TableName table) {
-    return Stream.concat(entries.leftOut().stream(), entries.masked().stream())
-        .anyMatch(entry -> matches(entry.substring(0, entry.lastIndexOf('.')), table));
-  }
-
   /**
    * Whether the columns of a change may have hidden values under other names than in the table's
-   * definition, which may be older or newer. Left-out columns may be dropped, or added at the end.
+   * definition, which may be older or newer. Left-out columns may be dropped, and any may be added
+   * at the end.
    */
   boolean mayExpose(TableDefinition table, List<String> sent) {
     TableName name = table.name();
-    if (!hidesColumnsOf(name)) {
+    if (Stream.concat(entries.leftOut().stream(), entries.masked().stream())
+        .noneMatch(entry -> matches(entry.substring(0, entry.lastIndexOf('.')), name))) {
+      return false;
+    }
+    List<String> defined =
+        table.columns().stream()
+            .filter(c -> !c.generated() || sent.contains(c.name()))
+            .map(TableDefinition.Column::name)
+            .toList();
+    if (Collections.indexOfSubList(sent, defined) == 0) {
       return false;
     }
     int end = sent.size();

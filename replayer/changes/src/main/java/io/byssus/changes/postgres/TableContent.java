@@ -7,9 +7,11 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -26,7 +28,7 @@ import java.util.function.Predicate;
  * @param members the versions of the members of the captured enum columns, by their OIDs
  * @param labels the labels of each captured enum column
  * @param identity the part of the shape that concerns no column
- * @param columns the captured columns by their names
+ * @param columns the captured columns by their names, in their order
  */
 record TableContent(
     Fingerprint fingerprint,
@@ -88,11 +90,35 @@ record TableContent(
 
     /** Whether the captured values of unchanged rows are the same under a later definition. */
     boolean isKeptBy(TableContent later) {
+      return isKeptBy(later, later.fingerprint.shape, later.fingerprint.revisions);
+    }
+
+    private boolean isKeptBy(TableContent later, String laterShape, String laterRevisions) {
       Fingerprint now = later.fingerprint;
-      return shape.equals(now.shape)
-          && (file == now.file || revisions.equals(now.revisions))
+      return shape.equals(laterShape)
+          && (file == now.file || revisions.equals(laterRevisions))
           && hasKeyOf(now)
           && members.equals(Catalog.version(later.members.headMap(lastMember, true).toString()));
+    }
+
+    /**
+     * The last columns of a later definition, without which it keeps all values; empty if there are
+     * no such columns.
+     */
+    Optional<Set<String>> addedBy(TableContent later) {
+      Set<String> added = new HashSet<>(later.columns.keySet());
+      var shapes = new StringBuilder(later.identity);
+      var revised = new StringBuilder();
+      for (Map.Entry<String, ColumnContent> column : later.columns.entrySet()) {
+        if (isKeptBy(
+            later, Catalog.version(shapes.toString()), Catalog.version(revised.toString()))) {
+          return Optional.of(added);
+        }
+        added.remove(column.getKey());
+        shapes.append(column.getValue().shape);
+        revised.append(column.getValue().revision).append(',');
+      }
+      return Optional.empty();
     }
 
     private boolean hasKeyOf(Fingerprint now) {
@@ -128,7 +154,7 @@ record TableContent(
       throws SQLException {
     String table = identity + row.getLong("oid") + "|" + row.getString("published");
     var shape = new StringBuilder(table);
-    Map<String, ColumnContent> contents = new HashMap<>();
+    Map<String, ColumnContent> contents = new LinkedHashMap<>();
     var revisions = new StringBuilder();
     var members = new TreeMap<Long, String>();
     Map<String, Set<String>> labels = new HashMap<>();

@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -67,6 +68,10 @@ final class TableTracker {
   private final Map<TableName, String> reasons = new HashMap<>();
   private final Map<TableName, String> obstacles;
   private Observation pending;
+
+  /** The tables whose definition has another version than they had at the stored offset. */
+  private final Set<TableName> adopted = new HashSet<>();
+
   private boolean unsaved = true;
 
   /**
@@ -84,24 +89,36 @@ final class TableTracker {
           String[] parts = key.split("\0", -1);
           var name = new TableName(parts[0], parts[1]);
           TableDefinition table = current.get(name);
-          boolean same =
-              table != null
-                  && (table.version().equals(version)
-                      || isKept(version, stored.contents.get(key), table));
-          if (same && table.obstacle() == null && !obstacles.containsKey(name)) {
-            put(table);
-          } else {
-            versions.put(name, UNKNOWN);
+          versions.put(name, UNKNOWN);
+          if (table != null && table.obstacle() == null && !obstacles.containsKey(name)) {
+            resume(table, version, stored.contents.get(key));
           }
         });
     obstacles.forEach((name, obstacle) -> versions.put(name, Catalog.version(obstacle)));
   }
 
-  private static boolean isKept(Object version, Object content, TableDefinition now) {
+  /** Adopts the current definition, if at most columns were added since the stored version. */
+  private void resume(TableDefinition now, Object version, Object content) {
+    if (!now.version().equals(version)) {
+      adopted.add(now.name());
+    }
     String prefix = contentPrefix(version, now);
-    return content instanceof String text
-        && text.startsWith(prefix)
-        && Fingerprint.parse(text.substring(prefix.length())).isKeptBy(now.content());
+    Optional<Fingerprint> stored =
+        content instanceof String text && text.startsWith(prefix)
+            ? Optional.of(Fingerprint.parse(text.substring(prefix.length())))
+            : Optional.empty();
+    if (now.version().equals(version)
+        || stored.filter(old -> old.isKeptBy(now.content())).isPresent()) {
+      put(now);
+      return;
+    }
+    stored
+        .flatMap(old -> old.addedBy(now.content()))
+        .ifPresent(
+            added -> {
+              put(now);
+              suspect(now, new StaleColumns(false, added, Set.of()), "its definition has changed");
+            });
   }
 
   private static String contentPrefix(Object version, TableDefinition table) {
@@ -175,12 +192,16 @@ final class TableTracker {
     if (first >= 0) {
       List<String> names = Lists.transform(defined, Map.Entry::getKey);
       displaced.putAll(table.name(), names.subList(first, names.size()));
+      // A definition that a new task has adopted can already reflect the DDL that displaced them.
+
       suspect(
           table,
           StaleColumns.between(
               names,
               Lists.transform(sent, Map.Entry::getKey),
-              name -> sent.contains(defined.get(names.indexOf(name)))),
+              name ->
+                  sent.contains(defined.get(names.indexOf(name)))
+                      && (!adopted.contains(table.name()) || names.indexOf(name) < first)),
           "its definition has changed");
     }
   }
@@ -296,6 +317,7 @@ final class TableTracker {
     reasons.clear();
     stale.clear();
     displaced.clear();
+    adopted.clear();
     newLabels.clear();
     pending = null;
     unsaved = true;

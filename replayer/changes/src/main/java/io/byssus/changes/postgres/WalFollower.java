@@ -288,10 +288,10 @@ final class WalFollower implements AutoCloseable {
     return offset.position(ReplicationSlot.mark(session), 0);
   }
 
-  LogEnd end(boolean durable) throws SQLException {
+  LogEnd end(boolean passive) throws SQLException {
     long lsn =
         session.quickly(
-            () -> durable ? ReplicationSlot.flushed(session) : ReplicationSlot.mark(session));
+            () -> passive ? ReplicationSlot.flushed(session) : ReplicationSlot.mark(session));
     return new LogEnd(List.of(LogSequenceNumber.valueOf(lsn).asString()), taken -> hasPassed(lsn));
   }
 

@@ -123,7 +123,7 @@ final class ProbeResponder {
       Optional<LogEnd> end =
           added.isEmpty()
               ? Optional.empty()
-              : added.stream().allMatch(Probe::passive) ? stream.durableEnd() : stream.end();
+              : added.stream().allMatch(Probe::passive) ? stream.passiveEnd() : stream.end();
       for (Probe probe : added) {
         end.ifPresentOrElse(
             found -> pending.put(probe.id(), new Pending(probe, found, now)),

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.changes.source.Capture;
+import io.byssus.changes.source.MigrationCheck;
 import io.byssus.databases.PostgresProcess;
 import io.byssus.ports.FreePorts;
 import io.byssus.tables.ChangeSourceSpec;
@@ -83,6 +84,41 @@ class PostgresSchemaTest {
         mirrors.assertVerified("keys." + name);
       }
     }
+  }
+
+  @Test
+  void theEndOfAMigrationNamesItsColumns() throws Exception {
+    server.execute(
+        "CREATE SCHEMA some_columns; SET search_path = some_columns, public",
+        "CREATE TABLE t (id int PRIMARY KEY, a int, b int, large text); INSERT INTO t VALUES (1, 1,"
+            + " 2, noise(1, 300)), (2, 3, 4, ''), (3, 5, 6, '')");
+    String swap = "$ RENAME a TO x; $ RENAME b TO a; $ RENAME x TO b;";
+    String write = "UPDATE t SET a = a + 1 WHERE id < 3;";
+    try (var mirrors = new Mirrors(server, "some_columns.*").awaitReady()) {
+      assertEquals("c", migrate(mirrors, "$ ADD c float DEFAULT random();" + write));
+      assertEquals("b", migrate(mirrors, write + "$ ALTER b TYPE int USING b * 2"));
+      assertEquals("c", migrate(mirrors, "$ DROP c, ADD c float"));
+      assertEquals("a,b", migrate(mirrors, swap + write + swap));
+      mirrors.capture.stopTask();
+      assertEquals("d", migrate(mirrors, write + "$ ADD d int DEFAULT 1;" + write));
+      assertEquals("", migrate(mirrors, "$ ALTER id TYPE int USING id + 10"));
+      var check = new MigrationCheck();
+      mirrors.records.forEach(check::apply);
+      check.assertClaimsHold();
+    }
+  }
+
+  /** Returns the stale columns that the end of the snapshot names. */
+  private static String migrate(Mirrors mirrors, String sql) throws Exception {
+    long before = mirrors.snapshots("some_columns.t");
+    server.execute("SET search_path = some_columns; " + sql.replace("$", "ALTER TABLE t"));
+    mirrors.untilEquals(before + 1, () -> mirrors.snapshots("some_columns.t"));
+    mirrors.awaitEqual(server, "some_columns.t");
+    return mirrors
+        .records
+        .get(mirrors.records.size() - 1)
+        .value()
+        .replaceAll("^[^\\[]*\\[?|].*|\"", "");
   }
 
   @Test

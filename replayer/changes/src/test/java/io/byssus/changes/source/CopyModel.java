@@ -173,7 +173,7 @@ final class CopyModel {
                   row.offset >= end.begin() || database.rows.getOrDefault(key, -1) != row.value,
                   "the snapshot skipped row " + key));
       boolean swept = mirror.values().removeIf(row -> row.offset < end.begin());
-      assertFalse(swept && end.onlyColumns(), "the snapshot of some columns removed a row");
+      assertFalse(swept && end.afterMigration(), "the snapshot of some columns removed a row");
       loaded = true;
     }
   }

@@ -11,7 +11,9 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /** The catalog of MariaDB and MySQL. */
 final class MySqlCatalog extends SqlCatalog {
@@ -30,6 +32,9 @@ final class MySqlCatalog extends SqlCatalog {
           + " referenced_column_name FROM information_schema.key_column_usage"
           + OF_TABLE
           + " AND referenced_table_name IS NOT NULL";
+
+  private static final Pattern CASCADE =
+      Pattern.compile("(?m)^ *CONSTRAINT .* FOREIGN KEY .* ON (DELETE|UPDATE) (CASCADE|SET NULL)");
 
   private final ServerWeights weights;
 
@@ -51,6 +56,14 @@ final class MySqlCatalog extends SqlCatalog {
     }
     return new Column(
         row.get(0), type, row.get(3).isEmpty() ? Collation.NONE : weights.collation(row.get(3)));
+  }
+
+  @Override
+  protected Optional<String> rereadCause(String database, String table) throws SQLException {
+    String name = "`" + database.replace("`", "``") + "`.`" + table.replace("`", "``") + "`";
+    return Optional.of(select("SHOW CREATE TABLE " + name).get(0).get(1))
+        .filter(CASCADE.asPredicate())
+        .map(any -> "has a cascading foreign key");
   }
 
   @Override

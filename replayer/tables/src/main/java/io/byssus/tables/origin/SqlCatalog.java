@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,6 +51,10 @@ public abstract class SqlCatalog implements Catalog {
   /** Converts a result row of the query for columns. NULL is an empty text. */
   protected abstract Column column(List<String> row) throws SQLException;
 
+  /** Queries {@link Table#rereadCause} for an existing table. */
+  protected abstract Optional<String> rereadCause(String database, String table)
+      throws SQLException;
+
   /** Executes a request, and reports its failure as {@link Catalog} specifies. */
   public static <T> T call(Request<T> request) throws IOException {
     try {
@@ -87,15 +92,19 @@ public abstract class SqlCatalog implements Catalog {
         columns,
         unique.getOrDefault("PRIMARY", List.of()),
         unique.values().stream().map(Set::copyOf).toList(),
-        List.copyOf(foreign.values()));
+        List.copyOf(foreign.values()),
+        Optional.empty(),
+        columns.isEmpty() ? Optional.empty() : rereadCause(database, table));
   }
 
-  private List<List<String>> select(String query, String database, String table)
+  /** Runs a query. NULL is an empty text. */
+  protected final List<List<String>> select(String query, String... parameters)
       throws SQLException {
     List<List<String>> all = new ArrayList<>();
     try (PreparedStatement statement = connection.prepareStatement(query)) {
-      statement.setString(1, database);
-      statement.setString(2, table);
+      for (int i = 0; i < parameters.length; i++) {
+        statement.setString(i + 1, parameters[i]);
+      }
       try (ResultSet rows = statement.executeQuery()) {
         while (rows.next()) {
           List<String> row = new ArrayList<>();

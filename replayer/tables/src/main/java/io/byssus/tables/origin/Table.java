@@ -16,13 +16,16 @@ import java.util.function.Predicate;
  * @param primaryKey its columns in order; empty if there is no primary key
  * @param uniqueKeys the columns of each unique key, including the primary key
  * @param fields of a schemaless table: returns an undeclared field, unless it is not captured
+ * @param rereadCause why ordinary writes can make capture read rows again, such as "has a generated
+ *     column"
  */
 public record Table(
     Map<String, Column> columns,
     List<String> primaryKey,
     List<Set<String>> uniqueKeys,
     List<ForeignKey> foreignKeys,
-    Optional<Function<String, Optional<Column>>> fields) {
+    Optional<Function<String, Optional<Column>>> fields,
+    Optional<String> rereadCause) {
   /** A table that does not exist or is not captured. */
   public static final Table ABSENT = new Table(Map.of(), List.of(), List.of(), List.of());
 
@@ -40,7 +43,7 @@ public record Table(
       List<String> primaryKey,
       List<Set<String>> uniqueKeys,
       List<ForeignKey> foreignKeys) {
-    this(columns, primaryKey, uniqueKeys, foreignKeys, Optional.empty());
+    this(columns, primaryKey, uniqueKeys, foreignKeys, Optional.empty(), Optional.empty());
   }
 
   /** Returns a table that declares only its key. */
@@ -52,7 +55,8 @@ public record Table(
         List.copyOf(columns.keySet()),
         List.of(Set.copyOf(columns.keySet())),
         List.of(),
-        Optional.of(name -> Optional.of(new Column(name, ColumnType.JSON, Collation.EXACT))));
+        Optional.of(name -> Optional.of(new Column(name, ColumnType.JSON, Collation.EXACT))),
+        Optional.empty());
   }
 
   /** Returns the table as a change source captures it that leaves out and masks these columns. */
@@ -68,7 +72,8 @@ public record Table(
     for (String name : columns.keySet()) {
       captured.apply(name).ifPresent(column -> kept.put(name, column));
     }
-    return new Table(kept, primaryKey, uniqueKeys, foreignKeys, fields.map(all -> captured));
+    return new Table(
+        kept, primaryKey, uniqueKeys, foreignKeys, fields.map(all -> captured), rereadCause);
   }
 
   /** Whether rows can have undeclared fields. */

@@ -7,7 +7,9 @@ import io.byssus.tables.origin.ColumnType;
 import io.byssus.tables.origin.ColumnType.Kind;
 import io.byssus.tables.origin.SqlCatalog;
 import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.List;
+import java.util.Optional;
 
 /** The catalog of PostgreSQL. A domain is treated as its base type. */
 final class PostgresCatalog extends SqlCatalog {
@@ -63,6 +65,19 @@ final class PostgresCatalog extends SqlCatalog {
       """
           .formatted(TABLE);
 
+  /** It uses statistics, because the size of a file can only be read under a lock. */
+  private static final String REREAD_CAUSES =
+      """
+      WITH root (oid) AS (SELECT %s)
+      SELECT 'has a generated column' FROM pg_attribute, root
+      WHERE attrelid = root.oid AND attgenerated <> '' AND NOT attisdropped
+      UNION ALL SELECT 'has TOASTed values without REPLICA IDENTITY FULL' FROM pg_class c
+      WHERE c.oid IN (SELECT oid FROM root UNION SELECT inhrelid FROM pg_inherits, root WHERE inhparent = root.oid)
+        AND relreplident <> 'f' AND EXISTS (SELECT FROM pg_class t WHERE t.oid = c.reltoastrelid
+          AND (t.relpages > 0 OR pg_stat_get_tuples_inserted(t.oid) > 0))
+      """
+          .formatted(TABLE);
+
   /** A type modifier counts the header of a variable-length value. */
   private static final int MODIFIER_OFFSET = 4;
 
@@ -73,6 +88,11 @@ final class PostgresCatalog extends SqlCatalog {
 
   PostgresCatalog(Connection connection) {
     super(connection, COLUMNS, UNIQUE_KEYS, FOREIGN_KEYS);
+  }
+
+  @Override
+  protected Optional<String> rereadCause(String schema, String table) throws SQLException {
+    return select(REREAD_CAUSES, schema, table).stream().findFirst().map(row -> row.get(0));
   }
 
   @Override

@@ -1,6 +1,8 @@
 package io.byssus.views.pipeline;
 
+import io.byssus.client.Key;
 import io.byssus.expressions.JsonValues;
+import io.byssus.views.spec.Atomicity;
 import io.byssus.views.spec.ViewSpec;
 import io.byssus.views.spec.ViewTable;
 import java.util.HashMap;
@@ -18,16 +20,32 @@ import java.util.Set;
  * @param schemaless the change sources whose rows need not all have the same fields
  * @param numbers the numeric columns of every table; empty if the generation was begun before
  *     format 4, so that its expressions see {@code BIGINT} and {@code DECIMAL} values as strings
+ * @param atomicity applies if the definition sets none
+ * @param rowReason why a new view did not get {@code transaction}; otherwise empty
  */
 public record ViewLayout(
     List<JoinKey> joins,
     boolean keyIndex,
     List<String> schemaless,
-    Map<ViewTable, NumberColumns> numbers) {
+    Map<ViewTable, NumberColumns> numbers,
+    Atomicity atomicity,
+    String rowReason) {
+  /** Its key among the mirrored rows. No row or reference has this key. */
+  public static final Key KEY = Key.of("layout", "joins");
+
   public ViewLayout {
     joins = List.copyOf(joins);
     schemaless = List.copyOf(schemaless);
     numbers = Map.copyOf(numbers);
+  }
+
+  /** A layout with the atomicity of formats 2 and 3. */
+  public ViewLayout(
+      List<JoinKey> joins,
+      boolean keyIndex,
+      List<String> schemaless,
+      Map<ViewTable, NumberColumns> numbers) {
+    this(joins, keyIndex, schemaless, numbers, Atomicity.ROW, "");
   }
 
   /** A layout for tables with fixed columns. */
@@ -38,6 +56,11 @@ public record ViewLayout(
   /** The layout of every generation that was begun under format 2. */
   public static ViewLayout plain(ViewSpec spec) {
     return new ViewLayout(spec.allJoins().map(JoinKey::plain).toList(), false);
+  }
+
+  /** Returns this layout with another atomicity. */
+  public ViewLayout with(Atomicity chosen, String reason) {
+    return new ViewLayout(joins, keyIndex, schemaless, numbers, chosen, reason);
   }
 
   /** Whether expressions compute with {@code BIGINT} and {@code DECIMAL} values. */
@@ -57,6 +80,8 @@ public record ViewLayout(
     fields.put("key_index", keyIndex);
     fields.put("schemaless", schemaless);
     if (hasNumbers()) {
+      fields.put("atomicity", atomicity.name());
+      fields.put("row_reason", rowReason);
       fields.put(
           "numbers",
           numbers.entrySet().stream().map(each -> fields(each.getKey(), each.getValue())).toList());
@@ -105,7 +130,9 @@ public record ViewLayout(
         ((List<?>) fields.get("joins")).stream().map(key -> joinKey((Map<?, ?>) key)).toList(),
         (Boolean) fields.get("key_index"),
         texts(fields.getOrDefault("schemaless", List.of())),
-        numbers);
+        numbers,
+        Atomicity.valueOf((String) fields.getOrDefault("atomicity", Atomicity.ROW.name())),
+        (String) fields.getOrDefault("row_reason", ""));
   }
 
   private static JoinKey joinKey(Map<?, ?> fields) {

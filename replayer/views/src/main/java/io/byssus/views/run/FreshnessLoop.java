@@ -23,9 +23,9 @@ import java.util.stream.LongStream;
 import org.apache.kafka.clients.producer.Producer;
 
 /**
- * Measures the {@link Freshness} of a served view. The leading replayer repeatedly does what a
- * caller of {@code AwaitCommit} does, and stores when the last finished wait began. The others read
- * that time. Owns one thread.
+ * Measures the {@link Freshness} of a served view. The leading replayer repeatedly probes each SQL
+ * source, waits for one pass through the view's stages, and stores when that wait began. The others
+ * read that time. Owns one thread.
  */
 final class FreshnessLoop implements AutoCloseable {
   private static final Duration INTERVAL = Duration.ofSeconds(2);
@@ -47,6 +47,7 @@ final class FreshnessLoop implements AutoCloseable {
   /** {@code asOf} receives the earliest {@link Freshness#asOfMs} of the sources. */
   FreshnessLoop(
       ViewInputs inputs,
+      List<ViewSource> sources,
       BooleanSupplier leads,
       Producer<byte[], byte[]> producer,
       Topics topics,
@@ -58,7 +59,7 @@ final class FreshnessLoop implements AutoCloseable {
     this.topics = topics;
     this.context = context;
     this.asOf = asOf;
-    sources = inputs.sources().stream().filter(source -> !source.isDerived()).toList();
+    this.sources = sources;
     loop =
         ServiceLoop.named(inputs.names().freshness())
             .backoff(INTERVAL, INTERVAL.multipliedBy(5))
@@ -137,7 +138,7 @@ final class FreshnessLoop implements AutoCloseable {
               topics,
               context.kafka(),
               clock,
-              ViewStages.once(inputs.spec(), source, topics::partitions));
+              ViewStages.singlePass(inputs.spec(), source, topics::partitions));
     }
 
     boolean isProbing() {

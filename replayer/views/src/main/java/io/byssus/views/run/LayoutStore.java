@@ -1,7 +1,6 @@
 package io.byssus.views.run;
 
 import io.byssus.client.Condition;
-import io.byssus.client.Key;
 import io.byssus.client.Namespace;
 import io.byssus.client.WriteOptions;
 import io.byssus.definitions.family.ReplayerContext;
@@ -11,8 +10,6 @@ import java.util.Optional;
 
 /** Keeps the {@link ViewLayout} of a generation among its mirrored rows. */
 final class LayoutStore {
-  /** No row or reference has this key. */
-  private static final Key KEY = Key.of("layout", "joins");
 
   private final Namespace rows;
 
@@ -26,13 +23,14 @@ final class LayoutStore {
    * 2.
    */
   Optional<ViewLayout> read() {
-    return rows.get(KEY, StoredRows.LINEARIZABLE).map(found -> ViewLayout.fromJson(found.value()));
+    return rows.get(ViewLayout.KEY, StoredRows.LINEARIZABLE)
+        .map(found -> ViewLayout.fromJson(found.value()));
   }
 
   /** Stores a layout, unless another replayer has stored one. */
   void propose(ViewLayout layout) {
     WriteOptions ifAbsent =
         WriteOptions.defaults().withVersion(1).withCondition(Condition.absent());
-    rows.put(KEY, layout.toJson(), ifAbsent);
+    rows.put(ViewLayout.KEY, layout.toJson(), ifAbsent);
   }
 }

@@ -29,13 +29,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Indexes the changes of a change source's tables, or the results of a definition. */
 final class RowTarget implements SinkTarget {
-  private static final Logger log = LoggerFactory.getLogger(RowTarget.class);
-
   /** Room beside a row for what it referred to before, and for the key columns of a result. */
   private static final int MOST_ROW_BYTES = Limits.MAX_VALUE_BYTES - (32 << 10);
 
@@ -174,37 +170,30 @@ final class RowTarget implements SinkTarget {
 
   @Override
   public CompletableFuture<Void> sweep(TablePartition from, Sweep sweep) {
-    CompletableFuture<Void> swept =
-        CompletableFuture.runAsync(
-            () -> oldRows.list(tables.get(from.table()), sweep, old -> remove(from, sweep, old)),
-            threads);
-    // In a first load, this sweep also replaces earlier ones that compaction has removed.
-    if (!sweep.precautionary() || !from.complete()) {
-      return swept;
-    }
-    // The scan of a large view takes minutes, for which a migration must not stop it.
-    var unused =
-        swept.exceptionally(
-            failure -> {
-              log.warn(
-                  "Failed to scan a view for rows of {} that were deleted without a trace in the"
-                      + " log",
-                  from.table(),
-                  failure);
-              return null;
-            });
-    return CompletableFuture.completedFuture(null);
+    return CompletableFuture.runAsync(
+        () -> list(from, sweep, old -> remove(from, sweep, old)), threads);
+  }
+
+  /** Lists the rows that a sweep removes, some at a time. */
+  void list(TablePartition from, Sweep sweep, Consumer<List<RowKey>> reader) {
+    oldRows.list(
+        tables.get(from.table()),
+        sweep,
+        old ->
+            reader.accept(
+                old.stream()
+                    .filter(
+                        key ->
+                            sweep.partitionKeys().isEmpty()
+                                || sweep.partitionKeys().contains(key.partitionKey()))
+                    .filter(key -> from.holds(key.partitionKey().getBytes(StandardCharsets.UTF_8)))
+                    .toList()));
   }
 
   /** Rows that a snapshot did not find any more count as deleted when it began. */
   private void remove(TablePartition from, Sweep sweep, Collection<RowKey> old) {
     List<RowState> deletions =
         old.stream()
-            .filter(
-                key ->
-                    sweep.partitionKeys().isEmpty()
-                        || sweep.partitionKeys().contains(key.partitionKey()))
-            .filter(key -> from.holds(key.partitionKey().getBytes(StandardCharsets.UTF_8)))
             .map(
                 key ->
                     new RowState(

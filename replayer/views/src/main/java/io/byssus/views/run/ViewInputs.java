@@ -24,22 +24,30 @@ import java.util.stream.Collectors;
  * What a generation of a view reads.
  *
  * @param names of the generation
- * @param spec the definition's
+ * @param spec the definition's, with the generation's atomicity
  * @param plan made of it
  * @param sources the change sources and other definitions
  */
 record ViewInputs(ViewNames names, ViewSpec spec, ViewPlan plan, List<ViewSource> sources) {
   /** Reads the stored layout, so the generation must have begun. */
   static ViewInputs of(RunnableGeneration generation, ReplayerContext context) {
-    ViewSpec spec = (ViewSpec) generation.spec();
-    ViewNames names = names(generation, context);
-    List<ViewSource> sources = sources(names, spec, generation.inputs(), context);
-    ViewLayout layout = new LayoutStore(context, names).read().orElse(ViewLayout.plain(spec));
-    return new ViewInputs(names, spec, new ViewPlan(spec, layout), sources);
+    return of(
+        names(generation, context), (ViewSpec) generation.spec(), generation.inputs(), context);
+  }
+
+  static ViewInputs of(
+      ViewNames names,
+      ViewSpec defined,
+      Map<DefinitionName, Integer> inputs,
+      ReplayerContext context) {
+    ViewLayout layout = new LayoutStore(context, names).read().orElse(ViewLayout.plain(defined));
+    ViewSpec spec = defined.withDefault(layout.atomicity());
+    return new ViewInputs(
+        names, spec, new ViewPlan(spec, layout), sources(names, spec, inputs, context));
   }
 
   /** Queries the control plane if the view reads results. */
-  static List<ViewSource> sources(
+  private static List<ViewSource> sources(
       ViewNames names,
       ViewSpec spec,
       Map<DefinitionName, Integer> inputs,

@@ -14,8 +14,11 @@ final class ViewLag {
   private volatile long records;
   private volatile long reachedMs;
 
-  /** The documents include all commits before this time; 0 while it is not measured. */
+  /** The documents include all commits before this time; 0 if unknown. */
   private volatile long asOfMs;
+
+  /** When measurements began; 0 before that. It replaces an unknown {@link #asOfMs} in the age. */
+  private volatile long measuredFromMs;
 
   ViewLag(Clock clock, Meters meters) {
     this.clock = clock;
@@ -33,7 +36,7 @@ final class ViewLag {
             "byssus.views.staleness",
             "The readable documents include every commit of their databases that is older than"
                 + " this",
-            () -> asOfMs == 0 ? Double.NaN : since(asOfMs) / 1e3);
+            () -> measuredFromMs == 0 ? Double.NaN : stalenessMs() / 1e3);
   }
 
   private long since(long millis) {
@@ -46,18 +49,22 @@ final class ViewLag {
     reachedMs = Math.max(reachedMs, topics.earliest());
   }
 
-  /** Takes a result of {@link FreshnessLoop}. An unknown time counts from the first call. */
-  synchronized void includes(long millis) {
-    if (millis > 0 || asOfMs == 0) {
-      asOfMs = millis > 0 ? millis : clock.millis();
+  /** Takes a result of {@link FreshnessLoop}. */
+  synchronized void setAsOf(long millis) {
+    asOfMs = Math.max(asOfMs, millis);
+    if (measuredFromMs == 0) {
+      measuredFromMs = clock.millis();
     }
+  }
+
+  private long stalenessMs() {
+    return since(asOfMs > 0 ? asOfMs : measuredFromMs);
   }
 
   void report(PartStatus.Builder part) {
     part.setLagRecords(records);
-    long asOf = asOfMs;
-    if (asOf > 0) {
-      part.setCommitsAsOfMs(asOf).setStalenessMs(since(asOf));
+    if (measuredFromMs > 0) {
+      part.setCommitsAsOfMs(asOfMs).setStalenessMs(stalenessMs());
     }
   }
 }

@@ -28,6 +28,8 @@ import io.byssus.tables.TableInput;
 import io.byssus.tables.TopicClock;
 import io.byssus.tables.TopicClock.Stage;
 import io.byssus.tables.ViewNames;
+import io.byssus.tables.origin.Table;
+import io.byssus.views.pipeline.ViewLayout;
 import io.byssus.views.spec.ViewSource;
 import io.byssus.views.spec.ViewSpec;
 import io.byssus.views.spec.ViewTable;
@@ -241,8 +243,12 @@ public final class ViewRun implements GenerationRun {
     }
     int format = context.client().admin().describeCluster().format();
     String yaml = yaml(ViewSpec.NAME, names.view(), generation.number());
+    ViewLayout layout;
+    Map<ViewTable, Table> tables = Map.of();
     try {
-      layouts.propose(ViewCatalog.read(spec, databases).layout(yaml, format));
+      ViewCatalog catalog = ViewCatalog.read(spec, databases);
+      tables = catalog.tables();
+      layout = catalog.layout(yaml, format);
     } catch (IOException e) {
       boolean calculates = !spec.where().equals("true") || !spec.document().isEmpty();
       if (calculates && format >= ViewCatalog.FORMAT_OF_NUMBERS && spec.joins().isEmpty()) {
@@ -258,11 +264,16 @@ public final class ViewRun implements GenerationRun {
                 + e.getMessage(),
             e);
       }
-      layouts.propose(ViewCatalog.uncheckedLayout(spec, format));
+      layout = ViewCatalog.uncheckedLayout(spec, format);
       problems.warn(
           "the view's columns and keys were not checked because the database did not respond: "
               + e.getMessage());
     }
+    layouts.propose(
+        format < TableInput.FORMAT
+            ? layout
+            : new DefaultAtomicity(spec, databases)
+                .choose(layout, tables, DefaultAtomicity.predecessor(names, context)));
   }
 
   private ChangeSourceSpec source(String name) {
@@ -295,7 +306,7 @@ public final class ViewRun implements GenerationRun {
     while (loop.isOpen()) {
       if (!measuring && isServed()) {
         measuring = true;
-        running.measure(inputs, topics, context, lag::includes);
+        running.measure(inputs, topics, context, lag::setAsOf);
       }
       problems.update(inputs.plan(), running.failures(), CLOCK.instant());
       if (running.mirrored()) {
@@ -356,7 +367,7 @@ public final class ViewRun implements GenerationRun {
   public static List<Stage> stages(TableGeneration view, Topics topics, ReplayerContext context) {
     var names = new ViewNames(context.clusterName(), view.definition().name(), view.number());
     return stages(
-        ViewInputs.sources(names, (ViewSpec) view.spec(), view.inputs(), context), topics);
+        ViewInputs.of(names, (ViewSpec) view.spec(), view.inputs(), context).sources(), topics);
   }
 
   /** All but the last: documents are carried to where they are served after the beginning, too. */

@@ -11,6 +11,7 @@ import io.byssus.runtime.kafka.Topics;
 import io.byssus.sinks.DeadLetterTopic;
 import io.byssus.sinks.ResultSink;
 import io.byssus.sinks.SinkFeed;
+import io.byssus.sinks.SinkTarget;
 import io.byssus.sinks.tracking.ExpiringCopy;
 import io.byssus.sinks.tracking.TrackerPlan;
 import io.byssus.sinks.tracking.TrackerRun;
@@ -70,6 +71,7 @@ final class ViewTasks implements AutoCloseable {
   private final Namespace rows;
   private final OffsetBackup backup;
   private final ViewPlan plan;
+  private final List<ViewSource> withCommits;
   private final NotificationSender sender;
 
   /** Closed from the last to the first. */
@@ -93,10 +95,9 @@ final class ViewTasks implements AutoCloseable {
       templates.add(inputs.template(context));
     }
     boolean transactional = inputs.spec().isTransactional();
-    List<ViewSource> withCuts =
+    withCommits =
         inputs.sources().stream()
-            .filter(source -> transactional && !source.isDerived())
-            .filter(source -> databases.specs().apply(source.name()).origin().hasCommits())
+            .filter(source -> !source.isDerived() && databases.hasCommits(source.name()))
             .toList();
     rows = context.client().namespace(names.rowNamespace());
     var filterFailure = new FilterFailureStore(rows, inputs.plan());
@@ -152,12 +153,13 @@ final class ViewTasks implements AutoCloseable {
               threads,
               building.getAsBoolean());
       if (transactional) {
-        indexers.put(source, limitedFeed(source, target, context));
+        var unblocked = new MigrationSweeps(target, source.topics(), sender.producer(), threads);
+        indexers.put(source, limitedFeed(source, unblocked, context));
         epochs.add(
             new EpochSource(
                 source,
                 inputs.columns().of(source),
-                withCuts.contains(source),
+                withCommits.contains(source),
                 indexers.get(source)));
       } else {
         indexers.put(source, startFeed(source, target, context));
@@ -194,7 +196,7 @@ final class ViewTasks implements AutoCloseable {
     return sink.feed();
   }
 
-  private SinkFeed limitedFeed(ViewSource source, RowTarget target, ReplayerContext context) {
+  private SinkFeed limitedFeed(ViewSource source, SinkTarget target, ReplayerContext context) {
     var letters = closing(new DeadLetterTopic(context, source.view().deadLetters(), () -> {}));
     deadLetters.add(letters::count);
     return SinkFeed.limited(
@@ -214,7 +216,9 @@ final class ViewTasks implements AutoCloseable {
 
   /** Starts to measure the view's freshness. Must be called at most once. */
   void measure(ViewInputs inputs, Topics topics, ReplayerContext context, LongConsumer asOf) {
-    closing(new FreshnessLoop(inputs, this::leads, sender.producer(), topics, context, asOf))
+    closing(
+            new FreshnessLoop(
+                inputs, withCommits, this::leads, sender.producer(), topics, context, asOf))
         .start();
   }
 
@@ -264,6 +268,9 @@ final class ViewTasks implements AutoCloseable {
   /** Adds how the computation of documents goes. */
   void report(PartStatus.Builder documents) {
     documents.setRecords(documents()).addAllWarnings(backup.warnings());
+    if (documents.getProgress().isEmpty() && !plan.layout().rowReason().isEmpty()) {
+      documents.setProgress("atomicity: row, because " + plan.layout().rowReason());
+    }
     workers.forEach(worker -> documents.addAllWarnings(worker.heldBy()));
     String problems =
         Stream.concat(workers.stream().map(ViewWorker::problem), Stream.of(pages.problem()))

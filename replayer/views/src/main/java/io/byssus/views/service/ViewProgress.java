@@ -1,12 +1,22 @@
 package io.byssus.views.service;
 
+import com.google.protobuf.ByteString;
+import io.byssus.clustermap.ControlPlaneClient;
 import io.byssus.definitions.family.DispatcherContext;
+import io.byssus.definitions.family.StoreReads;
+import io.byssus.definitions.yaml.Definitions;
 import io.byssus.model.ByssusException;
+import io.byssus.model.ErrorCode;
+import io.byssus.model.GrpcErrors;
+import io.byssus.proto.kv.v1.Consistency;
+import io.byssus.proto.kv.v1.GetRequest;
+import io.byssus.proto.kv.v1.GetResponse;
 import io.byssus.proto.views.v1.SourceChange;
 import io.byssus.proto.views.v1.SourceFreshness;
 import io.byssus.runtime.Await;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.runtime.kafka.Topics;
+import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.ServedFlow;
 import io.byssus.tables.TableGeneration;
 import io.byssus.tables.TableInput;
@@ -26,6 +36,8 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionException;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.KafkaException;
@@ -40,32 +52,53 @@ public final class ViewProgress {
 
   private final List<ViewSource> sources;
   private final ViewSpec spec;
+  private final ViewLayout layout;
+  private final ControlPlaneClient controlPlane;
 
   ViewProgress(
-      Topics topics,
-      KafkaClients kafka,
-      String cluster,
-      ExpiringInputs expiring,
-      TableGeneration view) {
+      Topics topics, DispatcherContext context, ExpiringInputs expiring, TableGeneration view) {
     this.topics = topics;
-    this.kafka = kafka;
-    this.spec = (ViewSpec) view.spec();
-    var names = new ViewNames(cluster, view.definition().name(), view.number());
+    this.kafka = context.kafka();
+    this.controlPlane = context.controlPlane();
+    var defined = (ViewSpec) view.spec();
+    var names = new ViewNames(context.clusterName(), view.definition().name(), view.number());
+    this.layout = layout(names, context.reads()).orElse(ViewLayout.plain(defined));
+    this.spec = defined.withDefault(layout.atomicity());
     this.sources = ViewSource.of(names, spec, view.inputs(), expiring::expires);
+  }
+
+  /** Empty if the generation has not begun, or was begun under format 2. */
+  private static Optional<ViewLayout> layout(ViewNames names, StoreReads reads) {
+    var request = GetRequest.newBuilder().setNamespace(names.rowNamespace());
+    request
+        .getKeyBuilder()
+        .setPartitionKey(ByteString.copyFrom(ViewLayout.KEY.partitionKey()))
+        .setSortKey(ByteString.copyFrom(ViewLayout.KEY.sortKey()));
+    request.getOptionsBuilder().setConsistency(Consistency.LINEARIZABLE);
+    try {
+      return Optional.of(reads.get(request.build()).join())
+          .filter(GetResponse::hasRecord)
+          .map(found -> ViewLayout.fromJson(found.getRecord().getValue().toByteArray()));
+    } catch (CompletionException | ByssusException e) {
+      ByssusException failure =
+          GrpcErrors.fromGrpc(
+              e instanceof CompletionException ? e.getCause() : e, ErrorCode.INTERNAL_FAULT);
+      if (failure.code() == ErrorCode.NAMESPACE_NOT_FOUND) {
+        return Optional.empty();
+      }
+      throw failure;
+    }
   }
 
   /** The flow from all sources of a generation to its documents and indexes. */
   public static ServedFlow flow(
       TableGeneration generation, Topics topics, DispatcherContext context) {
     var expiring = new ExpiringInputs(context.controlPlane());
-    var view =
-        new ViewProgress(topics, context.kafka(), context.clusterName(), expiring, generation);
+    var view = new ViewProgress(topics, context, expiring, generation);
     return new ServedFlow(
         view.sources.stream()
             .collect(
-                Collectors.toMap(
-                    ViewSource::input,
-                    new UsedColumns(view.spec, ViewLayout.plain(view.spec))::of)),
+                Collectors.toMap(ViewSource::input, new UsedColumns(view.spec, view.layout)::of)),
         view.stages(view.sources));
   }
 
@@ -140,7 +173,7 @@ public final class ViewProgress {
 
   /** How fresh the documents are, as far as that is found out while it may wait. */
   SourceFreshness freshness(ViewSource source, BooleanSupplier waits) throws InterruptedException {
-    List<Stage> stages = ViewStages.once(spec, source, this::partitions);
+    List<Stage> stages = ViewStages.singlePass(spec, source, this::partitions);
     var time = new TopicClock(topics, kafka, Clock.systemUTC(), stages);
     SourceFreshness.Builder freshness = SourceFreshness.newBuilder().setSource(source.name());
     if (await(time, waits)) {
@@ -152,7 +185,19 @@ public final class ViewProgress {
           .setCommitsAsOfMs(commits.asOfMs())
           .setStalenessMs(Math.max(0, Clock.systemUTC().millis() - commits.asOfMs()));
     }
-    return freshness.setRecordsBehind(time.lag()).setHeldBy(commits.heldBy()).build();
+    return freshness
+        .setRecordsBehind(time.lag())
+        .setHeldBy(commits.heldBy())
+        .setAtomicity(spec.isTransactional() && hasCommits(source) ? "transaction" : "row")
+        .build();
+  }
+
+  private boolean hasCommits(ViewSource source) {
+    return !source.isDerived()
+        && ExpiringInputs.yaml(controlPlane, source.input(), source.generation())
+            .filter(
+                yaml -> Definitions.readStored(yaml, ChangeSourceSpec.KIND).origin().hasCommits())
+            .isPresent();
   }
 
   List<ViewSource> sources() {

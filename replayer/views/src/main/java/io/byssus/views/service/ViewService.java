@@ -20,7 +20,6 @@ import io.byssus.proto.views.v1.GetFreshnessResponse;
 import io.byssus.proto.views.v1.ViewServiceGrpc;
 import io.byssus.proto.views.v1.WatchDocumentsRequest;
 import io.byssus.runtime.Rpcs;
-import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.tables.TableGeneration;
 import io.byssus.tables.ViewNames;
@@ -55,7 +54,7 @@ public final class ViewService implements BindableService, AutoCloseable {
   private static final long USUAL_WAIT_SECONDS = 10;
   private static final long FRESHNESS_WAIT_SECONDS = 3;
 
-  private final KafkaClients kafka;
+  private final DispatcherContext dispatcher;
   private final StoredGenerations views;
   private final ExpiringInputs expiring;
   private final Supplier<String> cluster;
@@ -71,7 +70,7 @@ public final class ViewService implements BindableService, AutoCloseable {
 
   /** Creates the service of a dispatcher. */
   public ViewService(DispatcherContext context) {
-    this.kafka = context.kafka();
+    this.dispatcher = context;
     this.views = context.generations(ViewSpec.NAME);
     this.expiring = new ExpiringInputs(context.controlPlane());
     this.cluster = context::clusterName;
@@ -204,7 +203,7 @@ public final class ViewService implements BindableService, AutoCloseable {
       String name = cluster.get();
       var serving =
           TableGeneration.of(new DefinitionName(ViewSpec.NAME, view), views.findRunning(view));
-      var progress = new ViewProgress(topics(name), kafka, name, expiring, serving);
+      var progress = new ViewProgress(topics(name), dispatcher, expiring, serving);
       return answer.of(progress, waits);
     } catch (InterruptedException | InterruptException e) {
       throw new ByssusException(ErrorCode.SHUTTING_DOWN, "this dispatcher is stopping", e);
@@ -218,7 +217,7 @@ public final class ViewService implements BindableService, AutoCloseable {
 
   private synchronized Topics topics(String clusterName) {
     if (topics == null) {
-      topics = kafka.topics(clusterName);
+      topics = dispatcher.kafka().topics(clusterName);
     }
     return topics;
   }

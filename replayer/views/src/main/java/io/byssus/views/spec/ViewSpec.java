@@ -74,6 +74,19 @@ public record ViewSpec(
     return atomicity.equals(Optional.of(Atomicity.TRANSACTION));
   }
 
+  /** Returns this view with an atomicity, unless it sets one itself. */
+  public ViewSpec withDefault(Atomicity chosen) {
+    return new ViewSpec(
+        root,
+        where,
+        joins,
+        document,
+        function,
+        partitions,
+        indexes,
+        atomicity.or(() -> Optional.of(chosen)));
+  }
+
   /** The kind whose definitions are also checked by what their tables are like. */
   public static DefinitionKind<ViewSpec> checked(TableCheck check) {
     return new Kind(check);
@@ -139,8 +152,9 @@ public record ViewSpec(
                       : fieldProblem(field, document, root, joins)),
           spec.oneOf("atomicity", Atomicity.class)
               .about(
-                  "with 'transaction', each transaction of a SQL database is applied whole, and"
-                      + " one replayer runs the view; without this setting, 'row' applies")
+                  "with 'transaction', each transaction of a SQL database is applied whole, and one"
+                      + " replayer runs the view; a new view gets 'transaction' unless its tables"
+                      + " are likely to hold it, and a rebuild keeps the mode")
               .optional());
     }
 

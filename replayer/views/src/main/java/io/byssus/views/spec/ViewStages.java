@@ -55,7 +55,7 @@ public final class ViewStages {
   }
 
   /** A single pass, for measurements: the lag of one source must not count for the others. */
-  public static List<Stage> once(
+  public static List<Stage> singlePass(
       ViewSpec spec, ViewSource source, Function<String, List<TopicPartition>> find) {
     return Stream.concat(source.stages(find).stream(), index(spec, source.view(), find).stream())
         .toList();
