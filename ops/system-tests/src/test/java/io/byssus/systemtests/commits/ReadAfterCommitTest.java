@@ -164,7 +164,7 @@ final class ReadAfterCommitTest {
         banks.stream()
             .map(bank -> client.views().freshness(bank.name).get(0).transactional())
             .toList());
-    awaitStatus(client, "View", "mysql", "because bank.accounts has a cascading foreign key");
+    awaitStatus(client, "View", "mysql", "because bank.accounts has a foreign key");
   }
 
   /** The mirror is rebuilt between the wait and the read. */

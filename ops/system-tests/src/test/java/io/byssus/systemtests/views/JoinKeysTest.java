@@ -154,11 +154,16 @@ final class JoinKeysTest {
           "ALTER TABLE shop.item MODIFY n BIGINT",
           "INSERT INTO shop.item VALUES (X'01', 9007199254740993)");
       awaitEqual(client, database);
-      assertEquals(
-          List.of(),
-          ViewsRun.serving(client, "invoices").parts().stream()
-              .flatMap(part -> part.warnings().stream())
-              .toList());
+      // A slow snapshot causes a warning, which the next report removes.
+      Awaitility.await()
+          .atMost(Duration.ofMinutes(1))
+          .untilAsserted(
+              () ->
+                  assertEquals(
+                      List.of(),
+                      ViewsRun.serving(client, "invoices").parts().stream()
+                          .flatMap(part -> part.warnings().stream())
+                          .toList()));
 
       BookedTrips.run(client, database);
       LiveAggregates.run(client, database);

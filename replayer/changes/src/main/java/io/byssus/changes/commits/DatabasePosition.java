@@ -48,7 +48,7 @@ record DatabasePosition(Notation notation, String text) {
     DatabasePosition end =
         ends.stream()
             .flatMap(one -> parse(one).stream())
-            .filter(one -> one.notation == notation)
+            .filter(one -> one.notation == notation && one.baseName().equals(baseName()))
             .findFirst()
             .orElseThrow(
                 () ->
@@ -62,6 +62,11 @@ record DatabasePosition(Notation notation, String text) {
           Stream.of(text.toLowerCase(Locale.ROOT).split(",", -1))
               .allMatch(one -> Gtids.isAtOrBefore(one, end.text));
     };
+  }
+
+  /** The name of a binlog without its number; empty for other notations. */
+  private String baseName() {
+    return text.substring(0, text.lastIndexOf('.') + 1);
   }
 
   /** The two halves of an LSN, or the number of a binlog file and the offset in it. */

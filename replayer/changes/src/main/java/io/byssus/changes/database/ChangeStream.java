@@ -3,10 +3,12 @@ package io.byssus.changes.database;
 import io.byssus.tables.ChangeTopics;
 import io.byssus.tables.TableName;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.apache.kafka.connect.source.SourceTaskContext;
@@ -97,6 +99,11 @@ public interface ChangeStream {
   /** Whether changes of a table may have been skipped without a {@link TableNotice} so far. */
   default boolean isSkipping(TableName table) {
     return false;
+  }
+
+  /** Queries which of some tables have had DDL that no record has reported so far. */
+  default Set<TableName> unreportedDdl(Collection<TableName> tables) throws DatabaseException {
+    return Set.of();
   }
 
   /** Whether returned rows of a table may be newer than the last {@link CommitMark}. */

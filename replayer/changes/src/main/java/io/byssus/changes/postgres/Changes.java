@@ -49,9 +49,12 @@ final class Changes {
 
   private final TableTracker tracker;
   private final Selection selection;
+  private final long startLsn;
   private final Map<Long, Format> formats = new HashMap<>();
 
-  Changes(TableTracker tracker, Selection selection) {
+  /** {@code startLsn} is the end of the WAL after the tracker's first definitions were read. */
+  Changes(TableTracker tracker, Selection selection, long startLsn) {
+    this.startLsn = startLsn;
     this.tracker = tracker;
     this.selection = selection;
   }
@@ -66,7 +69,7 @@ final class Changes {
     if (table == null) {
       return;
     }
-    Format format = format(event.relation(), table);
+    Format format = format(event.relation(), table, event.transaction().lsn() >= startLsn);
     if (format == null) {
       tracker.invalidate(table, "its name, its key or its hidden columns have changed");
     } else if (event.kind() == Kind.TRUNCATE) {
@@ -132,9 +135,13 @@ final class Changes {
         .toList();
   }
 
-  /** Returns null if the relation has another name, key or hidden columns than the table. */
+  /**
+   * Returns null if the relation has another name, key or hidden columns than the table.
+   *
+   * @param later whether the relation is certainly not older than the definition
+   */
   @SuppressWarnings("ReferenceEquality") // Each message and each observation creates new objects.
-  private Format format(Relation relation, TableDefinition table) {
+  private Format format(Relation relation, TableDefinition table, boolean later) {
     Format format = formats.get(relation.oid());
     if (format != null && format.relation == relation && format.table == table) {
       return format;
@@ -148,7 +155,7 @@ final class Changes {
       return null;
     }
     List<String> sent = relation.columns().stream().map(Column::name).toList();
-    if (selection.mayExpose(table, sent)) {
+    if (later ? selection.mayExposeLater(table, sent) : selection.mayExpose(table, sent)) {
       return null;
     }
     boolean lacksColumns =
@@ -156,7 +163,8 @@ final class Changes {
             .columns().stream().anyMatch(c -> c.generated() && !sent.contains(c.name()));
     Stream<Column> expected =
         table.columns().stream().filter(c -> !c.generated() || sent.contains(c.name()));
-    tracker.compare(table, captured(table, expected), captured(table, relation.columns().stream()));
+    tracker.compare(
+        table, later, captured(table, expected), captured(table, relation.columns().stream()));
     List<Integer> enums =
         table.content().labels().keySet().stream().map(sent::indexOf).filter(i -> i >= 0).toList();
     format =

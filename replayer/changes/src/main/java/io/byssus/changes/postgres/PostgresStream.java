@@ -12,6 +12,7 @@ import io.byssus.tables.TableName;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -210,6 +211,15 @@ final class PostgresStream implements ChangeStream {
   @Override
   public boolean isSkipping(TableName table) {
     return follower.isSkipping(table);
+  }
+
+  @Override
+  public Set<TableName> unreportedDdl(Collection<TableName> tables) throws DatabaseException {
+    try {
+      return follower.unreportedDdl(tables);
+    } catch (SQLException e) {
+      throw Session.failure(e);
+    }
   }
 
   @Override

@@ -12,9 +12,11 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Completes the changes that lack an unchanged TOASTed value or a generated column.
@@ -90,12 +92,31 @@ final class RereadRows {
     return lsn < someKeys.getOrDefault(table.oid(), 0L);
   }
 
+  /** Whether a published row may already reflect an event that has not been processed. */
+  boolean mayBeAhead(Pgoutput.Event event, TableDefinition table) {
+    List<TableDefinition.Column> columns = event.relation().columns();
+    if (event.kind() == Pgoutput.Kind.TRUNCATE
+        || !columns.stream()
+            .map(TableDefinition.Column::name)
+            .toList()
+            .containsAll(table.keyNames())) {
+      return true;
+    }
+    var layout = new RowLayout(table, columns, catalog.selection());
+    return Stream.of(event.old(), event.values())
+        .filter(Objects::nonNull)
+        .map(layout::key)
+        .anyMatch(
+            key -> key == null || isAhead(new Key(table.oid(), key), event.transaction().lsn()));
+  }
+
+  private boolean isAhead(Key key, long lsn) {
+    return lsn < allKeys.getOrDefault(key.table, 0L) || lsn < keys.getOrDefault(key, 0L);
+  }
+
   private boolean needsRead(Change change) {
     return change.op() != null
-        && (change.row() == null
-            || (isAnyAhead(change)
-                && (change.lsn() < allKeys.getOrDefault(change.table().oid(), 0L)
-                    || change.lsn() < keys.getOrDefault(key(change), 0L))));
+        && (change.row() == null || (isAnyAhead(change) && isAhead(key(change), change.lsn())));
   }
 
   private static Key key(Change change) {
@@ -230,7 +251,7 @@ final class RereadRows {
     }
     StaleColumns stale = known.staleUnder(now, Set.of());
     List<String> names = now.columns().stream().map(TableDefinition.Column::name).toList();
-    if (stale.all() || catalog.selection().mayExpose(known, names)) {
+    if (stale.all() || catalog.selection().mayExposeLater(known, names)) {
       return Optional.empty();
     }
     tracker.suspect(known, stale, "its definition has changed");

@@ -25,21 +25,12 @@ record Selection(TableSelection entries) {
 
   /**
    * Whether the columns of a change may have hidden values under other names than in the table's
-   * definition, which may be older or newer. Left-out columns may be dropped, and any may be added
-   * at the end.
+   * definition, which may be older or newer. Left-out columns may be dropped, or added at the end.
    */
   boolean mayExpose(TableDefinition table, List<String> sent) {
     TableName name = table.name();
     if (Stream.concat(entries.leftOut().stream(), entries.masked().stream())
         .noneMatch(entry -> matches(entry.substring(0, entry.lastIndexOf('.')), name))) {
-      return false;
-    }
-    List<String> defined =
-        table.columns().stream()
-            .filter(c -> !c.generated() || sent.contains(c.name()))
-            .map(TableDefinition.Column::name)
-            .toList();
-    if (Collections.indexOfSubList(sent, defined) == 0) {
       return false;
     }
     int end = sent.size();
@@ -52,6 +43,23 @@ record Selection(TableSelection entries) {
         .map(TableDefinition.Column::name)
         .toList()
         .equals(leading);
+  }
+
+  /**
+   * As {@link #mayExpose}, for columns that are newer than the definition. Any may have been
+   * appended.
+   */
+  boolean mayExposeLater(TableDefinition table, List<String> sent) {
+    List<String> defined =
+        table.columns().stream()
+            .filter(c -> !c.generated() || sent.contains(c.name()))
+            .map(TableDefinition.Column::name)
+            .toList();
+    return Collections.indexOfSubList(sent, defined) != 0 && mayExpose(table, sent);
+  }
+
+  boolean hidesColumns() {
+    return !entries.leftOut().isEmpty() || !entries.masked().isEmpty();
   }
 
   /** Returns a warning for each entry that matches nothing, and so is probably misspelt. */

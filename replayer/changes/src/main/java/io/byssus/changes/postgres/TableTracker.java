@@ -59,7 +59,9 @@ final class TableTracker {
   /** What the changes since the last observation have made stale. */
   private final Map<TableName, StaleColumns> stale = new HashMap<>();
 
-  /** The columns that were not at their position in one of those changes. */
+  /**
+   * The columns that were not at their position in one of those changes, apart from dropped ones.
+   */
   private final SetMultimap<TableName, String> displaced = HashMultimap.create();
 
   private final Map<TableName, String> versions = new HashMap<>();
@@ -69,9 +71,6 @@ final class TableTracker {
   private final Map<TableName, String> obstacles;
   private Observation pending;
 
-  /** The tables whose definition has another version than they had at the stored offset. */
-  private final Set<TableName> adopted = new HashSet<>();
-
   private boolean unsaved = true;
 
   /**
@@ -80,9 +79,14 @@ final class TableTracker {
    * @param stored the result of {@link #save} at the stream's position
    * @param current the definitions now
    * @param obstacles the tables that the task treats as left out; the tracker updates the map
+   * @param hiding whether the source hides columns, so that one which seems new may be a renamed
+   *     hidden one
    */
   TableTracker(
-      Stored stored, Map<TableName, TableDefinition> current, Map<TableName, String> obstacles) {
+      Stored stored,
+      Map<TableName, TableDefinition> current,
+      Map<TableName, String> obstacles,
+      boolean hiding) {
     this.obstacles = obstacles;
     stored.versions.forEach(
         (key, version) -> {
@@ -91,17 +95,15 @@ final class TableTracker {
           TableDefinition table = current.get(name);
           versions.put(name, UNKNOWN);
           if (table != null && table.obstacle() == null && !obstacles.containsKey(name)) {
-            resume(table, version, stored.contents.get(key));
+            resume(table, version, stored.contents.get(key), hiding);
           }
         });
     obstacles.forEach((name, obstacle) -> versions.put(name, Catalog.version(obstacle)));
   }
 
   /** Adopts the current definition, if at most columns were added since the stored version. */
-  private void resume(TableDefinition now, Object version, Object content) {
-    if (!now.version().equals(version)) {
-      adopted.add(now.name());
-    }
+  private void resume(TableDefinition now, Object version, Object content, boolean hiding) {
+
     String prefix = contentPrefix(version, now);
     Optional<Fingerprint> stored =
         content instanceof String text && text.startsWith(prefix)
@@ -113,6 +115,7 @@ final class TableTracker {
       return;
     }
     stored
+        .filter(any -> !hiding)
         .flatMap(old -> old.addedBy(now.content()))
         .ifPresent(
             added -> {
@@ -186,13 +189,19 @@ final class TableTracker {
   /** Compares the captured columns of a change with those of the table's definition. */
   void compare(
       TableDefinition table,
+      boolean later,
       List<Map.Entry<String, PostgresType>> defined,
       List<Map.Entry<String, PostgresType>> sent) {
     int first = Arrays.mismatch(defined.toArray(), sent.toArray());
     if (first >= 0) {
       List<String> names = Lists.transform(defined, Map.Entry::getKey);
-      displaced.putAll(table.name(), names.subList(first, names.size()));
-      // A definition that a new task has adopted can already reflect the DDL that displaced them.
+      List<Map.Entry<String, PostgresType>> remaining =
+          defined.stream().filter(sent::contains).toList();
+      remaining.stream()
+          .filter(
+              c -> sent.indexOf(c) != defined.indexOf(c) && sent.indexOf(c) != remaining.indexOf(c))
+          .forEach(c -> displaced.put(table.name(), c.getKey()));
+      // Unless the change is later, the definition can already reflect the DDL that displaced them.
 
       suspect(
           table,
@@ -201,7 +210,7 @@ final class TableTracker {
               Lists.transform(sent, Map.Entry::getKey),
               name ->
                   sent.contains(defined.get(names.indexOf(name)))
-                      && (!adopted.contains(table.name()) || names.indexOf(name) < first)),
+                      && (later || names.indexOf(name) < first)),
           "its definition has changed");
     }
   }
@@ -317,7 +326,7 @@ final class TableTracker {
     reasons.clear();
     stale.clear();
     displaced.clear();
-    adopted.clear();
+
     newLabels.clear();
     pending = null;
     unsaved = true;

@@ -17,10 +17,11 @@ import io.byssus.tables.TableName;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayDeque;
+import java.util.Collection;
 import java.util.Deque;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -45,6 +46,7 @@ final class WalFollower implements AutoCloseable {
   private final ReplicationSlot slot;
   private final Catalog catalog;
   private final Publication publication;
+  private final UnreportedDdl unreported;
   private final Deque<Change> queue = new ArrayDeque<>();
   private Session session;
   private Connection replication;
@@ -54,7 +56,11 @@ final class WalFollower implements AutoCloseable {
   private TableTracker tracker;
   private Changes changes;
   private RereadRows reread;
-  private List<Event> invisible = List.of();
+  private EventBuffer buffer;
+
+  /** Whether {@link #isAhead} is in use, so that a poll should prepare its result. */
+  private boolean looksAhead;
+
   private Event lastEvent;
   private WalOffset offset;
   private boolean closed;
@@ -71,6 +77,7 @@ final class WalFollower implements AutoCloseable {
     this.offset = offset;
     slot = new ReplicationSlot(settings);
     catalog = new Catalog(settings);
+    unreported = new UnreportedDdl(catalog);
     publication = new Publication(settings, catalog);
   }
 
@@ -88,8 +95,11 @@ final class WalFollower implements AutoCloseable {
   void start(TableTracker.Stored versions, Map<TableName, String> obstacles)
       throws SQLException, DivergedException {
     session = settings.connect();
-    tracker = new TableTracker(versions, catalog.tables(session), obstacles);
-    changes = new Changes(tracker, catalog.selection());
+    tracker =
+        new TableTracker(
+            versions, catalog.tables(session), obstacles, catalog.selection().hidesColumns());
+    long startLsn = Long.parseLong(session.text("SELECT pg_current_wal_insert_lsn() - '0/0'"));
+    changes = new Changes(tracker, catalog.selection(), startLsn);
     reread = new RereadRows(catalog, tracker, offset.ahead());
     replication = settings.connectForReplication();
     SenderKeepalive.limitTimeout(replication);
@@ -97,6 +107,7 @@ final class WalFollower implements AutoCloseable {
     String history = slot.history(session);
     reader = new WalReader(replication, slot, settings.publicationName(), session, offset);
     offset = offset.in(history);
+    buffer = new EventBuffer(reader);
     keepalive = new SenderKeepalive(settings, replication, reader);
   }
 
@@ -118,11 +129,14 @@ final class WalFollower implements AutoCloseable {
         bytes += add(change, records);
       }
     }
-    if (queue.isEmpty() && invisible.isEmpty()) {
+    if (queue.isEmpty() && buffer.isEmpty()) {
       advance(records);
     }
     if (offset.changes() == 0) {
       markCommit(offset.lsn(), records);
+      if (looksAhead) {
+        buffer.lookAhead(offset.reach());
+      }
     }
     TableTracker.Stored versions = tracker.save();
     if (versions != null) {
@@ -149,28 +163,10 @@ final class WalFollower implements AutoCloseable {
   }
 
   private void fillQueue() throws SQLException, DivergedException {
-    if (invisible.isEmpty()) {
-      invisible = reader.read();
+    for (Event event : buffer.takeVisible(session)) {
+      changes.add(event, queue);
+      lastEvent = event;
     }
-    if (!invisible.isEmpty() && areVisible(invisible)) {
-      invisible.forEach(event -> changes.add(event, queue));
-      lastEvent = invisible.get(invisible.size() - 1);
-      invisible = List.of();
-    }
-  }
-
-  private boolean areVisible(List<Event> events) throws SQLException {
-    // The text is xmin:xmax:running,running. The WAL has the lower 32 bits of these IDs.
-    String[] snapshot =
-        session.quickly(() -> session.text("SELECT pg_current_snapshot()")).split("[:,]", 0);
-    int next = (int) Long.parseLong(snapshot[1]);
-    var running = new HashSet<Integer>();
-    for (int i = 2; i < snapshot.length; i++) {
-      running.add((int) Long.parseLong(snapshot[i]));
-    }
-    return events.stream()
-        .mapToInt(event -> event.transaction().xid())
-        .allMatch(xid -> xid - next < 0 && !running.contains(xid));
   }
 
   private int add(Change change, List<SourceRecord> records) {
@@ -299,9 +295,30 @@ final class WalFollower implements AutoCloseable {
     return tracker.isSkipping(table);
   }
 
+  /**
+   * A row that was read again is current after all, if its key has no further change before that
+   * read.
+   */
   boolean isAhead(TableName name) {
+    looksAhead = true;
     TableDefinition table = tracker.definition(name);
-    return table != null && reread.isAnyAhead(table, markedLsn);
+    return table != null
+        && reread.isAnyAhead(table, markedLsn)
+        && (offset.changes() > 0
+            || !queue.isEmpty()
+            || buffer.mayContain(
+                offset.reach(),
+                event -> event.relation().oid() == table.oid() && reread.mayBeAhead(event, table)));
+  }
+
+  Set<TableName> unreportedDdl(Collection<TableName> tables) throws SQLException {
+    List<TableDefinition> known =
+        tables.stream()
+            .filter(table -> !isSkipping(table))
+            .map(tracker::definition)
+            .filter(Objects::nonNull)
+            .toList();
+    return session.quickly(() -> unreported.find(session, known));
   }
 
   /** Whether all transactions that committed before an LSN were returned. */

@@ -44,6 +44,7 @@ final class WalReader {
   private boolean expectsLast;
   private long position;
   private long confirmed;
+  private long received;
   private long statusAt = System.nanoTime();
   private boolean polled;
 
@@ -93,6 +94,11 @@ final class WalReader {
     return position;
   }
 
+  /** The size of all messages that were read. */
+  long bytes() {
+    return received;
+  }
+
   /** Whether the transactions up to the first offset were compared, and may be confirmed. */
   boolean isVerified() {
     return !expectsLast && (position > start.lsn() || start.changes() > 0);
@@ -111,6 +117,7 @@ final class WalReader {
         }
         break;
       }
+      received += message.remaining();
       bytes += message.remaining();
       boolean begins = decoder.transaction() == null;
       decoder.decode(message, event -> add(event, events));

@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.slf4j.Logger;
@@ -54,6 +55,10 @@ final class CutPlanner {
   private int boundary = -1;
 
   private boolean planned;
+
+  /** Whether no tracked table had unreported DDL after the last record of the stream. */
+  private boolean checked;
+
   private Cut last;
 
   private static final class Tracked {
@@ -133,6 +138,7 @@ final class CutPlanner {
     }
     requested.clear();
     last = null;
+    checked = false;
     try {
       start = start.isPresent() || stream.isAway() ? start : stream.end();
     } catch (DatabaseException e) {
@@ -172,16 +178,22 @@ final class CutPlanner {
       started = false;
     }
     started = started || start.filter(end -> end.isReached().test(taken)).isPresent();
+    checked &= taken == 0;
     int included = inTransaction ? boundary : records.size();
     planned = started && included >= 0 && !tracked.isEmpty() && !stream.isAway();
     if (!planned) {
       return;
     }
+    Set<TableName> redefined = checked ? Set.of() : unreportedDdl();
+    checked = redefined.isEmpty();
     for (Tracked one : tracked.values()) {
       // The end of a snapshot, or a notice that ends the skipping, can follow the commit.
       StaleColumns earlier = inTransaction ? one.stale : StaleColumns.NONE;
       one.stale =
-          noticed.contains(one.table) || stream.isSkipping(one.table) || stream.isAhead(one.table)
+          noticed.contains(one.table)
+                  || redefined.contains(one.table)
+                  || stream.isSkipping(one.table)
+                  || stream.isAhead(one.table)
               ? StaleColumns.ALL
               : earlier.then(stale.apply(one.table));
       Arrays.fill(one.later, 0);
@@ -191,6 +203,17 @@ final class CutPlanner {
       if (one != null) {
         one.later[record.kafkaPartition()]++;
       }
+    }
+  }
+
+  private Set<TableName> unreportedDdl() {
+    Set<TableName> tables =
+        tracked.values().stream().map(one -> one.table).collect(Collectors.toSet());
+    try {
+      return stream.unreportedDdl(tables);
+    } catch (DatabaseException e) {
+      log.warn("Failed to query the database's catalog, and will retry: {}", e.getMessage());
+      return tables;
     }
   }
 

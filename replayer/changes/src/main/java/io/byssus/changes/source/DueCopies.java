@@ -8,6 +8,7 @@ import io.byssus.tables.StaleColumns;
 import io.byssus.tables.TableName;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -19,8 +20,8 @@ import java.util.function.LongSupplier;
 
 /**
  * The requests for snapshots of single tables that are not carried out yet. They are served in
- * order, except that a table which has to wait does not hold up the others, and that cascades take
- * turns with copies of whole tables. Not thread-safe.
+ * order, except that a table which has to wait does not hold up the others, and that cascades and
+ * the copies after migrations take turns with copies of whole tables. Not thread-safe.
  */
 final class DueCopies {
   /**
@@ -78,6 +79,9 @@ final class DueCopies {
   private final Set<TableName> recurring = new HashSet<>();
   private final Set<TableName> waiting = new HashSet<>();
 
+  /** The tables whose copy has yielded to another whole table, the earliest first. */
+  private final List<TableName> yielded = new ArrayList<>();
+
   private final CopyProgress progress;
 
   /** The partition keys of unfinished cascades, including those of {@link #unread}. */
@@ -88,6 +92,7 @@ final class DueCopies {
 
   private long highest;
   private long startedNanos;
+  private TableName started;
 
   /** Cascades up to this request precede all other requests. */
   private long urgent;
@@ -197,7 +202,12 @@ final class DueCopies {
 
   /** Returns the next request that need not wait. */
   Optional<Due> next() {
-    return nextUrgent().or(() -> due.stream().filter(this::isReady).findFirst());
+    return nextUrgent()
+        .or(
+            () ->
+                due.stream()
+                    .filter(this::isReady)
+                    .min(Comparator.comparingInt(d -> yielded.indexOf(d.table))));
   }
 
   private Optional<Due> nextUrgent() {
@@ -227,12 +237,30 @@ final class DueCopies {
       return false;
     }
     urgent = highest;
-    return nextUrgent().isPresent();
+    // A migration of a large table may hold no view, and then must not delay a copy that does.
+    boolean shares =
+        due.stream()
+            .anyMatch(
+                d ->
+                    d.isWholeTable()
+                        && !d.table.equals(started)
+                        && isReady(d)
+                        && (isMigrating(started) || isMigrating(d.table)));
+    if (shares) {
+      yielded.remove(started);
+      yielded.add(started);
+    }
+    return shares || nextUrgent().isPresent();
+  }
+
+  private boolean isMigrating(TableName table) {
+    return !progress.stale(table).names().isEmpty();
   }
 
   /** Starts a request, and returns all requests that its copy satisfies. */
   List<Due> start(Due first) {
     startedNanos = nanos.getAsLong();
+    started = first.table;
     if (!first.isWholeTable()) {
       return first.deletesRows() ? withLaterCascades(first) : List.of(first);
     }
@@ -308,6 +336,7 @@ final class DueCopies {
     progress.finished(satisfied.get(satisfied.size() - 1).next, due.stream().map(Due::next));
     if (first.isWholeTable()) {
       progress.discard(first.table);
+      yielded.remove(first.table);
       urgent = highest;
     } else if (first.cascade()) {
       satisfied.forEach(d -> waitingKeys.remove(d.table, d.request.partitionKeys().size()));

@@ -12,6 +12,7 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -156,6 +157,15 @@ final class ProbeResponder {
     if (one.unsettled == null) {
       if (tables.stream().anyMatch(stream::isSkipping)) {
         return snapshotOf(tables, stream::isSkipping);
+      }
+      try {
+        Set<TableName> redefined = one.probe.passive() ? Set.of() : stream.unreportedDdl(tables);
+        if (!redefined.isEmpty()) {
+          return snapshotOf(tables, redefined::contains);
+        }
+      } catch (DatabaseException e) {
+        log.debug("Failed to query the database's catalog", e);
+        return Optional.of("its database failed a query");
       }
       // Their requests may be among the records of this poll, and so have no offsets yet.
       one.unsettled = stale(one.probe);

@@ -58,6 +58,7 @@ class CommitsTest {
     String message =
         assertThrows(ByssusException.class, () -> includes("0/10", "0-1-2")).getMessage();
     assertTrue(message.contains("positions such as 0/10"), message);
+    assertThrows(ByssusException.class, () -> includes("binlog.000003:4", "other.000002:9"));
   }
 
   @Test

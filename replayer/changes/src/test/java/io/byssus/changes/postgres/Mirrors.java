@@ -47,7 +47,7 @@ final class Mirrors implements AutoCloseable {
   private static final AtomicInteger SOURCES = new AtomicInteger();
   private static final JsonFactory JSON = new JsonFactory();
 
-  private record Stored(int partition, long offset, String json) {}
+  record Stored(int partition, long offset, String json) {}
 
   /** A condition that throws an {@link AssertionError} until it holds. */
   interface Check {
@@ -229,7 +229,10 @@ final class Mirrors implements AutoCloseable {
 
   private void apply(Written record) {
     records.add(record);
-    Map<RowKey, Stored> rows = mirror(record.table());
+    apply(record, mirror(record.table()));
+  }
+
+  void apply(Written record, Map<RowKey, Stored> rows) {
     byte[] value = record.value() == null ? null : record.value().getBytes(UTF_8);
     TableRecord read = TableRecordReader.read(record.key().getBytes(UTF_8), value);
     if (read instanceof TableRecord.Written row) {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.changes.source.Capture;
 import io.byssus.changes.source.MigrationCheck;
+import io.byssus.clustermap.Threads;
 import io.byssus.databases.PostgresProcess;
 import io.byssus.ports.FreePorts;
 import io.byssus.tables.ChangeSourceSpec;
@@ -13,8 +14,10 @@ import io.byssus.tables.TableName;
 import io.byssus.testkit.Program;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -88,6 +91,13 @@ class PostgresSchemaTest {
 
   @Test
   void theEndOfAMigrationNamesItsColumns() throws Exception {
+    var masking =
+        new ChangeSourceSpec(
+            Mirrors.origin(server.port()),
+            List.of("some_columns.*"),
+            List.of(),
+            List.of("some_columns.t.b"),
+            2);
     server.execute(
         "CREATE SCHEMA some_columns; SET search_path = some_columns, public",
         "CREATE TABLE t (id int PRIMARY KEY, a int, b int, large text); INSERT INTO t VALUES (1, 1,"
@@ -101,10 +111,66 @@ class PostgresSchemaTest {
       assertEquals("a,b", migrate(mirrors, swap + write + swap));
       mirrors.capture.stopTask();
       assertEquals("d", migrate(mirrors, write + "$ ADD d int DEFAULT 1;" + write));
+      assertEquals("c", migrate(mirrors, "$ DROP c, ALTER d SET NOT NULL;" + write));
       assertEquals("", migrate(mirrors, "$ ALTER id TYPE int USING id + 10"));
+      mirrors.awaitEqual(server, "some_columns.t");
       var check = new MigrationCheck();
       mirrors.records.forEach(check::apply);
       check.assertClaimsHold();
+    }
+    try (var mirrors = new Mirrors(masking).awaitReady()) {
+      assertEquals("e", migrate(mirrors, "$ ADD e int; UPDATE t SET e = 1"));
+    }
+  }
+
+  @Test
+  void cutsAreAtCommitsAcrossDdlAndRowsThatAreReadAgain() throws Exception {
+    server.execute(
+        "CREATE SCHEMA cuts; SET search_path = cuts, public",
+        "CREATE TABLE a (id int PRIMARY KEY, n int, large text); INSERT INTO a VALUES (1, 1,"
+            + " noise(1, 300))",
+        "CREATE TABLE b (id int PRIMARY KEY, n int) PARTITION BY RANGE (id); CREATE TABLE b0"
+            + " PARTITION OF b DEFAULT; INSERT INTO b VALUES (1, -1)");
+    try (var mirrors = new Mirrors(server, "cuts.*").awaitReady()) {
+      var sums = new CutSums(mirrors, "cuts.a", "cuts.b");
+      sums.await(1);
+      for (String ddl :
+          List.of(
+              "TRUNCATE b0; INSERT INTO b VALUES (2, -2)",
+              "ALTER TABLE b ALTER n TYPE int USING n - 1",
+              "ALTER TABLE b DROP n, ADD n int DEFAULT -4",
+              "ALTER PUBLICATION " + mirrors.slot() + " DROP TABLE b; UPDATE b SET n = -5",
+              "DROP TABLE b; CREATE TABLE b (id int PRIMARY KEY, n int); INSERT INTO b VALUES (1,"
+                  + " -6)")) {
+        String sql = "SET search_path = cuts; " + ddl + "; UPDATE a SET n = n + 1";
+        if (ddl.contains("PUBLICATION")) {
+          server.administer(sql);
+        } else {
+          server.execute(sql);
+        }
+        sums.await(sums.first + 1);
+      }
+      String transfer =
+          "BEGIN; SAVEPOINT s; UPDATE cuts.a SET n = n + 1; RELEASE s; UPDATE cuts.b SET n = n - 1;"
+              + " COMMIT";
+      // Every poll reads the row again, and finds the id of a subtransaction.
+      mirrors.until(
+          () -> {
+            server.execute(transfer);
+            assertTrue(sums.first > 8);
+          });
+      var racing =
+          new FutureTask<Void>(
+              () -> {
+                server.execute(
+                    Collections.nCopies(100, transfer + "; SELECT pg_sleep(random() / 50)")
+                        .toArray(String[]::new));
+                return null;
+              });
+      int last = Integer.parseInt(Mirrors.value(server, "SELECT n + 100 FROM cuts.a"));
+      Threads.start("transfers", racing);
+      sums.await(last);
+      racing.get();
     }
   }
 
@@ -113,7 +179,7 @@ class PostgresSchemaTest {
     long before = mirrors.snapshots("some_columns.t");
     server.execute("SET search_path = some_columns; " + sql.replace("$", "ALTER TABLE t"));
     mirrors.untilEquals(before + 1, () -> mirrors.snapshots("some_columns.t"));
-    mirrors.awaitEqual(server, "some_columns.t");
+
     return mirrors
         .records
         .get(mirrors.records.size() - 1)

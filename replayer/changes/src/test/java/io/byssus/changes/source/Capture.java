@@ -2,6 +2,7 @@ package io.byssus.changes.source;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.util.concurrent.Futures;
 import io.byssus.changes.database.ChangeStream;
 import io.byssus.mariadb.DatabaseServer;
 import io.byssus.mariadb.EmbeddedMariaDb;
@@ -10,6 +11,7 @@ import io.byssus.runtime.config.HostPort;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.tables.ChangeSourceSpec;
 import io.byssus.tables.ChangeTopics;
+import io.byssus.tables.Cut;
 import io.byssus.tables.SnapshotRequest;
 import io.byssus.tables.TableName;
 import io.byssus.tables.mysql.DatabaseConnection;
@@ -21,11 +23,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -61,6 +66,9 @@ public final class Capture implements AutoCloseable {
   private final KafkaProducer<byte[], byte[]> producer;
   private final List<Written> written = new ArrayList<>();
   private ChangeSourceTask task;
+
+  /** Receives each cut. */
+  public Consumer<Cut> onCut = cut -> {};
 
   /** A capture of these tables from the shared server into topics of its own. */
   public static Capture of(String name, ChangeSourceSpec spec) {
@@ -199,6 +207,13 @@ public final class Capture implements AutoCloseable {
     producer.send(new ProducerRecord<>(topics.requests(), request.toJson())).get();
   }
 
+  /** Requests cuts of some tables, and returns their topics. */
+  public List<String> requestCuts(String... tables) throws Exception {
+    List<String> names = Stream.of(tables).map(TableName::parse).map(topics::topic).toList();
+    producer.send(Cut.request(topics, Set.copyOf(names))).get();
+    return names;
+  }
+
   /** The file of the binlog from which a successor would go on. */
   String file() {
     return (String) positions.get(ChangeStream.partition(config).toString()).get("file");
@@ -252,8 +267,12 @@ public final class Capture implements AutoCloseable {
     }
     List<Written> now = new ArrayList<>();
     for (int i = 0; i < sent.size(); i++) {
-      if (topics.table(records.get(i).topic()).isPresent()) {
-        now.add(written(records.get(i), sent.get(i)));
+      SourceRecord record = records.get(i);
+      if (topics.table(record.topic()).isPresent()) {
+        now.add(written(record, sent.get(i)));
+        task.commitRecord(record, Futures.getUnchecked(sent.get(i)));
+      } else if (record.topic().equals(topics.cuts())) {
+        onCut.accept(Cut.fromJson((byte[]) record.value()));
       }
     }
     for (SourceRecord record : records) {

@@ -11,6 +11,7 @@ import io.byssus.tables.TableName;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -138,6 +139,23 @@ class DueCopiesTest {
     due.done(due.start(whole));
     due.done(due.start(late));
     assertEquals(Optional.of(last), due.next());
+  }
+
+  @Test
+  void theCopyAfterAMigrationTakesTurnsAndKeepsItsCauseAcrossARestart() {
+    var added = new StaleColumns(false, Set.of("c"), Set.of());
+    due.need(A, added, false);
+    Due migration = request(A);
+    Due other = request(B);
+    restart(migration, other);
+    due.restoreStale();
+    assertEquals(List.of(added, StaleColumns.NONE), List.of(due.stale(A), due.stale(B)));
+    for (Due expected : List.of(migration, other, migration)) {
+      assertEquals(Optional.of(expected), due.next());
+      due.start(expected);
+      nanos += DueCopies.TURN.toNanos();
+      assertTrue(due.endTurn());
+    }
   }
 
   private Due cascade(TableName table, String key) {

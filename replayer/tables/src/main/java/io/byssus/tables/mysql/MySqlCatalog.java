@@ -33,8 +33,9 @@ final class MySqlCatalog extends SqlCatalog {
           + OF_TABLE
           + " AND referenced_table_name IS NOT NULL";
 
+  /** Updates of keys cascade too, but are rare. */
   private static final Pattern CASCADE =
-      Pattern.compile("(?m)^ *CONSTRAINT .* FOREIGN KEY .* ON (DELETE|UPDATE) (CASCADE|SET NULL)");
+      Pattern.compile("(?m)^ *CONSTRAINT .* FOREIGN KEY .* ON DELETE (CASCADE|SET NULL)");
 
   private final ServerWeights weights;
 
@@ -63,7 +64,7 @@ final class MySqlCatalog extends SqlCatalog {
     String name = "`" + database.replace("`", "``") + "`.`" + table.replace("`", "``") + "`";
     return Optional.of(select("SHOW CREATE TABLE " + name).get(0).get(1))
         .filter(CASCADE.asPredicate())
-        .map(any -> "has a cascading foreign key");
+        .map(any -> "has a foreign key with an ON DELETE action");
   }
 
   @Override

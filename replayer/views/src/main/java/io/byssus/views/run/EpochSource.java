@@ -88,7 +88,10 @@ final class EpochSource {
       Cut cut = Cut.fromJson(record.value());
       Predicate<String> stale = topic -> !cut.covers(topic, uses.get(topic));
       if (topics.stream().anyMatch(stale)) {
-        obstacle = "it is reading rows of " + tables(stale) + " from the database";
+        obstacle =
+            "it is reading rows of "
+                + tables(stale)
+                + " for a first load, a migration, a cascade or updates with TOASTed values";
         continue;
       }
       Map<TopicPartition, Long> ends = new HashMap<>();
@@ -161,6 +164,9 @@ final class EpochSource {
     return Optional.of(
         "waiting for %s, because %s; see 'byssus describe %1$s'"
             .formatted(
-                source.input(), obstacle.isEmpty() ? "it has not reached a commit" : obstacle));
+                source.input(),
+                obstacle.isEmpty()
+                    ? "it is down, behind, or within a large transaction"
+                    : obstacle));
   }
 }

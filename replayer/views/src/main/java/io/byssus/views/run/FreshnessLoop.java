@@ -17,8 +17,10 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import org.apache.kafka.clients.producer.Producer;
 
@@ -36,6 +38,7 @@ final class FreshnessLoop implements AutoCloseable {
 
   private final ViewInputs inputs;
   private final BooleanSupplier leads;
+  private final Supplier<Optional<String>> hold;
   private final Producer<byte[], byte[]> producer;
   private final Topics topics;
   private final ReplayerContext context;
@@ -49,12 +52,14 @@ final class FreshnessLoop implements AutoCloseable {
       ViewInputs inputs,
       List<ViewSource> sources,
       BooleanSupplier leads,
+      Supplier<Optional<String>> hold,
       Producer<byte[], byte[]> producer,
       Topics topics,
       ReplayerContext context,
       LongConsumer asOf) {
     this.inputs = inputs;
     this.leads = leads;
+    this.hold = hold;
     this.producer = producer;
     this.topics = topics;
     this.context = context;
@@ -161,7 +166,7 @@ final class FreshnessLoop implements AutoCloseable {
         store("");
       } else if (waiting && clock.millis() - storedMs >= INTERVAL.toMillis()) {
         var view = new DefinitionName(ViewSpec.NAME, source.view().view());
-        store(probes.heldBy(source.topics()).orElseGet(() -> stages.obstacle(view)));
+        store(probes.heldBy(source.topics()).or(hold).orElseGet(() -> stages.obstacle(view)));
       }
     }
 

@@ -71,6 +71,7 @@ final class ViewTasks implements AutoCloseable {
   private final Namespace rows;
   private final OffsetBackup backup;
   private final ViewPlan plan;
+  private final BooleanSupplier building;
   private final List<ViewSource> withCommits;
   private final NotificationSender sender;
 
@@ -108,6 +109,7 @@ final class ViewTasks implements AutoCloseable {
     sender = closing(new NotificationSender(context.kafka(), names, inputs.partitions()));
 
     this.plan = inputs.plan();
+    this.building = building;
     backup = new OffsetBackup(context.kafka(), context.clusterName(), names.application());
 
     PageFollower follower = new PageFollower(inputs.plan(), stored, sender, PAGE_SIZE);
@@ -218,7 +220,14 @@ final class ViewTasks implements AutoCloseable {
   void measure(ViewInputs inputs, Topics topics, ReplayerContext context, LongConsumer asOf) {
     closing(
             new FreshnessLoop(
-                inputs, withCommits, this::leads, sender.producer(), topics, context, asOf))
+                inputs,
+                withCommits,
+                this::leads,
+                () -> workers.stream().flatMap(worker -> worker.heldBy().stream()).findFirst(),
+                sender.producer(),
+                topics,
+                context,
+                asOf))
         .start();
   }
 
@@ -268,10 +277,24 @@ final class ViewTasks implements AutoCloseable {
   /** Adds how the computation of documents goes. */
   void report(PartStatus.Builder documents) {
     documents.setRecords(documents()).addAllWarnings(backup.warnings());
-    if (documents.getProgress().isEmpty() && !plan.layout().rowReason().isEmpty()) {
-      documents.setProgress("atomicity: row, because " + plan.layout().rowReason());
+    if (!plan.layout().rowReason().isEmpty()) {
+      String notice = "atomicity: row, because " + plan.layout().rowReason();
+      if (building.getAsBoolean()) {
+        documents.addWarnings(
+            "the view gets "
+                + notice
+                + ", so documents can show part of a transaction; set 'atomicity: transaction' if"
+                + " it may pause while capture reads rows again");
+      } else {
+        documents.setProgress(notice);
+      }
     }
-    workers.forEach(worker -> documents.addAllWarnings(worker.heldBy()));
+    List<String> holds = workers.stream().flatMap(worker -> worker.heldBy().stream()).toList();
+    if (!building.getAsBoolean()) {
+      documents.addAllWarnings(holds);
+    } else if (documents.getProgress().isEmpty()) {
+      documents.setProgress(String.join("; ", holds));
+    }
     String problems =
         Stream.concat(workers.stream().map(ViewWorker::problem), Stream.of(pages.problem()))
             .filter(problem -> !problem.isEmpty())

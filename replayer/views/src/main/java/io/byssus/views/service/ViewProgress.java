@@ -46,6 +46,7 @@ import org.apache.kafka.common.TopicPartition;
 /** How far a view is with what its sources have captured, by the offsets that its tasks commit. */
 public final class ViewProgress {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
+  private static final long STALE_MILLIS = 6_000;
 
   private final Topics topics;
   private final KafkaClients kafka;
@@ -62,19 +63,22 @@ public final class ViewProgress {
     this.controlPlane = context.controlPlane();
     var defined = (ViewSpec) view.spec();
     var names = new ViewNames(context.clusterName(), view.definition().name(), view.number());
-    this.layout = layout(names, context.reads()).orElse(ViewLayout.plain(defined));
+    this.layout =
+        layout(names, context.reads(), Consistency.EVENTUAL)
+            .or(() -> layout(names, context.reads(), Consistency.LINEARIZABLE))
+            .orElse(ViewLayout.plain(defined));
     this.spec = defined.withDefault(layout.atomicity());
     this.sources = ViewSource.of(names, spec, view.inputs(), expiring::expires);
   }
 
   /** Empty if the generation has not begun, or was begun under format 2. */
-  private static Optional<ViewLayout> layout(ViewNames names, StoreReads reads) {
+  private static Optional<ViewLayout> layout(ViewNames names, StoreReads reads, Consistency level) {
     var request = GetRequest.newBuilder().setNamespace(names.rowNamespace());
     request
         .getKeyBuilder()
         .setPartitionKey(ByteString.copyFrom(ViewLayout.KEY.partitionKey()))
         .setSortKey(ByteString.copyFrom(ViewLayout.KEY.sortKey()));
-    request.getOptionsBuilder().setConsistency(Consistency.LINEARIZABLE);
+    request.getOptionsBuilder().setConsistency(level);
     try {
       return Optional.of(reads.get(request.build()).join())
           .filter(GetResponse::hasRecord)
@@ -176,7 +180,11 @@ public final class ViewProgress {
     List<Stage> stages = ViewStages.singlePass(spec, source, this::partitions);
     var time = new TopicClock(topics, kafka, Clock.systemUTC(), stages);
     SourceFreshness.Builder freshness = SourceFreshness.newBuilder().setSource(source.name());
-    if (await(time, waits)) {
+    // A stale view is unlikely to catch up, and would use the caller's whole deadline.
+    Freshness before = Freshness.read(topics, List.of(source)).get(source);
+    boolean stale =
+        !before.heldBy().isEmpty() && Clock.systemUTC().millis() - before.asOfMs() > STALE_MILLIS;
+    if (await(time, () -> !stale && waits.getAsBoolean())) {
       freshness.setAsOfMs(time.earliest());
     }
     Freshness commits = Freshness.read(topics, List.of(source)).get(source);

@@ -183,7 +183,12 @@ public final class ViewService implements BindableService, AutoCloseable {
     Deadline given = Context.current().getDeadline();
     Deadline limit = Deadline.after(seconds, TimeUnit.SECONDS);
     // Some time is left for the answer.
-    Deadline until = given == null ? limit : given.offset(-200, TimeUnit.MILLISECONDS);
+    Deadline until =
+        given == null
+            ? limit
+            : given.offset(
+                -Math.max(200, Math.min(1_000, given.timeRemaining(TimeUnit.MILLISECONDS) / 10)),
+                TimeUnit.MILLISECONDS);
     Context context = Context.current();
     BooleanSupplier waits = () -> !closed && !context.isCancelled() && !until.isExpired();
     try {

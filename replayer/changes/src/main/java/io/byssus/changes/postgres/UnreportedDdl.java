@@ -1,0 +1,61 @@
+package io.byssus.changes.postgres;
+
+import com.google.common.collect.ImmutableMap;
+import io.byssus.tables.TableName;
+import java.sql.SQLException;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Finds DDL that the stream has not reported yet. It has no event, so the changes that follow it in
+ * other tables would otherwise pass for a whole commit. A definition is read only if a cheap query
+ * shows new catalog rows. Not thread-safe.
+ */
+final class UnreportedDdl {
+  private static final String STAMPS =
+      """
+      SELECT c.oid, concat_ws(' ', c.xmin, c.relfilenode, c.relnamespace::regnamespace,
+        (SELECT sum(xmin::text::bigint) FROM pg_attribute WHERE attrelid = c.oid AND attnum > 0),
+        (SELECT sum(indexrelid::bigint) FROM pg_index WHERE indrelid = c.oid),
+        (SELECT sum(oid::bigint) FROM pg_publication_rel WHERE prrelid = c.oid),
+        (SELECT sum(oid::bigint) FROM pg_publication_namespace),
+        (SELECT sum(xmin::text::bigint) FROM pg_enum),
+        (WITH RECURSIVE tree (oid) AS (SELECT c.oid WHERE c.relkind = 'p'
+           UNION ALL SELECT inhrelid FROM tree, pg_inherits WHERE inhparent = tree.oid)
+         SELECT sum((SELECT xmin::text::bigint FROM pg_class p WHERE p.oid = tree.oid)) FROM tree))
+      FROM pg_class c WHERE c.oid = ANY (?::oid[])
+      """;
+
+  /** A definition that was current while its table had a stamp. */
+  private record Current(TableDefinition table, String stamp) {}
+
+  private final Catalog catalog;
+  private final Map<TableName, Current> verified = new HashMap<>();
+
+  UnreportedDdl(Catalog catalog) {
+    this.catalog = catalog;
+  }
+
+  /** Returns the tables whose captured values may differ from those under the given definitions. */
+  Set<TableName> find(Session session, List<TableDefinition> tables) throws SQLException {
+    long[] oids = tables.stream().mapToLong(TableDefinition::oid).distinct().toArray();
+    Map<Long, String> stamps =
+        ImmutableMap.copyOf(
+            session.query(
+                STAMPS, row -> Map.entry(row.getLong(1), row.getString(2)), (Object) oids));
+    Set<TableName> found = new HashSet<>();
+    for (TableDefinition table : tables) {
+      var current = new Current(table, stamps.getOrDefault(table.oid(), ""));
+      if (current.equals(verified.get(table.name()))
+          || catalog.isNow(session, table, table::hasVersionOf)) {
+        verified.put(table.name(), current);
+      } else {
+        found.add(table.name());
+      }
+    }
+    return found;
+  }
+}

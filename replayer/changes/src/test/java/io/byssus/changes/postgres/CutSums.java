@@ -1,0 +1,59 @@
+package io.byssus.changes.postgres;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.byssus.tables.ColumnUse;
+import io.byssus.tables.Cut;
+import io.byssus.tables.RowKey;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** Checks that the column n of two tables has the sum 0 at every cut that covers it. */
+final class CutSums {
+  private static final ColumnUse USE = new ColumnUse(Set.of("n"), false);
+
+  private final Mirrors mirrors;
+  private final String[] tables;
+  private final List<String> topics;
+
+  /** The sum of the first table at the last such cut; negative before the first. */
+  int first = -1;
+
+  CutSums(Mirrors mirrors, String... tables) throws Exception {
+    this.mirrors = mirrors;
+    this.tables = tables;
+    topics = mirrors.capture.requestCuts(tables);
+    mirrors.capture.onCut = this::check;
+  }
+
+  /** Polls until a cut has this sum in the first table. */
+  void await(int sum) throws Exception {
+    mirrors.untilEquals(
+        sum,
+        () -> {
+          mirrors.capture.requestCuts(tables);
+          return first;
+        });
+  }
+
+  private void check(Cut cut) {
+    if (topics.stream().allMatch(topic -> cut.covers(topic, USE))) {
+      first = sum(0, cut);
+      assertEquals(-first, sum(1, cut), "the cut is at no commit");
+    }
+  }
+
+  private int sum(int table, Cut cut) {
+    List<Long> ends = cut.offsets().get(topics.get(table));
+    Map<RowKey, Mirrors.Stored> rows = new HashMap<>();
+    mirrors.records.stream()
+        .filter(
+            r -> r.table().toString().equals(tables[table]) && r.offset() < ends.get(r.partition()))
+        .forEach(r -> mirrors.apply(r, rows));
+    return rows.values().stream()
+        .mapToInt(row -> Integer.parseInt(Mirrors.texts(row.json()).get("n")))
+        .sum();
+  }
+}
