@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
+import org.HdrHistogram.Histogram;
 
 /** Materialised views: from changed rows until their documents can be read. */
 final class Views {
@@ -27,6 +28,7 @@ final class Views {
   private static final Tables SMALL = new Tables("small", new Shape(CHANGES, 1, false));
   private static final Tables LARGE = new Tables("large", new Shape(500_000, 1, false));
   private static final Duration PROBE_INTERVAL = Duration.ofMillis(10);
+  private static final Duration IDLE_INTERVAL = Duration.ofMillis(250);
 
   /** Rounds of changes before the engine's own warm-up, which ends too soon for five JVMs. */
   private static final int WARM_UPS = 6;
@@ -95,6 +97,14 @@ final class Views {
             List.of(
                 new Ceiling(new Contender("half a second", () -> length -> 500), Target.atMost(1))),
             CONDUCT),
+        new BenchCase(
+            "after-now",
+            "median time from a commit until a read with --after now has returned its document, on"
+                + " an idle cluster",
+            "ms",
+            new Contender("a view with one joined row", views::afterNow),
+            List.of(new Ceiling(new Contender("150 ms", () -> length -> 150), Target.atMost(1))),
+            new Conduct(4, 1, 2, true)),
         new BenchCase(
             "views-find",
             "pages of 20 documents from an index of a view, through the dispatcher, "
@@ -183,6 +193,19 @@ final class Views {
     stage.report("measuring latency at " + Math.round(half) + " row changes per second");
     return length ->
         probed(tables, CaptureProbes.P99, CaptureProbes.steady(orders::change, half, length));
+  }
+
+  private Running afterNow() throws Exception {
+    Tables tables = TO_ONE.transactional();
+    view(tables);
+    return length -> {
+      var nanos = new Histogram(2);
+      for (long end = System.nanoTime() + length.toNanos(); System.nanoTime() - end < 0; ) {
+        Await.pause(IDLE_INTERVAL);
+        nanos.recordValue(stage.views().readOwnCommit(tables.name).toNanos());
+      }
+      return nanos.getValueAtPercentile(50) / 1e6;
+    };
   }
 
   private Running besideFanOut() throws Exception {

@@ -2,6 +2,7 @@ package io.byssus.bench.stage;
 
 import io.byssus.bench.ceilings.BareJoin;
 import io.byssus.bench.ceilings.BareReader;
+import io.byssus.client.After;
 import io.byssus.client.Key;
 import io.byssus.client.OperationOptions;
 import io.byssus.client.admin.ConflictRule;
@@ -11,10 +12,12 @@ import io.byssus.clustermap.Threads;
 import io.byssus.tables.ChangeTopics;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
+import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -115,6 +118,29 @@ public final class ViewCluster implements AutoCloseable {
     int source =
         cluster.client().definitions().get("ChangeSource", "bench").generations().get(0).number();
     return loaded(name, "bench.changes.bench." + source + ".bench." + name + "_", true, shape);
+  }
+
+  /** Updates an order of a view, and returns how long it then takes to read that commit. */
+  public Duration readOwnCommit(String name) throws SQLException {
+    String note = UUID.randomUUID().toString();
+    try (Connection connection = database.connect();
+        Statement statement = connection.createStatement()) {
+      statement.executeUpdate(
+          "UPDATE bench.%s_orders SET note = '%s' WHERE id = 100000000".formatted(name, note));
+      long start = System.nanoTime();
+      String document =
+          cluster
+              .client()
+              .views()
+              .get(name, Key.of("100000000"), After.now())
+              .orElseThrow()
+              .valueUtf8();
+      if (!document.contains(note)) {
+        throw new IllegalStateException(
+            "a read after a commit returned a stale document: " + document);
+      }
+      return Duration.ofNanos(System.nanoTime() - start);
+    }
   }
 
   /** A view with an index, which the first call creates. */

@@ -17,7 +17,6 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.Statement;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.TreeMap;
@@ -154,16 +153,7 @@ final class JoinKeysTest {
           "ALTER TABLE shop.item MODIFY n BIGINT",
           "INSERT INTO shop.item VALUES (X'01', 9007199254740993)");
       awaitEqual(client, database);
-      // A slow snapshot causes a warning, which the next report removes.
-      Awaitility.await()
-          .atMost(Duration.ofMinutes(1))
-          .untilAsserted(
-              () ->
-                  assertEquals(
-                      List.of(),
-                      ViewsRun.serving(client, "invoices").parts().stream()
-                          .flatMap(part -> part.warnings().stream())
-                          .toList()));
+      ViewsRun.awaitNoWarnings(client, "invoices");
 
       BookedTrips.run(client, database);
       LiveAggregates.run(client, database);

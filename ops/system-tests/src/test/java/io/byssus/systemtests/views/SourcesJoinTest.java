@@ -162,11 +162,7 @@ final class SourcesJoinTest {
             .ignoreExceptions()
             .untilAsserted(() -> assertEquals(expected, ViewsRun.documents(client, "orders")));
       }
-      assertEquals(
-          List.of(),
-          ViewsRun.serving(client, "orders").parts().stream()
-              .flatMap(part -> part.warnings().stream())
-              .toList());
+      ViewsRun.awaitNoWarnings(client, "orders");
 
       var all = After.now().withTimeout(Duration.ofMinutes(1));
       String refusal =

@@ -331,4 +331,17 @@ final class ViewsRun {
         .ignoreExceptions()
         .until(condition);
   }
+
+  /** On a busy machine, a slow epoch causes a warning that a later report removes. */
+  static void awaitNoWarnings(ByssusClient client, String view) {
+    Awaitility.await()
+        .atMost(Duration.ofMinutes(1))
+        .untilAsserted(
+            () ->
+                assertEquals(
+                    List.of(),
+                    serving(client, view).parts().stream()
+                        .flatMap(part -> part.warnings().stream())
+                        .toList()));
+  }
 }
