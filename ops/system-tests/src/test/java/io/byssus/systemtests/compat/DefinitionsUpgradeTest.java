@@ -29,6 +29,7 @@ import java.util.stream.Collectors;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -37,6 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * directories and the same Kafka, without rebuilding anything.
  */
 @Tag("slow")
+@ResourceLock("change source test.shop")
 final class DefinitionsUpgradeTest {
   private static final String CURRENT = TestJvm.classPath();
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
