@@ -33,6 +33,9 @@ final class Views {
   /** Rounds of changes before the engine's own warm-up, which ends too soon for five JVMs. */
   private static final int WARM_UPS = 6;
 
+  /** Bursts of changes do not warm up capture, or the code that handles small batches. */
+  private static final Duration LATENCY_WARM_UP = Duration.ofMinutes(2);
+
   private static final Conduct CONDUCT = new Conduct(4, 1, 5, true);
 
   private final Stage stage;
@@ -191,8 +194,11 @@ final class Views {
     OrderChanges orders = view(tables);
     double half = rate(orders).measure(Duration.ZERO) / 2;
     stage.report("measuring latency at " + Math.round(half) + " row changes per second");
-    return length ->
-        probed(tables, CaptureProbes.P99, CaptureProbes.steady(orders::change, half, length));
+    Running latency =
+        length ->
+            probed(tables, CaptureProbes.P99, CaptureProbes.steady(orders::change, half, length));
+    latency.measure(LATENCY_WARM_UP);
+    return latency;
   }
 
   private Running afterNow() throws Exception {
