@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
  * has committed so far. Its sender repeats it until it is complete.
  *
  * @param id random, and equal in all repetitions
- * @param passive whether capture must not write to the database, and so may miss commits that are
+ * @param passive whether capture must leave an idle database idle, and so may miss commits that are
  *     not yet durable
  */
 public record Probe(String id, List<Table> tables, boolean passive) {

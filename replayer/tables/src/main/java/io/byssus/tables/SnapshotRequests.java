@@ -72,11 +72,16 @@ public final class SnapshotRequests {
     }
   }
 
+  /** The record of a request, for a caller that has a producer and reads the source. */
+  public static ProducerRecord<byte[], byte[]> record(String topic, SnapshotRequest request) {
+    return new ProducerRecord<>(topic, 0, null, request.toJson());
+  }
+
   private long write(String topic, List<SnapshotRequest> added) {
     try (var producer = kafka.producer("byssus-snapshots", TIMEOUT, Map.of())) {
       long offset = -1;
       for (SnapshotRequest request : added) {
-        var sent = producer.send(new ProducerRecord<>(topic, 0, null, request.toJson()));
+        var sent = producer.send(record(topic, request));
         offset = Topics.get(sent, "write to topic " + topic).offset();
       }
       return offset;

@@ -91,7 +91,10 @@ public interface ChangeStream {
     return Optional.empty();
   }
 
-  /** As {@link #end}, without a write to the database. It may precede asynchronous commits. */
+  /**
+   * As {@link #end}, but repeated calls leave an idle database idle. It may precede asynchronous
+   * commits.
+   */
   default Optional<LogEnd> passiveEnd() throws DatabaseException {
     return end();
   }

@@ -10,13 +10,13 @@ import io.byssus.sinks.TablePartition;
 import io.byssus.tables.ChangeTopics;
 import io.byssus.tables.RowKey;
 import io.byssus.tables.SnapshotRequest;
+import io.byssus.tables.SnapshotRequests;
 import io.byssus.tables.TableName;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.apache.kafka.clients.producer.Producer;
-import org.apache.kafka.clients.producer.ProducerRecord;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -62,9 +62,9 @@ record MigrationSweeps(
         Lists.partition(
             rows.stream().map(RowKey::partitionKey).distinct().toList(),
             SnapshotRequest.MAX_KEYS)) {
-      byte[] request = new SnapshotRequest(Optional.of(table), keys).toJson();
+      var request = new SnapshotRequest(Optional.of(table), keys);
       Topics.get(
-          producer.send(new ProducerRecord<>(source.requests(), request)), "request a snapshot");
+          producer.send(SnapshotRequests.record(source.requests(), request)), "request a snapshot");
     }
   }
 
