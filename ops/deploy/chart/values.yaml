@@ -42,10 +42,13 @@ init:
   enabled: true
   # The prefix of the cluster's Kafka topics. Default: the release's name
   name: ""
-  shards: 1024
+  # 0: chosen from server.replicas, with room to grow eightfold. The Job's log shows the number.
+  shards: 0
   replicationFactor: 3
-  # The URL of a backup to restore. The cluster then has the backup's number of shards.
+  # The URL of a backup to restore.
   fromBackup: ""
+  # The shards of the restored cluster: a multiple of the backup's. 0: as in the backup
+  restoreShards: 0
 
 # How strictly the pods of each workload are spread: ScheduleAnyway or DoNotSchedule.
 spread:

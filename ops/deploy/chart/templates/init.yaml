@@ -28,7 +28,10 @@ spec:
         - --name={{ $init.name | default .root.Release.Name }}
         {{- if $init.fromBackup }}
         - {{ printf "--from-backup=%s" $init.fromBackup | quote }}
-        {{- else }}
+        {{- with $init.restoreShards }}
+        - --shards={{ int . }}
+        {{- end }}
+        {{- else if $init.shards }}
         - --shards={{ int $init.shards }}
         {{- end }}
         - --replication-factor={{ int $init.replicationFactor }}

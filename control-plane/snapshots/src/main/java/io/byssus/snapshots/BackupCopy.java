@@ -38,7 +38,7 @@ public final class BackupCopy {
    */
   public static void run(
       BackupStore source,
-      BackupStore target,
+      BackupSplit target,
       List<ShardSnapshot> snapshots,
       Path buffers,
       Progress progress)
@@ -48,7 +48,7 @@ public final class BackupCopy {
         buffers,
         (snapshot, buffer) -> {
           int shard = snapshot.getShard();
-          source.shard(shard).copyTo(target.shard(shard), snapshot, buffer, progress);
+          source.shard(shard).copyTo(target.first(shard), snapshot, buffer, progress);
         });
   }
 

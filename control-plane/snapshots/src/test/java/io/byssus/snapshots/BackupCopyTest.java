@@ -88,7 +88,12 @@ final class BackupCopyTest {
         });
     var copied = new AtomicLong();
 
-    BackupCopy.run(source, target, snapshots, scratch.resolve("buffers"), copied::addAndGet);
+    BackupCopy.run(
+        source,
+        new BackupSplit(target, 1),
+        snapshots,
+        scratch.resolve("buffers"),
+        copied::addAndGet);
 
     assertEquals(snapshots.size(), downloads.get());
     assertEquals(snapshots.stream().mapToLong(ShardSnapshot::getBytes).sum(), copied.get());

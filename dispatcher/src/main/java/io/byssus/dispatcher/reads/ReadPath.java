@@ -135,6 +135,7 @@ public final class ReadPath {
                 ResolveResponse.newBuilder()
                     .setNamespaceId(namespace.getRules().getNamespaceId())
                     .setShardCount(reader.shards().count())
+                    .setSplitIncarnation(reader.shards().splitIncarnation())
                     .setDispatcherTimeMs(clock.millis())
                     .build());
   }

@@ -33,10 +33,28 @@ class AdminInitCommandTest {
 
   @Test
   void withoutAnOptionTheLogHasThreeCopiesWhereThereAreThreeBrokers() {
-    run("--name shop");
+    run("--name shop --shards 8");
     assertEquals(3, dispatcher.namespaces.cluster.getLogReplicationFactor());
     assertTrue(dispatcher.namespaces.cluster.getLimitLogReplicasToBrokers());
     assertEquals("", command.errors());
+  }
+
+  @Test
+  void theShardsFitTheServersAndARepeatedCommandKeepsThem() {
+    run("--name shop");
+    assertTrue(
+        command.errors().contains("32 shards, which suits 3 to 32 servers"), command.errors());
+    assertShards(16, "--replace --replication-factor 1");
+    assertShards(64, "--replace --expected-servers 8");
+    assertShards(128, "--replace --expected-servers 9");
+    assertShards(1024, "--replace --expected-servers 6 --shards 1024");
+    assertShards(1024, "--expected-servers 6");
+    assertShards(1024, "--replace --expected-servers 6");
+  }
+
+  private void assertShards(int expected, String options) {
+    run("--name shop " + options);
+    assertEquals(expected, dispatcher.namespaces.cluster.getShardCount(), options);
   }
 
   @Test

@@ -109,7 +109,7 @@ class BackupStoreCommandTest {
         "backup verify --store x --no-wait | --no-wait cannot be combined",
         "admin recover-log --prefer both | expected replica or log",
         "admin init | missing required option: '--name=NAME'",
-        "admin init --from-backup x --shards 1024 | --shards cannot be combined",
+        "admin init --from-backup x --shards 0 | --shards must be at least 1",
         "admin init --from-backup x --replace | --replace cannot be combined",
         "local --no-store --store x | --no-store cannot be combined",
         "local --log-history 0s | --log-history must be 1s to"

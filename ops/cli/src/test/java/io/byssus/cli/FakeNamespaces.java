@@ -81,10 +81,17 @@ final class FakeNamespaces extends AdminServiceImplBase {
   @Override
   public void describeCluster(
       DescribeClusterRequest request, StreamObserver<DescribeClusterResponse> observer) {
+    if (cluster == null) {
+      observer.onError(
+          GrpcErrors.toGrpc(new ByssusException(ErrorCode.CLUSTER_NOT_READY, "not initialised")));
+      return;
+    }
     answer(
         observer,
         DescribeClusterResponse.newBuilder()
             .setClusterName(cluster.getClusterName())
+            .setShardCount(cluster.getShardCount())
+            .setExpectedServers(cluster.getExpectedServers())
             .setLogReplicationFactor(Math.min(brokers, cluster.getLogReplicationFactor()))
             .build());
   }

@@ -27,7 +27,7 @@ import java.util.function.Consumer;
  *
  * @param requestId identifies the restore to the control plane
  * @param url the URL of exactly one backup
- * @param shards the backup's number of shards
+ * @param shards the new cluster's number of shards
  */
 record LocalRestore(String requestId, String url, int shards) {
   private static final String FILE = "local-restore.properties";
@@ -62,12 +62,7 @@ record LocalRestore(String requestId, String url, int shards) {
                   + " start that cluster, or choose another directory with --data")
               .formatted(asked.data()));
     }
-    LocalRestore restore = find(BackupUrl.parse(wanted.get()), asked.backups().store());
-    if (asked.shards().orElse(restore.shards) != restore.shards) {
-      throw new ClusterFailure(
-          "the backup has %d shards, which cannot be changed; omit --shards"
-              .formatted(restore.shards));
-    }
+    LocalRestore restore = find(BackupUrl.parse(wanted.get()), asked);
     Properties saved = new Properties();
     saved.setProperty("request-id", restore.requestId);
     saved.setProperty("url", restore.url);
@@ -90,16 +85,24 @@ record LocalRestore(String requestId, String url, int shards) {
         Integer.parseInt(saved.getProperty("shards")));
   }
 
-  private static LocalRestore find(BackupUrl url, Optional<StoreConfig> own) throws IOException {
+  private static LocalRestore find(BackupUrl url, LocalClusterConfig asked) throws IOException {
     StoreConfig source =
-        own.map(store -> store.withUrl(url.store())).orElseGet(() -> StoreConfig.of(url.store()));
+        asked
+            .backups()
+            .store()
+            .map(store -> store.withUrl(url.store()))
+            .orElseGet(() -> StoreConfig.of(url.store()));
     try (ObjectStore store = source.open()) {
       BackupStore backups = url.backupsIn(store, "--from-backup");
       long number = url.number().orElse(backups.numbers().last());
-      return new LocalRestore(
-          UUID.randomUUID().toString(),
-          backups.url(number),
-          backups.read(number).getBackup().getSnapshotsCount());
+      int inBackup = backups.read(number).getBackup().getSnapshotsCount();
+      int shards = asked.shards().orElse(inBackup);
+      if (shards % inBackup != 0) {
+        throw new ClusterFailure(
+            "the backup has %d shards; omit --shards, or give a multiple of that"
+                .formatted(inBackup));
+      }
+      return new LocalRestore(UUID.randomUUID().toString(), backups.url(number), shards);
     } catch (DamagedObjectException e) {
       throw new ClusterFailure(
           "%s; restore another backup, which 'byssus backup list --store %s' shows"
@@ -118,6 +121,7 @@ record LocalRestore(String requestId, String url, int shards) {
         RestoreClusterRequest.newBuilder()
             .setRequestId(requestId)
             .setBackupUrl(url)
+            .setShardCount(shards)
             .setClusterName(settings.getClusterName())
             .setReplicationFactor(settings.getReplicationFactor())
             .setExpectedServers(settings.getExpectedServers())

@@ -67,7 +67,7 @@ class LocalRestoreTest {
   @Test
   @Tag("integration")
   void aRefusedRestoreLeavesNothingToContinue() throws IOException {
-    assertRefused(from(store.url()).withShards(4), "omit --shards");
+    assertRefused(from(store.url()).withShards(7), "omit --shards");
     try (FreePorts ports = new FreePorts()) {
       LocalShape.settle(
           directory,

@@ -10,9 +10,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /** A server under a shell that stops it if this JVM exits, even by SIGKILL. */
-final class GuardedProcess implements AutoCloseable {
+public final class GuardedProcess implements AutoCloseable {
   private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
   private static final long POLL_MILLIS = 20;
 
@@ -27,7 +28,8 @@ final class GuardedProcess implements AutoCloseable {
       """;
 
   /** Checks whether a starting server accepts connections. */
-  interface Probe {
+  public interface Probe {
+    /** Must not block for long. */
     boolean isReady() throws IOException;
   }
 
@@ -44,7 +46,7 @@ final class GuardedProcess implements AutoCloseable {
    * @param log the file to which the server's output is appended
    * @throws IOException with the server's log, if the server exits or is not ready in time
    */
-  static GuardedProcess start(List<String> server, String stopSignal, Path log, Probe probe)
+  public static GuardedProcess start(List<String> server, String stopSignal, Path log, Probe probe)
       throws IOException {
     List<String> command = new ArrayList<>(List.of("sh", "-c", GUARD, "sh", stopSignal));
     command.addAll(server);
@@ -66,7 +68,7 @@ final class GuardedProcess implements AutoCloseable {
   }
 
   /** Reads a log, whose last character may be incomplete. */
-  static String read(Path log) throws IOException {
+  public static String read(Path log) throws IOException {
     return new String(Files.readAllBytes(log), StandardCharsets.UTF_8);
   }
 
@@ -83,6 +85,11 @@ final class GuardedProcess implements AutoCloseable {
       Thread.currentThread().interrupt();
       throw new InterruptedIOException("interrupted while a server was starting");
     }
+  }
+
+  /** The server and its subprocesses. */
+  public Stream<ProcessHandle> processes() {
+    return guard.descendants();
   }
 
   /** Stops the server and waits until it has exited. */

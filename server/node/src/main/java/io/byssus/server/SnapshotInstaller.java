@@ -15,7 +15,7 @@ import io.byssus.proto.internal.v1.ShardSnapshot;
 import io.byssus.runtime.Await;
 import io.byssus.runtime.DataDirectory;
 import io.byssus.runtime.ServiceLoop;
-import io.byssus.server.restore.TailApplier;
+import io.byssus.server.restore.DownloadedSnapshot;
 import io.byssus.snapshots.DamagedObjectException;
 import io.byssus.snapshots.ObjectStore;
 import io.byssus.snapshots.Progress;
@@ -335,7 +335,7 @@ final class SnapshotInstaller implements AutoCloseable {
     bytesLeft = snapshot.getBytes();
     Progress progress =
         bytes -> {
-          bytesLeft -= bytes;
+          bytesLeft = Math.max(0, bytesLeft - bytes);
           if (job.cancelled || !loop.isOpen()) {
             throw new InterruptedIOException("the download was abandoned");
           }
@@ -343,8 +343,9 @@ final class SnapshotInstaller implements AutoCloseable {
     try {
       objects.download(snapshot, directory, progress);
       // A build that reports no progress is given up.
-      bytesLeft = TailApplier.bytes(directory);
-      TailApplier.apply(directory, storage, progress);
+      var downloaded = new DownloadedSnapshot(snapshot, directory);
+      bytesLeft = downloaded.bytesLeft();
+      downloaded.complete(storage, progress);
       bytesLeft = 0;
       ShardCopy.prepare(directory, job.identity, job.incarnation, storage);
     } catch (IOException | RuntimeException e) {

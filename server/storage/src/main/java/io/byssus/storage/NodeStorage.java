@@ -198,7 +198,7 @@ public final class NodeStorage implements AutoCloseable {
 
   private long memtableBytes(ShardStore store) {
     synchronized (store) {
-      return stores.contains(store) ? store.memtableBytes() : 0;
+      return stores.contains(store) ? store.sizes().memtableBytes.get() : 0;
     }
   }
 

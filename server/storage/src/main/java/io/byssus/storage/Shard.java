@@ -329,12 +329,12 @@ public final class Shard implements AutoCloseable {
 
   /** About how many records the shard holds. */
   public long recordsEstimate() {
-    return uses.during(store::keysEstimate);
+    return uses.during(store.sizes().keys::get);
   }
 
   /** The bytes of the shard's files. */
   public long diskBytes() {
-    return uses.during(store::diskBytes);
+    return uses.during(store.sizes().diskBytes::get);
   }
 
   /** Makes everything applied so far durable. */

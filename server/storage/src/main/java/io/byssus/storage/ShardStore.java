@@ -6,7 +6,6 @@ import io.byssus.wal.ReplayHaltedException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
@@ -15,12 +14,10 @@ import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.Holder;
 import org.rocksdb.Options;
-import org.rocksdb.Range;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
-import org.rocksdb.SizeApproximationFlag;
 import org.rocksdb.Slice;
 import org.rocksdb.Snapshot;
 import org.rocksdb.WriteBatch;
@@ -36,6 +33,7 @@ final class ShardStore implements RecordRows.Rows, AutoCloseable {
   private final ReadOptions readOptions = new ReadOptions();
   private final FlushOptions flushOptions = new FlushOptions().setWaitForFlush(true);
   private final CachedRows cached;
+  private final StoreSizes sizes;
   private final AtomicLong removedSinceFlush = new AtomicLong();
   private final AtEndMoment atEnd = new AtEndMoment();
   private volatile RocksDBException flushFailure;
@@ -47,6 +45,7 @@ final class ShardStore implements RecordRows.Rows, AutoCloseable {
     this.cached = node.rowCache().newRows();
     try {
       this.db = RocksDB.open(node.options(), directory.toString());
+      this.sizes = new StoreSizes(db);
     } catch (RocksDBException e) {
       throw new ReplayHaltedException(
           HaltReason.STORAGE_FAILED,
@@ -150,6 +149,7 @@ final class ShardStore implements RecordRows.Rows, AutoCloseable {
     try {
       db.write(writeOptions, batch);
       cached.endChange();
+      sizes.changed();
       unflushed = true;
       lastWriteNanos = System.nanoTime();
     } catch (RocksDBException e) {
@@ -168,6 +168,7 @@ final class ShardStore implements RecordRows.Rows, AutoCloseable {
         db.put(writeOptions, ShardKeys.AT_END, moment.get());
       }
       db.flush(flushOptions);
+      sizes.changed();
       lastFlushNanos = System.nanoTime();
     } catch (RocksDBException e) {
       flushFailure = e;
@@ -193,6 +194,7 @@ final class ShardStore implements RecordRows.Rows, AutoCloseable {
   void compact(byte[] from, byte[] to, CompactRangeOptions options) {
     try {
       db.compactRange(db.getDefaultColumnFamily(), from, to, options);
+      sizes.changed();
     } catch (RocksDBException e) {
       if (!options.canceled()) {
         throw failed("compact", e);
@@ -245,41 +247,8 @@ final class ShardStore implements RecordRows.Rows, AutoCloseable {
     return removedSinceFlush.get();
   }
 
-  /**
-   * How much there is from one key to another, from the files' indexes alone: the rows of files are
-   * taken to be of one size.
-   */
-  SizeEstimate size(byte[] from, byte[] to) {
-    try (Slice start = new Slice(from);
-        Slice end = new Slice(to)) {
-      Range range = new Range(start, end);
-      RocksDB.CountAndSize memory = db.getApproximateMemTableStats(range);
-      long bytes = db.getApproximateSizes(List.of(range), SizeApproximationFlag.INCLUDE_FILES)[0];
-      long rows = keysEstimate() - property("rocksdb.num-entries-active-mem-table");
-      double share = Math.min(1, (double) bytes / Math.max(1, diskBytes()));
-      return new SizeEstimate(
-          memory.count + Math.max(0, Math.round(rows * share)), memory.size + bytes);
-    }
-  }
-
-  long memtableBytes() {
-    return property("rocksdb.cur-size-active-mem-table");
-  }
-
-  long keysEstimate() {
-    return property("rocksdb.estimate-num-keys");
-  }
-
-  long diskBytes() {
-    return property("rocksdb.total-sst-files-size");
-  }
-
-  private long property(String name) {
-    try {
-      return db.getLongProperty(name);
-    } catch (RocksDBException e) {
-      throw failed("read " + name, e);
-    }
+  StoreSizes sizes() {
+    return sizes;
   }
 
   static ReplayHaltedException failed(String what, RocksDBException e) {

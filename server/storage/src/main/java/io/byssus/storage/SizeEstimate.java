@@ -42,6 +42,6 @@ public record SizeEstimate(long records, long bytes) {
 
   private static SizeEstimate ofSpace(ShardStore store, byte space, int namespaceId) {
     byte[] prefix = ShardKeys.namespace(space, namespaceId);
-    return store.size(prefix, ShardKeys.endOf(prefix));
+    return store.sizes().of(prefix, ShardKeys.endOf(prefix));
   }
 }

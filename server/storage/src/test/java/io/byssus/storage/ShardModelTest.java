@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.TextFormat;
+import io.byssus.model.ShardHash;
 import io.byssus.proto.log.v1.WriterStamp;
 import io.byssus.testkit.RandomRuns;
 import io.byssus.testkit.Seed;
@@ -69,6 +70,7 @@ class ShardModelTest {
     Path home = Files.createTempDirectory(directory, "run");
     long pieces = replayInPieces(home.resolve("pieces"));
     assertEquals(pieces, replay(home.resolve("whole"), log.entries()));
+    checkSplit(home);
     if (seed.value() % 10 == 0) {
       List<LogEntry> shorter = log.entries().subList(0, log.entries().size() - 1);
       assertNotEquals(
@@ -76,6 +78,33 @@ class ShardModelTest {
           replay(home.resolve("shorter"), shorter),
           "a digest that does not see the last record");
     }
+  }
+
+  /** The parts of a shard hold each version once, in the shard of its key. */
+  private void checkSplit(Path home) {
+    int count = random.nextInt(2, 5);
+    List<String> content = new ArrayList<>();
+    for (int number = 0; number < count; number++) {
+      Path folder = home.resolve("part-" + number);
+      try (var split = new ShardSplit(home.resolve("pieces"), folder, number, count, node)) {
+        while (!split.isDone()) {
+          assertTrue(split.step() >= 0);
+        }
+      }
+      try (Shard part = Shard.open(folder, IDENTITY, node);
+          ShardDump dump = part.dump()) {
+        assertEquals(model.clock, part.clockMillis());
+        assertEquals(model.rules.keySet(), part.namespaces());
+        log.stamps().forEach(stamp -> assertEquals(model.outcome(stamp), part.outcome(stamp)));
+        for (; dump.isValid(); dump.next()) {
+          assertEquals(
+              number, ShardHash.shard(dump.namespaceId(), dump.key().partitionKey(), count));
+          content.add(line(dump.namespaceId(), dump.key(), dump.version()));
+        }
+      }
+      new IndexCheck(folder, node).run();
+    }
+    assertEquals(modelDump().stream().sorted().toList(), content.stream().sorted().toList());
   }
 
   private long replay(Path home, List<LogEntry> entries) throws IOException {

@@ -166,22 +166,31 @@ final class ReplicaCall<Q, A> extends CompletableFuture<A> implements Context.Ca
   }
 
   private void succeeded(Attempt attempt, A response) {
-    long firstSentNanos;
+    Attempt first;
     synchronized (this) {
       if (over) {
         return;
       }
       // A request that lost the race has taken at least until now.
-      firstSentNanos = inFlight.get(0).sentNanos;
+      first = inFlight.get(0);
       inFlight.remove(attempt);
     }
     if (end()) {
-      hedges.ifPresent(lane -> lane.answered(parts.nanoTime().getAsLong() - firstSentNanos));
+      if (isTimed()) {
+        long nanos = parts.nanoTime().getAsLong() - first.sentNanos;
+        hedges.ifPresent(lane -> lane.answered(nanos));
+        search.took(first.replica, nanos);
+      }
       if (attempt.hedged) {
         parts.events().hedgeWon();
       }
       complete(response);
     }
+  }
+
+  /** Other calls can be long polls, whose duration does not indicate a slow server. */
+  private boolean isTimed() {
+    return hedges.isPresent() || parts.isDirect();
   }
 
   /** Cancels what is in flight. Returns true for the first caller, who completes the future. */
@@ -209,7 +218,8 @@ final class ReplicaCall<Q, A> extends CompletableFuture<A> implements Context.Ca
     private final long timeoutNanos;
     private final boolean hedged;
     private final Q message = request.get();
-    private final long sentNanos = hedges.isPresent() ? parts.nanoTime().getAsLong() : 0;
+
+    private final long sentNanos = isTimed() ? parts.nanoTime().getAsLong() : 0;
     private volatile CompletableFuture<A> response;
     private volatile boolean cancelled;
 

@@ -8,6 +8,7 @@ import io.byssus.model.ErrorCode;
 import io.byssus.model.Position;
 import io.byssus.model.ShardHash;
 import io.byssus.proto.internal.v1.ShardAssignment;
+import io.byssus.proto.kv.v1.Consistency;
 import io.byssus.proto.kv.v1.ReadOptions;
 import java.util.function.Supplier;
 
@@ -22,6 +23,11 @@ public final class ShardLocator {
   /** The cluster's number of shards. */
   public int count() {
     return map.get().cluster().orElseThrow(ShardLocator::notReady).getShardCount();
+  }
+
+  /** The first incarnation with the current number of shards; 0 if that has never changed. */
+  public int splitIncarnation() {
+    return map.get().cluster().orElseThrow(ShardLocator::notReady).getSplitIncarnation();
   }
 
   /** The shard of a partition key. */
@@ -45,6 +51,15 @@ public final class ShardLocator {
   long atLeast(int shard, ReadLevel level, ReadOptions options) {
     // Fails if the shard is not placed yet.
     incarnation(shard);
+    int split = level.consistency() == Consistency.SESSION ? splitIncarnation() : 0;
+    if (split > 0) {
+      // The token can have this shard's position under the number that it had before the split.
+      for (long position : options.getSessionTokenMap().values()) {
+        if (Position.incarnation(position) < split) {
+          notLost(shard, position);
+        }
+      }
+    }
     return notLost(shard, level.seen(shard, options));
   }
 

@@ -176,6 +176,10 @@ public final class ReplicaBoard {
     }
   }
 
+  long nanos() {
+    return nanoTime.getAsLong();
+  }
+
   /** A server has left the cluster. */
   public void forget(String nodeId) {
     servers.remove(nodeId);

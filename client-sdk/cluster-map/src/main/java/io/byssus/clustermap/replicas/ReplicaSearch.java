@@ -124,6 +124,11 @@ public final class ReplicaSearch {
     return mayHelpElsewhere(failure.code());
   }
 
+  /** Records the latency of a short read. Thread-safe. */
+  public void took(Replica replica, long nanos) {
+    router.took(replica, nanos);
+  }
+
   /** Starts another round; returns how long to wait before it. */
   public Duration newRound() {
     triedInRound.clear();

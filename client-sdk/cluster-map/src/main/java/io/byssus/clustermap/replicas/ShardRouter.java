@@ -22,11 +22,11 @@ import java.util.random.RandomGenerator;
  * and from the {@link ReplicaBoard}, which knows how they stand.
  *
  * <p>Best are replicas that promise the answer: past the position that the read must see, or, where
- * there is none, at the log's end lately. Reads spread over these by chance. Then come the others
- * whose server reports, the furthest first; then those of which nothing is known, or that are being
- * built; last those that have just failed, halted or are down. All are named: any may be the only
- * one left. Where none promises the answer, the map may be old: then servers count too that report
- * the shard though the map does not name them.
+ * there is none, at the log's end lately. {@link ReplicaAffinity} orders these. Then come the
+ * others whose server reports, the furthest first; then those of which nothing is known, or that
+ * are being built; last those that have just failed, halted or are down. All are named: any may be
+ * the only one left. Where none promises the answer, the map may be old: then servers count too
+ * that report the shard though the map does not name them.
  *
  * <p>Standby replicas are named only by a router for their pool. A replica that a comparison has
  * outvoted returns records only if all others are down or halted.
@@ -42,6 +42,10 @@ public final class ShardRouter {
   }
 
   private record Candidate(Node node, Rank rank, ReplicaBoard.Standing standing, long chance) {
+    Candidate withOrder(long order) {
+      return new Candidate(node, rank, standing, order);
+    }
+
     Replica replica() {
       return new Replica(node.getNodeId(), node.getAddress());
     }
@@ -71,6 +75,7 @@ public final class ShardRouter {
   private final ReplicaBoard board;
   private final RandomGenerator random;
   private final String pool;
+  private final ReplicaAffinity affinity = new ReplicaAffinity();
 
   /**
    * A router for the serving pool.
@@ -182,10 +187,20 @@ public final class ShardRouter {
     List<String> assigned = assigned(image, shard);
     List<Candidate> candidates = new ArrayList<>(assigned.size());
     boolean anyPromising = false;
+    boolean sticky = assigned.size() > 1 && affinity.applies(shard, image.shards().size());
+    long now = sticky ? board.nanos() : 0;
     for (int i = 0; i < assigned.size(); i++) {
       Optional<Node> node = image.node(assigned.get(i));
       if (node.isPresent()) {
         Candidate candidate = candidate(image, node.get(), shard, atLeast);
+        if (sticky) {
+          boolean caughtUp = candidate.standing.state() == ReplicaState.CAUGHT_UP;
+          candidate =
+              candidate.withOrder(
+                  caughtUp
+                      ? affinity.order(shard, assigned.get(i), assigned, now)
+                      : Long.MAX_VALUE);
+        }
         candidates.add(candidate);
         anyPromising |= candidate.rank == Rank.PROMISING;
       }
@@ -250,6 +265,11 @@ public final class ShardRouter {
   public boolean reached(Replica replica, int shard, long position) {
     long applied = board.standing(replica.nodeId(), shard).appliedPosition();
     return Long.compareUnsigned(applied, position) >= 0;
+  }
+
+  /** Records the latency of a short read. */
+  void took(Replica replica, long nanos) {
+    affinity.sample(replica.nodeId(), nanos, board.nanos());
   }
 
   /** A call to a server has just failed for a reason that concerns the server as a whole. */

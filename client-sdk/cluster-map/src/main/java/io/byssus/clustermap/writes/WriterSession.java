@@ -3,6 +3,7 @@ package io.byssus.clustermap.writes;
 import com.google.protobuf.ByteString;
 import io.byssus.model.StampTimes;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
@@ -14,6 +15,10 @@ public final class WriterSession {
   private final LongSupplier clockMillis;
   private final ConcurrentHashMap<Integer, ShardWriter> shards = new ConcurrentHashMap<>();
 
+  private final ConcurrentHashMap<Integer, WriterSession> successors = new ConcurrentHashMap<>();
+  private final AtomicInteger shardCount = new AtomicInteger();
+  private final RandomGenerator random;
+
   /**
    * Creates a writer with a new id.
    *
@@ -24,6 +29,19 @@ public final class WriterSession {
     random.nextBytes(id);
     this.writerId = ByteString.copyFrom(id);
     this.clockMillis = clockMillis;
+    this.random = random;
+  }
+
+  /**
+   * The writer for a cluster with this many shards: this one for the first number, and one with a
+   * new id for each other. After a restore into more shards, a shard would otherwise receive the
+   * sequences of two windows under one id, and discard new writes as duplicates.
+   */
+  public WriterSession forShards(int count) {
+    return shardCount.get() == count
+            || shardCount.updateAndGet(first -> first == 0 ? count : first) == count
+        ? this
+        : successors.computeIfAbsent(count, other -> new WriterSession(random, clockMillis));
   }
 
   /** The window of this writer in a shard. */

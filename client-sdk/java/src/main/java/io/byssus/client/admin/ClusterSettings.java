@@ -1,5 +1,7 @@
 package io.byssus.client.admin;
 
+import io.byssus.model.Limits;
+
 /**
  * What is fixed when a cluster is initialised.
  *
@@ -20,6 +22,21 @@ public record ClusterSettings(
     int expectedServers,
     int logReplicationFactor,
     boolean limitLogReplicasToBrokers) {
+  private static final int MIN_DEFAULT_SHARDS = 16;
+  private static final int GROWTH = 8;
+
+  /**
+   * The recommended number of shards for a new cluster: the lowest power of two, from 16, that
+   * leaves a shard for each server after the cluster has grown eightfold.
+   */
+  public static int shardsFor(int servers) {
+    int shards = MIN_DEFAULT_SHARDS;
+    while (shards / GROWTH < servers && shards < Limits.MAX_SHARDS) {
+      shards *= 2;
+    }
+    return shards;
+  }
+
   /** Settings with exactly so many copies of the log. */
   public ClusterSettings(
       String name,

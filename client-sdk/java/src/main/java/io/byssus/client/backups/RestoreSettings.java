@@ -4,8 +4,7 @@ import io.byssus.client.admin.ClusterSettings;
 import java.util.Objects;
 
 /**
- * The settings of a cluster that is initialised from a backup. The number of shards is the
- * backup's.
+ * The settings of a cluster that is initialised from a backup.
  *
  * @param backupUrl a {@link BackupDescription#url()}, for exactly that backup; that URL followed by
  *     {@code +log}, to replay the old cluster's log after it; or the URL of a store with one
@@ -16,6 +15,8 @@ import java.util.Objects;
  * @param expectedServers as in {@link ClusterSettings}
  * @param logReplicationFactor as in {@link ClusterSettings}
  * @param limitLogReplicasToBrokers as in {@link ClusterSettings}
+ * @param shardCount a multiple of the backup's number of shards; 0: as in the backup. An earlier
+ *     release ignores it
  */
 public record RestoreSettings(
     String backupUrl,
@@ -23,13 +24,32 @@ public record RestoreSettings(
     int replicationFactor,
     int expectedServers,
     int logReplicationFactor,
-    boolean limitLogReplicasToBrokers) {
+    boolean limitLogReplicasToBrokers,
+    int shardCount) {
   private static final int SAFE_LOG_REPLICAS = 3;
 
   /** Rejects null. */
   public RestoreSettings {
     Objects.requireNonNull(backupUrl);
     Objects.requireNonNull(name);
+  }
+
+  /** Settings with the backup's number of shards. */
+  public RestoreSettings(
+      String backupUrl,
+      String name,
+      int replicationFactor,
+      int expectedServers,
+      int logReplicationFactor,
+      boolean limitLogReplicasToBrokers) {
+    this(
+        backupUrl,
+        name,
+        replicationFactor,
+        expectedServers,
+        logReplicationFactor,
+        limitLogReplicasToBrokers,
+        0);
   }
 
   /**

@@ -126,7 +126,10 @@ public final class NamespaceDirectory {
               public void answered(ResolveResponse answer) {
                 clock.observe(answer.getDispatcherTimeMs());
                 ResolvedNamespace found =
-                    new ResolvedNamespace(answer.getNamespaceId(), answer.getShardCount());
+                    new ResolvedNamespace(
+                        answer.getNamespaceId(),
+                        answer.getShardCount(),
+                        answer.getSplitIncarnation());
                 List<Asking> callers;
                 synchronized (NamespaceDirectory.this) {
                   resolved.put(name, found);

@@ -11,6 +11,49 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class SessionPositions {
   private final ConcurrentHashMap<Integer, AtomicLong> positions = new ConcurrentHashMap<>();
 
+  /** A position of the earliest incarnation in the session. Written under this object's lock. */
+  private volatile long earliest = Position.NONE;
+
+  /**
+   * The position that a read of a shard sends. One from before a split may concern any shard, so it
+   * is sent for all.
+   */
+  public long required(int shard, int splitIncarnation) {
+    long position = earliest;
+    return isBefore(position, splitIncarnation) ? position : packed(shard);
+  }
+
+  private static boolean isBefore(long position, int incarnation) {
+    return position != Position.NONE && Position.incarnation(position) < incarnation;
+  }
+
+  private boolean precedesEarliest(long position) {
+    long known = earliest;
+    return known == Position.NONE || isBefore(position, Position.incarnation(known));
+  }
+
+  private synchronized void lowerEarliest(long position) {
+    if (precedesEarliest(position)) {
+      earliest = position;
+    }
+  }
+
+  /** Drops the positions of earlier incarnations, and returns whether the session had any. */
+  public synchronized boolean lostBefore(int incarnation) {
+    boolean any = isBefore(earliest, incarnation);
+    earliest = Position.NONE;
+    known()
+        .forEach(
+            (shard, position) -> {
+              if (isBefore(position, incarnation)) {
+                lost(shard, position);
+              } else {
+                lowerEarliest(position);
+              }
+            });
+    return any;
+  }
+
   /** The packed position of a shard; {@link Position#NONE} for none. */
   public long packed(int shard) {
     AtomicLong position = positions.get(shard);
@@ -30,6 +73,9 @@ public final class SessionPositions {
   public void saw(int shard, long position) {
     if (position == Position.NONE) {
       return;
+    }
+    if (precedesEarliest(position)) {
+      lowerEarliest(position);
     }
     AtomicLong highest = positions.get(shard);
     if (highest == null) {

@@ -18,9 +18,11 @@ import io.byssus.proto.internal.v1.InitClusterCommand;
 import io.byssus.proto.internal.v1.RestoreClusterCommand;
 import io.byssus.proto.internal.v1.RestorePlan;
 import io.byssus.proto.internal.v1.ShardSnapshot;
+import io.byssus.proto.internal.v1.StoredBackup;
 import io.byssus.proto.operations.v1.OperationProgress;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.snapshots.BackupCopy;
+import io.byssus.snapshots.BackupSplit;
 import io.byssus.snapshots.BackupStore;
 import io.byssus.snapshots.BackupUrl;
 import io.byssus.snapshots.DamagedObjectException;
@@ -230,11 +232,11 @@ final class ClusterRestore {
       ControlCommand.Builder restore = ControlCommand.newBuilder().setRestoreCluster(command);
       term.requireAccepted(restore);
       List<ShardSnapshot> snapshots = file.getBackup().getSnapshotsList();
-      running.start(
-          "copying the backup",
-          "bytes",
-          snapshots.stream().mapToLong(ShardSnapshot::getBytes).sum());
-      BackupStore target = new BackupStore(to, plan.getCluster().getClusterId());
+      running.start("copying the backup", "bytes", bytes(file.getBackup()));
+      var target =
+          new BackupSplit(
+              new BackupStore(to, plan.getCluster().getClusterId()),
+              plan.getCluster().getShardCount() / snapshots.size());
       Progress progress =
           units -> {
             requireCurrent(running);
@@ -243,13 +245,27 @@ final class ClusterRestore {
       BackupCopy.run(source, target, snapshots, buffer, progress);
       TailResult tails =
           new TailCopy(kafka, source, target, file, running, progress).run(buffer, term.millis());
+      StoredBackup copied = tails.file().getBackup();
+      if (target.factor() > 1) {
+        running.start(
+            "copying the backup for the added shards",
+            "bytes",
+            (target.factor() - 1) * bytes(copied));
+      }
+      List<ShardSnapshot> origins = target.run(copied.getSnapshotsList(), buffer, progress);
       requireCurrent(running);
       term.submit(
           ControlCommand.newBuilder()
               .setPlanRestore(plan.toBuilder().setLogReplay(tails.report())));
-      command.setBackup(tails.file().getBackup()).setState(tails.file().getState());
+      command
+          .setBackup(copied.toBuilder().clearSnapshots().addAllSnapshots(origins))
+          .setState(tails.file().getState());
       term.submit(restore.setRestoreCluster(command));
     }
+  }
+
+  private static long bytes(StoredBackup backup) {
+    return backup.getSnapshotsList().stream().mapToLong(ShardSnapshot::getBytes).sum();
   }
 
   /** Checks a request, and commits its plan. A wrong address of either store fails here. */
@@ -331,7 +347,7 @@ final class ClusterRestore {
             .setClusterId(running.clusterId)
             .setClusterName(
                 request.getClusterName().isEmpty() ? old.getName() : request.getClusterName())
-            .setShardCount(old.getShardCount())
+            .setShardCount(BackupSplit.shardCount(request.getShardCount(), old.getShardCount()))
             .setReplicationFactor(
                 request.getReplicationFactor() == 0 ? replicas : request.getReplicationFactor())
             .setExpectedServers(request.getExpectedServers())

@@ -10,6 +10,7 @@ import io.byssus.proto.internal.v1.Cluster;
 import io.byssus.proto.internal.v1.ShardSnapshot;
 import io.byssus.runtime.Await;
 import io.byssus.snapshots.BackupCopy;
+import io.byssus.snapshots.BackupSplit;
 import io.byssus.snapshots.BackupStore;
 import io.byssus.snapshots.BackupUrl;
 import io.byssus.snapshots.DamagedObjectException;
@@ -39,7 +40,7 @@ final class TailCopy {
 
   private final LogProvisioner kafka;
   private final BackupStore source;
-  private final BackupStore target;
+  private final BackupSplit target;
   private final BackupFile file;
   private final ClusterImage map;
   private final Cluster old;
@@ -56,7 +57,7 @@ final class TailCopy {
   TailCopy(
       LogProvisioner kafka,
       BackupStore source,
-      BackupStore target,
+      BackupSplit target,
       BackupFile file,
       RestoreJob job,
       Progress progress) {
@@ -191,7 +192,7 @@ final class TailCopy {
       return ShardTail.none(snapshot, gap.get());
     }
     try (LogReader reader = new LogReader(kafka, old.getLog().getTopic(), FETCH_BYTES);
-        TailUpload upload = new TailUpload(target.shard(snapshot.getShard()), snapshot, buffer)) {
+        TailUpload upload = new TailUpload(target.first(snapshot.getShard()), snapshot, buffer)) {
       TailNamespaces namespaces = new TailNamespaces(map, file.getState().getNextNamespaceId());
       return new ShardTail.Copy(snapshot, reader, upload, namespaces).run(range.end(), progress);
     }

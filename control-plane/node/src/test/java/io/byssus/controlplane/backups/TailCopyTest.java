@@ -15,6 +15,7 @@ import io.byssus.proto.internal.v1.ShardSnapshot;
 import io.byssus.proto.log.v1.LogRecord;
 import io.byssus.proto.log.v1.Write;
 import io.byssus.proto.log.v1.WriterStamp;
+import io.byssus.snapshots.BackupSplit;
 import io.byssus.snapshots.BackupUrl;
 import io.byssus.snapshots.Progress;
 import java.io.IOException;
@@ -233,7 +234,13 @@ final class TailCopyTest {
   private TailResult copy() throws Exception {
     RestoreJob job =
         new RestoreJob(RestoreClusterRequest.newBuilder().setBackupUrl(url).build(), "new");
-    return new TailCopy(kafka, original.files(), original.files(), file.build(), job, progress)
+    return new TailCopy(
+            kafka,
+            original.files(),
+            new BackupSplit(original.files(), 1),
+            file.build(),
+            job,
+            progress)
         .run(directory.resolve("buffer"), 0);
   }
 

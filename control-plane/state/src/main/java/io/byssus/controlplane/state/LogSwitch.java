@@ -111,8 +111,13 @@ public final class LogSwitch {
     if (state.image().cluster().isPresent()) {
       throw alreadyInitialised();
     }
+    Cluster source = command.getState().getMap().getCluster();
+    boolean splits = command.getCluster().getShardCount() > source.getShardCount();
     Cluster cluster =
-        LineageRules.restored(command).toBuilder().setIncarnation(command.getIncarnation()).build();
+        LineageRules.restored(command).toBuilder()
+            .setIncarnation(command.getIncarnation())
+            .setSplitIncarnation(splits ? command.getIncarnation() : source.getSplitIncarnation())
+            .build();
     // The new cluster numbers its backups from 1, and none of them may take an origin as recent.
     List<ShardSnapshot> origins =
         command.getBackup().getSnapshotsList().stream()

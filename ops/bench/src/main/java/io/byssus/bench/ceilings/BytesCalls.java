@@ -11,10 +11,12 @@ import io.grpc.stub.StreamObserver;
 import java.util.function.Consumer;
 
 /** Calls of methods whose messages are bytes; callbacks run on gRPC's event loop. */
-final class BytesCalls {
+public final class BytesCalls {
   private BytesCalls() {}
 
-  static MethodDescriptor<byte[], byte[]> method(String service, String name, MethodType type) {
+  /** Describes a method. */
+  public static MethodDescriptor<byte[], byte[]> method(
+      String service, String name, MethodType type) {
     return MethodDescriptor.<byte[], byte[]>newBuilder()
         .setType(type)
         .setFullMethodName(MethodDescriptor.generateFullMethodName(service, name))
@@ -24,7 +26,7 @@ final class BytesCalls {
   }
 
   /** One connection to a port on loopback. */
-  static ManagedChannel channel(int port) {
+  public static ManagedChannel channel(int port) {
     return Grpc.newChannelBuilder("dns:///127.0.0.1:" + port, InsecureChannelCredentials.create())
         .directExecutor()
         .disableRetry()
@@ -32,7 +34,7 @@ final class BytesCalls {
   }
 
   /** Sends a message; {@code done} is told null when it is answered, else what went wrong. */
-  static void unary(
+  public static void unary(
       ManagedChannel channel,
       MethodDescriptor<byte[], byte[]> method,
       byte[] message,

@@ -3,6 +3,7 @@ package io.byssus.bench.command;
 import io.byssus.bench.Bench;
 import io.byssus.bench.BenchConfig;
 import io.byssus.bench.GrowthConfig;
+import io.byssus.bench.cases.Production;
 import io.byssus.bench.engine.Rounds;
 import io.byssus.bench.inner.InnerLoops;
 import io.byssus.bench.stage.Extent;
@@ -63,6 +64,7 @@ final class BenchCommand extends Subcommand {
   private static final List<Double> QUICK_LOADS = List.of(0.25, 0.5, 0.9);
   private static final int GROWTH_MOST_WARM_UPS = 12;
   private static final int GROWTH_ROUNDS = 3;
+  private static final int PRODUCTION_RECORDS = 500_000;
   private static final int QUICK_BACKLOG = 1_000_000;
 
   @Mixin private Output output;
@@ -101,8 +103,8 @@ final class BenchCommand extends Subcommand {
       description =
           "The address of a dispatcher. The benchmark measures that dispatcher's cluster instead of"
               + " starting a temporary one. The cases cold-start, replay and server-memory, and"
-              + " those for TLS, snapshots, change capture, signals, chains, webhooks and views,"
-              + " still start their own processes.")
+              + " those for production, TLS, snapshots, change capture, signals, chains, webhooks"
+              + " and views, still start their own processes.")
   private HostPort endpoint;
 
   @Option(
@@ -140,6 +142,15 @@ final class BenchCommand extends Subcommand {
               + " JSON output.")
   private boolean inner;
 
+  @Option(
+      names = "--production",
+      description =
+          "Select all production-* cases, which run only if selected. They compare 3 brokers and 3"
+              + " servers, with 3 replicas of the default number of shards, with 3 nodes each of"
+              + " Cassandra, Kvrocks and etcd. They take about 20 minutes and 12 GB of memory, and"
+              + " use 500000 records unless --records is given.")
+  private boolean production;
+
   /** For the help. */
   static final class CaseNames extends ArrayList<String> {
     private static final long serialVersionUID = 1L;
@@ -151,6 +162,12 @@ final class BenchCommand extends Subcommand {
 
   @Override
   public Integer call() throws Exception {
+    if (production) {
+      if (inner || growth || endpoint != null) {
+        throw usage("--production cannot be combined with --inner, --growth or --endpoint");
+      }
+      Bench.cases().stream().filter(name -> name.startsWith(Production.PREFIX)).forEach(cases::add);
+    }
     if (inner) {
       InnerLoops.Effort effort = effort();
       return checked(() -> new InnerReport(streams, output).run(cases, effort));
@@ -226,7 +243,7 @@ final class BenchCommand extends Subcommand {
   }
 
   private int records() {
-    return records != null ? records : BenchConfig.USUAL_RECORDS;
+    return records != null ? records : production ? PRODUCTION_RECORDS : BenchConfig.USUAL_RECORDS;
   }
 
   private Extent extent() {

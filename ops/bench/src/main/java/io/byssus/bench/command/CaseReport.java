@@ -3,6 +3,7 @@ package io.byssus.bench.command;
 import io.byssus.bench.Bench;
 import io.byssus.bench.BenchConfig;
 import io.byssus.bench.engine.CaseResult;
+import io.byssus.bench.report.CostTable;
 import io.byssus.bench.report.Figure;
 import io.byssus.bench.report.HtmlReport;
 import io.byssus.bench.report.JsonReport;
@@ -16,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 
 /** {@code byssus bench}: measures cases, and tells them as a table, JSON and a page. */
 final class CaseReport {
@@ -42,6 +44,7 @@ final class CaseReport {
       output.print(
           streams, rows, row -> JsonReport.of(row, notes), table(rows), "nothing was measured");
       if (!output.json()) {
+        printCosts(CostTable.rows(rows));
         PeerNotes.lines(rows).forEach(streams.out()::println);
         notes.lines().forEach(streams.out()::println);
       }
@@ -49,6 +52,19 @@ final class CaseReport {
       streams.report("the report is in " + report);
     }
     return rows.stream().anyMatch(CaseResult::failed) ? ExitCodes.FAILED : ExitCodes.OK;
+  }
+
+  private void printCosts(List<List<String>> rows) {
+    if (!rows.isEmpty()) {
+      Table table =
+          new Table(
+              CostTable.COLUMNS.stream()
+                  .map(title -> title.toUpperCase(Locale.ROOT))
+                  .toArray(String[]::new));
+      rows.forEach(row -> table.row(row.toArray()));
+      streams.out().println();
+      table.lines().forEach(streams.out()::println);
+    }
   }
 
   /** Each row is reported at once: the table comes at the end. */

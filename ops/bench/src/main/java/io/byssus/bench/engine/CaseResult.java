@@ -40,7 +40,17 @@ public record CaseResult(
    * @param ceiling the ceiling's
    * @param ratio subject ÷ ceiling, round by round
    */
-  public record Figures(Spread subject, Spread ceiling, Spread ratio) {}
+  public record Figures(
+      Spread subject,
+      Spread ceiling,
+      Spread ratio,
+      Optional<Cost> subjectCost,
+      Optional<Cost> ceilingCost) {
+    /** Figures without costs. */
+    public Figures(Spread subject, Spread ceiling, Spread ratio) {
+      this(subject, ceiling, ratio, Optional.empty(), Optional.empty());
+    }
+  }
 
   /** Copies the list. */
   public CaseResult {

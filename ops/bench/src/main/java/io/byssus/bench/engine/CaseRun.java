@@ -98,7 +98,12 @@ public final class CaseRun {
       ratios.add(subject.figures().get(i) / against.figures().get(i));
     }
     Figures figures =
-        new Figures(Spread.of(subject.figures()), Spread.of(against.figures()), Spread.of(ratios));
+        new Figures(
+            Spread.of(subject.figures()),
+            Spread.of(against.figures()),
+            Spread.of(ratios),
+            subject.cost(),
+            against.cost());
     List<LatencyCurve> curves = new ArrayList<>();
     subject.curve().ifPresent(curves::add);
     against.curve().ifPresent(curves::add);

@@ -45,6 +45,11 @@ public interface Running extends AutoCloseable {
     return Optional.empty();
   }
 
+  /** The cost of the last {@link #measure}, if it is measured. */
+  default Optional<Cost> cost() {
+    return Optional.empty();
+  }
+
   /** Releases what was made ready. */
   @Override
   default void close() throws Exception {}

@@ -20,6 +20,7 @@ final class Turn implements AutoCloseable {
   private final List<Double> figures = new ArrayList<>();
   private Optional<LatencyCurve> curve = Optional.empty();
   private Running running;
+  private final List<Cost> costs = new ArrayList<>();
   private double before;
   private double latest;
   private String trouble = "";
@@ -50,6 +51,10 @@ final class Turn implements AutoCloseable {
   /** The counted ones. */
   List<Double> figures() {
     return figures;
+  }
+
+  Optional<Cost> cost() {
+    return costs.isEmpty() ? Optional.empty() : Optional.of(Cost.median(costs));
   }
 
   boolean isSound() {
@@ -83,6 +88,7 @@ final class Turn implements AutoCloseable {
               "a measurement must give a positive result, got " + figure);
         }
         figures.add(figure);
+        running.cost().ifPresent(costs::add);
       }
     } catch (InterruptedException e) {
       throw e;

@@ -45,6 +45,7 @@ public final class HtmlReport {
   public static String of(List<CaseResult> rows) {
     StringBuilder page = begun(INTRODUCTION);
     table(page, rows);
+    costs(page, CostTable.rows(rows));
     Stream.concat(PeerNotes.lines(rows).stream(), ReferenceNotes.of(rows).lines().stream())
         .forEach(line -> page.append("<p>").append(escaped(line)).append("</p>\n"));
     page.append("<h2>Ratio of each case, relative to its target</h2>\n").append(RatioPlot.of(rows));
@@ -109,6 +110,19 @@ public final class HtmlReport {
       page.append("</tr>\n");
     }
     page.append("</table>\n");
+  }
+
+  private static void costs(StringBuilder page, List<List<String>> rows) {
+    if (rows.isEmpty()) {
+      return;
+    }
+    page.append("<h2>Each system at its peak throughput</h2>\n<table>\n<tr>");
+    CostTable.COLUMNS.forEach(title -> page.append("<th>").append(title).append("</th>"));
+    for (List<String> row : rows) {
+      page.append("</tr>\n<tr>");
+      row.forEach(text -> cell(page, "", text));
+    }
+    page.append("</tr>\n</table>\n");
   }
 
   static void cell(StringBuilder page, String style, String text) {

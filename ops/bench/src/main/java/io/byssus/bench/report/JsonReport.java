@@ -3,6 +3,7 @@ package io.byssus.bench.report;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.byssus.bench.engine.CaseResult;
+import io.byssus.bench.engine.Cost;
 import io.byssus.bench.engine.LatencyCurve;
 import io.byssus.bench.engine.Reference;
 import io.byssus.bench.engine.Target;
@@ -34,6 +35,8 @@ public final class JsonReport {
       CaseResult.Figures figures = row.figures().get();
       json.put("subject", figures.subject().median()).put("ceiling", figures.ceiling().median());
       json.put("ratio", figures.ratio().median());
+      figures.subjectCost().ifPresent(cost -> put(json.putObject("subject_cost"), cost));
+      figures.ceilingCost().ifPresent(cost -> put(json.putObject("ceiling_cost"), cost));
       json.put("min", figures.ratio().min()).put("max", figures.ratio().max());
     } else {
       for (String name : new String[] {"subject", "ceiling", "ratio", "min", "max"}) {
@@ -83,6 +86,12 @@ public final class JsonReport {
       json.put("why", notes.why(row));
     }
     return json;
+  }
+
+  private static void put(ObjectNode json, Cost cost) {
+    json.put("p99_millis", cost.p99Millis())
+        .put("cpu_micros", cost.cpuMicros())
+        .put("guarantee", cost.guarantee());
   }
 
   private static String status(CaseResult row) {

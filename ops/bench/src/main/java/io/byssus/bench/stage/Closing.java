@@ -4,10 +4,11 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /** What is open, closed in the opposite order. Thread-safe. */
-final class Closing implements AutoCloseable {
+public final class Closing implements AutoCloseable {
   private final Deque<AutoCloseable> open = new ArrayDeque<>();
 
-  synchronized <T extends AutoCloseable> T add(T part) {
+  /** Adds a part, and returns it. */
+  public synchronized <T extends AutoCloseable> T add(T part) {
     open.push(part);
     return part;
   }

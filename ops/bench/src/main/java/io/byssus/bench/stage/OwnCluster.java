@@ -47,9 +47,9 @@ final class OwnCluster {
           InitClusterRequest.newBuilder()
               .setClusterName(NAME)
               .setShardCount(shards)
-              .setReplicationFactor(1)
-              .setExpectedServers(1)
-              .setLogReplicationFactor(1)
+              .setReplicationFactor(config.servers())
+              .setExpectedServers(config.servers())
+              .setLogReplicationFactor(config.brokers())
               .build(),
           READY_LIMIT);
       cluster.awaitReady(READY_LIMIT);

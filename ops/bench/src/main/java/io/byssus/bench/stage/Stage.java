@@ -98,6 +98,11 @@ public final class Stage implements AutoCloseable {
     return open.add(BackupCluster.start(this, shards));
   }
 
+  /** Returns a part that the stage will close. */
+  public <T extends AutoCloseable> T own(T part) {
+    return open.add(part);
+  }
+
   /** The records that are in the namespace. */
   public Records records() {
     return plan.records();

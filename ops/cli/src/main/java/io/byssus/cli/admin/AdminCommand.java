@@ -10,7 +10,7 @@ import picocli.CommandLine.Command;
     footer = {
       "",
       "Initialise a new cluster once, after its processes have started:",
-      "  byssus admin init --name shop --shards 1024 --replication-factor 3 --expected-servers 6",
+      "  byssus admin init --name shop --expected-servers 6",
       "  byssus admin namespaces create places",
       "  byssus admin status",
       "",

@@ -15,6 +15,7 @@ import io.byssus.client.admin.ClusterDescription;
 import io.byssus.client.admin.ClusterSettings;
 import io.byssus.client.backups.RestoreSettings;
 import io.byssus.client.backups.RestoredCluster;
+import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -37,7 +38,7 @@ import picocli.CommandLine.Option;
     footer = {
       "",
       "Example:",
-      "  byssus admin init --name shop --shards 1024 --replication-factor 3 --expected-servers 6",
+      "  byssus admin init --name shop --expected-servers 6",
       "  byssus admin init --name shop --shards 256 --replace",
       "  byssus admin init --from-backup s3://backups/shop --expected-servers 6"
     })
@@ -61,9 +62,11 @@ final class AdminInitCommand extends Subcommand {
   @Option(
       names = "--shards",
       paramLabel = "N",
-      defaultValue = "1024",
-      description = "The number of shards. It cannot be changed later. Default: ${DEFAULT-VALUE}")
-  private int shards;
+      description =
+          "The number of shards. Only a restore can change it: with --from-backup, give a multiple"
+              + " of the backup's. Default: 8 for each expected server, rounded up to a power of"
+              + " two and at least 16; or that of the existing cluster or the backup")
+  private Integer shards;
 
   @Option(
       names = "--replication-factor",
@@ -126,21 +129,47 @@ final class AdminInitCommand extends Subcommand {
     if (name == null) {
       throw usage("missing required option: '--name=NAME'");
     }
-    ClusterSettings settings =
-        new ClusterSettings(
-            name,
-            shards,
-            replicationFactor == null ? DEFAULT_REPLICAS : replicationFactor,
-            expectedServers,
-            logReplicationFactor == null ? SAFE_LOG_REPLICAS : logReplicationFactor,
-            logReplicationFactor == null);
+    int replicas = replicationFactor == null ? DEFAULT_REPLICAS : replicationFactor;
+    int servers = expectedServers == 0 ? replicas : expectedServers;
     try (ByssusClient client = connection.open()) {
-      Optional<String> formerName = replace ? name(client.admin()) : Optional.empty();
+      Optional<ClusterDescription> former =
+          replace || shards == null ? describe(client.admin()) : Optional.empty();
+      // A repeated command keeps the shards, which an earlier release chose differently.
+      Optional<Integer> fixed =
+          Optional.ofNullable(shards)
+              .or(
+                  () ->
+                      former
+                          .filter(
+                              cluster ->
+                                  !replace
+                                      || (cluster.name().equals(name)
+                                          && cluster.expectedServers() == servers))
+                          .map(ClusterDescription::shardCount));
+      ClusterSettings settings =
+          new ClusterSettings(
+              name,
+              fixed.orElse(ClusterSettings.shardsFor(servers)),
+              replicas,
+              expectedServers,
+              logReplicationFactor == null ? SAFE_LOG_REPLICAS : logReplicationFactor,
+              logReplicationFactor == null);
       String id =
           replace ? client.admin().replaceCluster(settings) : client.admin().initCluster(settings);
       int copies = client.admin().describeCluster().logReplicationFactor();
       print(id, "cluster " + name + " is initialised, id " + id);
-      formerName.filter(former -> !former.equals(name)).ifPresent(this::nameLeftOverTopics);
+      if (fixed.isEmpty()) {
+        streams
+            .err()
+            .printf(
+                "note: the cluster has %d shards, which suits %d to %d servers. Until the first"
+                    + " namespace exists, --replace --shards N changes that.%n",
+                settings.shardCount(), servers, settings.shardCount());
+      }
+      former
+          .map(ClusterDescription::name)
+          .filter(other -> !other.equals(name))
+          .ifPresent(this::nameLeftOverTopics);
       warnOfFewCopies(copies);
     }
     return ExitCodes.OK;
@@ -151,7 +180,7 @@ final class AdminInitCommand extends Subcommand {
       throw usage("--if-absent needs --name, and cannot be combined with --replace");
     }
     try (ByssusClient client = connection.open()) {
-      if (!name(client.admin()).equals(Optional.of(name))) {
+      if (!describe(client.admin()).map(ClusterDescription::name).equals(Optional.of(name))) {
         return false;
       }
       String id = client.admin().describeCluster().id();
@@ -161,9 +190,8 @@ final class AdminInitCommand extends Subcommand {
   }
 
   private int restore() {
-    if (spec.commandLine().getParseResult().hasMatchedOption("--shards")) {
-      throw usage(
-          "--shards cannot be combined with --from-backup: the number of shards is the backup's");
+    if (shards != null && shards < 1) {
+      throw usage("--shards must be at least 1, got " + shards);
     }
     if (replace) {
       throw usage(
@@ -177,7 +205,8 @@ final class AdminInitCommand extends Subcommand {
             replicationFactor == null ? 0 : replicationFactor,
             expectedServers,
             logReplicationFactor == null ? SAFE_LOG_REPLICAS : logReplicationFactor,
-            logReplicationFactor == null);
+            logReplicationFactor == null,
+            shards == null ? 0 : shards);
     OperationProgressLine line = new OperationProgressLine(streams);
     try (ByssusClient client = connection.open()) {
       RestoredCluster restored;
@@ -187,6 +216,12 @@ final class AdminInitCommand extends Subcommand {
         line.end();
       }
       ClusterDescription cluster = client.admin().describeCluster();
+      if (shards != null && cluster.shardCount() != shards) {
+        throw new ByssusException(
+            ErrorCode.NOT_SUPPORTED,
+            "the cluster is restored with the backup's %d shards, because its release ignores --shards; upgrade it, empty its data directories, and restore again"
+                .formatted(cluster.shardCount()));
+      }
       output.print(
           streams,
           JsonNodeFactory.instance
@@ -200,6 +235,14 @@ final class AdminInitCommand extends Subcommand {
             .err()
             .println("note: an earlier command restored the cluster; this one changed nothing.");
       }
+      if (shards != null) {
+        streams
+            .err()
+            .println(
+                "note: if the number of shards has changed, restart all clients before they"
+                    + " connect. A client of an earlier release that has used the old cluster can"
+                    + " lose writes.");
+      }
       streams.err().println("note: " + FrozenText.AFTER_RESTORE);
       warnOfFewCopies(cluster.logReplicationFactor());
     }
@@ -210,10 +253,10 @@ final class AdminInitCommand extends Subcommand {
     output.print(streams, JsonNodeFactory.instance.objectNode().put("cluster_id", clusterId), text);
   }
 
-  /** What the cluster is called now; empty where there is none yet. */
-  private static Optional<String> name(AdminClient admin) {
+  /** Returns empty if the cluster is not initialised. */
+  private static Optional<ClusterDescription> describe(AdminClient admin) {
     try {
-      return Optional.of(admin.describeCluster().name());
+      return Optional.of(admin.describeCluster());
     } catch (RefusedException e) {
       if (e.code() == ErrorCode.CLUSTER_NOT_READY) {
         return Optional.empty();

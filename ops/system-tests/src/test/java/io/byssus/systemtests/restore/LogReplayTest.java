@@ -2,12 +2,14 @@ package io.byssus.systemtests.restore;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.cli.ByssusMain;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.ByssusClientBuilder;
 import io.byssus.client.Condition;
+import io.byssus.client.InvalidRequestException;
 import io.byssus.client.Key;
 import io.byssus.client.Namespace;
 import io.byssus.client.NamespaceLoad;
@@ -53,7 +55,7 @@ import org.junit.jupiter.api.Timeout;
 
 /**
  * Restores a backup and the log after it: first beside the running original, then after the loss of
- * its control plane. The original runs release 7d6f1294.
+ * its control plane. Both restores add shards. The original runs release 7d6f1294.
  */
 @Tag("slow")
 @Tag("random")
@@ -106,6 +108,13 @@ final class LogReplayTest {
 
   private void run() throws Exception {
     Files.createDirectory(store());
+    try (ByssusClient survivor = open(cluster.client())) {
+      run(survivor);
+    }
+  }
+
+  private void run(ByssusClient survivor) throws Exception {
+    SurvivingClient old;
     Map<String, Map<Key, String>> last;
     try (ByssusClient client = open(cluster.client());
         ClusterOperator operator = new ClusterOperator(cluster)) {
@@ -115,6 +124,7 @@ final class LogReplayTest {
       write(client);
       repeatIncrements();
       changeNamespaces(client);
+      old = new SurvivingClient(survivor, "changed");
       drill(client);
 
       cluster.processes().destroy(NODES.get(0));
@@ -130,7 +140,11 @@ final class LogReplayTest {
     }
     cluster.processes().awaitServing(NODES.get(0), TIMEOUT);
     try (ByssusClient client = open(cluster.client())) {
-      restoreAndCompare(client, "restored", last);
+      assertThrows(
+          InvalidRequestException.class,
+          () -> restoreAndCompare(client, "restored", SHARDS + 1, last));
+      restoreAndCompare(client, "restored", 4 * SHARDS, last);
+      old.checkAfterSplit(client);
       assertNamespacesAreUsable(client);
     }
   }
@@ -232,7 +246,7 @@ final class LogReplayTest {
       }
       drill.awaitServing(NODES.get(0), TIMEOUT);
       Instant started = Instant.now();
-      restoreAndCompare(client, "drill", before);
+      restoreAndCompare(client, "drill", 2 * SHARDS, before);
       // Only the origin is older than this time.
       moments
           .get(0)
@@ -244,14 +258,16 @@ final class LogReplayTest {
   }
 
   private void restoreAndCompare(
-      ByssusClient client, String name, Map<String, Map<Key, String>> original) {
+      ByssusClient client, String name, int shards, Map<String, Map<Key, String>> original) {
     RestoredCluster result =
         client
             .backups()
-            .restore(new RestoreSettings("file:" + store(), name, 0, 1, 1, false), step -> {});
+            .restore(
+                new RestoreSettings("file:" + store(), name, 0, 1, 1, false, shards), step -> {});
     String notes = String.join("\n", result.notes());
     System.out.println(notes);
     assertTrue(result.logReplayed(), notes);
+    assertEquals(shards, client.admin().describeCluster().shardCount());
 
     moments.forEach(moment -> moment.assertHeldBy(client.namespace(moment.namespace())));
     Map<Key, Long> found = new TreeMap<>();

@@ -238,7 +238,7 @@ final class NamespaceRestore {
         };
     try {
       snapshots.download(snapshot, server.directory, untilCancelled);
-      TailApplier.apply(server.directory, server.storage, untilCancelled);
+      new DownloadedSnapshot(snapshot, server.directory).complete(server.storage, untilCancelled);
     } catch (DamagedObjectException e) {
       // An ancestor's objects have the same names as this cluster's copies of them.
       damaged =

@@ -59,6 +59,7 @@ public final class BackupCodec {
         .setRequestId(requestId.toString())
         .setBackupUrl(settings.backupUrl())
         .setClusterName(settings.name())
+        .setShardCount(settings.shardCount())
         .setReplicationFactor(settings.replicationFactor())
         .setExpectedServers(settings.expectedServers())
         .setLogReplicationFactor(settings.logReplicationFactor())

@@ -50,7 +50,7 @@ public record ChangeReads(ReadPath path, String name, ResolvedNamespace namespac
   public static ChangeReads open(ReadPath path, String name, int namespaceId) {
     ResolvedNamespace current = Blocking.read(path.resolve(name));
     int id = namespaceId == 0 ? current.id() : namespaceId;
-    return new ChangeReads(path, name, new ResolvedNamespace(id, current.shardCount()));
+    return new ChangeReads(path, name, current.withId(id));
   }
 
   public CompletableFuture<ReadChangesResponse> position(int shard) {

@@ -215,9 +215,7 @@ public record ReadPath(
           @Override
           public void answered(ResolvedNamespace resolved) {
             ResolvedNamespace wanted =
-                terms.namespaceId() == 0
-                    ? resolved
-                    : new ResolvedNamespace(terms.namespaceId(), resolved.shardCount());
+                terms.namespaceId() == 0 ? resolved : resolved.withId(terms.namespaceId());
             found.accept(SessionView.of(terms, wanted, partitionKeys));
           }
 

@@ -30,7 +30,7 @@ public record SessionView(ResolvedNamespace namespace, Map<Integer, Long> positi
     if (terms.needsToken()) {
       for (ByteString partitionKey : partitionKeys) {
         int shard = namespace.shard(partitionKey);
-        long position = terms.session().packed(shard);
+        long position = terms.session().required(shard, namespace.splitIncarnation());
         if (position != Position.NONE) {
           positions.put(shard, position);
         }
@@ -41,7 +41,10 @@ public record SessionView(ResolvedNamespace namespace, Map<Integer, Long> positi
 
   /** What the read's session has of one shard; nothing if it need not have seen it. */
   static SessionView ofShard(ReadTerms terms, ResolvedNamespace namespace, int shard) {
-    long position = terms.needsToken() ? terms.session().packed(shard) : Position.NONE;
+    long position =
+        terms.needsToken()
+            ? terms.session().required(shard, namespace.splitIncarnation())
+            : Position.NONE;
     return new SessionView(
         namespace, position == Position.NONE ? Map.of() : Map.of(shard, position));
   }
@@ -76,6 +79,9 @@ public record SessionView(ResolvedNamespace namespace, Map<Integer, Long> positi
    */
   boolean drop(SessionPositions session, int shard) {
     Long sent = positions.get(shard);
+    if (sent != null && Position.incarnation(sent) < namespace.splitIncarnation()) {
+      return session.lostBefore(namespace.splitIncarnation());
+    }
     return sent != null && session.lost(shard, sent);
   }
 }

@@ -14,6 +14,7 @@ import io.byssus.client.internal.WriteTerms;
 import io.byssus.clustermap.writes.RecordOrder;
 import io.byssus.clustermap.writes.ShardWriter;
 import io.byssus.clustermap.writes.Stamp;
+import io.byssus.clustermap.writes.WriterSession;
 import io.byssus.proto.kv.v1.WriteOperation;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -163,7 +164,7 @@ final class OpenWrite implements Runnable, ShardWriter.Opening {
     if (!isEnded()) {
       namespace = target.addressee(found);
       shard = namespace.shard(request.partitionKey());
-      window = target.writer.shard(shard);
+      window = writer().shard(shard);
       window.open(this);
     }
   }
@@ -257,5 +258,10 @@ final class OpenWrite implements Runnable, ShardWriter.Opening {
     } catch (RuntimeException | Error e) {
       log.warn("A write listener failed: namespace={}", target.name, e);
     }
+  }
+
+  /** The writer whose stamp this write has, once its namespace is resolved. */
+  WriterSession writer() {
+    return target.writer.forShards(namespace.shardCount());
   }
 }

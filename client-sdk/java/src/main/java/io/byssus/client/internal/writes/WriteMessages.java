@@ -53,7 +53,7 @@ final class WriteMessages {
     WriteStreamOpen.Builder open =
         WriteStreamOpen.newBuilder()
             .setNamespace(first.target.name)
-            .setWriterId(first.target.writer.id())
+            .setWriterId(first.writer().id())
             .setNamespaceId(first.namespace.id())
             .setAcknowledgement(first.terms.acknowledgement())
             .setLoggedTogether(true);
@@ -82,7 +82,7 @@ final class WriteMessages {
           WriteEntry.newBuilder()
               .setNamespace(write.target.name)
               .setNamespaceId(write.namespace.id())
-              .setWriterId(write.target.writer.id())
+              .setWriterId(write.writer().id())
               .setAcknowledgement(write.terms.acknowledgement())
               .setCriticality(write.terms.tag().criticality())
               .setTimeoutMs(timeoutMillis)
@@ -112,7 +112,7 @@ final class WriteMessages {
   private boolean continuesEntry(OpenWrite write, int timeoutMillis) {
     int shortenedBy = timeoutMillis - entry.getTimeoutMs();
     return write.queue() == previous.queue()
-        && write.namespace.id() == previous.namespace.id()
+        && write.namespace.equals(previous.namespace)
         && write.terms.acknowledgement() == previous.terms.acknowledgement()
         && write.terms.tag().criticality() == previous.terms.tag().criticality()
         && shortenedBy >= 0

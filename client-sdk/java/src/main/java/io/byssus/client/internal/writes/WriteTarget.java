@@ -52,6 +52,6 @@ public final class WriteTarget {
 
   /** The namespace that a write is sent for. The dispatcher checks its id against the name. */
   ResolvedNamespace addressee(ResolvedNamespace found) {
-    return requiredId == 0 ? found : new ResolvedNamespace(requiredId, found.shardCount());
+    return requiredId == 0 ? found : found.withId(requiredId);
   }
 }

@@ -1,0 +1,82 @@
+package io.byssus.bench.peers;
+
+import io.byssus.bench.stage.Closing;
+import io.byssus.clustermap.Threads;
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.Consumer;
+
+/**
+ * Connections that each take up to 64 queued requests, send them in one write, and read all their
+ * responses. If one response is an error, all requests of its pipeline fail. Thread-safe.
+ */
+final class Pipelines implements AutoCloseable {
+  private static final int MAX_REQUESTS = 64;
+  private static final int BUFFER_BYTES = 1 << 16;
+  private static final int TIMEOUT_MILLIS = 30_000;
+
+  /** Bounded by the callers' limit of requests in flight. */
+  private final BlockingQueue<Request> queue = new LinkedBlockingQueue<>();
+
+  private final Closing open = new Closing();
+
+  private record Request(byte[] bytes, Consumer<Throwable> done) {}
+
+  /** One connection. */
+  record Link(DataInputStream in, DataOutputStream out) {}
+
+  /** Sends requests and reads their responses. */
+  interface Protocol {
+    void exchange(Link link, List<byte[]> requests) throws IOException;
+  }
+
+  /** Opens a connection, which takes no requests before {@link #serve}. */
+  Link connect(int port) throws IOException {
+    Socket socket = open.add(new Socket(InetAddress.getLoopbackAddress(), port));
+    socket.setTcpNoDelay(true);
+    socket.setSoTimeout(TIMEOUT_MILLIS);
+    return new Link(
+        new DataInputStream(new BufferedInputStream(socket.getInputStream(), BUFFER_BYTES)),
+        new DataOutputStream(new BufferedOutputStream(socket.getOutputStream(), BUFFER_BYTES)));
+  }
+
+  void serve(Link link, Protocol protocol) {
+    Thread thread = Threads.start("bench-pipeline", () -> run(link, protocol));
+    open.<AutoCloseable>add(thread::interrupt);
+  }
+
+  void send(byte[] request, Consumer<Throwable> done) {
+    queue.add(new Request(request, done));
+  }
+
+  private void run(Link link, Protocol protocol) {
+    try {
+      while (true) {
+        List<Request> batch = new ArrayList<>(List.of(queue.take()));
+        queue.drainTo(batch, MAX_REQUESTS - 1);
+        try {
+          protocol.exchange(link, batch.stream().map(Request::bytes).toList());
+          batch.forEach(request -> request.done.accept(null));
+        } catch (IOException e) {
+          batch.forEach(request -> request.done.accept(e));
+        }
+      }
+    } catch (InterruptedException closed) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  @Override
+  public void close() throws Exception {
+    open.close();
+  }
+}
