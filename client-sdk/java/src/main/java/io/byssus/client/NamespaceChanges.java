@@ -4,6 +4,7 @@ import io.byssus.client.calls.Calls;
 import io.byssus.client.calls.Cancellations;
 import io.byssus.client.internal.Blocking;
 import io.byssus.client.internal.reads.ChangeReads;
+import io.byssus.model.ErrorCode;
 import io.byssus.model.Limits;
 import io.byssus.model.Position;
 import io.byssus.proto.kv.v1.ReadChangesResponse;
@@ -37,7 +38,8 @@ import org.slf4j.LoggerFactory;
  *       older than the retention, the retention was switched off, or the log was replaced. Copy the
  *       shard again.
  *   <li>{@code CHANGES_NOT_RETAINED}: the namespace has no change retention.
- *   <li>{@code NAMESPACE_CHANGED}: the name now belongs to another namespace.
+ *   <li>{@code NAMESPACE_CHANGED}: the name now belongs to another namespace, or a restore has
+ *       added shards.
  * </ul>
  */
 public final class NamespaceChanges {
@@ -45,6 +47,9 @@ public final class NamespaceChanges {
 
   private final Calls calls;
   private final ChangeReads reads;
+
+  /** The number of shards can change only with the incarnation. */
+  private volatile int checkedIncarnation = 1;
 
   NamespaceChanges(Calls calls, ChangeReads reads) {
     this.calls = calls;
@@ -63,7 +68,19 @@ public final class NamespaceChanges {
 
   /** Returns a position that includes every acknowledged write. All later changes are retained. */
   public Position position(int shard) {
-    return Position.of(Blocking.read(reads.position(shard)).getPosition());
+    long position = Blocking.read(reads.position(shard)).getPosition();
+    if (Position.incarnation(position) > checkedIncarnation) {
+      int shards = Blocking.read(reads.path().resolve(reads.name())).shardCount();
+      if (shards != shardCount()) {
+        throw new RefusedException(
+            ErrorCode.NAMESPACE_CHANGED,
+            "the cluster now has %d shards instead of %d; call changes() again, and copy all shards"
+                .formatted(shards, shardCount()),
+            null);
+      }
+      checkedIncarnation = Position.incarnation(position);
+    }
+    return Position.of(position);
   }
 
   /** Reads a chunk of about 1 MiB; see {@link #scan(int, Optional, Position, int)}. */

@@ -59,4 +59,9 @@ public final class CollectedReads implements StoreReads {
   public int shards() {
     return reads.shards();
   }
+
+  @Override
+  public int splitIncarnation() {
+    return reads.splitIncarnation();
+  }
 }

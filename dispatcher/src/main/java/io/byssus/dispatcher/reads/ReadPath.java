@@ -256,6 +256,10 @@ public final class ReadPath {
     return reader.shards().count();
   }
 
+  int splitIncarnation() {
+    return reader.shards().splitIncarnation();
+  }
+
   /** As {@link #scan(ScanRequest, ServerCallStreamObserver)}. */
   public void scanShard(
       ScanShardRequest request, ServerCallStreamObserver<ScanShardResponse> caller) {

@@ -48,7 +48,7 @@ class LocalRestoreTest {
   void anInterruptedRestoreContinuesWithTheSameBackupAndRequest() throws IOException {
     LocalRestore first = LocalRestore.settle(directory, from(store.url())).orElseThrow();
     assertEquals(backups.url(2), first.url());
-    assertEquals(1, first.shards());
+    assertEquals(2, first.shards());
     assertEquals(
         "backup "
             + backups.url(2)
@@ -97,7 +97,10 @@ class LocalRestoreTest {
 
   private void write(long number) throws IOException {
     StoredBackup.Builder backup =
-        StoredBackup.newBuilder().setNumber(number).addSnapshots(ShardSnapshot.newBuilder());
+        StoredBackup.newBuilder()
+            .setNumber(number)
+            .addSnapshots(ShardSnapshot.newBuilder())
+            .addSnapshots(ShardSnapshot.newBuilder().setShard(1));
     backups.write(BackupFile.newBuilder().setBackup(backup).build());
   }
 }

@@ -119,7 +119,7 @@ final class MultiReadCall<Q, P, R, A> {
     List<Integer> readable = new ArrayList<>(places.size());
     for (Integer place : places) {
       try {
-        shards.notLost(shard, session);
+        shards.atLeast(shard, level, options);
         atLeast = Position.later(atLeast, shards.notLost(shard, plan.seen(place)));
         readable.add(place);
       } catch (ByssusException e) {
@@ -174,6 +174,7 @@ final class MultiReadCall<Q, P, R, A> {
     for (Part part : parts) {
       asked.add(new MultiReadPlan.Part(part.search.view(level), part.places));
     }
+    long sentNanos = reader.nanoTime().getAsLong();
     CompletableFuture<P> request =
         reader
             .servers()
@@ -186,6 +187,10 @@ final class MultiReadCall<Q, P, R, A> {
                 context.run(
                     () -> {
                       if (failure == null) {
+                        parts
+                            .get(0)
+                            .search
+                            .took(replica, reader.nanoTime().getAsLong() - sentNanos);
                         answered(replica, parts, found);
                       } else {
                         failed(replica, parts, ReaderParts.error(failure));

@@ -38,7 +38,7 @@ record NamespaceScan(NamespaceOptions where, Optional<List<UTF8String>> keys)
   private static final ReadOptions LATEST =
       ReadOptions.defaults().withConsistency(Consistency.LINEARIZABLE);
 
-  private record Shard(int namespaceId, int number) implements InputPartition {}
+  private record Shard(int namespaceId, int number, int count) implements InputPartition {}
 
   private record Keys(int namespaceId, List<UTF8String> keys) implements InputPartition {}
 
@@ -76,7 +76,7 @@ record NamespaceScan(NamespaceOptions where, Optional<List<UTF8String>> keys)
         return split(id, keys.get(), shards);
       }
       return IntStream.range(0, shards)
-          .mapToObj(shard -> new Shard(id, shard))
+          .mapToObj(shard -> new Shard(id, shard, shards))
           .toArray(InputPartition[]::new);
     }
   }
@@ -109,6 +109,16 @@ record NamespaceScan(NamespaceOptions where, Optional<List<UTF8String>> keys)
 
     ShardReader(NamespaceOptions where, Shard shard) {
       client = where.connect();
+      try {
+        if (client.namespace(where.namespace()).shardCount() != shard.count()) {
+          throw new IllegalStateException(
+              "the cluster's number of shards has changed since the query was planned; run it"
+                  + " again");
+        }
+      } catch (RuntimeException e) {
+        client.close();
+        throw e;
+      }
       records =
           client
               .namespace(where.namespace())

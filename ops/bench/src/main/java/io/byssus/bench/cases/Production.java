@@ -22,7 +22,9 @@ import io.byssus.client.Consistency;
 import io.byssus.client.Namespace;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 
@@ -36,7 +38,7 @@ public final class Production {
   /** In lengths of a round. The JIT compilers of several JVMs share the machine. */
   private static final int WRITE_WARM_UP = 60;
 
-  private static final int READ_WARM_UP = 15;
+  private static final int READ_WARM_UP = 40;
 
   private static final String LINEARIZABLE = "includes every acknowledged write";
   private static final String EVENTUAL = "one replica, which may lag";
@@ -198,6 +200,12 @@ public final class Production {
       Peer started = starter.start(nodes);
       Records records = stage.records();
       stage.report("loading " + records.count() + " records into " + name);
+      var absent = new CompletableFuture<Throwable>();
+      started.get(records.key(0), absent::complete);
+      if (absent.get(1, TimeUnit.MINUTES) == null) {
+        throw new IllegalStateException(
+            "a read of an absent record succeeded, so reads cannot be checked");
+      }
       var next = new AtomicLong();
       Operation write =
           done -> {

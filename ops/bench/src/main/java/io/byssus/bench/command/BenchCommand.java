@@ -147,7 +147,7 @@ final class BenchCommand extends Subcommand {
       description =
           "Select all production-* cases, which run only if selected. They compare 3 brokers and 3"
               + " servers, with 3 replicas of the default number of shards, with 3 nodes each of"
-              + " Cassandra, Kvrocks and etcd. They take about 20 minutes and 12 GB of memory, and"
+              + " Cassandra, Kvrocks and etcd. They take about 35 minutes and 12 GB of memory, and"
               + " use 500000 records unless --records is given.")
   private boolean production;
 

@@ -14,9 +14,15 @@ import java.util.function.Consumer;
  */
 public final class Cassandra implements Peer {
   private static final int CONNECTIONS_PER_NODE = 2;
-  private static final int HEAP_MEBIBYTES = 1024;
+  private static final int HEAP_MEBIBYTES = 2048;
 
-  /** The default thread pools spin on a machine with few cores, so they are sized to its cores. */
+  /** A coordinator's thread blocks until the replicas have responded. */
+  private static final int COORDINATORS_PER_CORE = 4;
+
+  /**
+   * The default thread pools spin on a machine with few cores, and starve the JIT compiler, so they
+   * are sized to its cores. The formats are those that Cassandra 5 recommends for new clusters.
+   */
   private static final String SETTINGS =
       """
       cluster_name: bench
@@ -39,6 +45,12 @@ public final class Cassandra implements Peer {
       write_request_timeout: 20s
       concurrent_reads: %5$d
       concurrent_writes: %5$d
+      native_transport_max_threads: %6$d
+      disk_access_mode: mmap
+      sstable: {selected_format: bti}
+      storage_compatibility_mode: NONE
+      memtable_allocation_type: offheap_objects
+      memtable: {configurations: {default: {class_name: TrieMemtable}}}
       """;
 
   private static final List<String> SCHEMA =
@@ -70,7 +82,12 @@ public final class Cassandra implements Peer {
           Files.writeString(
               nodes.folder(node).resolve("cassandra.yaml"),
               SETTINGS.formatted(
-                  token, storage.get(node), clients.get(node), storage.get(0), threads));
+                  token,
+                  storage.get(node),
+                  clients.get(node),
+                  storage.get(0),
+                  threads,
+                  COORDINATORS_PER_CORE * threads));
       List<String> command =
           new ArrayList<>(
               List.of(

@@ -25,8 +25,9 @@ final class CqlCodec {
   private static final byte VALUES_WITHOUT_METADATA = 3;
 
   /** The kind, flags, column count and row count of a result without rows. */
-  private static final ByteBuffer NO_ROWS =
-      ByteBuffer.allocate(16).putInt(2).putInt(4).putInt(1).putInt(0).flip();
+  private static final int EMPTY_RESULT_BYTES = 16;
+
+  private static final int ROWS = 2;
 
   private CqlCodec() {}
 
@@ -93,7 +94,7 @@ final class CqlCodec {
       link.in().readFully(body);
       if (opcode == ERROR) {
         rejection = ByteStreams.newDataInput(body, Integer.BYTES).readUTF();
-      } else if (NO_ROWS.equals(ByteBuffer.wrap(body))) {
+      } else if (body.length == EMPTY_RESULT_BYTES && ByteBuffer.wrap(body).getInt() == ROWS) {
         rejection = "no record";
       }
     }

@@ -21,6 +21,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -85,6 +87,20 @@ final class ChartTest {
   @BeforeEach
   void useTemporaryDirectory(@TempDir Path directory) {
     workspace = new Workspace(directory);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "{} | ''",
+        "init: {shards: 1024} | --shards=1024",
+        "init: {fromBackup: x, shards: 1024} | ''",
+        "init: {fromBackup: x, restoreShards: 128} | --shards=128"
+      })
+  void theJobNamesTheShardsOnlyIfTheyAreSet(String values, String option) throws Exception {
+    Matcher found = Pattern.compile("--shards=\\d+").matcher(workspace.render(values).toString());
+    assertEquals(option, found.find() ? found.group() : "");
   }
 
   @ParameterizedTest(name = "{index}")

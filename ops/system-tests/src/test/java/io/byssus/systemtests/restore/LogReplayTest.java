@@ -19,6 +19,7 @@ import io.byssus.client.admin.ConflictRule;
 import io.byssus.client.admin.NamespaceDescription;
 import io.byssus.client.admin.NamespaceSettings;
 import io.byssus.client.admin.NamespaceState;
+import io.byssus.client.backups.BackupDescription;
 import io.byssus.client.backups.RestoreSettings;
 import io.byssus.client.backups.RestoredCluster;
 import io.byssus.cluster.ClusterProcesses;
@@ -38,6 +39,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -74,6 +76,7 @@ final class LogReplayTest {
   private RandomGenerator random;
   private List<NamespaceHistory> histories;
   private List<Moment> moments;
+  private Moment inBackup;
   private int laterId;
 
   @Test
@@ -121,6 +124,7 @@ final class LogReplayTest {
       createNamespaces(client);
       write(client);
       operator.awaitSuccess(client.backups().create());
+      inBackup = moments.get(0);
       write(client);
       repeatIncrements();
       changeNamespaces(client);
@@ -146,6 +150,16 @@ final class LogReplayTest {
       restoreAndCompare(client, "restored", 4 * SHARDS, last);
       old.checkAfterSplit(client);
       assertNamespacesAreUsable(client);
+      String backup =
+          Awaitility.await("the backup is listed")
+              .atMost(TIMEOUT)
+              .until(() -> client.backups().listAll().earlier(), all -> !all.isEmpty())
+              .stream()
+              .max(Comparator.comparing(BackupDescription::number))
+              .orElseThrow()
+              .url();
+      inBackup.assertRestoredBy(
+          client, client.backups().restoreEarlierNamespace("ordered", backup, "copy"));
     }
   }
 

@@ -8,13 +8,18 @@ import io.byssus.client.Consistency;
 import io.byssus.client.IndeterminateException;
 import io.byssus.client.Key;
 import io.byssus.client.Namespace;
+import io.byssus.client.NamespaceChanges;
 import io.byssus.client.PageToken;
 import io.byssus.client.ReadOptions;
+import io.byssus.client.RefusedException;
 import io.byssus.client.Scan;
 import io.byssus.client.Session;
 import io.byssus.client.SessionLostException;
 import io.byssus.client.StoredRecord;
+import io.byssus.model.ErrorCode;
+import java.time.Duration;
 import java.util.Map;
+import org.awaitility.Awaitility;
 
 /** A client, a session token and a page token that outlive a restore into more shards. */
 final class SurvivingClient {
@@ -24,6 +29,7 @@ final class SurvivingClient {
   private final String name;
   private final String session;
   private final PageToken page;
+  private final NamespaceChanges changes;
 
   /** Writes to every shard of the original cluster. */
   SurvivingClient(ByssusClient client, String name) {
@@ -34,6 +40,7 @@ final class SurvivingClient {
     }
     namespace.put(Key.of("s0", "second"), "before");
     session = client.session().export();
+    changes = namespace.changes();
     page =
         namespace
             .scanPage(
@@ -63,6 +70,22 @@ final class SurvivingClient {
     for (int i = 0; i < KEYS; i++) {
       assertEquals("after", records.get(key(i)).valueUtf8(), key(i).toString());
     }
+
+    fresh
+        .admin()
+        .updateNamespace(
+            fresh
+                .admin()
+                .describeNamespace(name)
+                .settings()
+                .withChangeRetention(Duration.ofHours(1)));
+    Awaitility.await()
+        .dontCatchUncaughtExceptions()
+        .atMost(Duration.ofMinutes(1))
+        .until(
+            () ->
+                assertThrows(RefusedException.class, () -> changes.position(0)).code()
+                    == ErrorCode.NAMESPACE_CHANGED);
   }
 
   private void overwrite() {

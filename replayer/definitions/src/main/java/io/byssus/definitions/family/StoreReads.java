@@ -30,4 +30,9 @@ public interface StoreReads {
 
   /** How many shards there are. */
   int shards();
+
+  /** The first log incarnation with this number of shards; 0 if it has never changed. */
+  default int splitIncarnation() {
+    return 0;
+  }
 }

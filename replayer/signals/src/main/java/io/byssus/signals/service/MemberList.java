@@ -5,6 +5,7 @@ import io.byssus.clustermap.ClusterImage;
 import io.byssus.definitions.family.StoreReads;
 import io.byssus.expressions.JsonValues;
 import io.byssus.model.ByssusException;
+import io.byssus.model.Limits;
 import io.byssus.model.Permission;
 import io.byssus.proto.access.v1.Level;
 import io.byssus.proto.kv.v1.NamespaceRecord;
@@ -64,10 +65,11 @@ final class MemberList {
     if (token.isEmpty()) {
       return shard(0, ByteString.EMPTY, Context.current());
     }
-    int shard = token.size() < Integer.BYTES ? -1 : token.asReadOnlyByteBuffer().getInt();
+    int shard =
+        token.size() < Integer.BYTES ? -1 : token.asReadOnlyByteBuffer().getInt() - firstNumber();
     if (shard < 0 || shard >= reads.shards()) {
       throw ByssusException.invalid(
-          "page_token", "is not a next_page_token from an earlier response");
+          "page_token", "is not a next_page_token from an earlier response of this cluster");
     }
     return shard(shard, token.substring(Integer.BYTES), Context.current());
   }
@@ -107,9 +109,16 @@ final class MemberList {
     if (answer.getMembersCount() < wanted) {
       return shard(place, next, context);
     }
-    ByteBuffer number = ByteBuffer.allocate(Integer.BYTES).putInt(0, place);
+    ByteBuffer number = ByteBuffer.allocate(Integer.BYTES).putInt(0, firstNumber() + place);
     return CompletableFuture.completedFuture(
         answer.setNextPageToken(ByteString.copyFrom(number).concat(next)).build());
+  }
+
+  /**
+   * The number of shard 0 in tokens. It makes those from before a restore into more shards invalid.
+   */
+  private int firstNumber() {
+    return reads.splitIncarnation() * Limits.MAX_SHARDS;
   }
 
   private Member member(NamespaceRecord record) {

@@ -63,6 +63,12 @@ final class SignalServiceTest {
   private static final class FakeReads implements StoreReads {
     private final TreeMap<String, String> records = new TreeMap<>();
     private String member = "{}";
+    private int splitIncarnation;
+
+    @Override
+    public int splitIncarnation() {
+      return splitIncarnation;
+    }
 
     @Override
     public CompletableFuture<GetResponse> get(GetRequest request) {
@@ -307,6 +313,25 @@ final class SignalServiceTest {
     assertInvalid(
         service.listMembers(ListMembersRequest.newBuilder().setSegment("notes").build()),
         "segment does not name a segment");
+  }
+
+  @Test
+  void aPageTokenFromBeforeASplitIsRejected() {
+    ListMembersRequest first =
+        ListMembersRequest.newBuilder().setSegment("fans").setPageSize(5).build();
+    ByteString old = service.listMembers(first).join().getNextPageToken();
+    reads.splitIncarnation = 2;
+    ByteString current = service.listMembers(first).join().getNextPageToken();
+
+    assertEquals(
+        5,
+        service
+            .listMembers(first.toBuilder().setPageToken(current).build())
+            .join()
+            .getMembersCount());
+    assertThrows(
+        ByssusException.class,
+        () -> new MemberList(reads, first.toBuilder().setPageToken(old).build()).run());
   }
 
   private static void assertInvalid(CompletableFuture<?> response, String prefix) {

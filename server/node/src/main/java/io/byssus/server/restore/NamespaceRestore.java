@@ -11,6 +11,7 @@ import io.byssus.proto.internal.v1.FindSnapshotsRequest;
 import io.byssus.proto.internal.v1.FindSnapshotsResponse;
 import io.byssus.proto.internal.v1.LogIdentity;
 import io.byssus.proto.internal.v1.ShardSnapshot;
+import io.byssus.proto.internal.v1.StoredBackup;
 import io.byssus.proto.operations.v1.Operation;
 import io.byssus.proto.operations.v1.OperationProgress;
 import io.byssus.runtime.Await;
@@ -104,11 +105,20 @@ final class NamespaceRestore {
                 () -> server.map.get().cluster().filter(Cluster::hasLog))
             .orElseThrow();
     int first = Math.toIntExact(operation.getProgress().getDone());
-    progress = new RestoreProgress(first, cluster.getShardCount(), listener);
+    int shards = cluster.getShardCount();
+    progress = new RestoreProgress(first, shards, listener);
     try (RestoreWriter writer =
         new RestoreWriter(request, server.map, server.tls, server.clock, progress)) {
       writer.checkNamespace();
-      for (int shard = first; shard < cluster.getShardCount(); shard++) {
+      if (request.url().isPresent()) {
+        // An ancestor can have fewer shards.
+        shards =
+            progress.retry(
+                "reading the backup",
+                () -> inEarlier(first, (files, backup) -> backup.getSnapshotsCount()));
+        progress.total(shards);
+      }
+      for (int shard = first; shard < shards; shard++) {
         restore(shard, writer);
         progress.shardDone();
       }
@@ -157,7 +167,7 @@ final class NamespaceRestore {
   private Cluster download(int shard) throws IOException {
     DataDirectory.deleteTree(server.directory);
     if (request.url().isPresent()) {
-      return downloadEarlier(BackupUrl.parse(request.url().get()), shard);
+      return downloadEarlier(shard);
     }
     FindSnapshotsResponse found = findSnapshots(shard);
     Cluster cluster =
@@ -182,21 +192,36 @@ final class NamespaceRestore {
   }
 
   /** The catalog does not list an ancestor's backup, so its file names the snapshot. */
-  private Cluster downloadEarlier(BackupUrl url, int shard) throws IOException {
+  private Cluster downloadEarlier(int shard) throws IOException {
     Cluster cluster = server.map.get().cluster().orElseThrow();
     Files.createDirectories(server.directory);
+    return inEarlier(
+        shard,
+        (files, backup) -> {
+          ShardSnapshot snapshot = backup.getSnapshots(shard);
+          download(files.shard(shard), snapshot);
+          ShardCopy.prepare(
+              server.directory,
+              identity(cluster, shard),
+              snapshot.getIncarnation(),
+              server.storage);
+          return cluster;
+        });
+  }
+
+  private interface BackupRead<T> {
+    T run(BackupStore files, StoredBackup backup) throws IOException;
+  }
+
+  private <T> T inEarlier(int shard, BackupRead<T> read) throws IOException {
+    BackupUrl url = BackupUrl.parse(request.url().orElseThrow());
     try (ObjectStore store =
         server.storeConfig.orElseThrow(this::noStore).withUrl(url.store()).open()) {
-      BackupStore backups = new BackupStore(retrying(store, shard), url.clusterId().orElseThrow());
-      ShardSnapshot snapshot =
-          backups.read(url.number().orElseThrow()).getBackup().getSnapshots(shard);
-      download(backups.shard(shard), snapshot);
-      ShardCopy.prepare(
-          server.directory, identity(cluster, shard), snapshot.getIncarnation(), server.storage);
+      BackupStore files = new BackupStore(retrying(store, shard), url.clusterId().orElseThrow());
+      return read.run(files, files.read(url.number().orElseThrow()).getBackup());
     } catch (DamagedObjectException e) {
       throw new ByssusException(ErrorCode.BACKUP_DAMAGED, e.getMessage(), e);
     }
-    return cluster;
   }
 
   private ObjectStore retrying(ObjectStore store, int shard) {

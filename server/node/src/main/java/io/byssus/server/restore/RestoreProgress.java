@@ -19,7 +19,7 @@ final class RestoreProgress {
   private static final Duration MAX_DELAY = Duration.ofSeconds(5);
 
   private final Consumer<OperationProgress> listener;
-  private final int shards;
+  private int shards;
   private int shardsDone;
   private long records;
 
@@ -38,6 +38,10 @@ final class RestoreProgress {
     this.shardsDone = shardsDone;
     this.shards = shards;
     this.listener = listener;
+  }
+
+  void total(int count) {
+    shards = count;
   }
 
   /** Reports the current step. */
