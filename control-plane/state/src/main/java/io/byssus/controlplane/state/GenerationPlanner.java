@@ -29,6 +29,12 @@ public final class GenerationPlanner {
    */
   static final long CAUGHT_UP = 1_000;
 
+  /**
+   * A generation that keeps up with a busy source always has more than {@link #CAUGHT_UP} records
+   * in flight. If none serves yet, it may therefore lag by this share of what it has processed.
+   */
+  private static final double FIRST_LAG_SHARE = 0.02;
+
   private final Duration keep;
 
   /**
@@ -128,13 +134,14 @@ public final class GenerationPlanner {
     return missing;
   }
 
-  private static long servingLag(
-      ControlPlaneState state, DefinitionKey definition, GenerationReports reports) {
+  private static long toleratedLag(
+      ControlPlaneState state, DefinitionKey definition, int number, GenerationReports reports) {
     return state.definitions().get(definition).stream()
         .flatMap(present -> present.getGenerationsList().stream())
         .filter(generation -> generation.getState() == GenerationState.SERVING)
         .mapToLong(generation -> reports.lag(generation.getNumber()))
-        .sum();
+        .max()
+        .orElse((long) (FIRST_LAG_SHARE * reports.records(number)));
   }
 
   /**
@@ -161,7 +168,7 @@ public final class GenerationPlanner {
               + " to be built");
     }
     long lag = reports.lag(number);
-    long allowed = Math.max(CAUGHT_UP, servingLag(state, definition, reports));
+    long allowed = Math.max(CAUGHT_UP, toleratedLag(state, definition, number, reports));
     if (waits && lag > allowed) {
       obstacles.add("built and catching up: " + lag + " records behind its source");
     }

@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.ToLongFunction;
 
 /** What the replayers that are up last reported of generations. */
 public final class GenerationReports {
@@ -60,9 +61,18 @@ public final class GenerationReports {
 
   /** How many records lie before a generation, as far as is known. */
   long lag(int generation) {
+    return sum(generation, PartStatus::getLagRecords);
+  }
+
+  /** How many records the running parts of a generation have processed. */
+  long records(int generation) {
+    return sum(generation, PartStatus::getRecords);
+  }
+
+  private long sum(int generation, ToLongFunction<PartStatus> figure) {
     return of(generation).stream()
         .flatMap(reported -> reported.report.getPartsList().stream())
-        .mapToLong(PartStatus::getLagRecords)
+        .mapToLong(figure)
         .sum();
   }
 
