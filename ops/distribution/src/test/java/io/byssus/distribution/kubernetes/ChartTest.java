@@ -93,7 +93,7 @@ final class ChartTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "{} | ''",
+        "init: {shards: 0} | ''",
         "init: {shards: 1024} | --shards=1024",
         "init: {fromBackup: x, shards: 1024} | ''",
         "init: {fromBackup: x, restoreShards: 128} | --shards=128"
