@@ -48,7 +48,9 @@ public final class SinkFeed {
   public static final Duration KAFKA_TIMEOUT = Duration.ofSeconds(5);
 
   private static final Logger log = LoggerFactory.getLogger(SinkFeed.class);
-  private static final long MAX_OPEN_BYTES = 16L << 20;
+  private static final Duration MAX_WORKING_POLL = Duration.ofMillis(100);
+  private static final long MAX_OPEN_BYTES =
+      Math.min(24L << 20, Runtime.getRuntime().maxMemory() / 16);
 
   private final String group;
   private final OffsetBackup backup;
@@ -200,15 +202,13 @@ public final class SinkFeed {
   }
 
   private void pauseAndResume() {
-    // Records beyond the limits have their own budget, or they would block those before the limits.
-    long held = 0;
+    // Records beyond the limits are fetched only into spare room, and never block those before the
+    // limits.
+    long total = 0;
     long open = 0;
     for (SinkPartition partition : partitions.values()) {
-      if (partition.isHeld()) {
-        held += partition.openBytes();
-      } else {
-        open += partition.openBytes();
-      }
+      total += partition.openBytes();
+      open += partition.isHeld() ? 0 : partition.openBytes();
     }
     long now = System.nanoTime();
     boolean all = partitions.values().stream().anyMatch(one -> one.resumesSoon(now));
@@ -218,7 +218,7 @@ public final class SinkFeed {
     for (Map.Entry<TopicPartition, SinkPartition> entry : partitions.entrySet()) {
       SinkPartition partition = entry.getValue();
       boolean pauses =
-          all || partition.rests() || (partition.isHeld() ? held : open) >= MAX_OPEN_BYTES;
+          all || partition.rests() || (partition.isFetched() ? total : open) >= MAX_OPEN_BYTES;
       if (pauses != paused.contains(entry.getKey())) {
         (pauses ? toPause : toResume).add(entry.getKey());
       }
@@ -230,6 +230,21 @@ public final class SinkFeed {
   /** Whether a batch is in flight. */
   public boolean isWorking() {
     return partitions.values().stream().anyMatch(SinkPartition::isWorking);
+  }
+
+  /**
+   * How long to poll while batches are in flight. A slow target is checked rarely, so that on a
+   * saturated host the checks do not take its processor time.
+   */
+  public Duration workingPoll(Duration min) {
+    long now = System.nanoTime();
+    long age =
+        partitions.values().stream()
+            .filter(SinkPartition::isWorking)
+            .mapToLong(partition -> now - partition.beganAt())
+            .min()
+            .orElse(0);
+    return Duration.ofNanos(Math.max(min.toNanos(), Math.min(age / 4, MAX_WORKING_POLL.toNanos())));
   }
 
   boolean hasUncommitted() {

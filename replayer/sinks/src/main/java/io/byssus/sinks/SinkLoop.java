@@ -142,7 +142,7 @@ final class SinkLoop implements AutoCloseable {
     }
     int now = workingPollMillis;
     workingPollMillis = Math.min(2 * now, LONGEST_WORKING_POLL_MILLIS);
-    return now;
+    return feed.workingPoll(Duration.ofMillis(now)).toMillis();
   }
 
   private void commit() {

@@ -19,6 +19,7 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 final class SinkPartition {
   private static final Duration FIRST_PAUSE = Duration.ofMillis(200);
   private static final Duration MAX_PAUSE = Duration.ofSeconds(5);
+  private static final long RECORD_OVERHEAD = 256;
   private static final int MOST_IN_BATCH = 2_000;
   private static final int MOST_BYTES_IN_BATCH = 512 * 1024;
 
@@ -120,6 +121,11 @@ final class SinkPartition {
 
   void raiseLimit(long offset) {
     limit = Math.max(limit, offset);
+  }
+
+  /** Whether all records before the limit are fetched. */
+  boolean isFetched() {
+    return !waiting.isEmpty() && waiting.getLast().offset() >= limit;
   }
 
   /** Whether the next record is beyond the limit. */
@@ -249,9 +255,14 @@ final class SinkPartition {
     return !works.isEmpty();
   }
 
-  /** The bytes that are with the target or wait for it. */
+  /** When the newest batch began. */
+  long beganAt() {
+    return beganAt;
+  }
+
+  /** The heap of the records that are with the target or wait for it. */
   long openBytes() {
-    return openBytes + waitingBytes;
+    return openBytes + waitingBytes + RECORD_OVERHEAD * waiting.size();
   }
 
   /** What is to be committed; empty where it was. */

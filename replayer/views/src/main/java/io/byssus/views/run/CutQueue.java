@@ -11,7 +11,7 @@ final class CutQueue {
   /** Cuts are merged up to this many records, so that documents advance during a backlog. */
   static final long EPOCH_RECORDS = 20_000;
 
-  static final int MAX_CUTS = 1_024;
+  private static final int MAX_CUTS = 1_024;
 
   /** A cut, and its own offset in the topic of cuts. */
   record Target(long offset, Map<TopicPartition, Long> ends) {
@@ -54,9 +54,15 @@ final class CutQueue {
     return waiting.isEmpty() ? taken : waiting.element();
   }
 
-  /** Makes {@link #next} the current target. */
+  /**
+   * Makes {@link #next} the current target. The epoch after it takes half of a backlog, because
+   * epochs of a fixed size never catch up if each computes most documents again.
+   */
   void take() {
     taken = next();
     waiting.poll();
+    for (int skipped = (waiting.size() - 1) / 2; skipped > 0; skipped--) {
+      waiting.remove();
+    }
   }
 }

@@ -50,6 +50,9 @@ final class EpochLoop implements ViewWorker {
   /** A resumed partition is fetched only after the broker has answered the current fetch. */
   private static final int FETCH_WAIT_MILLIS = 100;
 
+  /** Each partition can hold this many records beyond its cut, whatever the budget. */
+  private static final int POLL_RECORDS = 500;
+
   /** Fewer documents do not justify another thread's reads and Kafka transaction. */
   private static final int MIN_SHARE = 1_000;
 
@@ -81,7 +84,8 @@ final class EpochLoop implements ViewWorker {
     this.parts = parts;
     member =
         new GroupMember(kafka, names.workers(), names.workers(), OwnerAssignor.class)
-            .with("fetch.max.wait.ms", FETCH_WAIT_MILLIS);
+            .with("fetch.max.wait.ms", FETCH_WAIT_MILLIS)
+            .with("max.poll.records", POLL_RECORDS);
     loop =
         ServiceLoop.named(names.workers())
             .backoff(Duration.ofMillis(100), Duration.ofSeconds(10))
@@ -206,9 +210,14 @@ final class EpochLoop implements ViewWorker {
       } else {
         consumer.resume(documents.partitions());
       }
-      boolean indexing = sources.stream().anyMatch(source -> source.feed.isWorking());
-      ConsumerRecords<byte[], byte[]> records =
-          consumer.poll(computing ? Duration.ZERO : indexing ? INDEXING_POLL : IDLE_POLL);
+      Duration timeout =
+          sources.stream()
+              .map(
+                  source ->
+                      source.feed.isWorking() ? source.feed.workingPoll(INDEXING_POLL) : IDLE_POLL)
+              .min(Duration::compareTo)
+              .orElse(IDLE_POLL);
+      ConsumerRecords<byte[], byte[]> records = consumer.poll(computing ? Duration.ZERO : timeout);
       documents.take(records);
       sources.forEach(source -> source.feed.openAssigned());
       parts.indexer.together(

@@ -18,26 +18,30 @@ final class KeyScan {
 
   private KeyScan() {}
 
-  /**
-   * The mirrored rows of a table.
-   *
-   * @param until rows with a higher version are left out
-   */
-  static void rows(Namespace rows, int table, long until, Consumer<Set<RowKey>> reader) {
-    scan(
-        rows,
-        record ->
-            record.version() > until || record.key().sortKey().length > 0
-                ? Optional.empty()
-                : Optional.of(RowId.parse(record.key().partitionKeyUtf8()))
-                    .filter(row -> row.table() == table)
-                    .map(RowId::key),
-        reader);
+  /** A mirrored row. */
+  record Row(RowId id, long version) {}
+
+  /** The mirrored rows of all tables. */
+  static void rows(Namespace rows, Consumer<Set<Row>> reader) {
+    scan(rows, KeyScan::row, reader);
   }
 
   /** The mirrored rows of the root table. */
   static void roots(Namespace rows, Consumer<Set<RowKey>> reader) {
-    rows(rows, ViewPlan.ROOT_TABLE, Long.MAX_VALUE, reader);
+    scan(
+        rows,
+        record ->
+            row(record)
+                .map(Row::id)
+                .filter(id -> id.table() == ViewPlan.ROOT_TABLE)
+                .map(RowId::key),
+        reader);
+  }
+
+  private static Optional<Row> row(StoredRecord record) {
+    return record.key().sortKey().length > 0
+        ? Optional.empty()
+        : Optional.of(new Row(RowId.parse(record.key().partitionKeyUtf8()), record.version()));
   }
 
   /** The documents that are served. */
@@ -49,11 +53,9 @@ final class KeyScan {
         reader);
   }
 
-  private static void scan(
-      Namespace namespace,
-      Function<StoredRecord, Optional<RowKey>> key,
-      Consumer<Set<RowKey>> reader) {
-    Set<RowKey> some = new LinkedHashSet<>();
+  private static <T> void scan(
+      Namespace namespace, Function<StoredRecord, Optional<T>> key, Consumer<Set<T>> reader) {
+    Set<T> some = new LinkedHashSet<>();
     try (var all =
         namespace.scanAll(ScanAll.defaults().withParallelism(1), StoredRows.BACKGROUND)) {
       for (StoredRecord record : all) {

@@ -17,6 +17,7 @@ final class NotificationThrottle {
   private static final long MOST_WAITING = 500;
 
   private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
+  private static final long MAX_EXTRA_POLL_NANOS = Duration.ofMillis(500).toNanos();
 
   /** About so many notifications follow each wait. */
   static final int BATCH = 1_000;
@@ -49,8 +50,11 @@ final class NotificationThrottle {
     }
     Map<TopicPartition, Long> ends = topics.ends(partitions);
     long found = excess(ends);
-    if (found > 0) {
-      Await.until(Await.FOREVER, POLL_INTERVAL, () -> excess(ends) == 0);
+    long start = System.nanoTime();
+    for (long left = found; left > 0; left = excess(ends)) {
+      // An owner commits nothing while it indexes an epoch, which can take minutes.
+      Await.pause(
+          POLL_INTERVAL.plusNanos(Math.min((System.nanoTime() - start) / 8, MAX_EXTRA_POLL_NANOS)));
     }
     credit = Math.max(BATCH, Math.min(MOST_CREDIT, found / 2));
   }

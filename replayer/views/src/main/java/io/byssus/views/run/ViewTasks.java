@@ -129,11 +129,11 @@ final class ViewTasks implements AutoCloseable {
     var weigher = new RowWeigher(plan, closing(new SourceWeights(databases))::of);
     RowTarget.OldRows oldRows =
         RowTarget.OldRows.of(
-            plan,
-            store,
-            (table, sweep, reader) -> KeyScan.rows(rows, table, sweep.until(), reader::accept));
+            plan, store, new SweepScans(reader -> KeyScan.rows(rows, reader), threads));
+    // An owner has no other replayers beside it, and computes no documents while it indexes.
+    int rounds = transactional ? 2 * AT_A_TIME : AT_A_TIME;
     IndexQueue indexer =
-        new IndexQueue(new RowIndexer(plan, store, sender, PAGE_SIZE)::index, threads, AT_A_TIME);
+        new IndexQueue(new RowIndexer(plan, store, sender, PAGE_SIZE)::index, threads, rounds);
     List<EpochSource> epochs = new ArrayList<>();
     for (ViewSource source : inputs.sources()) {
       if (source.expires()) {
