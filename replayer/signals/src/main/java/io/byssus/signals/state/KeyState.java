@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.apache.kafka.streams.KeyValue;
-import org.apache.kafka.streams.state.KeyValueStore;
 
 /**
  * The state of one user or join key during one {@link Step}: a small head, and sections of entries.
@@ -63,7 +62,7 @@ final class KeyState {
    *
    * @param nowMs the initial {@link #reachedMs} if the key is new
    */
-  KeyState(KeyValueStore<byte[], byte[]> entries, byte[] key, long nowMs) {
+  KeyState(PartitionStore entries, byte[] key, long nowMs) {
     this.key = new String(key, StandardCharsets.UTF_8);
     this.store = new WriteBuffer(entries);
     this.headKey = headKey(key);

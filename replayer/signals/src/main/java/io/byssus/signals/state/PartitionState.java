@@ -15,7 +15,6 @@ import java.util.OptionalLong;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
-import org.apache.kafka.streams.state.KeyValueIterator;
 import org.apache.kafka.streams.state.KeyValueStore;
 
 /**
@@ -41,7 +40,7 @@ public final class PartitionState {
   private final Rules rules;
   private final Environment environment;
   private final int partition;
-  private final KeyValueStore<byte[], byte[]> store;
+  private final PartitionStore store;
   private final Timers timers;
   private final BiConsumer<String, Step> output;
   private final Map<String, JoinedValue.Scan> scans = new HashMap<>();
@@ -77,7 +76,7 @@ public final class PartitionState {
   public PartitionState(
       Settings settings,
       int partition,
-      KeyValueStore<byte[], byte[]> store,
+      PartitionStore store,
       KeyValueStore<byte[], byte[]> timers,
       BiConsumer<String, Step> output) {
     this.settings = settings;
@@ -284,9 +283,7 @@ public final class PartitionState {
   }
 
   private byte[] firstKey(byte[] from, byte[] to) {
-    try (KeyValueIterator<byte[], byte[]> entries = store.range(from, to)) {
-      return entries.hasNext() ? entries.peekNextKey() : null;
-    }
+    return store.scan(from, to, false, entries -> entries.hasNext() ? entries.next().key : null);
   }
 
   private long time() {

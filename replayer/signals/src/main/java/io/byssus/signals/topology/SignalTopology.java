@@ -1,5 +1,6 @@
 package io.byssus.signals.topology;
 
+import io.byssus.replayer.streams.CommitHook;
 import io.byssus.signals.spec.EventSource;
 import io.byssus.signals.spec.EventSpec;
 import io.byssus.signals.spec.SignalSpec;
@@ -269,6 +270,7 @@ public final class SignalTopology {
       PartitionState.Settings settings,
       EventCounts counts,
       Options options) {
+    builder.addStateStore(CommitHook.builder(role.name(UserStep.HOOK)));
     return onward(read, role.name("dead-letters"))
         .repartition(
             Repartitioned.with(BYTES, BYTES)
@@ -281,6 +283,7 @@ public final class SignalTopology {
               return step;
             },
             Named.as(role.name("keep")),
+            role.name(UserStep.HOOK),
             addStore(builder, role.name(UserStep.USERS), options),
             addStore(builder, role.name(UserStep.TIMERS), options));
   }

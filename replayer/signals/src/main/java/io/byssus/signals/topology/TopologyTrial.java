@@ -4,6 +4,7 @@ import io.byssus.signals.forget.ForgottenUsers.Request;
 import io.byssus.signals.state.Environment;
 import io.byssus.signals.state.KeptEvent;
 import io.byssus.signals.state.PartitionState;
+import io.byssus.signals.state.PartitionStore;
 import io.byssus.sinks.tracking.DueTimes;
 import io.byssus.tables.TableRecord;
 import io.byssus.tables.TableRecordReader;
@@ -187,6 +188,7 @@ public final class TopologyTrial implements AutoCloseable {
 
   /** One of the topology's stores; null if it has no state. */
   KeyValueStore<byte[], byte[]> store(String name) {
+    PartitionStore.clearCache();
     return driver.getKeyValueStore(name);
   }
 

@@ -27,7 +27,9 @@ final class AggregateTask implements Environment {
     this.timers = timers;
     var rules = new AggregateRules(spec, user -> Long.MIN_VALUE, off);
     var settings = new PartitionState.Settings(rules, this, () -> Long.MAX_VALUE, budget);
-    this.state = new PartitionState(settings, 0, store, timers, (key, step) -> output.accept(step));
+    this.state =
+        new PartitionState(
+            settings, 0, new PartitionStore(store, 0), timers, (key, step) -> output.accept(step));
   }
 
   static AggregateSpec spec(String settings) {
@@ -42,7 +44,8 @@ final class AggregateTask implements Environment {
 
   /** The time at which the key's windows end. */
   long reachedMs() {
-    return new KeyState(store, "key".getBytes(UTF_8), Math.max(0, timeMs)).reachedMs;
+    return new KeyState(new PartitionStore(store, 0), "key".getBytes(UTF_8), Math.max(0, timeMs))
+        .reachedMs;
   }
 
   @Override
