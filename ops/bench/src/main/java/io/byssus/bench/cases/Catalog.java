@@ -36,6 +36,8 @@ public final class Catalog {
             Views.on(stage),
             Snapshots.on(stage),
             TlsCosts.on(stage, roundLength),
+            ContendedReads.on(stage),
+            ShardCounts.on(stage, roundLength),
             Production.on(stage, roundLength),
             ServerMemory.on(stage))
         .flatMap(List::stream)

@@ -44,14 +44,14 @@ final class CostedLoad implements Running {
                 done.accept(failure);
               });
         };
-    long before = cpuNanos();
+    long before = cpuNanos(servers);
     double rate = new ClosedLoop(timed, IN_FLIGHT).run(length);
     awaitIdle();
     cost =
         Optional.of(
             new Cost(
                 nanos.getValueAtPercentile(99) / 1e6,
-                (cpuNanos() - before) / 1e3 / nanos.getTotalCount(),
+                (cpuNanos(servers) - before) / 1e3 / nanos.getTotalCount(),
                 guarantee));
     return rate;
   }
@@ -59,15 +59,15 @@ final class CostedLoad implements Running {
   /** Deferred work, such as replication, counts for this system and must not slow the next one. */
   private void awaitIdle() throws InterruptedException {
     for (int i = 0; i < MAX_IDLE_SAMPLES; i++) {
-      long before = cpuNanos();
+      long before = cpuNanos(servers);
       Await.pause(IDLE_SAMPLE);
-      if (cpuNanos() - before < IDLE_SAMPLE.toNanos() / 2) {
+      if (cpuNanos(servers) - before < IDLE_SAMPLE.toNanos() / 2) {
         return;
       }
     }
   }
 
-  private long cpuNanos() {
+  static long cpuNanos(List<ProcessHandle> servers) {
     return servers.stream()
         .mapToLong(
             server ->

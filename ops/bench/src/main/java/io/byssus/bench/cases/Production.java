@@ -14,12 +14,13 @@ import io.byssus.bench.peers.Etcd;
 import io.byssus.bench.peers.Kvrocks;
 import io.byssus.bench.peers.Peer;
 import io.byssus.bench.peers.PeerNodes;
+import io.byssus.bench.stage.LoadedCluster;
 import io.byssus.bench.stage.LoadedNamespace;
 import io.byssus.bench.stage.Once;
-import io.byssus.bench.stage.ProductionCluster;
 import io.byssus.bench.stage.Stage;
 import io.byssus.client.Consistency;
 import io.byssus.client.Namespace;
+import io.byssus.client.admin.ClusterSettings;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -45,7 +46,7 @@ public final class Production {
 
   private final Stage stage;
   private final Duration round;
-  private final Once<ProductionCluster> cluster = new Once<>();
+  private final Once<LoadedCluster> cluster = new Once<>();
   private final Other cassandra = new Other("Cassandra", Cassandra::start, true);
   private final Other kvrocks = new Other("Kvrocks", Kvrocks::start, false);
   private final Other etcd = new Other("etcd", Etcd::start, false);
@@ -118,7 +119,8 @@ public final class Production {
     return new Contender(
         "Byssus",
         () -> {
-          ProductionCluster started = cluster.get(() -> ProductionCluster.start(stage));
+          LoadedCluster started =
+              cluster.get(() -> LoadedCluster.start(stage, 3, ClusterSettings.shardsFor(3)));
           return warm(
               "Byssus",
               new CostedLoad(operation.apply(started.records()), started.processes(), guarantee),

@@ -73,7 +73,7 @@ final class Signals {
             List.of(
                 new Ceiling(
                     new Contender("bare Kafka Streams into a topic", signals::bare),
-                    Target.atLeast(0.35))),
+                    Target.atLeast(0.5))),
             RATES),
         new BenchCase(
             "signal-to-readable",
@@ -102,12 +102,14 @@ final class Signals {
             "sessions",
             "throughput of events aggregated into user sessions (a sum, a distinct count and the"
                 + " last values)",
-            Computation.SESSION),
+            Computation.SESSION,
+            0.4),
         signals.stateful(
             "joins",
             "throughput of events that are each joined with the latest matching event of a second"
                 + " topic",
-            Computation.JOIN),
+            Computation.JOIN,
+            0.35),
         new BenchCase(
             "windows",
             "throughput of events aggregated over three trailing windows, with the values of the"
@@ -168,13 +170,15 @@ final class Signals {
     return Running.of(length -> reads.trainingSeconds(stage.newFolder("labels"), labels), reads);
   }
 
-  private BenchCase stateful(String name, String measured, Computation computation) {
+  private BenchCase stateful(String name, String measured, Computation computation, double target) {
     return new BenchCase(
         name,
         measured + ", measured until all results are readable",
         "events/s",
         new Contender(ORDINARY, () -> rate(computation, KEYS)),
-        List.of(new Ceiling(new Contender("a signal in a namespace", this::served), Target.none())),
+        List.of(
+            new Ceiling(
+                new Contender("a signal in a namespace", this::served), Target.atLeast(target))),
         STATE);
   }
 

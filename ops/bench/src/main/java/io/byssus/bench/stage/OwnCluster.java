@@ -28,7 +28,7 @@ final class OwnCluster {
 
   private static final int CONTROL_PLANE_HEAP = 256;
   private static final int DISPATCHER_HEAP = 1024;
-  private static final Duration READY_LIMIT = Duration.ofMinutes(2);
+  private static final Duration READY_LIMIT = Duration.ofMinutes(5);
 
   private OwnCluster() {}
 
