@@ -40,7 +40,7 @@ public final class ReplicaSeat {
       Supplier<CompletableFuture<Long>> barrier,
       Executor appender,
       RandomGenerator random) {
-    replica = new Replica(shard, epoch, nanoTime, clock);
+    replica = new Replica(shard, epoch, nanoTime, clock, () -> {});
     replica.opened(opened);
     barriers = new ShardBarriers(shard, barrier, replica::awaitOffset, appender, nanoTime);
     ticks = new MarkPace(random);

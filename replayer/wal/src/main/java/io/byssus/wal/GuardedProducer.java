@@ -15,6 +15,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
  */
 final class GuardedProducer {
   private final KafkaProducer<byte[], byte[]> producer;
+  private final BatchCompression compression;
   private final Consumer<String> foreign;
   private volatile boolean usable = true;
 
@@ -41,6 +42,7 @@ final class GuardedProducer {
     this.producer =
         kafka.producer("byssus-wal", settings, new ClusterIdGuard(clusterId, this::metForeign));
     this.made = producer;
+    this.compression = new BatchCompression(producer);
     if (!usable) {
       producer.close(Duration.ZERO);
     }
@@ -84,8 +86,9 @@ final class GuardedProducer {
     stuck |= acknowledged == acknowledgedBefore;
   }
 
-  /** As {@link KafkaProducer#send}. */
-  void send(ProducerRecord<byte[], byte[]> record, Callback callback) {
+  /** As {@link KafkaProducer#send}, for a record whose batch will have about {@code batchBytes}. */
+  void send(ProducerRecord<byte[], byte[]> record, long batchBytes, Callback callback) {
+    compression.expect(batchBytes);
     producer.send(record, callback);
   }
 

@@ -55,19 +55,7 @@ public final class KafkaWal implements Wal {
    * @param identity what the log must be
    */
   public KafkaWal(KafkaClients config, LogIdentity identity, int shardCount) {
-    this(config, identity, shardCount, Map.of("compression.type", "lz4"));
-  }
 
-  /**
-   * The same for what servers write by themselves: a few bytes each time, for which a compressor
-   * would cost more than all else that the producer does.
-   */
-  public static KafkaWal forMarks(KafkaClients config, LogIdentity identity, int shardCount) {
-    return new KafkaWal(config, identity, shardCount, Map.of("compression.type", "none"));
-  }
-
-  private KafkaWal(
-      KafkaClients config, LogIdentity identity, int shardCount, Map<String, Object> encoding) {
     this.topic = identity.getTopic();
     this.clusterId = identity.getKafkaClusterId();
     this.place = "Kafka at " + config.bootstrapServers();
@@ -77,7 +65,7 @@ public final class KafkaWal implements Wal {
     for (int shard = 0; shard < shardCount; shard++) {
       gates[shard] = new ShardGate(shard, bytesInFlight);
     }
-    Map<String, Object> producerSettings = settings(encoding, shardCount);
+    Map<String, Object> producerSettings = settings(shardCount);
     this.producers =
         new ProducerHost(
             () -> new GuardedProducer(config, producerSettings, clusterId, this::metForeign));
@@ -96,7 +84,7 @@ public final class KafkaWal implements Wal {
     producers.logSeen();
   }
 
-  private static Map<String, Object> settings(Map<String, Object> encoding, int shardCount) {
+  private static Map<String, Object> settings(int shardCount) {
     Map<String, Object> settings = new HashMap<>(KafkaClients.FAST_FAILOVER);
     settings.put("acks", "all");
     settings.put("enable.idempotence", true);
@@ -112,7 +100,7 @@ public final class KafkaWal implements Wal {
     settings.put("max.request.size", Limits.MAX_LOG_RECORD_BYTES);
     settings.put("delivery.timeout.ms", 30_000);
     settings.put("metadata.max.idle.ms", 24 * 60 * 60 * 1000L);
-    settings.putAll(encoding);
+
     return settings;
   }
 
@@ -161,7 +149,7 @@ public final class KafkaWal implements Wal {
     }
     Answer answer = new Answer(gate, handOver, producer, clock);
     try {
-      producer.send(new ProducerRecord<>(topic, shard, null, bytes), answer);
+      producer.send(new ProducerRecord<>(topic, shard, null, bytes), handOver.batchBytes, answer);
     } catch (RuntimeException e) {
       answer.onCompletion(null, e);
       producers.brokeDown(producer, e);

@@ -6,6 +6,7 @@ import io.byssus.runtime.kafka.KafkaClients;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -52,6 +53,7 @@ final class ReplayLoop implements AutoCloseable {
   private final Consumer<ShardFeed> whenCaughtUp;
   private final LinkedBlockingQueue<Runnable> commands = new LinkedBlockingQueue<>();
   private final Map<TopicPartition, ShardFeed> feeds = new HashMap<>();
+  private final Set<TopicPartition> paused = new HashSet<>();
   private final ServiceLoop loop;
   private final Map<TopicPartition, Integer> corruptFetches = new HashMap<>();
   private final AtomicBoolean pausing = new AtomicBoolean();
@@ -137,6 +139,7 @@ final class ReplayLoop implements AutoCloseable {
 
   private void drop(TopicPartition partition, ShardFeed feed) {
     if (feeds.remove(partition, feed)) {
+      paused.remove(partition);
       consumer.assign(feeds.keySet());
     }
   }
@@ -168,7 +171,7 @@ final class ReplayLoop implements AutoCloseable {
       for (Runnable command = commands.poll(); command != null; command = commands.poll()) {
         command.run();
       }
-      feeds.values().stream().filter(ShardFeed::over).toList().forEach(this::forget);
+      resumeDrained();
       if (feeds.isEmpty() || !logIsOurs.getAsBoolean()) {
         // This step may already have taken the command with which close() wakes the loop.
         awaitCommand(feeds.isEmpty() && loop.isOpen() ? Long.MAX_VALUE : POLL.toNanos());
@@ -178,7 +181,6 @@ final class ReplayLoop implements AutoCloseable {
         metForeign = false;
         startAnew();
       }
-      pauseAndResume();
       ConsumerRecords<byte[], byte[]> records = poll();
       if (metForeign) {
         return;
@@ -233,11 +235,8 @@ final class ReplayLoop implements AutoCloseable {
   private void startAnew() {
     consumer.unsubscribe();
     consumer.assign(feeds.keySet());
+    consumer.pause(paused);
     feeds.forEach(this::seek);
-  }
-
-  private void forget(ShardFeed feed) {
-    drop(new TopicPartition(topic, feed.target().shard()), feed);
   }
 
   /** Lets the next fetch grow, unless a reader waits for a shard or starts to wait meanwhile. */
@@ -270,21 +269,16 @@ final class ReplayLoop implements AutoCloseable {
     }
   }
 
-  private void pauseAndResume() {
-    Set<TopicPartition> paused = consumer.paused();
-    List<TopicPartition> pause = new ArrayList<>();
-    List<TopicPartition> resume = new ArrayList<>();
-    feeds.forEach(
-        (partition, feed) -> {
-          boolean full = feed.full();
-          if (full && !paused.contains(partition)) {
-            pause.add(partition);
-          } else if (!full && paused.contains(partition)) {
-            resume.add(partition);
-          }
-        });
-    consumer.pause(pause);
-    consumer.resume(resume);
+  private void resumeDrained() {
+    for (TopicPartition partition : List.copyOf(paused)) {
+      ShardFeed feed = feeds.get(partition);
+      if (feed.over()) {
+        drop(partition, feed);
+      } else if (!feed.full()) {
+        paused.remove(partition);
+        consumer.resume(Set.of(partition));
+      }
+    }
   }
 
   private void deliver(ConsumerRecords<byte[], byte[]> records) {
@@ -305,6 +299,10 @@ final class ReplayLoop implements AutoCloseable {
                 record.value()));
       }
       feed.offer(entries);
+      if (feed.full() || feed.over()) {
+        paused.add(partition);
+        consumer.pause(Set.of(partition));
+      }
     }
   }
 
@@ -312,9 +310,10 @@ final class ReplayLoop implements AutoCloseable {
     for (Map.Entry<TopicPartition, ShardFeed> entry : List.copyOf(feeds.entrySet())) {
       TopicPartition partition = entry.getKey();
       ShardFeed feed = entry.getValue();
-      if (!feed.full() && isAtEnd(partition)) {
-        feeds.remove(partition);
-        consumer.assign(feeds.keySet());
+      if (feed.over()) {
+        drop(partition, feed);
+      } else if (!feed.full() && isAtEnd(partition)) {
+        drop(partition, feed);
         feed.endComparison();
         whenCaughtUp.accept(feed);
       }

@@ -35,6 +35,10 @@ final class ShardGate {
   private final ArrayDeque<HandOver> inFlight = new ArrayDeque<>();
   private int recordsInFlight;
   private long bytesInFlight;
+
+  /** A moving average of {@link #bytesInFlight}, so that a burst starts as the last one ended. */
+  private long recentBytes;
+
   private String shutBecause =
       "this process has not yet verified that the log topic belongs to this cluster";
   private boolean stalled;
@@ -61,12 +65,16 @@ final class ShardGate {
 
   /** One record on its way. */
   static final class HandOver {
+    /** The expected size of its batch. */
+    final long batchBytes;
+
     private final long sinceNanos;
     private final int bytes;
     private final long knownBefore;
     private boolean answered;
 
-    HandOver(long sinceNanos, int bytes, long knownBefore) {
+    HandOver(long sinceNanos, int bytes, long batchBytes, long knownBefore) {
+      this.batchBytes = batchBytes;
       this.sinceNanos = sinceNanos;
       this.bytes = bytes;
       this.knownBefore = knownBefore;
@@ -95,7 +103,8 @@ final class ShardGate {
               + bytesInFlight
               + " bytes) are in flight, which is the limit");
     }
-    HandOver handOver = new HandOver(nowNanos, bytes, known);
+    recentBytes = (3 * recentBytes + bytesInFlight) / 4;
+    HandOver handOver = new HandOver(nowNanos, bytes, recentBytes + bytes, known);
     inFlight.addLast(handOver);
     recordsInFlight++;
     bytesInFlight += bytes;

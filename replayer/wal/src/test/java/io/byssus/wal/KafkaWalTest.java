@@ -9,9 +9,13 @@ import io.byssus.kafka.EmbeddedKafka;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.proto.internal.v1.LogIdentity;
+import io.byssus.proto.log.v1.LogRecord;
 import io.byssus.runtime.kafka.KafkaClients;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +24,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -121,6 +126,21 @@ class KafkaWalTest {
       consumer.assign(List.of(new TopicPartition(topic, 0)));
       assertEquals(2, consumer.poll(Duration.ofMinutes(1)).count());
     }
+  }
+
+  @Test
+  void onlyLargeBatchesAreCompressed() throws Exception {
+    for (LogRecord record : List.of(Records.small(1), Records.large(8 << 10), Records.small(2))) {
+      handOver(wal, 0, record).get(30, TimeUnit.SECONDS);
+    }
+    byte[] bytes =
+        Files.readAllBytes(
+            directory.resolve("kafka/logs/" + topic + "-0/" + "0".repeat(20) + ".log"));
+    List<String> codecs = new ArrayList<>();
+    MemoryRecords.readableRecords(ByteBuffer.wrap(bytes))
+        .batches()
+        .forEach(batch -> codecs.add(batch.compressionType().name));
+    assertEquals(List.of("none", "lz4", "none"), codecs);
   }
 
   @Test

@@ -27,6 +27,7 @@ final class DeadLetterLoop implements AutoCloseable {
 
   private final String nodeId;
   private final ReplicaHost host;
+  private final PendingShards pending;
   private final Supplier<ClusterImage> map;
   private final KafkaClients kafka;
   private final ServiceLoop loop;
@@ -35,6 +36,7 @@ final class DeadLetterLoop implements AutoCloseable {
   DeadLetterLoop(String nodeId, ReplicaHost host, Supplier<ClusterImage> map, KafkaClients kafka) {
     this.nodeId = nodeId;
     this.host = host;
+    this.pending = host.watch();
     this.map = map;
     this.kafka = kafka;
     this.loop =
@@ -46,7 +48,9 @@ final class DeadLetterLoop implements AutoCloseable {
   }
 
   private void copyAll() throws InterruptedException {
-    for (Replica replica : host.replicas()) {
+    pending.visit(number -> host.find(number).filter(DeadLetterLoop::mayHaveLetters).isPresent());
+    for (Replica replica :
+        pending.peek().stream().flatMap(number -> host.find(number).stream()).toList()) {
       try {
         Optional<Shard> shard = replica.shardIfOpen();
         if (shard.isPresent() && shard.get().deadLetters() > 0 && owns(replica.shard())) {
@@ -66,6 +70,10 @@ final class DeadLetterLoop implements AutoCloseable {
             e);
       }
     }
+  }
+
+  private static boolean mayHaveLetters(Replica replica) {
+    return replica.shardIfOpen().map(shard -> shard.deadLetters() > 0).orElse(true);
   }
 
   private boolean owns(int shard) {

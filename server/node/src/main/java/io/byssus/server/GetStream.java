@@ -22,6 +22,7 @@ import io.byssus.runtime.access.NamespaceIds;
 import io.grpc.Context;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -67,6 +68,9 @@ final class GetStream implements StreamObserver<ShardGetStreamRequest> {
 
   /** Whether a message has been asked for that is not there. On the event loop only. */
   private boolean asked;
+
+  /** The reads of the current piece that need the disk. On the event loop only. */
+  private final List<Runnable> misses = new ArrayList<>();
 
   private volatile boolean ended;
 
@@ -130,6 +134,10 @@ final class GetStream implements StreamObserver<ShardGetStreamRequest> {
     for (int i = 0; i < piece; i++) {
       read(questions.get(i), begin);
     }
+    if (!misses.isEmpty()) {
+      all.readFromDisk(misses, this::sendSoon);
+      misses.clear();
+    }
     if (piece < questions.size()) {
       send();
       // The context records whether a dispatcher has charged the quota already.
@@ -161,15 +169,29 @@ final class GetStream implements StreamObserver<ShardGetStreamRequest> {
   private void get(ShardGetQuestion question, long begin) {
     ShardGetRequest get = question.getGet();
     namespaces.check(reader, Level.READ, get.getNamespaceId());
-    Optional<GetResponse> known = reads.atOnce(get);
+    Optional<ReadableReplica> ready = reads.ready(get);
+    Optional<GetResponse> known = ready.flatMap(replica -> RecordReads.getFromMemory(replica, get));
     if (known.isPresent()) {
       answer(record(question, known.get()), begin);
+    } else if (ready.isPresent()) {
+      all.enter(get.getView().getCriticality());
+      misses.add(() -> queue(readFromDisk(question, ready.get()), begin));
     } else {
       wait(
           question,
           get.getView(),
           begin,
-          () -> reads.readLater(get, loop).thenApply(read -> record(question, read)));
+          () -> reads.read(get, loop).thenApply(read -> record(question, read)));
+    }
+  }
+
+  private ShardGetAnswer readFromDisk(ShardGetQuestion question, ReadableReplica replica) {
+    try {
+      return record(question, RecordReads.get(replica, question.getGet()));
+    } catch (RuntimeException e) {
+      return error(question, e);
+    } finally {
+      all.leave();
     }
   }
 
@@ -228,8 +250,16 @@ final class GetStream implements StreamObserver<ShardGetStreamRequest> {
   }
 
   private void answer(ShardGetAnswer answer, long begin) {
+    queue(answer, begin);
+    sendSoon();
+  }
+
+  private void queue(ShardGetAnswer answer, long begin) {
     all.answered(answer.getError().getReason(), System.nanoTime() - begin);
     outbox.add(answer);
+  }
+
+  private void sendSoon() {
     if (!sendDue.get() && sendDue.compareAndSet(false, true)) {
       loop.execute(this::send);
     }

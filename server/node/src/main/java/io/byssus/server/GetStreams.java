@@ -10,6 +10,7 @@ import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -62,6 +63,11 @@ final class GetStreams {
       throw new ByssusException(
           ErrorCode.OVERLOADED, most + " streamed reads are already waiting, which is the limit");
     }
+  }
+
+  /** Starts reads that wait only for the disk; see {@link DiskReads}. */
+  void readFromDisk(List<Runnable> reads, Runnable respond) {
+    waits.readers().execute(new DiskReads(reads, waits.readers(), respond));
   }
 
   /** A read waits no more. */

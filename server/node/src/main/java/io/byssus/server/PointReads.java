@@ -5,7 +5,6 @@ import io.byssus.proto.kv.v1.GetResponse;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.Function;
 import java.util.function.IntSupplier;
 
 /**
@@ -31,18 +30,15 @@ final class PointReads {
   }
 
   /**
-   * Reads a record where that needs no waiting, neither for the map nor for the replica nor for the
-   * disk; empty where it does.
+   * The replica of a read that need not wait for the map, a quota or the log; otherwise empty.
    *
-   * @throws io.byssus.model.ByssusException where the read is refused
+   * @throws io.byssus.model.ByssusException if the read is refused
    */
-  Optional<GetResponse> atOnce(ShardGetRequest request) {
+  Optional<ReadableReplica> ready(ShardGetRequest request) {
     Replica replica = check(request);
     return namespaces.isOpen(request.getNamespaceId())
             && namespaces.isComplete(replica, request.getNamespaceId())
-        ? views
-            .atOnce(replica, request.getView())
-            .flatMap(readable -> RecordReads.getFromMemory(readable, request))
+        ? views.atOnce(replica, request.getView())
         : Optional.empty();
   }
 
@@ -53,26 +49,7 @@ final class PointReads {
    * @throws io.byssus.model.ByssusException where the read is refused at once
    */
   CompletableFuture<GetResponse> read(ShardGetRequest request, Executor loop) {
-    return read(
-        check(request), request, loop, readable -> RecordReads.getFromMemory(readable, request));
-  }
-
-  /** The same for what {@link #atOnce} did not tell: where memory has been asked, not again. */
-  CompletableFuture<GetResponse> readLater(ShardGetRequest request, Executor loop) {
     Replica replica = check(request);
-    boolean asked = views.atOnce(replica, request.getView()).isPresent();
-    return read(
-        replica,
-        request,
-        loop,
-        readable -> asked ? Optional.empty() : RecordReads.getFromMemory(readable, request));
-  }
-
-  private CompletableFuture<GetResponse> read(
-      Replica replica,
-      ShardGetRequest request,
-      Executor loop,
-      Function<ReadableReplica, Optional<GetResponse>> fromMemory) {
     return namespaces
         .pass(replica, request.getNamespaceId())
         .thenCompose(
@@ -81,7 +58,7 @@ final class PointReads {
                     replica,
                     request.getView(),
                     loop,
-                    fromMemory,
+                    readable -> RecordReads.getFromMemory(readable, request),
                     readable -> RecordReads.get(readable, request)));
   }
 

@@ -235,8 +235,9 @@ final class ReadService implements BindableService {
   private CompletableFuture<AwaitAppliedResponse> awaitApplied(AwaitAppliedRequest request) {
     Replica replica = host.replica(request.getView().getShard());
     ShardChecks.check(request);
+    boolean split = map.get().cluster().map(Cluster::getSplitIncarnation).orElse(0) > 0;
     return views.readApplied(
-        replica, request.getView(), shard -> RecordReads.outcomes(shard, request));
+        replica, request.getView(), shard -> RecordReads.outcomes(shard, request, split));
   }
 
   private void dumpReplica(

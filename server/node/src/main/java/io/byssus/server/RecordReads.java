@@ -110,13 +110,16 @@ final class RecordReads {
 
   /**
    * The outcomes of the first writes, as many as fit into a message; each holds up to 1,000 sums.
+   *
+   * @param split whether a writer may have reused sequences; see decision 0081
    */
-  static AwaitAppliedResponse outcomes(Shard shard, AwaitAppliedRequest request) {
+  static AwaitAppliedResponse outcomes(Shard shard, AwaitAppliedRequest request, boolean split) {
     AwaitAppliedResponse.Builder answer =
         AwaitAppliedResponse.newBuilder().setAppliedPosition(shard.appliedPosition());
     int bytes = 0;
     for (WriterStamp stamp : request.getStampsList()) {
-      WriteOutcome outcome = shard.outcome(Stamps.toLog(stamp));
+      WriteOutcome outcome =
+          split ? shard.keptOutcome(Stamps.toLog(stamp)) : shard.outcome(Stamps.toLog(stamp));
       answer.addOutcomes(outcome);
       bytes += outcome.getSerializedSize();
       if (bytes >= OUTCOMES_BYTES) {

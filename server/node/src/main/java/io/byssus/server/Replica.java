@@ -36,6 +36,7 @@ final class Replica implements ReplayTarget {
   private final int number;
   private final LongSupplier nanoTime;
   private final Clock clock;
+  private final Runnable changed;
   private final PositionWaiters waiters = new PositionWaiters(this::awaited);
   private final PositionWaiters offsetWaiters = new PositionWaiters(this::awaited);
   private final ShardReaders readers = new ShardReaders();
@@ -55,8 +56,10 @@ final class Replica implements ReplayTarget {
    *
    * @param nanoTime the clock that ages are measured by
    * @param clock this machine's clock, by which an age outlasts the process
+   * @param changed is called after the replica has applied records or halted
    */
-  Replica(int number, long epoch, LongSupplier nanoTime, Clock clock) {
+  Replica(int number, long epoch, LongSupplier nanoTime, Clock clock, Runnable changed) {
+    this.changed = changed;
     this.number = number;
     this.nanoTime = nanoTime;
     this.clock = clock;
@@ -66,20 +69,17 @@ final class Replica implements ReplayTarget {
   /** The shard is open; from here on the replica answers. */
   void opened(Shard opened) {
     long lastAtEnd = opened.lastAtEndMillis();
+    long now = clock.millis();
+    // If the clock was set back, the moment counts as the earliest possible one.
+    long ageMillis = now >= lastAtEnd ? now - lastAtEnd : now;
     logEnd =
         new LogEndTracker(
             opened.nextOffset(),
             nanoTime.getAsLong(),
             lastAtEnd != 0,
-            lastAtEnd == 0 ? 0 : TimeUnit.MILLISECONDS.toNanos(millisSince(lastAtEnd)));
+            lastAtEnd == 0 ? 0 : TimeUnit.MILLISECONDS.toNanos(ageMillis));
     shard = opened;
     tellProgress(opened);
-  }
-
-  /** If the clock was set back, the moment counts as the earliest possible one. */
-  private long millisSince(long millis) {
-    long now = clock.millis();
-    return now >= millis ? now - millis : now;
   }
 
   /** The clock that the replica's ages are measured by. */
@@ -116,6 +116,7 @@ final class Replica implements ReplayTarget {
       logEnd.applied(shard.nextOffset());
       noteAtEnd();
       tellProgress(shard);
+      changed.run();
     }
   }
 
@@ -153,6 +154,7 @@ final class Replica implements ReplayTarget {
   @Override
   public void logRefused(String why) {
     refused = why;
+    changed.run();
   }
 
   @Override
@@ -163,6 +165,7 @@ final class Replica implements ReplayTarget {
   @Override
   public void halted(HaltReason reason, String message) {
     halted = reason + ": " + message;
+    changed.run();
     log.error("replica halted: shard={} reason={} message=\"{}\"", number, reason, message);
     endWaiting(
         new ByssusException(

@@ -1,15 +1,18 @@
 package io.byssus.server;
 
+import io.byssus.proto.admin.v1.ReplicaState;
 import io.byssus.proto.internal.v1.ReplicaReport;
 import io.byssus.proto.internal.v1.WatchReplicasResponse;
 import io.byssus.runtime.ServiceLoop;
 import io.byssus.storage.Shard;
 import io.grpc.stub.ServerCallStreamObserver;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
@@ -23,12 +26,14 @@ final class ReplicaFeed implements AutoCloseable {
   private static final int PERIODS_BETWEEN_ALL = 5;
 
   private final ReplicaHost host;
+  private final PendingShards pending;
   private final List<Watcher> watchers = new CopyOnWriteArrayList<>();
   private final ServiceLoop loop;
   private int period;
 
   ReplicaFeed(ReplicaHost host) {
     this.host = host;
+    this.pending = host.watch();
     this.loop =
         ServiceLoop.named("replica-feed")
             .initialDelay(PERIOD)
@@ -44,16 +49,30 @@ final class ReplicaFeed implements AutoCloseable {
     caller.setOnCancelHandler(() -> watchers.remove(watcher));
     watchers.add(watcher);
     List<ReplicaReport> reports = host.reports();
-    watcher.send(times(host), reports, true);
+    watcher.send(times(host), reports, Set.of(), true);
   }
 
   private void tick() {
     boolean all = ++period % PERIODS_BETWEEN_ALL == 0;
-    if (!watchers.isEmpty()) {
-      // In this order: a replica that is reported as fresh has its times reported.
-      List<ReplicaReport> reports = host.reports();
+    if (watchers.isEmpty()) {
+      return;
+    }
+    if (all) {
+      host.replicas().forEach(replica -> pending.add(replica.shard()));
+    }
+    List<ReplicaReport> reports = new ArrayList<>();
+    Set<Integer> visited = new HashSet<>();
+    pending.visit(
+        shard -> {
+          visited.add(shard);
+          Optional<ReplicaReport> report = host.find(shard).flatMap(host::report);
+          report.ifPresent(reports::add);
+          return report.isPresent() && report.get().getState() != ReplicaState.CAUGHT_UP;
+        });
+    if (all || !visited.isEmpty()) {
+      // After the reports: a replica that is reported as fresh has its times reported.
       WatchReplicasResponse times = times(host);
-      watchers.forEach(watcher -> watcher.send(times, reports, all));
+      watchers.forEach(watcher -> watcher.send(times, reports, visited, all));
     }
   }
 
@@ -94,12 +113,17 @@ final class ReplicaFeed implements AutoCloseable {
       this.caller = caller;
     }
 
-    synchronized void send(WatchReplicasResponse times, List<ReplicaReport> reports, boolean all) {
+    synchronized void send(
+        WatchReplicasResponse times,
+        List<ReplicaReport> reports,
+        Set<Integer> visited,
+        boolean all) {
       if (ended || caller.isCancelled() || !caller.isReady()) {
         return;
       }
       WatchReplicasResponse.Builder step = times.toBuilder().setNodeId(nodeId);
-      Set<Integer> gone = new HashSet<>(told.keySet());
+      Set<Integer> gone = new HashSet<>(all ? told.keySet() : visited);
+      gone.retainAll(told.keySet());
       for (ReplicaReport report : reports) {
         if (hidden.test(report)) {
           continue;

@@ -24,15 +24,14 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -66,6 +65,10 @@ final class ReplicaHost implements AutoCloseable {
   private volatile Map<Integer, Long> rebuilds = Map.of();
   private volatile Set<Integer> standby = Set.of();
   private volatile Set<Integer> outvoted = Set.of();
+  private final List<PendingShards> loops = new CopyOnWriteArrayList<>();
+  private final PendingShards unsettled = watch();
+  private Map<Integer, ShardAssignment> mine = Map.of();
+  private ClusterImage followed;
   private LogIdentity identity;
   private Replayer replayer;
   private volatile boolean closed;
@@ -104,11 +107,13 @@ final class ReplicaHost implements AutoCloseable {
   void discard(List<Integer> numbers) {
     discarded.retainAll(numbers);
     discarded.addAll(numbers);
+    numbers.forEach(unsettled::add);
   }
 
   /** By shard, the operation for which the replica is set aside and built again. */
   void rebuild(Map<Integer, Long> operations) {
     rebuilds = Map.copyOf(operations);
+    operations.keySet().forEach(unsettled::add);
   }
 
   /** By shard, the last such operation. Call it before {@link #reports}, which must be newer. */
@@ -133,13 +138,17 @@ final class ReplicaHost implements AutoCloseable {
               + cluster.getLog().getTopicId()
               + "; restart this server");
     }
-    Map<Integer, ShardAssignment> mine = assignments(map);
-    List.copyOf(replicas.keySet()).stream()
-        .filter(number -> !mine.containsKey(number))
-        .forEach(this::drop);
-    standby = numbers(mine, assignment -> assignment.getStandbyList().contains(nodeId));
-    outvoted = numbers(mine, assignment -> Pools.isOutvoted(assignment, nodeId));
-    mine.values().forEach(assignment -> hold(assignment, map));
+    if (map != followed) {
+      mine = assignments(map);
+      List.copyOf(replicas.keySet()).stream()
+          .filter(number -> !mine.containsKey(number))
+          .forEach(this::drop);
+      standby = numbers(mine, assignment -> assignment.getStandbyList().contains(nodeId));
+      outvoted = numbers(mine, assignment -> Pools.isOutvoted(assignment, nodeId));
+      mine.keySet().forEach(this::changed);
+      followed = map;
+    }
+    unsettled.visit(number -> mine.containsKey(number) && !hold(mine.get(number), map));
     try {
       keptCopies.deleteOld();
     } catch (IOException e) {
@@ -162,19 +171,14 @@ final class ReplicaHost implements AutoCloseable {
 
   /** What the map gives to this very node: another that has taken its id holds the replicas now. */
   private Map<Integer, ShardAssignment> assignments(ClusterImage map) {
-    Map<Integer, ShardAssignment> mine = new TreeMap<>();
-    if (!map.node(nodeId).map(Node::getInstanceId).orElse("").equals(instanceId)) {
-      return mine;
-    }
-    for (ShardAssignment shard : map.shards()) {
-      if (Pools.holders(shard).contains(nodeId)) {
-        mine.put(shard.getShard(), shard);
-      }
-    }
-    return mine;
+    boolean ours = map.node(nodeId).map(Node::getInstanceId).orElse("").equals(instanceId);
+    return map.shards().stream()
+        .filter(shard -> ours && Pools.holders(shard).contains(nodeId))
+        .collect(Collectors.toMap(ShardAssignment::getShard, shard -> shard));
   }
 
-  private void hold(ShardAssignment assignment, ClusterImage map) {
+  /** Returns whether the replica is settled: it needs nothing until it changes. */
+  private boolean hold(ShardAssignment assignment, ClusterImage map) {
     int number = assignment.getShard();
     Replica held = replicas.get(number);
     Long rebuild = rebuilds.get(number);
@@ -204,7 +208,9 @@ final class ReplicaHost implements AutoCloseable {
       installer.ifPresent(
           each -> each.retryIfNeeded(held, identity(map, number), incarnation(map)));
       flushOnceCaughtUp(held);
+      return held.state() == ReplicaState.CAUGHT_UP && flushed.contains(held);
     }
+    return false;
   }
 
   /**
@@ -221,9 +227,15 @@ final class ReplicaHost implements AutoCloseable {
     int number = assignment.getShard();
     Optional.ofNullable(replicas.get(number)).ifPresent(this::end);
     Replica replica =
-        new Replica(number, assignment.getEpoch(), ElapsedClock.OF_PROCESS, Clock.systemUTC());
+        new Replica(
+            number,
+            assignment.getEpoch(),
+            ElapsedClock.OF_PROCESS,
+            Clock.systemUTC(),
+            () -> changed(number));
     replicas.put(number, replica);
     metrics.add(replica);
+    changed(number);
     Optional<SnapshotInstaller> asked = installer.filter(each -> mayWait);
     try {
       prepare.run();
@@ -277,6 +289,7 @@ final class ReplicaHost implements AutoCloseable {
     boolean whole = gone.isWhole();
     end(gone);
     replicas.remove(number);
+    changed(number);
     keptCopies.left(number, whole);
   }
 
@@ -310,6 +323,22 @@ final class ReplicaHost implements AutoCloseable {
     return replica;
   }
 
+  /** Registers a loop, which starts with all replicas. */
+  PendingShards watch() {
+    var pending = new PendingShards();
+    loops.add(pending);
+    replicas.keySet().forEach(pending::add);
+    return pending;
+  }
+
+  private void changed(int number) {
+    loops.forEach(pending -> pending.add(number));
+  }
+
+  Optional<Replica> find(int number) {
+    return Optional.ofNullable(replicas.get(number));
+  }
+
   /** Whether a shard is held. */
   boolean holds(int shard) {
     return replicas.containsKey(shard);
@@ -322,27 +351,29 @@ final class ReplicaHost implements AutoCloseable {
 
   /** Whether a replica is being opened. One that waits for a snapshot counts as being built. */
   boolean isOpening() {
-    return replicas.values().stream()
+    return unsettled.peek().stream()
+        .flatMap(number -> find(number).stream())
         .filter(replica -> replica.state() == ReplicaState.OPENING)
         .anyMatch(replica -> installer.filter(each -> each.worksOn(replica.shard())).isEmpty());
   }
 
   /** What others are told of the replicas. */
   List<ReplicaReport> reports() {
-    List<ReplicaReport> reports = new ArrayList<>();
-    for (Replica replica : replicas.values()) {
-      try {
-        ReplicaReport.Builder report =
-            replica.report().toBuilder().setFlushPending(!flushed.contains(replica));
-        report.setStandby(standby.contains(replica.shard()));
-        installer.ifPresent(each -> each.describe(report));
-        reports.add(report.build());
-      } catch (ByssusException e) {
-        // Closed this moment: there is nothing to report of it.
-        log.debug("Failed to report replica status: shard={}", replica.shard(), e);
-      }
+    return replicas.values().stream().flatMap(replica -> report(replica).stream()).toList();
+  }
+
+  /** Empty if the replica has just been closed. */
+  Optional<ReplicaReport> report(Replica replica) {
+    try {
+      ReplicaReport.Builder report =
+          replica.report().toBuilder().setFlushPending(!flushed.contains(replica));
+      report.setStandby(standby.contains(replica.shard()));
+      installer.ifPresent(each -> each.describe(report));
+      return Optional.of(report.build());
+    } catch (ByssusException e) {
+      log.debug("Failed to report replica status: shard={}", replica.shard(), e);
+      return Optional.empty();
     }
-    return reports;
   }
 
   /** The log's identity, once a map has told it. */

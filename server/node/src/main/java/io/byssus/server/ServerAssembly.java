@@ -72,7 +72,7 @@ final class ServerAssembly implements NodeRuntime.Assembly {
             "log",
             new LogHost(
                 cluster ->
-                    KafkaWal.forMarks(config.kafka(), cluster.getLog(), cluster.getShardCount())));
+                    new KafkaWal(config.kafka(), cluster.getLog(), cluster.getShardCount())));
     Optional<ObjectStore> store =
         config.store().map(settings -> node.closeAtStop("object store", settings.open()));
     Path work = ShardDirectories.clearWork(data.resolve("shards"));

@@ -5,6 +5,7 @@ import io.byssus.model.ByssusException;
 import io.byssus.proto.admin.v1.ReplicaState;
 import io.byssus.proto.log.v1.NamespaceRules;
 import io.byssus.runtime.ServiceLoop;
+import io.byssus.storage.Shard;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.HashMap;
@@ -20,17 +21,18 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Owns the thread that keeps shards going to which nobody writes. Ten times a second it looks at
- * the replicas that are caught up: where something is due to expire by this server's clock and not
- * by the shard clock, which only records of the log move, it appends a tick; where the shard holds
- * a namespace that the map wants gone, it appends a drop. It also appends the rules of {@link
- * PendingRules}. See {@link MarkPace} for who does it of the replicas of one shard. What the log
- * does not take is tried again a second later.
+ * the changed or due replicas that are caught up: where something is due to expire by this server's
+ * clock and not by the shard clock, which only records of the log move, it appends a tick; where
+ * the shard holds a namespace that the map wants gone, it appends a drop. It also appends the rules
+ * of {@link PendingRules}. See {@link MarkPace} for who does it of the replicas of one shard. What
+ * the log does not take is tried again a second later.
  */
 final class TickLoop implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(TickLoop.class);
   private static final Duration PERIOD = Duration.ofMillis(100);
 
   private final ReplicaHost host;
+  private final PendingShards pending;
   private final Supplier<ClusterImage> map;
   private final MarkAppender marks;
   private final Clock clock;
@@ -39,6 +41,13 @@ final class TickLoop implements AutoCloseable {
   private final Map<Integer, Paces> shards = new HashMap<>();
   private final ServiceLoop loop =
       ServiceLoop.named("ticks").initialDelay(PERIOD).interval(PERIOD).build(this::step);
+
+  /** By shard, when something expires next, and a lower bound of these times. */
+  private final Map<Integer, Long> dueMillis = new HashMap<>();
+
+  private long firstDueMillis = Long.MAX_VALUE;
+  private ClusterImage image;
+  private PendingRules pendingRules;
 
   private record Paces(MarkPace tick, MarkPace drop, MarkPace rules) {}
 
@@ -56,6 +65,7 @@ final class TickLoop implements AutoCloseable {
       LongSupplier nanoTime,
       RandomGenerator random) {
     this.host = host;
+    this.pending = host.watch();
     this.map = map;
     this.marks = marks;
     this.clock = clock;
@@ -68,18 +78,36 @@ final class TickLoop implements AutoCloseable {
     return this;
   }
 
-  /** Looks at every replica once. */
   void step() {
-    ClusterImage image = map.get();
-    shards.keySet().removeIf(shard -> !host.holds(shard));
-    PendingRules pendingRules = new PendingRules(image);
-    for (Replica replica : host.replicas()) {
-      look(replica, image, pendingRules);
+    ClusterImage current = map.get();
+    if (current != image) {
+      image = current;
+      pendingRules = new PendingRules(image);
+      host.replicas().forEach(replica -> pending.add(replica.shard()));
     }
+    long now = clock.millis();
+    if (now >= firstDueMillis) {
+      firstDueMillis = Long.MAX_VALUE;
+      dueMillis.forEach(
+          (shard, due) -> {
+            if (due <= now) {
+              pending.add(shard);
+            } else {
+              firstDueMillis = Math.min(firstDueMillis, due);
+            }
+          });
+    }
+    pending.visit(
+        shard -> {
+          dueMillis.remove(shard);
+          return host.find(shard).map(this::look).orElse(false);
+        });
   }
 
-  private void look(Replica replica, ClusterImage image, PendingRules pendingRules) {
+  /** Returns whether the replica must be visited again even if it does not change. */
+  private boolean look(Replica replica) {
     int shard = replica.shard();
+    boolean removing = replica.shardIfOpen().map(Shard::hasExpired).orElse(false);
     Paces paces =
         shards.computeIfAbsent(
             shard,
@@ -99,16 +127,21 @@ final class TickLoop implements AutoCloseable {
           namespaceId);
       append("drop", shard, () -> marks.drop(shard, namespaceId));
     }
-    List<NamespaceRules> pending = caughtUp ? pendingRules.of(replica) : List.of();
-    if (paces.rules.isTime(pending.stream().mapToLong(NamespaceRules::getNamespaceId).min(), now)) {
-      pending.forEach(rules -> append("config", shard, () -> marks.config(shard, rules)));
+    List<NamespaceRules> missing = caughtUp ? pendingRules.of(replica) : List.of();
+    if (paces.rules.isTime(missing.stream().mapToLong(NamespaceRules::getNamespaceId).min(), now)) {
+      missing.forEach(rules -> append("config", shard, () -> marks.config(shard, rules)));
     }
+    return !caughtUp || removing || !undropped.isEmpty() || !missing.isEmpty();
   }
 
   /** The moment that this server's clock has reached and the shard clock has not, if any. */
   private OptionalLong due(Replica replica) {
     OptionalLong due =
         replica.shardIfOpen().map(open -> open.nextDueMillis()).orElse(OptionalLong.empty());
+    if (due.isPresent()) {
+      dueMillis.put(replica.shard(), due.getAsLong());
+      firstDueMillis = Math.min(firstDueMillis, due.getAsLong());
+    }
     return due.isPresent() && due.getAsLong() <= clock.millis() ? due : OptionalLong.empty();
   }
 

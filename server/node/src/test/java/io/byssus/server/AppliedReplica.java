@@ -35,7 +35,7 @@ final class AppliedReplica implements AutoCloseable {
   private long sequence;
 
   AppliedReplica(Path directory, LongSupplier nanoTime) {
-    replica = new Replica(0, 1, nanoTime, Clock.systemUTC());
+    replica = new Replica(0, 1, nanoTime, Clock.systemUTC(), () -> {});
     replica.opened(
         Shard.open(directory, new ShardIdentity("cluster", "kafka", "topic", 0), storage));
     startIncarnation(1);

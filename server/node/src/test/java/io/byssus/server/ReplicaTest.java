@@ -49,7 +49,7 @@ class ReplicaTest {
 
   private Replica newReplica() {
     InstantSource clock = () -> wallClock;
-    return new Replica(3, 1, nanos::get, clock.withZone(ZoneOffset.UTC));
+    return new Replica(3, 1, nanos::get, clock.withZone(ZoneOffset.UTC), () -> {});
   }
 
   @AfterEach

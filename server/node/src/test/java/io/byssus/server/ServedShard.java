@@ -125,13 +125,12 @@ final class ServedShard implements AutoCloseable {
     barriers = new Barriers(marks);
     ticks =
         new TickLoop(
-                host,
-                () -> map,
-                marks,
-                Clock.systemUTC(),
-                System::nanoTime,
-                Seed.of("ServedShard").random())
-            .start();
+            host,
+            () -> map,
+            marks,
+            Clock.systemUTC(),
+            System::nanoTime,
+            Seed.of("ServedShard").random());
     namespaces = OpenGates.of(this::mapOfQuotaCheck, waits);
     loops = new EventLoops("server-io", 1);
     gets = new GetStreams(waits, metrics.registry());
@@ -176,6 +175,7 @@ final class ServedShard implements AutoCloseable {
                 .addNamespaces(namespace(NAMESPACE, NamespaceState.ACTIVE))
                 .build());
     host.follow(map);
+    ticks.start();
     Awaitility.await().atMost(Duration.ofSeconds(30)).until(() -> host.replica(0).isWhole());
   }
 

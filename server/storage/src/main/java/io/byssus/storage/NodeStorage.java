@@ -86,7 +86,16 @@ public final class NodeStorage implements AutoCloseable {
           DELETIONS_WINDOW, DELETIONS_TRIGGER, 0);
   private final Options options;
   private final Set<ShardStore> stores = ConcurrentHashMap.newKeySet();
-  private final Set<Shard> shards = ConcurrentHashMap.newKeySet();
+
+  /** The shards that may have expired records on disk. */
+  private final Set<Shard> expiring = ConcurrentHashMap.newKeySet();
+
+  /** Whether any store was written since the flusher last ran. */
+  private volatile boolean written;
+
+  /** When a store that is not written again becomes due. */
+  private volatile long nextFlushNanos = System.nanoTime();
+
   private final ServiceLoop flusher;
   private final ServiceLoop remover;
   private final SpaceReclaimer reclaimer = new SpaceReclaimer().start();
@@ -179,12 +188,20 @@ public final class NodeStorage implements AutoCloseable {
 
   void opened(Shard shard, ShardStore store) {
     stores.add(store);
-    shards.add(shard);
+    changed(shard);
+  }
+
+  /** Makes the flusher and the remover consider a shard again. */
+  void changed(Shard shard) {
+    written = true;
+    if (shard.hasExpired()) {
+      expiring.add(shard);
+    }
   }
 
   /** Waits for a flush of the store that may be under way; none follows. */
   void closing(Shard shard, ShardStore store) {
-    shards.remove(shard);
+    expiring.remove(shard);
     reclaimer.cancel(store);
     synchronized (store) {
       stores.remove(store);
@@ -213,17 +230,25 @@ public final class NodeStorage implements AutoCloseable {
    * counted: the next record takes it again, so that a flush does not give it back.
    */
   void flushWhatIsDue() {
+    if (!written && System.nanoTime() - nextFlushNanos < 0) {
+      return;
+    }
+    written = false;
+    long next = System.nanoTime() + config.flushAfter().toNanos();
     long total = 0;
     List<Unflushed> left = new ArrayList<>();
     for (ShardStore store : stores) {
       long bytes = Math.max(0, memtableBytes(store) - emptyMemtableBytes(config.memtableBytes()));
-      if (isDue(store, bytes)) {
+      long due = dueNanos(store, bytes);
+      if (store.removedSinceFlush() > REMOVED_ROWS_FLUSH || System.nanoTime() - due > 0) {
         flush(store);
       } else {
         left.add(new Unflushed(store, bytes));
         total += bytes;
+        next = due - next < 0 ? due : next;
       }
     }
+    nextFlushNanos = next;
     left.sort(Comparator.comparingLong(Unflushed::bytes).reversed());
     for (Unflushed largest : left) {
       if (total + largest.bytes <= config.memtableBytes()) {
@@ -241,12 +266,10 @@ public final class NodeStorage implements AutoCloseable {
 
   private record Unflushed(ShardStore store, long bytes) {}
 
-  private boolean isDue(ShardStore store, long bytes) {
-    long now = System.nanoTime();
-    return store.removedSinceFlush() > REMOVED_ROWS_FLUSH
-        || now - store.lastFlushNanos() > config.flushAfter().toNanos()
-        || bytes >= WORTH_A_FILE_BYTES
-            && now - store.lastWriteNanos() > config.flushIdleAfter().toNanos();
+  private long dueNanos(ShardStore store, long bytes) {
+    long old = store.lastFlushNanos() + config.flushAfter().toNanos();
+    long idle = store.lastWriteNanos() + config.flushIdleAfter().toNanos();
+    return bytes >= WORTH_A_FILE_BYTES && idle - old < 0 ? idle : old;
   }
 
   /**
@@ -257,12 +280,13 @@ public final class NodeStorage implements AutoCloseable {
     boolean more = true;
     while (more && !Thread.currentThread().isInterrupted()) {
       more = false;
-      for (Shard shard : shards) {
+      for (Shard shard : List.copyOf(expiring)) {
+        expiring.remove(shard);
         try {
-          more |= shard.removeEnded();
+          more |= shard.removeEnded(ShardApplier.REMOVAL_NANOS);
+          changed(shard);
         } catch (RuntimeException e) {
           log.error("Failed to remove expired records", e);
-          shards.remove(shard);
         }
       }
     }

@@ -34,6 +34,14 @@ final class OutcomeReader {
     return WriteOutcome.newBuilder().setKind(kind(window, stamp.getSequence())).build();
   }
 
+  /** Unlike a window, a kept outcome distinguishes two writes that have the same sequence. */
+  static WriteOutcome readKept(ShardStore store, WriterStamp stamp) {
+    byte[] kept = store.get(ShardKeys.outcome(WriterId.of(stamp), stamp.getSequence()));
+    return kept != null && StoredOutcome.acceptUntilMillis(kept) == stamp.getAcceptUntilMs()
+        ? StoredOutcome.decode(kept).outcome()
+        : WriteOutcome.getDefaultInstance();
+  }
+
   private static OutcomeKind kind(WriterWindow window, long sequence) {
     if (sequence < window.floor()) {
       return OutcomeKind.OUTCOME_KIND_UNSPECIFIED;

@@ -38,8 +38,8 @@ public final class Shard implements AutoCloseable {
   // Held by whoever changes the shard: a batch is applied, or a little of what has ended is
   // removed.
   private final ReentrantLock changing = new ReentrantLock(true);
-  // An apply broke off: the batch holds part of what it stood for, and must never be written.
-  private boolean spoiled;
+  // The shard is closed, or a failed apply left a partial batch that must never be written.
+  private volatile boolean spoiled;
   private volatile ShardHeader applied;
   private volatile Set<Integer> namespaces;
   private volatile long ceiling;
@@ -165,6 +165,7 @@ public final class Shard implements AutoCloseable {
       }
     } finally {
       spoiled |= !whole;
+      node.changed(this);
       changing.unlock();
       uses.end();
     }
@@ -176,13 +177,8 @@ public final class Shard implements AutoCloseable {
    *
    * @return whether there is more, and nobody to give way to
    */
-  boolean removeEnded() {
-    return removeEnded(ShardApplier.REMOVAL_NANOS);
-  }
-
-  /** As {@link #removeEnded()}, with another time limit. */
   boolean removeEnded(long nanos) {
-    if (!applier.expiry().hasBacklog() || !uses.begin()) {
+    if (!hasExpired() || !uses.begin()) {
       return false;
     }
     try {
@@ -197,6 +193,11 @@ public final class Shard implements AutoCloseable {
     } finally {
       uses.end();
     }
+  }
+
+  /** Whether expired records await removal, which can change {@link #nextDueMillis}. */
+  public boolean hasExpired() {
+    return !spoiled && applier.expiry().hasBacklog();
   }
 
   /** The ids of the namespaces that the shard has heard of and not dropped. */
@@ -304,6 +305,11 @@ public final class Shard implements AutoCloseable {
     return uses.during(() -> OutcomeReader.read(store, stamp, clock));
   }
 
+  /** The outcome that was kept for exactly this stamp; unspecified if there is none. */
+  public WriteOutcome keptOutcome(WriterStamp stamp) {
+    return uses.during(() -> OutcomeReader.readKept(store, stamp));
+  }
+
   /** How many undecodable records wait to be copied to the dead-letter topic. */
   public int deadLetters() {
     return deadLetters.size();
@@ -379,6 +385,7 @@ public final class Shard implements AutoCloseable {
       return;
     }
     applier.changes().waiters().wakeAll();
+    spoiled = true;
     node.closing(this, store);
     try {
       if (flush) {

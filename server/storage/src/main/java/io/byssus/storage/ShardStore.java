@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import org.rocksdb.Checkpoint;
@@ -28,6 +29,9 @@ import org.rocksdb.WriteOptions;
  * is Kafka.
  */
 final class ShardStore implements RecordRows.Rows, AutoCloseable {
+  /** The range of {@link #misses}, and how many reads share one lookup while most would miss. */
+  private static final int SAMPLE = 32;
+
   private final RocksDB db;
   private final WriteOptions writeOptions = new WriteOptions().setDisableWAL(true);
   private final ReadOptions readOptions = new ReadOptions();
@@ -38,6 +42,10 @@ final class ShardStore implements RecordRows.Rows, AutoCloseable {
   private final AtEndMoment atEnd = new AtEndMoment();
   private volatile RocksDBException flushFailure;
   private volatile boolean unflushed;
+
+  /** Recent misses minus hits of lookups in memory. It is only a hint, so updates may be lost. */
+  private int misses;
+
   private volatile long lastFlushNanos = System.nanoTime();
   private volatile long lastWriteNanos = lastFlushNanos;
 
@@ -100,7 +108,8 @@ final class ShardStore implements RecordRows.Rows, AutoCloseable {
   }
 
   /**
-   * The row of a record where caches, memtables and filters tell it.
+   * Reads a record from caches, memtables and filters. While most such lookups miss, it uses only
+   * the row cache, because {@link #getRecord} would repeat them.
    *
    * @param row is given the row; null where there is none, or it is not known
    * @return whether it is known
@@ -111,14 +120,15 @@ final class ShardStore implements RecordRows.Rows, AutoCloseable {
     if (row.getValue() != null) {
       return true;
     }
-    if (!db.keyMayExist(readOptions, key, row)) {
-      return true;
-    }
-    if (!isKnown(row)) {
+    if (misses > SAMPLE / 2 && ThreadLocalRandom.current().nextInt(SAMPLE) != 0) {
       return false;
     }
-    kept(key, row.getValue(), moment);
-    return true;
+    boolean known = !db.keyMayExist(readOptions, key, row) || isKnown(row);
+    misses = known ? Math.max(0, misses - 1) : Math.min(SAMPLE, misses + 1);
+    if (known) {
+      kept(key, row.getValue(), moment);
+    }
+    return known;
   }
 
   private byte[] kept(byte[] key, byte[] row, long moment) {

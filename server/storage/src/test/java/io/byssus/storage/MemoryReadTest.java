@@ -78,6 +78,13 @@ class MemoryReadTest {
       assertEquals(value, shard.value("d" + i));
     }
     assertTrue(known < records / 14, known + " are known, with a cache for a twentieth");
+
+    // A shard whose lookups missed returns to them once they would hit.
+    assertEquals(value, shard.value("d0"));
+    for (int i = 0; i < 10_000; i++) {
+      read("d0");
+    }
+    assertKnown(Optional.of(value), "d0");
   }
 
   @Test
