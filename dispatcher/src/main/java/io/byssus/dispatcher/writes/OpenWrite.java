@@ -44,7 +44,8 @@ final class OpenWrite implements ShardWriter.Opening, LogAppender.Logged {
   private final int bytes;
   private final String requestId;
   private final boolean batch;
-  private final boolean wantsOutcome;
+  private final int stampedShards;
+  private volatile boolean wantsOutcome;
   private volatile WriteLane lane;
 
   // Guarded by this.
@@ -65,6 +66,7 @@ final class OpenWrite implements ShardWriter.Opening, LogAppender.Logged {
    * @param bytes its share of the memory budget
    * @param batch whether errors name fields as those of a list of operations
    * @param stamp null if the dispatcher stamps the write
+   * @param stampedShards the number of shards that the caller assumed; 0 if unknown
    */
   OpenWrite(
       OpenEntry entry,
@@ -73,7 +75,9 @@ final class OpenWrite implements ShardWriter.Opening, LogAppender.Logged {
       String requestId,
       Write write,
       boolean batch,
-      WriterStamp stamp) {
+      WriterStamp stamp,
+      int stampedShards) {
+    this.stampedShards = stampedShards;
     this.entry = entry;
     this.number = number;
     this.bytes = bytes;
@@ -124,6 +128,9 @@ final class OpenWrite implements ShardWriter.Opening, LogAppender.Logged {
       lane = lanes.lane(entry, pending.getPartitionKey());
       if (stamped == null) {
         requestStamp();
+      } else if (window == null && lanes.mayCollide(stampedShards)) {
+        wantsOutcome = true;
+        handOver(pending.toBuilder().setKeepOutcome(true).build(), stamped);
       } else {
         handOver(pending, stamped);
       }

@@ -39,7 +39,8 @@ public final class UnaryWrite implements WriteResults {
             RequestId.current().orElse(""),
             intent.write(),
             intent.batch(),
-            options.hasStamp() ? Stamps.toLog(options.getStamp()) : null);
+            options.hasStamp() ? Stamps.toLog(options.getStamp()) : null,
+            0);
     parts.budget.take(bytes, CallCriticality.current());
     call.response.whenComplete(
         (response, failure) -> {

@@ -47,7 +47,9 @@ final class WriteAnswers {
                   + " (accept_until_ms), or after the client had stopped waiting for it");
       case OUTCOME_KIND_UNSPECIFIED, UNRECOGNIZED ->
           throw new ByssusException(
-              ErrorCode.INDETERMINATE, "the write is logged, but its outcome is no longer known");
+              ErrorCode.INDETERMINATE,
+              "the write is logged, but its outcome is no longer known; if the cluster was restored"
+                  + " into more shards, restart this client");
     };
   }
 

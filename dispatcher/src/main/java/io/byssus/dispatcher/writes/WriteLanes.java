@@ -42,4 +42,12 @@ final class WriteLanes {
     }
     return lane;
   }
+
+  /**
+   * Whether stamps may be numbered for the shards before a split; call it after {@link #lane}. See
+   * decision 0081.
+   */
+  boolean mayCollide(int stampedShards) {
+    return stampedShards != shardCount && image.cluster().orElseThrow().getSplitIncarnation() > 0;
+  }
 }

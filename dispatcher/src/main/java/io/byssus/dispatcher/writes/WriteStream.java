@@ -216,7 +216,8 @@ abstract class WriteStream<Q> implements StreamObserver<Q> {
             writer.isEmpty()
                 ? null
                 : Stamps.toLog(
-                    writer, write.getSequence(), write.getLowestOpen(), write.getAcceptUntilMs()));
+                    writer, write.getSequence(), write.getLowestOpen(), write.getAcceptUntilMs()),
+            entry.getShardCount());
   }
 
   /** Fails all writes of an entry that is not taken. */

@@ -119,7 +119,9 @@ final class MultiReadCall<Q, P, R, A> {
     List<Integer> readable = new ArrayList<>(places.size());
     for (Integer place : places) {
       try {
-        shards.atLeast(shard, level, options);
+        if (readable.isEmpty()) {
+          shards.atLeast(shard, level, options);
+        }
         atLeast = Position.later(atLeast, shards.notLost(shard, plan.seen(place)));
         readable.add(place);
       } catch (ByssusException e) {

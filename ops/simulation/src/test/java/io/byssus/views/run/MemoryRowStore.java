@@ -19,7 +19,7 @@ final class MemoryRowStore implements RowStore {
     return records.computeIfAbsent(row, none -> new TreeMap<>());
   }
 
-  /** The rows of a table up to a version, as {@link KeyScan#rows} lists them. */
+  /** The rows of a table up to a version, as a sweep lists them. */
   List<RowKey> keys(int table, long until) {
     return rows(List.copyOf(records.keySet())).entrySet().stream()
         .filter(row -> row.getKey().table() == table && row.getValue().version() <= until)

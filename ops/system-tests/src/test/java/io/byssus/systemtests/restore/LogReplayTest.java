@@ -149,6 +149,7 @@ final class LogReplayTest {
           () -> restoreAndCompare(client, "restored", SHARDS + 1, last));
       restoreAndCompare(client, "restored", 4 * SHARDS, last);
       old.checkAfterSplit(client);
+      old.checkReusedSequences(client, cluster.processes().address(NODES.get(2)));
       assertNamespacesAreUsable(client);
       String backup =
           Awaitility.await("the backup is listed")

@@ -38,8 +38,8 @@ import org.junit.jupiter.api.io.TempDir;
 import redis.clients.jedis.JedisPooled;
 
 /**
- * A cluster is restored under the same name beside the original. The original has outside objects
- * that a release created, and others that carry its id.
+ * A cluster is restored under the same name, with twice the shards, beside the original. The
+ * original has outside objects that a release created, and others that carry its id.
  */
 @Tag("slow")
 final class RestoreDrillTest {
@@ -83,7 +83,7 @@ final class RestoreDrillTest {
     String store = Files.createDirectory(folder.resolve("store")).toString();
 
     upgradeAdoptsTheObjectsOfARelease(store);
-    drill = start("drill", TestJvm.classPath(), "drill", "--from-backup", store);
+    drill = start("drill", TestJvm.classPath(), "drill", "--from-backup", store, "--shards", "2");
     drillChangesNothing();
     takeOverContinuesAndCleansUp();
   }

@@ -2,7 +2,9 @@ package io.byssus.systemtests.restore;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.Consistency;
 import io.byssus.client.IndeterminateException;
@@ -17,8 +19,16 @@ import io.byssus.client.Session;
 import io.byssus.client.SessionLostException;
 import io.byssus.client.StoredRecord;
 import io.byssus.model.ErrorCode;
+import io.byssus.model.StampTimes;
+import io.byssus.proto.kv.v1.KvServiceGrpc;
+import io.byssus.proto.kv.v1.PutRequest;
+import io.grpc.ManagedChannel;
+import io.grpc.ManagedChannelBuilder;
+import io.grpc.StatusRuntimeException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 
 /** A client, a session token and a page token that outlive a restore into more shards. */
@@ -86,6 +96,39 @@ final class SurvivingClient {
             () ->
                 assertThrows(RefusedException.class, () -> changes.position(0)).code()
                     == ErrorCode.NAMESPACE_CHANGED);
+  }
+
+  /**
+   * A released client keeps its writer id, so a shard can receive a sequence for a second write.
+   */
+  void checkReusedSequences(ByssusClient fresh, String dispatcher) {
+    ManagedChannel channel = ManagedChannelBuilder.forTarget(dispatcher).usePlaintext().build();
+    try {
+      var kv = KvServiceGrpc.newBlockingStub(channel).withDeadlineAfter(1, TimeUnit.MINUTES);
+      PutRequest.Builder put = PutRequest.newBuilder().setNamespace(name);
+      put.getKeyBuilder().setPartitionKey(ByteString.copyFromUtf8("reused"));
+      var stamp =
+          put.getOptionsBuilder()
+              .setNamespaceId(fresh.admin().describeNamespace(name).id())
+              .getStampBuilder();
+      stamp
+          .setWriterId(ByteString.copyFromUtf8("sixteen bytes id"))
+          .setSequence(5)
+          .setLowestOpen(5)
+          .setAcceptUntilMs(System.currentTimeMillis() + StampTimes.ACCEPTED_FOR_MILLIS);
+      assertEquals(kv.put(put.build()).getVersion(), kv.put(put.build()).getVersion(), "a retry");
+      for (int sequence : List.of(1, 5)) {
+        stamp
+            .setSequence(sequence)
+            .setLowestOpen(sequence)
+            .setAcceptUntilMs(stamp.getAcceptUntilMs() + 1);
+        String error =
+            assertThrows(StatusRuntimeException.class, () -> kv.put(put.build())).getMessage();
+        assertTrue(error.contains("restart this client"), error);
+      }
+    } finally {
+      channel.shutdownNow();
+    }
   }
 
   private void overwrite() {

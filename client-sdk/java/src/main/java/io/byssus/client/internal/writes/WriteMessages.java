@@ -82,6 +82,7 @@ final class WriteMessages {
           WriteEntry.newBuilder()
               .setNamespace(write.target.name)
               .setNamespaceId(write.namespace.id())
+              .setShardCount(write.namespace.shardCount())
               .setWriterId(write.writer().id())
               .setAcknowledgement(write.terms.acknowledgement())
               .setCriticality(write.terms.tag().criticality())
