@@ -62,6 +62,8 @@ final class OpenWrite implements Runnable, ShardWriter.Opening {
   /** The stream that has sent a copy and not received its result; else null. */
   WriteStreamCall sentOn;
 
+  long sentAt;
+
   /** The number of that copy on the stream. */
   long number;
 
@@ -81,6 +83,11 @@ final class OpenWrite implements Runnable, ShardWriter.Opening {
 
   /** Whether the write only waits: for other writes, a connection or its namespace's quota. */
   private boolean queuing = true;
+
+  /** Whether {@link #lastDeadline} applies. */
+  private boolean limited;
+
+  private long lastDeadline;
 
   private WriteListener listener;
   private RecordOrder.Turn turn;
@@ -136,9 +143,20 @@ final class OpenWrite implements Runnable, ShardWriter.Opening {
   /** The current deadline, which a streamed writer may postpone while the write is queuing. */
   long deadline() {
     if (queuing) {
-      deadline = outcomes.postpone(deadline);
+      long later = outcomes.postpone(deadline);
+      deadline = limited && later - lastDeadline > 0 ? lastDeadline : later;
     }
     return deadline;
+  }
+
+  /**
+   * Limits postponements after the log was late, because it can be slow or lack a shard's leader.
+   */
+  void limitDeadline() {
+    if (!limited) {
+      lastDeadline = deadline() + outcomes.graceNanos();
+      limited = true;
+    }
   }
 
   /** Keeps the current deadline from being postponed again. */

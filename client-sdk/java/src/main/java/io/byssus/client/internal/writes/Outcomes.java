@@ -14,6 +14,11 @@ interface Outcomes {
   /** Records that a write ran out of time at this time. For the loop's thread. */
   default void timedOut(long now) {}
 
+  /** How far a deadline may still be postponed after the log was late. */
+  default long graceNanos() {
+    return 0;
+  }
+
   /** Returns the deadline of a write that is still queuing. For the loop's thread. */
   default long postpone(long deadline) {
     return deadline;

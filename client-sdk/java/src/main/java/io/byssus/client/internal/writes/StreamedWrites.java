@@ -66,6 +66,11 @@ public final class StreamedWrites {
     }
 
     @Override
+    public long graceNanos() {
+      return 2 * deadlineNanos;
+    }
+
+    @Override
     public long postpone(long deadline) {
       long later = acknowledgedAt + deadlineNanos;
       return fixedDeadline || later - deadline < 0 ? deadline : later;

@@ -170,7 +170,8 @@ final class WriteStreamCall implements Attempt.Listener<WriteStreamResponse> {
   private boolean hasRoom(Lane lane, OpenWrite write) {
     long maxBytes = opened.getWindowBytes() - (fallback ? 0 : unansweredBytes);
     long bytes = lane.writes == 0 ? 1 : lane.bytes + write.windowBytes;
-    return lane.writes < maxWrites() && bytes <= maxBytes && messages.isWritable();
+    boolean congested = write.isBulk() && lane.writes >= write.queue().window.writes();
+    return !congested && lane.writes < maxWrites() && bytes <= maxBytes && messages.isWritable();
   }
 
   private void send(Lane lane, OpenWrite write) {
@@ -182,6 +183,7 @@ final class WriteStreamCall implements Attempt.Listener<WriteStreamResponse> {
       loop.sweepAt(write.dueAt);
     }
     write.sentOn = this;
+    write.sentAt = loop.now();
     write.number = unanswered.add(write);
     lane.writes++;
     lane.bytes += write.windowBytes;
@@ -245,7 +247,10 @@ final class WriteStreamCall implements Attempt.Listener<WriteStreamResponse> {
     if (failure.maybeHandedOver()) {
       write.handedOver();
     }
-    if (failure.code() != ErrorCode.OVERLOADED && !failure.needsNewStamp()) {
+    if (failure.code() == ErrorCode.LOG_UNAVAILABLE || failure.code() == ErrorCode.INDETERMINATE) {
+      write.queue().window.congested(loop.now());
+      write.limitDeadline();
+    } else if (failure.code() != ErrorCode.OVERLOADED && !failure.needsNewStamp()) {
       write.fixDeadline();
     }
     loop.attemptFailed(write, failure);
@@ -263,6 +268,7 @@ final class WriteStreamCall implements Attempt.Listener<WriteStreamResponse> {
     if (opened == null) {
       messages.unanswered(attemptNanos);
     }
+    unanswered.all().forEach(write -> write.queue().window.congested(loop.now()));
     broken(NO_RESPONSE);
   }
 

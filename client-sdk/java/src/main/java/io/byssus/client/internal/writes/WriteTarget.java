@@ -21,7 +21,10 @@ public final class WriteTarget {
   private final int requiredId;
 
   /** Identifies a queue. Single writes have their own, so they pass a streamed writer's backlog. */
-  static final class Queue {}
+  static final class Queue {
+    /** Applies only to the queue of streamed writes. */
+    final BulkWindow window = new BulkWindow();
+  }
 
   WriteTarget(String name, WriterSession writer) {
     this(name, writer, new RecordOrder(), new Queue(), new Queue(), 0);

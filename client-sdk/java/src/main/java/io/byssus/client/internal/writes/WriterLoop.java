@@ -282,6 +282,7 @@ public final class WriterLoop implements LiveCalls.Call {
         response == null ? WriteResultCodec.logged(shard, position) : WriteResultCodec.of(response);
     retire(write);
     write.outcomes.acknowledged(now);
+    write.queue().window.acknowledged(write.sentAt, now);
     write.succeed(result);
   }
 
