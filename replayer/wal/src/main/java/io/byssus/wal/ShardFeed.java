@@ -101,7 +101,8 @@ final class ShardFeed {
   }
 
   private synchronized void enqueue(List<LogEntry> entries) {
-    if (over) {
+    // Only applying a batch ends the state "full", so an empty queue must not enter it.
+    if (over || entries.isEmpty()) {
       return;
     }
     long before = queuedBytes;

@@ -56,6 +56,16 @@ class ShardFeedTest {
   }
 
   @Test
+  void anIdleShardIsNotPausedByTheBacklogOfOthers() {
+    var budget = new FeedBudget(1);
+    budget.take(2);
+    ShardFeed restarted = feed(new CollectingTarget(0, 5, 0), budget);
+    restarted.offer(List.of(entry(4, 1)));
+    assertFalse(restarted.comparesLast());
+    assertFalse(restarted.full());
+  }
+
+  @Test
   void whatComesWhileABatchIsAppliedIsTheNextBatch() {
     ShardFeed feed = feed(1 << 30);
     feed.offer(List.of(entry(0, 1)));
