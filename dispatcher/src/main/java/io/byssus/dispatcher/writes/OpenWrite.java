@@ -45,7 +45,8 @@ final class OpenWrite implements ShardWriter.Opening, LogAppender.Logged {
   private final String requestId;
   private final boolean batch;
   private final int stampedShards;
-  private volatile boolean wantsOutcome;
+  private final boolean wantsOutcome;
+  private volatile boolean mayCollide;
   private volatile WriteLane lane;
 
   // Guarded by this.
@@ -129,7 +130,7 @@ final class OpenWrite implements ShardWriter.Opening, LogAppender.Logged {
       if (stamped == null) {
         requestStamp();
       } else if (window == null && lanes.mayCollide(stampedShards)) {
-        wantsOutcome = true;
+        mayCollide = true;
         handOver(pending.toBuilder().setKeepOutcome(true).build(), stamped);
       } else {
         handOver(pending, stamped);
@@ -242,9 +243,9 @@ final class OpenWrite implements ShardWriter.Opening, LogAppender.Logged {
    * If the shard may have dropped the write as late, asks the log for its times, then a replica.
    */
   private void conclude(long position, boolean logAsked) {
-    if (!wantsOutcome && parts().shardTimes.cameInTime(stamp)) {
+    if (!wantsOutcome && !mayCollide && parts().shardTimes.cameInTime(stamp)) {
       acknowledge(position);
-    } else if (wantsOutcome || logAsked) {
+    } else if (wantsOutcome || mayCollide || logAsked) {
       parts()
           .appliedQuestions
           .ask(lane.shard(), position, stamp, entry.deadline)
@@ -264,6 +265,9 @@ final class OpenWrite implements ShardWriter.Opening, LogAppender.Logged {
     try {
       if (failure != null) {
         throw WriteAnswers.untold(failure);
+      }
+      if (mayCollide && outcome.getAmbiguous()) {
+        throw WriteAnswers.collided();
       }
       WriteResponse response = parts().answers.applied(lane.shard(), position, outcome);
       if (end()) {

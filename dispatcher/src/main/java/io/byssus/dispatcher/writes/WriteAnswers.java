@@ -47,9 +47,7 @@ final class WriteAnswers {
                   + " (accept_until_ms), or after the client had stopped waiting for it");
       case OUTCOME_KIND_UNSPECIFIED, UNRECOGNIZED ->
           throw new ByssusException(
-              ErrorCode.INDETERMINATE,
-              "the write is logged, but its outcome is no longer known; if the cluster was restored"
-                  + " into more shards, restart this client");
+              ErrorCode.INDETERMINATE, "the write is logged, but its outcome is no longer known");
     };
   }
 
@@ -59,6 +57,14 @@ final class WriteAnswers {
         ErrorCode.INDETERMINATE,
         "the write is logged, but no replica reported its outcome",
         failure);
+  }
+
+  /** The shard may have taken the write for an earlier one; see decision 0081. */
+  static ByssusException collided() {
+    return new ByssusException(
+        ErrorCode.INDETERMINATE,
+        "the write may have been discarded as a duplicate, because the cluster was restored into"
+            + " more shards; restart this client");
   }
 
   /** A write of a stream has failed. */

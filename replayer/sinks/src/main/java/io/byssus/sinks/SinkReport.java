@@ -44,11 +44,11 @@ record SinkReport(
       Map<TopicPartition, SinkPartition> partitions,
       Consumer<?, ?> consumer,
       Predicate<TopicPartition> unrepaired) {
-    // A failing or paused partition is not fetched, so its end must be queried.
-    Set<TopicPartition> paused = consumer.paused();
+    // A failing or held partition is not fetched, so its end must be queried.
+
     consumer.endOffsets(
         partitions.keySet().stream()
-            .filter(p -> !partitions.get(p).error().isEmpty() || paused.contains(p))
+            .filter(p -> !partitions.get(p).error().isEmpty() || partitions.get(p).isFetched())
             .toList(),
         SinkFeed.KAFKA_TIMEOUT);
     Map<String, PartStatus.Builder> parts = new TreeMap<>();

@@ -118,8 +118,10 @@ final class RecordReads {
         AwaitAppliedResponse.newBuilder().setAppliedPosition(shard.appliedPosition());
     int bytes = 0;
     for (WriterStamp stamp : request.getStampsList()) {
-      WriteOutcome outcome =
-          split ? shard.keptOutcome(Stamps.toLog(stamp)) : shard.outcome(Stamps.toLog(stamp));
+      WriteOutcome outcome = shard.outcome(Stamps.toLog(stamp));
+      if (split && !shard.keepsOutcome(Stamps.toLog(stamp))) {
+        outcome = outcome.toBuilder().setAmbiguous(true).build();
+      }
       answer.addOutcomes(outcome);
       bytes += outcome.getSerializedSize();
       if (bytes >= OUTCOMES_BYTES) {

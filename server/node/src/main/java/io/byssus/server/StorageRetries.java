@@ -44,7 +44,7 @@ final class StorageRetries {
     this.nanoTime = nanoTime;
   }
 
-  /** Whether to open the replica again now. Call it periodically for every replica. */
+  /** Whether to open the replica again now. Call it periodically until it has caught up. */
   boolean isDue(Replica replica) {
     long now = nanoTime.getAsLong();
     if (!replica.haltReason().orElse("").startsWith(HaltReason.STORAGE_FAILED.name())) {

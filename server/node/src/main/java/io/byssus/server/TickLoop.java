@@ -107,7 +107,7 @@ final class TickLoop implements AutoCloseable {
   /** Returns whether the replica must be visited again even if it does not change. */
   private boolean look(Replica replica) {
     int shard = replica.shard();
-    boolean removing = replica.shardIfOpen().map(Shard::hasExpired).orElse(false);
+    boolean removing = replica.shardIfOpen().map(Shard::hasExpiredRecords).orElse(false);
     Paces paces =
         shards.computeIfAbsent(
             shard,

@@ -194,7 +194,7 @@ public final class NodeStorage implements AutoCloseable {
   /** Makes the flusher and the remover consider a shard again. */
   void changed(Shard shard) {
     written = true;
-    if (shard.hasExpired()) {
+    if (shard.hasExpiredRecords()) {
       expiring.add(shard);
     }
   }

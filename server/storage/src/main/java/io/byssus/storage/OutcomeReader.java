@@ -35,11 +35,9 @@ final class OutcomeReader {
   }
 
   /** Unlike a window, a kept outcome distinguishes two writes that have the same sequence. */
-  static WriteOutcome readKept(ShardStore store, WriterStamp stamp) {
+  static boolean isKept(ShardStore store, WriterStamp stamp) {
     byte[] kept = store.get(ShardKeys.outcome(WriterId.of(stamp), stamp.getSequence()));
-    return kept != null && StoredOutcome.acceptUntilMillis(kept) == stamp.getAcceptUntilMs()
-        ? StoredOutcome.decode(kept).outcome()
-        : WriteOutcome.getDefaultInstance();
+    return kept != null && StoredOutcome.acceptUntilMillis(kept) == stamp.getAcceptUntilMs();
   }
 
   private static OutcomeKind kind(WriterWindow window, long sequence) {

@@ -178,7 +178,7 @@ public final class Shard implements AutoCloseable {
    * @return whether there is more, and nobody to give way to
    */
   boolean removeEnded(long nanos) {
-    if (!hasExpired() || !uses.begin()) {
+    if (!hasExpiredRecords() || !uses.begin()) {
       return false;
     }
     try {
@@ -196,7 +196,7 @@ public final class Shard implements AutoCloseable {
   }
 
   /** Whether expired records await removal, which can change {@link #nextDueMillis}. */
-  public boolean hasExpired() {
+  public boolean hasExpiredRecords() {
     return !spoiled && applier.expiry().hasBacklog();
   }
 
@@ -305,9 +305,9 @@ public final class Shard implements AutoCloseable {
     return uses.during(() -> OutcomeReader.read(store, stamp, clock));
   }
 
-  /** The outcome that was kept for exactly this stamp; unspecified if there is none. */
-  public WriteOutcome keptOutcome(WriterStamp stamp) {
-    return uses.during(() -> OutcomeReader.readKept(store, stamp));
+  /** Whether the {@link #outcome} was kept for exactly this stamp. */
+  public boolean keepsOutcome(WriterStamp stamp) {
+    return uses.during(() -> OutcomeReader.isKept(store, stamp));
   }
 
   /** How many undecodable records wait to be copied to the dead-letter topic. */

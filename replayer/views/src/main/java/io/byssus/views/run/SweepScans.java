@@ -85,7 +85,13 @@ final class SweepScans implements RowTarget.OldRows {
     }
 
     void deliver() {
-      reader.accept(List.copyOf(found));
+      try {
+        if (!done.isDone()) {
+          reader.accept(List.copyOf(found));
+        }
+      } catch (RuntimeException e) {
+        done.completeExceptionally(e);
+      }
       found.clear();
     }
   }
