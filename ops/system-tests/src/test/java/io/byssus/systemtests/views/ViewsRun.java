@@ -54,10 +54,8 @@ import org.awaitility.Awaitility;
  * end every document is compared with MariaDB's own answer.
  */
 final class ViewsRun {
-  /**
-   * A rebuild shares two saturated cores with the serving generations, and takes 5 to 20 minutes.
-   */
-  private static final Duration LIMIT = Duration.ofMinutes(30);
+  /** A rebuild shares two saturated cores with the serving generations, and takes 5 minutes. */
+  private static final Duration LIMIT = Duration.ofMinutes(15);
 
   private static final List<String> VIEWS = List.of("orders", "customers", "accounts");
   private static final int WATCHED = 200;
