@@ -85,22 +85,30 @@ final class WriterBacklogTest extends WriteScenario {
     use(cluster.client().retryPolicy(PATIENT));
     cluster.faults = arrival -> arrival.text().equals("waits") ? new Fault.Delay() : Fault.NONE;
     StreamedWriter writer = places.writer();
-    IntStream.range(0, 1_000).forEach(i -> writer.put(Key.of("k" + i), "opens the window")); writer.flush(); IntStream.range(0, 2_000).forEach(i -> writer.put(Key.of("NL", "" + i), "waits"));
+    IntStream.range(0, 1_000).forEach(i -> writer.put(Key.of("k" + i), "opens the window"));
+    writer.flush();
+    IntStream.range(0, 2_000).forEach(i -> writer.put(Key.of("NL", "" + i), "waits"));
     await().until(() -> cluster.stuck.size() >= 900);
     assertTrue(places.put(AMSTERDAM, "passes".getBytes(), within(3_000)).tookEffect());
   }
 
   @Test
-void aWriteThatALateLogRefusesOutlastsTheDeadlineWhileOthersSucceed() {
-connect();
-long acceptedAt = System.nanoTime() + DEADLINE.plusMillis(500).toNanos();
-cluster.faults = arrival -> arrival.text().equals("late") && System.nanoTime() - acceptedAt < 0 ? new Fault.Refuse(ErrorCode.LOG_UNAVAILABLE) : Fault.NONE;
-try (StreamedWriter writer = places.writer()) {
-CompletableFuture<WriteResult> late = writer.put(AMSTERDAM, "late");
-await().until(() -> writer.put(Key.of("BE"), "ok").join().tookEffect() && late.isDone());
-assertTrue(late.join().tookEffect()); } }
+  void aWriteThatALateLogRefusesOutlastsTheDeadlineWhileOthersSucceed() {
+    connect();
+    long acceptedAt = System.nanoTime() + DEADLINE.plusMillis(500).toNanos();
+    cluster.faults =
+        arrival ->
+            arrival.text().equals("late") && System.nanoTime() - acceptedAt < 0
+                ? new Fault.Refuse(ErrorCode.LOG_UNAVAILABLE)
+                : Fault.NONE;
+    try (StreamedWriter writer = places.writer()) {
+      CompletableFuture<WriteResult> late = writer.put(AMSTERDAM, "late");
+      await().until(() -> writer.put(Key.of("BE"), "ok").join().tookEffect() && late.isDone());
+      assertTrue(late.join().tookEffect());
+    }
+  }
 
-@Test
+  @Test
   void callbacksOnASingleThreadMayWriteToAFullWriter() {
     ExecutorService callbacks = Executors.newSingleThreadExecutor();
     try {

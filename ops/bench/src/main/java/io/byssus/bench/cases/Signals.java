@@ -178,7 +178,8 @@ final class Signals {
         new Contender(ORDINARY, () -> rate(computation, KEYS)),
         List.of(
             new Ceiling(
-                new Contender("a signal in a namespace", this::served), Target.atLeast(target))), RATES);
+                new Contender("a signal in a namespace", this::served), Target.atLeast(target))),
+        RATES);
   }
 
   private BenchCase busy(String name, Computation computation) {
