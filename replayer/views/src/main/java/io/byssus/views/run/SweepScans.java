@@ -1,6 +1,5 @@
 package io.byssus.views.run;
 
-import com.google.common.util.concurrent.MoreExecutors;
 import io.byssus.sinks.Sweep;
 import io.byssus.tables.RowKey;
 import java.util.ArrayList;
@@ -20,24 +19,23 @@ import java.util.function.Consumer;
 final class SweepScans implements RowTarget.OldRows {
   private final Consumer<Consumer<Set<KeyScan.Row>>> scan;
   private final Executor threads;
-  private final Executor scanner;
+
   private final BlockingQueue<Request> waiting = new LinkedBlockingQueue<>();
 
   SweepScans(Consumer<Consumer<Set<KeyScan.Row>>> scan, Executor threads) {
     this.scan = scan;
     this.threads = threads;
-    scanner = MoreExecutors.newSequentialExecutor(threads);
   }
 
   @Override
   public void list(int table, Sweep sweep, Consumer<Collection<RowKey>> reader) {
     var request = new Request(table, sweep.until(), reader);
     waiting.add(request);
-    scanner.execute(this::scanOnce);
+    threads.execute(this::scanOnce);
     request.done.join();
   }
 
-  private void scanOnce() {
+  private synchronized void scanOnce() {
     List<Request> requests = new ArrayList<>();
     if (waiting.drainTo(requests) == 0) {
       return;
