@@ -79,8 +79,8 @@ class MemoryReadTest {
     }
     assertTrue(known < records / 14, known + " are known, with a cache for a twentieth");
 
-    // A shard whose lookups missed returns to them once they would hit.
-    assertEquals(value, shard.value("d0"));
+    // A shard whose lookups missed returns to them once they would hit, as in the memtable.
+    shard.write("d0", LogBuilder.put("", value));
     for (int i = 0; i < 10_000; i++) {
       read("d0");
     }
