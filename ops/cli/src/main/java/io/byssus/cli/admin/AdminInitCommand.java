@@ -241,7 +241,7 @@ final class AdminInitCommand extends Subcommand {
             .println(
                 "note: if the number of shards has changed, restart all clients before they"
                     + " connect. A client of an earlier release that has used the old cluster can"
-                    + " fail to write until it restarts.");
+                    + " lose writes.");
       }
       streams.err().println("note: " + FrozenText.AFTER_RESTORE);
       warnOfFewCopies(cluster.logReplicationFactor());
