@@ -45,7 +45,6 @@ record SinkReport(
       Consumer<?, ?> consumer,
       Predicate<TopicPartition> unrepaired) {
     // A failing or held partition is not fetched, so its end must be queried.
-
     consumer.endOffsets(
         partitions.keySet().stream()
             .filter(p -> !partitions.get(p).error().isEmpty() || partitions.get(p).isFetched())

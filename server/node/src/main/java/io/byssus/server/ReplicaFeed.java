@@ -96,11 +96,11 @@ final class ReplicaFeed implements AutoCloseable {
     watchers.forEach(Watcher::end);
   }
 
-  /** One dispatcher's stream, and what it was last told. */
+  /** One dispatcher's stream, and the last reports sent on it. */
   private static final class Watcher {
     private final ServerCallStreamObserver<WatchReplicasResponse> caller;
     private final String nodeId;
-    private final Map<Integer, ReplicaReport> told = new HashMap<>();
+    private final Map<Integer, ReplicaReport> sent = new HashMap<>();
     private final Predicate<ReplicaReport> hidden;
     private boolean ended;
 
@@ -122,20 +122,20 @@ final class ReplicaFeed implements AutoCloseable {
         return;
       }
       WatchReplicasResponse.Builder step = times.toBuilder().setNodeId(nodeId);
-      Set<Integer> gone = new HashSet<>(all ? told.keySet() : visited);
-      gone.retainAll(told.keySet());
+      Set<Integer> removed = new HashSet<>(all ? sent.keySet() : visited);
+      removed.retainAll(sent.keySet());
       for (ReplicaReport report : reports) {
         if (hidden.test(report)) {
           continue;
         }
-        gone.remove(report.getShard());
-        ReplicaReport before = told.put(report.getShard(), report);
+        removed.remove(report.getShard());
+        ReplicaReport before = sent.put(report.getShard(), report);
         if (all || before == null || changed(before, report)) {
           step.addReplicas(report);
         }
       }
-      told.keySet().removeAll(gone);
-      step.addAllRemoved(gone);
+      sent.keySet().removeAll(removed);
+      step.addAllRemoved(removed);
       if (step.getReplicasCount() > 0 || step.getRemovedCount() > 0 || all) {
         caller.onNext(step.build());
       }

@@ -52,7 +52,7 @@ final class NotificationThrottle {
     long found = excess(ends);
     long start = System.nanoTime();
     for (long left = found; left > 0; left = excess(ends)) {
-      // An owner commits nothing while it indexes an epoch, which can take minutes.
+      // An owner commits no notifications while it indexes an epoch, which can take minutes.
       Await.pause(
           POLL_INTERVAL.plusNanos(Math.min((System.nanoTime() - start) / 8, MAX_EXTRA_POLL_NANOS)));
     }
