@@ -51,6 +51,13 @@
     </resources>
     <plugins>
       <plugin>
+        <artifactId>maven-resources-plugin</artifactId>
+        <executions>
+          <!-- The root pom unbinds it in modules without src/main/resources. -->
+          <execution><id>default-resources</id><phase>process-resources</phase></execution>
+        </executions>
+      </plugin>
+      <plugin>
         <artifactId>maven-source-plugin</artifactId>
       </plugin>
       <plugin>
@@ -58,7 +65,7 @@
         <executions>
           <execution>
             <!-- protoc keeps the Java files of a removed message, and they no longer compile. If a .proto file or its
-                 folder has changed, this deletes all generated files and the generator's record of them. -->
+                 folder has changed, this deletes all generated files, their classes and the generator's record of them. -->
             <id>delete-stale-messages</id>
             <phase>initialize</phase>
             <goals>
@@ -73,13 +80,47 @@
                   </sources>
                   <targets>
                     <fileset dir="${project.build.directory}" erroronmissingdir="false"
-                             includes="generated-sources/protobuf/** protobuf-maven-plugin/**/incremental-build-cache/**"/>
+                             includes="generated-sources/protobuf/** classes/io/byssus/proto/** protobuf-maven-plugin/**/incremental-build-cache/**"/>
                   </targets>
                 </dependset>
               </target>
             </configuration>
           </execution>
+          <execution>
+            <!-- Nearly every module waits for these 550,000 generated lines, and javac uses one core. Two compilers
+                 take half each, and read the declarations of the other half from its sources. -->
+            <id>compile-messages</id>
+            <phase>process-sources</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <skip>false</skip>
+              <target>
+                <presetdef name="messages">
+                  <javac srcdir="${project.build.directory}/generated-sources/protobuf"
+                         destdir="${project.build.outputDirectory}" classpathref="maven.compile.classpath"
+                         release="${maven.compiler.release}" encoding="UTF-8" debug="true" includeantruntime="false">
+                    <compilerarg line="-parameters -proc:none -implicit:none -Xprefer:source -Xlint:none"/>
+                  </javac>
+                </presetdef>
+                <mkdir dir="${project.build.outputDirectory}"/>
+                <parallel>
+                  <messages includes="**/internal/** **/mergequeue/**"/>
+                  <messages excludes="**/internal/** **/mergequeue/**"/>
+                </parallel>
+              </target>
+            </configuration>
+          </execution>
         </executions>
+      </plugin>
+      <plugin>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <configuration>
+          <excludes>
+            <exclude>io/byssus/proto/**</exclude>
+          </excludes>
+        </configuration>
       </plugin>
       <plugin>
         <groupId>io.github.ascopes</groupId>
