@@ -3,6 +3,7 @@ package io.byssus.clustermap;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.byssus.testkit.Seed;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -25,7 +26,7 @@ class BackoffTest {
 
   @Test
   void delaysCoverTheUpperHalfOfTheBound() {
-    long seed = Long.getLong("seed", System.nanoTime());
+    long seed = Seed.of("BackoffTest").value();
     Backoff backoff = new Backoff(Duration.ofNanos(8), Duration.ofNanos(8), new Random(seed));
     assertEquals(
         List.of(4L, 5L, 6L, 7L, 8L),

@@ -1,5 +1,9 @@
 package io.byssus.testkit;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.random.RandomGenerator;
@@ -15,16 +19,44 @@ public record Seed(long value) {
   /** The system property that replays a run. */
   public static final String PROPERTY = "seed";
 
+  /** If this system property is true, each run of a test draws a new seed. */
+  static final String NEW_PROPERTY = "test.new-seeds";
+
   private static final String ALGORITHM = "L64X128MixRandom";
   private static final ThreadLocal<AtomicBoolean> DRAWN = new InheritableThreadLocal<>();
 
-  /** The seed asked for, or else a new one; printed with what is needed to replay it. */
+  /**
+   * Returns the seed of a test, and prints how to replay it. Unless {@code -Dseed} sets the seed,
+   * it is new in the tiers {@code slow} and {@code faults}, and otherwise depends only on the name
+   * of the test and on the commit. A commit that passed therefore meets no new seed in a clone.
+   */
   public static Seed of(String test) {
     String given = System.getProperty(PROPERTY);
-    var seed = new Seed(given == null ? System.nanoTime() & 0xFFFF_FFFFL : Long.parseLong(given));
+    var seed = new Seed(given == null ? draw(test) & 0xFFFF_FFFFL : Long.parseLong(given));
     System.out.println(test + ": replay with -D" + PROPERTY + "=" + seed.value);
     Optional.ofNullable(DRAWN.get()).ifPresent(drawn -> drawn.set(true));
     return seed;
+  }
+
+  private static long draw(String test) {
+    return Boolean.getBoolean(NEW_PROPERTY)
+        ? System.nanoTime()
+        : new Seed(Commit.TREE.hashCode()).part(test.hashCode()).value;
+  }
+
+  /** Runs git only once, and only if a seed needs it. */
+  private static final class Commit {
+    /** Unlike the commit's own hash, this survives a new message. Empty outside a checkout. */
+    static final String TREE = readTree();
+
+    private static String readTree() {
+      var git = new ProcessBuilder("git", "rev-parse", "--verify", "--quiet", "HEAD^{tree}");
+      try (var output = git.redirectError(Redirect.DISCARD).start().getInputStream()) {
+        return new String(output.readAllBytes(), US_ASCII).strip();
+      } catch (IOException gitIsNotInstalled) {
+        return "";
+      }
+    }
   }
 
   /**

@@ -3,6 +3,7 @@ package io.byssus.testkit;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import java.util.Arrays;
 import org.junit.jupiter.api.AfterEach;
@@ -33,6 +34,20 @@ class SeedTest {
     var replayed = Seed.of("replay");
     assertEquals(seed, replayed);
     assertArrayEquals(numbers(seed), numbers(replayed));
+  }
+
+  @Test
+  void onlyTheLongerTiersDrawNewSeeds() {
+    String tier = System.getProperty(Seed.NEW_PROPERTY, "false");
+    try {
+      System.setProperty(Seed.NEW_PROPERTY, "false");
+      assertEquals(Seed.of("a test"), Seed.of("a test"));
+      assertNotEquals(Seed.of("a test"), Seed.of("another test"));
+      System.setProperty(Seed.NEW_PROPERTY, "true");
+      assertNotEquals(Seed.of("a test"), Seed.of("a test"));
+    } finally {
+      System.setProperty(Seed.NEW_PROPERTY, tier);
+    }
   }
 
   @Test

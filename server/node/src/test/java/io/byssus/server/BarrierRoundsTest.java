@@ -3,6 +3,7 @@ package io.byssus.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.byssus.testkit.Seed;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -44,8 +45,7 @@ class BarrierRoundsTest {
 
   @Test
   void inAnyScheduleEachBarrierStartsOnceAndNeverWaitsWithoutATimer() {
-    long seed = Long.getLong("seed", System.nanoTime());
-    System.out.println("BarrierRoundsTest -Dseed=" + seed);
+    long seed = Seed.of("BarrierRoundsTest").value();
     Random random = new Random(seed);
     for (int step = 0; step < 20_000; step++) {
       int choice = random.nextInt(20);

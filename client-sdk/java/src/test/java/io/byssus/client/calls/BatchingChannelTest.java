@@ -16,6 +16,7 @@ import io.byssus.proto.kv.v1.GetRequest;
 import io.byssus.proto.kv.v1.GetResponse;
 import io.byssus.proto.kv.v1.KvServiceGrpc;
 import io.byssus.proto.kv.v1.Record;
+import io.byssus.testkit.Seed;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -101,8 +102,7 @@ class BatchingChannelTest {
 
   @Test
   void inAnyScheduleEachGetEndsOnceWithItsOwnResult() {
-    long seed = Long.getLong("seed", System.nanoTime());
-    System.out.println("BatchingChannelTest -Dseed=" + seed);
+    long seed = Seed.of("BatchingChannelTest").value();
     Random random = new Random(seed);
     start(1);
     for (int step = 0; step < 20_000; step++) {

@@ -3,11 +3,11 @@ package io.byssus.client.calls;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.byssus.client.Seeds;
 import io.byssus.clustermap.Backoff;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
 import io.byssus.model.GrpcErrors;
+import io.byssus.testkit.Seed;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.Random;
@@ -17,7 +17,7 @@ final class CallBackoffTest {
   private static final CallFailure UNREACHABLE =
       CallFailure.of(Status.UNAVAILABLE.asRuntimeException(), false);
 
-  private final Random random = new Random(Seeds.next());
+  private final Random random = new Random(Seed.of("CallBackoffTest").value());
 
   private CallBackoff backoff(int dispatchers) {
     Backoff delays = new Backoff(Duration.ofMillis(10), Duration.ofMillis(400), random);

@@ -22,9 +22,11 @@ import java.util.stream.Collectors;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
+import net.jqwik.api.lifecycle.AddLifecycleHook;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+@AddLifecycleHook(PropertySeed.class)
 final class PlacementPlannerTest {
   private static final long GRACE = LiveState.REPLACE_AFTER.toMillis();
 

@@ -20,8 +20,10 @@ import java.util.Random;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
+import net.jqwik.api.lifecycle.AddLifecycleHook;
 
 /** Random histories: every way to a revision leads to the same state. */
+@AddLifecycleHook(PropertySeed.class)
 final class ReplayPropertyTest {
   @Property(tries = 60)
   void equalCommandsGiveEqualStatesAlsoOverASnapshot(

@@ -3,7 +3,7 @@ package io.byssus.client.internal.writes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
-import io.byssus.client.Seeds;
+import io.byssus.testkit.Seed;
 import java.util.List;
 import java.util.Random;
 import java.util.TreeMap;
@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class UnansweredWritesTest {
   @Test
   void writesAreFoundByTheirNumbersInWhateverOrderResultsCome() {
-    Random random = new Random(Seeds.next());
+    Random random = new Random(Seed.of("UnansweredWritesTest").value());
     UnansweredWrites<String> writes = new UnansweredWrites<>();
     TreeMap<Long, String> model = new TreeMap<>();
     long last = 0;
