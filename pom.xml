@@ -54,6 +54,7 @@
     <module>server/storage</module>
     <module>server/node</module>
     <module>dispatcher</module>
+    <module>ops/ci</module>
     <module>ops/simulation</module>
     <module>ops/cluster</module>
     <module>ops/cli</module>
@@ -125,6 +126,8 @@
     <!-- classfile: libraries refer to annotations that they do not ship. -->
     <compiler.lint>-Xlint:all,-processing,-serial,-classfile,-try</compiler.lint>
 
+    <!-- The launcher needs the distribution's folder only; packing it takes long. -->
+    <byssus.tar.skip>false</byssus.tar.skip>
     <!-- Keeps the Spark and Connect plug-in jars of the previous build instead of packing them again. -->
     <byssus.plugins.skip>false</byssus.plugins.skip>
 
@@ -157,7 +160,12 @@
     <test.deferred>false</test.deferred>
     <skipITs>${test.deferred}</skipITs>
     <runs>budget</runs>
-    <argLine>-Xmx${test.heap} ${test.compiler} ${test.verifier} ${test.pages} -DBYSSUS_LOG_LEVEL=${test.log} -Druns=${runs} -XX:+UseSerialGC -XX:MetaspaceSize=256m --enable-native-access=ALL-UNNAMED -Dcom.google.protobuf.use_unsafe_pre22_gencode ${test.jvm.extra} ${test.jvm.tier} ${test.jvm.module}</argLine>
+    <!-- See Seed in ops/testkit. -->
+    <test.new-seeds>false</test.new-seeds>
+    <!-- The output of tests goes to target/*-reports, and the console gets the totals and failures of each module. -->
+    <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
+    <test.list-classes>false</test.list-classes>
+    <argLine>-Xmx${test.heap} ${test.compiler} ${test.verifier} ${test.pages} -DBYSSUS_LOG_LEVEL=${test.log} -Druns=${runs} -Dtest.new-seeds=${test.new-seeds} -XX:+UseSerialGC -XX:MetaspaceSize=256m --enable-native-access=ALL-UNNAMED -Dcom.google.protobuf.use_unsafe_pre22_gencode ${test.jvm.extra} ${test.jvm.tier} ${test.jvm.module}</argLine>
   </properties>
 
   <dependencyManagement>
@@ -843,6 +851,7 @@
             <groups>(${test.selected}) &amp; (${test.surefire})</groups>
             <argLine>${argLine} -Dsockets=${test.sockets}</argLine>
             <trimStackTrace>false</trimStackTrace>
+            <printSummary>${test.list-classes}</printSummary>
             <environmentVariables>
               <!-- Tests must not use the developer's contexts. -->
               <BYSSUS_CONFIG>${project.build.directory}/contexts</BYSSUS_CONFIG>
@@ -861,6 +870,7 @@
             <groups>(${test.selected}) &amp; !(${test.surefire})</groups>
             <skipITs>${skipITs}</skipITs>
             <trimStackTrace>false</trimStackTrace>
+            <printSummary>${test.list-classes}</printSummary>
             <environmentVariables>
               <BYSSUS_CONFIG>${project.build.directory}/contexts</BYSSUS_CONFIG>
             </environmentVariables>
@@ -974,6 +984,7 @@
         <executions>
           <execution>
             <id>tools</id>
+            <inherited>false</inherited>
             <phase>validate</phase>
             <goals>
               <goal>enforce</goal>
@@ -1006,34 +1017,6 @@
         </executions>
       </plugin>
       <plugin>
-        <artifactId>maven-antrun-plugin</artifactId>
-        <executions>
-          <execution>
-            <!-- Maven keeps the copy of a deleted resource. A stale service file would name a missing class. -->
-            <id>delete-stale-resources</id>
-            <phase>generate-resources</phase>
-            <goals>
-              <goal>run</goal>
-            </goals>
-            <configuration>
-              <target>
-                <delete>
-                  <!-- JMH's annotation processor writes the two files in META-INF. -->
-                  <fileset dir="${project.build.outputDirectory}" erroronmissingdir="false"
-                           excludes="**/*.class META-INF/BenchmarkList META-INF/CompilerHints">
-                    <present present="srconly" targetdir="${project.basedir}/src/main/resources"/>
-                    <present present="srconly" targetdir="${project.basedir}/src/main/filtered"/>
-                  </fileset>
-                  <fileset dir="${project.build.testOutputDirectory}" erroronmissingdir="false" excludes="**/*.class">
-                    <present present="srconly" targetdir="${project.basedir}/src/test/resources"/>
-                  </fileset>
-                </delete>
-              </target>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
         <executions>
@@ -1061,6 +1044,85 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- Each step costs time and two lines of output, even if it has nothing to do. -->
+      <id>no-resources</id>
+      <activation>
+        <file>
+          <missing>${basedir}/src/main/resources</missing>
+        </file>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-resources-plugin</artifactId>
+            <executions>
+              <execution><id>default-resources</id><phase>none</phase></execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- The same for tests. -->
+      <id>no-test-resources</id>
+      <activation>
+        <file>
+          <missing>${basedir}/src/test/resources</missing>
+        </file>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-resources-plugin</artifactId>
+            <executions>
+              <execution><id>default-testResources</id><phase>none</phase></execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- A module that has not been built yet has nothing stale. -->
+      <id>rebuild</id>
+      <activation>
+        <file>
+          <exists>${basedir}/target/maven-status</exists>
+        </file>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-antrun-plugin</artifactId>
+            <executions>
+              <execution>
+                <!-- Maven keeps the copy of a deleted resource. A stale service file would name a missing class. -->
+                <id>delete-stale-resources</id>
+                <phase>generate-resources</phase>
+                <goals>
+                  <goal>run</goal>
+                </goals>
+                <configuration>
+                  <target>
+                    <delete>
+                      <!-- JMH's annotation processor writes the two files in META-INF. -->
+                      <fileset dir="${project.build.outputDirectory}" erroronmissingdir="false"
+                               excludes="**/*.class META-INF/BenchmarkList META-INF/CompilerHints">
+                        <present present="srconly" targetdir="${project.basedir}/src/main/resources"/>
+                        <present present="srconly" targetdir="${project.basedir}/src/main/filtered"/>
+                      </fileset>
+                      <fileset dir="${project.build.testOutputDirectory}" erroronmissingdir="false" excludes="**/*.class">
+                        <present present="srconly" targetdir="${project.basedir}/src/test/resources"/>
+                      </fileset>
+                    </delete>
+                  </target>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <profile>
       <!-- A warning fails the build on the JDKs that we build with; a newer one may know new ones. -->
       <id>no-warnings</id>
@@ -1101,9 +1163,10 @@
       <properties>
         <test.selected>slow &amp; !faults</test.selected>
         <test.class-data>use</test.class-data>
-        <test.jvm.tier>-Djunit.jupiter.extensions.autodetection.enabled=true "-Dtest.admission=${maven.multiModuleProjectDirectory}/target/admission.lock"</test.jvm.tier>
-        <!-- Keeps the longest classes away from the end in every clone. It overrides @Order, which the default tier needs. -->
-        <failsafe.runOrder>alphabetical</failsafe.runOrder>
+        <test.new-seeds>true</test.new-seeds>
+        <test.list-classes>true</test.list-classes>
+        <!-- TestPlan overrides @Order, which only the default tier needs. -->
+        <test.jvm.tier>-Djunit.jupiter.extensions.autodetection.enabled=true -Djunit.jupiter.testclass.order.default=io.byssus.testkit.TestPlan "-Dtest.admission=${maven.multiModuleProjectDirectory}/target/admission.lock"</test.jvm.tier>
         <!-- Skips Surefire, which would start a JVM per module and find no test. -->
         <skipTests>true</skipTests>
         <failsafe.rerunFailingTestsCount>1</failsafe.rerunFailingTestsCount>
@@ -1120,6 +1183,9 @@
         <test.class-data>use</test.class-data>
         <test.selected>faults | random</test.selected>
         <runs>all</runs>
+        <test.new-seeds>true</test.new-seeds>
+        <test.list-classes>true</test.list-classes>
+        <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
       </properties>
     </profile>
     <profile>
@@ -1134,6 +1200,97 @@
       <properties>
         <test.deferred>${session.request.selectedProjects.empty}</test.deferred>
       </properties>
+    </profile>
+    <profile>
+      <!-- The launcher's build: only the jars, without the checks of "mvn verify". Steps are unbound, because Maven
+           downloads the plug-in and the dependencies of a step that is only skipped. -->
+      <id>quick</id>
+      <activation>
+        <property>
+          <name>quick</name>
+        </property>
+      </activation>
+      <properties>
+        <compiler.lint>-Xlint:none</compiler.lint>
+        <byssus.tar.skip>true</byssus.tar.skip>
+        <maven.source.skip>true</maven.source.skip>
+        <maven.javadoc.skip>true</maven.javadoc.skip>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <compilerId>javac</compilerId>
+              <failOnWarning>false</failOnWarning>
+            </configuration>
+            <executions>
+              <execution><id>default-testCompile</id><phase>none</phase></execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-resources-plugin</artifactId>
+            <executions>
+              <execution><id>default-testResources</id><phase>none</phase></execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <execution><id>default-test</id><phase>none</phase></execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-enforcer-plugin</artifactId>
+            <executions>
+              <execution><id>tools</id><phase>none</phase></execution>
+              <execution><id>dependencies</id><phase>none</phase></execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- Maven would consider the classes of the launcher's builds up to date, and never check their sources. The
+           launcher creates this file before its first such build. -->
+      <id>recompile-unchecked</id>
+      <activation>
+        <property>
+          <name>!quick</name>
+        </property>
+        <file>
+          <exists>${basedir}/target/unchecked</exists>
+        </file>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-antrun-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>delete-unchecked-classes</id>
+                <phase>initialize</phase>
+                <goals>
+                  <goal>run</goal>
+                </goals>
+                <configuration>
+                  <target>
+                    <delete>
+                      <fileset dir="${project.basedir}" excludes="proto/target/classes/io/byssus/proto/**"
+                               includes="*/target/classes/**/*.class */*/target/classes/**/*.class">
+                        <depend targetdir="${project.build.directory}">
+                          <mapper type="merge" to="unchecked"/>
+                        </depend>
+                      </fileset>
+                    </delete>
+                    <delete file="${project.build.directory}/unchecked"/>
+                  </target>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <profile>
       <!-- Failsafe ignores -DskipTests. -->
@@ -1158,6 +1315,8 @@
       <properties>
         <test.surefire>any() | none()</test.surefire>
         <test.sockets>allowed</test.sockets>
+        <test.list-classes>true</test.list-classes>
+        <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
         <skipTests>false</skipTests>
         <skipITs>true</skipITs>
       </properties>

@@ -17,8 +17,6 @@
 
   <properties>
     <maven.compiler.compilerId>javac-with-errorprone</maven.compiler.compilerId>
-    <!-- The launcher needs the folder only; packing takes most of its build's time. -->
-    <byssus.tar.skip>false</byssus.tar.skip>
     <!-- The verifier loads classes too, so DispatcherClassesTest needs it switched on. -->
     <test.verifier/>
   </properties>
@@ -148,4 +146,26 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- See the root pom. -->
+      <id>quick</id>
+      <activation>
+        <property>
+          <name>quick</name>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-enforcer-plugin</artifactId>
+            <executions>
+              <execution><id>duplicates</id><phase>none</phase></execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -38,9 +38,6 @@
 
   <properties>
     <test.deferred>false</test.deferred>
-    <enforcer.skip>true</enforcer.skip>
-    <maven.antrun.skip>true</maven.antrun.skip>
-    <spotless.skip>true</spotless.skip>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
   </properties>
@@ -67,6 +64,25 @@
     <!-- Not the module's own folder, which "mvn clean verify" would delete after the module is built. -->
     <directory>${project.basedir}/target/integration</directory>
     <plugins>
+      <plugin>
+        <artifactId>maven-enforcer-plugin</artifactId>
+        <executions>
+          <execution><id>dependencies</id><phase>none</phase></execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <executions>
+          <execution><id>delete-stale-resources</id><phase>none</phase></execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>com.diffplug.spotless</groupId>
+        <artifactId>spotless-maven-plugin</artifactId>
+        <executions>
+          <execution><id>format</id><phase>none</phase></execution>
+        </executions>
+      </plugin>
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>

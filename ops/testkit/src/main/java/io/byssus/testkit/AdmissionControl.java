@@ -19,6 +19,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
+import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -29,12 +30,13 @@ import org.junit.jupiter.api.parallel.Isolated;
  * <p>One class per processor always runs. Further classes start, one at a time, only while the
  * processors are partly idle. Classes that wait for timers therefore run side by side, and classes
  * that compute do not make each other time out. A class that asserts a rate is annotated with
- * {@link Isolated} and runs alone.
+ * {@link Isolated} and runs alone. A class that is not admitted before its deadline in the {@link
+ * TestPlan} is cut.
  *
  * <p>Active if the system property {@value #PROPERTY} names a lock file. Each running class locks
  * one byte of that file, so a JVM that dies releases its slot.
  */
-public final class AdmissionControl implements BeforeAllCallback {
+public final class AdmissionControl implements BeforeAllCallback, BeforeEachCallback {
   static final String PROPERTY = "test.admission";
 
   /**
@@ -47,6 +49,7 @@ public final class AdmissionControl implements BeforeAllCallback {
   private static final double MAX_CPU_LOAD = 0.8;
   private static final Duration SAMPLE = Duration.ofMillis(500);
   private static final long QUEUE_BYTE = 0;
+  private static final Namespace STORE = Namespace.create(AdmissionControl.class);
 
   private static final AtomicReference<FileLock> kept = new AtomicReference<>();
 
@@ -55,6 +58,8 @@ public final class AdmissionControl implements BeforeAllCallback {
 
   /** Queues the classes of this JVM, which a file lock cannot do. Guards {@link #channels}. */
   private static final Lock queue = new ReentrantLock(true);
+
+  private final TestPlan plan = new TestPlan();
 
   /** Called by the service loader. */
   public AdmissionControl() {}
@@ -69,24 +74,34 @@ public final class AdmissionControl implements BeforeAllCallback {
     String file = System.getProperty(PROPERTY);
     boolean nested = context.getParent().flatMap(ExtensionContext::getTestClass).isPresent();
     if (file != null && !nested) {
-      // May create the class-data archive. Admitted classes would all wait for it, make the machine
-      // look idle, and then start their clusters at once.
-      TestJvm.flags();
-      int processors = Runtime.getRuntime().availableProcessors();
-      boolean alone = context.getRequiredTestClass().isAnnotationPresent(Isolated.class);
-      if (Boolean.getBoolean(KEEP_PROPERTY)) {
-        if (alone) {
-          throw new IllegalStateException("An isolated class cannot run with " + KEEP_PROPERTY);
-        }
-        if (kept.get() == null) {
-          kept.set(admit(Path.of(file), processors, false, new SmoothedLoad()));
-        }
-        return;
-      }
+      Class<?> type = context.getRequiredTestClass();
+      plan.cutIfLate(type);
+      takeSlot(Path.of(file), context);
+      plan.cutIfLate(type);
+      context.getStore(STORE).put("class", plan.start(type, Optional.empty()));
+    }
+  }
+
+  @Override
+  public void beforeEach(ExtensionContext context) {
+    Optional<String> method = Optional.of(context.getRequiredTestMethod().getName());
+    context.getStore(STORE).put("method", plan.start(context.getRequiredTestClass(), method));
+  }
+
+  private static void takeSlot(Path file, ExtensionContext context)
+      throws IOException, InterruptedException {
+    // May create the class-data archive. Admitted classes would all wait for it, make the machine
+    // look idle, and then start their clusters at once.
+    TestJvm.flags();
+    int processors = Runtime.getRuntime().availableProcessors();
+    boolean alone = context.getRequiredTestClass().isAnnotationPresent(Isolated.class);
+    if (!Boolean.getBoolean(KEEP_PROPERTY)) {
       // The store releases the slot after the class.
-      context
-          .getStore(Namespace.create(AdmissionControl.class))
-          .put("slot", admit(Path.of(file), processors, alone, new SmoothedLoad()));
+      context.getStore(STORE).put("slot", admit(file, processors, alone, new SmoothedLoad()));
+    } else if (alone) {
+      throw new IllegalStateException("An isolated class cannot run with " + KEEP_PROPERTY);
+    } else if (kept.get() == null) {
+      kept.set(admit(file, processors, false, new SmoothedLoad()));
     }
   }
 
