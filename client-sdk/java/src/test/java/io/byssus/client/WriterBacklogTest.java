@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** A streamed writer that accepts writes faster than the cluster does. */
 @Timeout(30)
-@Tag("integration")
+@Tag("slow")
 final class WriterBacklogTest extends WriteScenario {
   private static final Duration DEADLINE = Duration.ofMillis(2_500);
 

@@ -33,8 +33,8 @@ import org.junit.jupiter.api.Test;
  * tables and runs. Each seed generates its own records; the job's first seed also decides which
  * runs are interrupted, and what users delete, expire and lose between runs.
  */
-@Tag("integration")
 @Tag("random")
+@Tag("slow")
 class HourlyIngestDifferentialTest {
   private static final int SEEDS_PER_JOB = Integer.getInteger("seedsPerJob", 500);
   private static final Duration GRACE = Duration.ofMinutes(10);

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-@Tag("integration")
+@Tag("slow")
 class ProcessLifecycleTest {
 
   @Test

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs against a real S3 server. */
-@Tag("integration")
+@Tag("slow")
 final class S3StoreTest extends ObjectStoreContract {
   @TempDir static Path serverDirectory;
   private static S3Process server;

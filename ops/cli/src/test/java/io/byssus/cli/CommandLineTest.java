@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Whole commands, from their words to their output and exit code, against a stand-in. */
-@Tag("integration")
+@Tag("slow")
 class CommandLineTest {
   private static FakeDispatcher dispatcher;
 

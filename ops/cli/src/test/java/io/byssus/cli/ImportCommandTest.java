@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code byssus import}, against a store in memory. */
-@Tag("integration")
+@Tag("slow")
 class ImportCommandTest {
   @TempDir Path folder;
   private final CommandRun command = new CommandRun();
@@ -87,7 +87,6 @@ class ImportCommandTest {
   }
 
   @Test
-  @Tag("slow")
   void aDryRunShowsRecordsAndWritesNone() throws IOException {
     String input = file("t.csv", "id,name\n" + rows(0, 9) + "0,again\n");
     run(0, input, "--dry-run", "--sort-key", "{name}\\0x");
@@ -211,7 +210,6 @@ class ImportCommandTest {
   }
 
   @Test
-  @Tag("slow")
   void underTheRuleVersionEachRecordBringsItsOwn() throws IOException {
     command.expect(
         0, store.address(), "admin", "namespaces", "create", "v", "--conflict-rule", "version");

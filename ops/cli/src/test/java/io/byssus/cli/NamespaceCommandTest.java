@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** {@code byssus admin namespaces}, from the words to what the cluster is asked. */
-@Tag("integration")
+@Tag("slow")
 class NamespaceCommandTest {
   private final CommandRun command = new CommandRun();
   private ScriptedDispatcher dispatcher;

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster in one process, and a client that is not Java. */
-@Tag("integration")
+@Tag("slow")
 final class LocalModeTest {
   private static final Path SOURCES = Path.of("src", "test", "node").toAbsolutePath();
 

@@ -120,12 +120,14 @@ final class LongListExpressionTest {
   }
 
   @Test
+  @Tag("slow")
   void theCostLimitGrowsWithTheList() {
     String text = "joined.filter(j, [1, 2, 3, 4, 5, 6, 7, 8].all(k, k + j.n > 0)).size()";
     assertEquals(30_000L, evaluate(text, 30_000, 20));
   }
 
   @Test
+  @Tag("slow")
   void aLoopOverAllPairsStillExceedsTheCostLimitUnlessItIsSkipped() {
     String pairs = "joined.exists(a, joined.exists(b, a.n + b.n < 0))";
     assertThrows(CostLimitException.class, () -> evaluate(pairs, 1_000, 20));

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A connector that does not come with Byssus, from its definition to its records. */
-@Tag("integration")
+@Tag("slow")
 class ConnectorDefinitionTest {
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final HostPort ANY = new HostPort("127.0.0.1", 0);

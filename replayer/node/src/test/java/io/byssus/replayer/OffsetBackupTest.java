@@ -32,8 +32,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("integration")
 @Timeout(120)
+@Tag("slow")
 final class OffsetBackupTest {
   @TempDir private static Path folder;
   private static EmbeddedKafka broker;
@@ -204,7 +204,6 @@ final class OffsetBackupTest {
   }
 
   @Test
-  @Tag("slow")
   void anOfflinePartitionDoesNotBlockTheOthers(@TempDir Path data) throws Exception {
     try (var brokers = new StockBrokers(data)) {
       var clients = new KafkaClients(brokers.bootstrapServers());

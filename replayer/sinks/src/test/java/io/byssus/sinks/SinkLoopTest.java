@@ -40,7 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@Tag("integration")
+@Tag("slow")
 class SinkLoopTest {
   private static final TableName ORDERS = new TableName("shop", "orders");
   private static final TableName ITEMS = new TableName("shop", "items");
@@ -208,7 +208,6 @@ class SinkLoopTest {
   }
 
   @Test
-  @Tag("slow")
   void aTableStaysCompleteIfOffsetsAndTheEndOfItsSnapshotAreLost() throws Exception {
     try (SourceTopic orders = source(ORDERS);
         Topics admin = admin()) {
@@ -225,7 +224,6 @@ class SinkLoopTest {
   }
 
   @Test
-  @Tag("slow")
   void offsetsOfAReleaseWithoutBackupAreBackedUpEvenIfNothingChanges() throws Exception {
     try (SourceTopic orders = source(ORDERS);
         Topics admin = admin()) {
@@ -245,7 +243,6 @@ class SinkLoopTest {
   /** There is no backup if the offsets expired under a release that kept none. */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  @Tag("slow")
   void aTopicThatWasCompactedDuringTheStopLeavesTheRightRows(boolean backedUp) throws Exception {
     try (SourceTopic orders = source(ORDERS);
         Topics admin = admin()) {
@@ -272,7 +269,6 @@ class SinkLoopTest {
   /** A change source's table gets a snapshot; results, which have none, get a warning. */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  @Tag("slow")
   void unreadChangesAfterAStopOfWeeksAreRepairedOrReported(boolean captured) throws Exception {
     try (SourceTopic orders = source(ORDERS);
         Topics admin = admin()) {
@@ -302,7 +298,6 @@ class SinkLoopTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  @Tag("slow")
   void unreadChangesAfterAStallOfWeeksAreRepairedOrReported(boolean captured) throws Exception {
     try (SourceTopic orders = source(ORDERS);
         Topics admin = admin();

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What the levels of reads promise, with a real log. The last test takes the log away. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@Tag("integration")
+@Tag("slow")
 class ReadLevelTest {
   private static final ShardView LINEARIZABLE =
       ShardView.newBuilder().setShard(0).setConsistency(Consistency.LINEARIZABLE).build();

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The source as users call it, on a real Kafka; Spark's own source is the reference. */
-@Tag("integration")
+@Tag("slow")
 class KafkaSourceTest {
   private static final int RECORDS = 20_000;
 
@@ -88,7 +88,6 @@ class KafkaSourceTest {
   }
 
   @Test
-  @Tag("slow")
   void aCheckpointChangesHandsBothWays() throws Exception {
     Stage.topic("handed", 2, Map.of());
     String folder = Stage.folder("handed");
@@ -102,7 +101,6 @@ class KafkaSourceTest {
   }
 
   @Test
-  @Tag("slow")
   void batchesKeepToTheBytesAskedForAndKafkasToolsShowTheLag() throws Exception {
     StreamingQueryProgress[] batches =
         stream(

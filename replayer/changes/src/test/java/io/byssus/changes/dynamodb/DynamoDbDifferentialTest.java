@@ -24,12 +24,12 @@ import org.junit.jupiter.api.io.TempDir;
  * must finally equal the tables. A seed replays the operations, but not their timing.
  */
 @Tag("random")
+@Tag("slow")
 class DynamoDbDifferentialTest {
   private int changes;
   private int rows;
 
   @Test
-  @Tag("integration")
   void mirrorsEqualTheTablesOfTheFake() {
     RandomRuns.of("DynamoDbDifferentialTest", 1, Duration.ofSeconds(1), 100)
         .run(
@@ -44,7 +44,6 @@ class DynamoDbDifferentialTest {
   }
 
   @Test
-  @Tag("slow")
   void mirrorsEqualTheTablesOfMoto(@TempDir Path directory) throws Exception {
     try (MotoServer moto = MotoServer.start(directory)) {
       RandomRuns.of("DynamoDbDifferentialTest moto", 1, Duration.ZERO, 3)

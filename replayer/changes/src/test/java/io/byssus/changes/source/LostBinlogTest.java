@@ -18,7 +18,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("integration")
+@Tag("slow")
 class LostBinlogTest {
   private final EmbeddedMariaDb database = Servers.mariadb();
 

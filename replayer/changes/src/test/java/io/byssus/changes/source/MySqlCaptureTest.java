@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Capture of what MySQL does differently from MariaDB. */
-@Tag("integration")
+@Tag("slow")
 class MySqlCaptureTest {
   private final DatabaseServer mysql = Servers.mysql();
 

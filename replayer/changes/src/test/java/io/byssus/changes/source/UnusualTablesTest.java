@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tables and statements with which other captures have lost rows or stood still. */
-@Tag("integration")
+@Tag("slow")
 class UnusualTablesTest {
   private final EmbeddedMariaDb database = Servers.mariadb();
 
@@ -72,7 +72,6 @@ class UnusualTablesTest {
   }
 
   @Test
-  @Tag("slow")
   void aTableWhoseTopicNameIsTooLongDoesNotStopOthers() throws Exception {
     String create = "CREATE TABLE `%s`(id INT PRIMARY KEY) SELECT 1 AS id";
     Map<String, Map<String, String>> mirrors =

@@ -28,8 +28,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@Tag("integration")
 @EnabledOnOs(OS.LINUX)
+@Tag("slow")
 final class CheckIsolationTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("integration")
+@Tag("slow")
 class ConnectHostTest {
   private static final Duration LIMIT = Duration.ofMinutes(2);
 
@@ -197,7 +197,6 @@ class ConnectHostTest {
   }
 
   /** A leader is fenced if it was paused for so long that another worker led meanwhile. */
-  @Tag("slow")
   @Test
   void aLeaderThatWasFencedStillRestartsAFailedTask() throws Exception {
     var connectors = Map.of("20", Map.of("numbers", numbers("numbers-20")));
@@ -218,7 +217,6 @@ class ConnectHostTest {
     }
   }
 
-  @Tag("slow")
   @Test
   void aFrozenConnectorIsNotStartedByANewWorkerAndLaterContinuesFromItsOffsets()
       throws IOException {
@@ -246,7 +244,6 @@ class ConnectHostTest {
     assertConsecutive("numbers-frozen");
   }
 
-  @Tag("slow")
   @Test
   void openTransactionsThatBlockAWorkerOrATaskAreNamedAndAborted() throws Exception {
     var first = Map.of("30", Map.of("numbers", numbers("numbers-30")));

@@ -54,7 +54,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Subscriptions to topics with one partition in a real Kafka. Each test has its own names. */
-@Tag("integration")
+@Tag("slow")
 final class SubscriptionHostTest {
   private static final long NOW = System.currentTimeMillis();
   private static final long MINUTE = 60_000;
