@@ -32,19 +32,19 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * The mirrors of a PostgreSQL table, a namespace and a DynamoDB table equal their sources after
  * processes were killed at random. {@code -Dseed=N} replays the kills and the writers' choices.
  */
-@Tag("faults")
 @ExtendWith(FaultSuite.class)
 final class CapturedSourcesSurviveTest {
   private static final String NAME = "CapturedSourcesSurviveTest";
   private static final Duration ARRIVAL = Duration.ofMinutes(3);
 
   @Test
+  @Tag("slow")
   void aShortRunFindsNothing() throws Exception {
     List<Map<Victim, Integer>> kills =
         List.of(Map.of(DATABASE, 1), Map.of(REPLAYER, 1, SERVER, 1, DATABASE, 1), Map.of(KAFKA, 1));
     SourcesRun.Report report =
         run(
-            config -> config,
+            config -> config.withEmbedded(NodeRole.CONTROL_PLANE, NodeRole.DISPATCHER),
             new CaptureRun.Size(1_000, 100, 3_000, kills),
             Seed.of(NAME),
             ARRIVAL);
@@ -52,6 +52,7 @@ final class CapturedSourcesSurviveTest {
   }
 
   @Test
+  @Tag("faults")
   void theLongRunFindsNothing() {
     Map<Victim, Integer> loading =
         Map.of(REPLAYER, 3, DATABASE, 2, KAFKA, 2, SERVER, 1, DISPATCHER, 1, LEADER, 1);
@@ -74,6 +75,7 @@ final class CapturedSourcesSurviveTest {
   }
 
   @Test
+  @Tag("faults")
   void aSinkThatSkipsSweepsIsFoundInEverySource() throws Exception {
     List<Map<Victim, Integer>> kills = List.of(Map.of(), Map.of(), Map.of(CAPTURE, 1));
     SourcesRun.Report report =

@@ -3,6 +3,7 @@ package io.byssus.systemtests.capture;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.byssus.cluster.NodeRole;
 import io.byssus.cluster.ProcessesConfig;
 import io.byssus.systemtests.FaultSuite;
 import io.byssus.systemtests.TestCluster;
@@ -27,13 +28,17 @@ final class CapturedTablesSurviveTest {
   private static final Duration ARRIVAL = Duration.ofMinutes(3);
 
   @Test
-  @Tag("faults")
+  @Tag("slow")
   void aTableIsMirroredWhileProcessesAreKilled() throws Exception {
     Seed seed = Seed.of("CapturedTablesSurviveTest");
     List<Map<Victim, Integer>> kills =
         List.of(Map.of(Victim.DATABASE, 1), Map.of(Victim.REPLAYER, 1), Map.of(Victim.KAFKA, 1));
     run(
-        config -> config.withNodes(1, 1, 1).withReplayers(2),
+        config ->
+            config
+                .withNodes(1, 1, 1)
+                .withReplayers(2)
+                .withEmbeddedExcept(NodeRole.REPLAYER, NodeRole.KAFKA),
         new CaptureRun.Size(1_000, 300, 3_000, kills),
         seed);
   }

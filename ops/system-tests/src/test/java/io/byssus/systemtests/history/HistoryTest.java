@@ -53,7 +53,7 @@ final class HistoryTest {
   }
 
   @Test
-  @Tag("faults")
+  @Tag("slow")
   void clientsAreToldOnlyWhatACorrectStoreCouldTell() throws Exception {
     Seed seed = Seed.of("HistoryTest");
     List<NodeFault> faults = NodeFault.sample(9, seed.part(2));

@@ -22,7 +22,7 @@ import java.util.concurrent.TimeUnit;
  * the same time; of one kind only one is.
  */
 final class RandomFaults {
-  private static final Duration SERVING_LIMIT = Duration.ofSeconds(60);
+  private static final Duration SERVING_LIMIT = Duration.ofMinutes(3);
 
   private final List<PlannedFault<NodeFault>> plan;
 

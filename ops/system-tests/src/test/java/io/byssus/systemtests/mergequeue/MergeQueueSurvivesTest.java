@@ -2,6 +2,7 @@ package io.byssus.systemtests.mergequeue;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.byssus.cluster.NodeRole;
 import io.byssus.cluster.ProcessesConfig;
 import io.byssus.systemtests.FaultSuite;
 import io.byssus.systemtests.TestCluster;
@@ -28,10 +29,10 @@ final class MergeQueueSurvivesTest {
   private static final Duration CHANGE_LIMIT = Duration.ofSeconds(6);
 
   @Test
-  @Tag("faults")
+  @Tag("slow")
   void changesLandWhileProcessesAreKilled() throws Exception {
     run(
-        config -> config.withNodes(1, 2, 1).withReplayers(2),
+        config -> config.withNodes(1, 2, 1).withReplayers(2).withEmbeddedExcept(NodeRole.REPLAYER),
         16,
         1,
         Map.of(Victim.REPLAYER, 1, Victim.WORKER, 2),

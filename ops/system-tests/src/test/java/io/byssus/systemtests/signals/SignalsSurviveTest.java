@@ -22,15 +22,19 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * Results equal a plain computation of the same events, some late, some twice and some broken,
  * whatever is killed while they flow. {@code -Dseed=N} replays events and kills.
  */
-@Tag("faults")
 @ExtendWith(FaultSuite.class)
 final class SignalsSurviveTest {
   private static final Duration LIMIT = Duration.ofMinutes(5);
 
   @Test
+  @Tag("slow")
   void resultsAreRightWhileProcessesAreKilled() throws Exception {
     run(
-        config -> config.withNodes(1, 1, 1).withReplayers(2),
+        config ->
+            config
+                .withNodes(1, 1, 1)
+                .withReplayers(2)
+                .withEmbeddedExcept(NodeRole.REPLAYER, NodeRole.KAFKA),
         5_000,
         500,
         Map.of(Victim.REPLAYER, 1, Victim.KAFKA, 1),
@@ -38,6 +42,7 @@ final class SignalsSurviveTest {
   }
 
   @Test
+  @Tag("faults")
   void theSameRunFailsIfTheStoreLosesWrites() throws Exception {
     Seed seed = Seed.of("SignalsSurviveTest");
     TestCluster.with(
@@ -59,6 +64,7 @@ final class SignalsSurviveTest {
   }
 
   @Test
+  @Tag("faults")
   void theLongRunFindsNothingEither() {
     Map<Victim, Integer> kills =
         Map.of(

@@ -30,9 +30,12 @@ final class ViewsSurviveTest {
       new ViewsRun.Size(500, 200, 1_000, List.of(Map.of(), Map.of(Victim.REPLAYER, 1)));
 
   @Test
-  @Tag("faults")
+  @Tag("slow")
   void documentsAreRightAfterAReplayerWasKilled() throws Exception {
-    run(config -> config.withNodes(1, 1, 1).withReplayers(2), SHORT, Seed.of("ViewsSurviveTest"));
+    run(
+        config -> config.withNodes(1, 1, 1).withReplayers(2).withEmbeddedExcept(NodeRole.REPLAYER),
+        SHORT,
+        Seed.of("ViewsSurviveTest"));
   }
 
   @Test
@@ -97,6 +100,9 @@ final class ViewsSurviveTest {
         .withJvm(NodeRole.KAFKA, JvmShape.longLived(512))
         .withJvm(NodeRole.SERVER, JvmShape.longLived(512))
         .withJvm(NodeRole.DISPATCHER, JvmShape.longLived(512))
+        // Backlogs are bounded for each feed and consumer, not for the process. During the rebuild
+        // a replayer runs 22 feeds, each of which may hold a 16th of the heap (at most 24 MiB), and
+        // about 45 consumers that fetch up to 4 MiB each. These bounds exceed the usual 256 MiB.
         .withJvm(NodeRole.REPLAYER, JvmShape.longLived(1024));
   }
 
