@@ -30,6 +30,7 @@ import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntPredicate;
 import java.util.random.RandomGenerator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -43,34 +44,47 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class MemberReplacementTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
   private static final int REPLACEMENTS = Integer.getInteger("replacements", 8);
-  private static final List<String> OTHER_NODES = List.of("server-1", "dispatcher-1", "kafka");
   private static final Pattern ELECTED = Pattern.compile("control-plane leader: term=(\\d+)");
 
   private final Map<String, Integer> acknowledged = new ConcurrentHashMap<>();
   private final AtomicInteger names = new AtomicInteger();
   private final Map<String, Integer> kills = new TreeMap<>();
   private final List<String> members = new ArrayList<>();
+  private final List<String> otherVictims = new ArrayList<>(List.of("server-1", "dispatcher-1"));
   private RandomGenerator random;
   private ClusterProcesses processes;
   private ByssusClient admin;
   private int steps;
 
   @Test
+  @Tag("slow")
+  void noStateIsLostIfOneOfThreeReplacementsHasKills() throws Exception {
+    random = Seed.of("MemberReplacementTest").random();
+    int disturbed = random.nextInt(3);
+    run(3, round -> round == disturbed, NodeRole.KAFKA);
+  }
+
+  @Test
   @Tag("faults")
   void noStateIsLostAndNoTermHasTwoLeaders() throws Exception {
     random = Seed.of("MemberReplacementTest").random();
+    otherVictims.add("kafka");
+    run(REPLACEMENTS, round -> true);
+  }
+
+  private void run(int replacements, IntPredicate hasKills, NodeRole... embedded) throws Exception {
     TestCluster.with(
         "members",
         2,
-        config -> config.withNodes(3, 1, 1),
+        config -> config.withNodes(3, 1, 1).withEmbedded(embedded),
         cluster -> {
           try (ByssusClient client = cluster.client().adminDeadline(TIMEOUT).build()) {
             begin(cluster, client);
-            replaceUnderLoad(cluster);
+            replaceUnderLoad(cluster, replacements, hasKills);
             assertNamespacesSurvived();
             System.out.printf(
                 "@@ %d replacements, kills %s, %d namespaces, %d terms%n",
-                REPLACEMENTS, kills, acknowledged.size(), assertOneLeaderPerTerm().size());
+                replacements, kills, acknowledged.size(), assertOneLeaderPerTerm().size());
             restartWithoutAnyConfiguredMember();
             plantFaults();
           }
@@ -127,7 +141,8 @@ final class MemberReplacementTest {
     members.addAll(processes.nodes(CONTROL_PLANE));
   }
 
-  private void replaceUnderLoad(TestCluster cluster) throws Exception {
+  private void replaceUnderLoad(TestCluster cluster, int replacements, IntPredicate hasKills)
+      throws Exception {
     cluster.createNamespace("counted");
     var patient = cluster.client().readDeadline(TIMEOUT).writeDeadline(TIMEOUT);
     SteadyLoad load = new SteadyLoad(patient, "counted", "load");
@@ -137,10 +152,11 @@ final class MemberReplacementTest {
                 .interval(Duration.ofMillis(200))
                 .build(this::createNamespace)
                 .start()) {
-      for (int round = 0; round < REPLACEMENTS; round++) {
+      for (int round = 0; round < replacements; round++) {
         String old = members.get(0);
         boolean sameAddress = round >= 3 && random.nextBoolean();
-        replace(old, sameAddress ? old : "control-plane-" + (round + 4), this::killAtRandom);
+        Callable<Void> fault = hasKills.test(round) ? this::killAtRandom : () -> null;
+        replace(old, sameAddress ? old : "control-plane-" + (round + 4), fault);
         load.awaitProgress(TIMEOUT);
       }
     }
@@ -191,7 +207,7 @@ final class MemberReplacementTest {
   private Void killAtRandom() throws Exception {
     Await.pause(Duration.ofMillis(random.nextInt(60)));
     String member = members.get(random.nextInt(members.size()));
-    String other = OTHER_NODES.get(random.nextInt(OTHER_NODES.size()));
+    String other = otherVictims.get(random.nextInt(otherVictims.size()));
     for (String node : List.of(member, other)) {
       processes.process(node).kill();
       processes.start(node);

@@ -1,5 +1,9 @@
 package io.byssus.systemtests.replace;
 
+import static io.byssus.cluster.NodeRole.CONTROL_PLANE;
+import static io.byssus.cluster.NodeRole.DISPATCHER;
+import static io.byssus.cluster.NodeRole.KAFKA;
+import static io.byssus.cluster.NodeRole.SERVER;
 import static io.byssus.systemtests.replace.TableReader.KEYS;
 import static io.byssus.systemtests.replace.TableReader.NAMESPACE;
 import static io.byssus.systemtests.replace.TableReader.UNCOMMITTED;
@@ -9,6 +13,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.byssus.cli.ByssusMain;
 import io.byssus.client.ByssusClient;
 import io.byssus.client.ByssusClientBuilder;
@@ -47,7 +52,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** No read mixes two tables or sees a part of one, whatever is killed during a replace. */
-@Tag("faults")
 @Timeout(1_200)
 final class ReplaceSurvivesTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
@@ -57,6 +61,7 @@ final class ReplaceSurvivesTest {
   private ClusterProcesses processes;
   private ByssusClient client;
   private String value;
+  private Duration readPause = Duration.ZERO;
 
   @FunctionalInterface
   private interface Scenario {
@@ -64,6 +69,22 @@ final class ReplaceSurvivesTest {
   }
 
   @Test
+  @Tag("slow")
+  void readersSeeOneTableAfterAFewKills() throws Exception {
+    RandomGenerator random = Seed.of("ReplaceSurvivesTest").random();
+    readPause = Duration.ofMillis(200);
+    onCluster(
+        () -> {
+          whileReading(this::killLoaders);
+          whileReading(() -> killNodes(random, CONTROL_PLANE, SERVER));
+          whileReading(this::returnWithoutTheLoad);
+          plantedFaultIsFound();
+        },
+        DISPATCHER);
+  }
+
+  @Test
+  @Tag("faults")
   void readersOfEveryReleaseSeeOneTableWhileLoadersAreKilled() throws Exception {
     onCluster(
         () -> {
@@ -76,20 +97,25 @@ final class ReplaceSurvivesTest {
   }
 
   @Test
+  @Tag("faults")
   void noNodeServesAPartOfATableAfterItWasKilled() throws Exception {
     RandomGenerator random = Seed.of("ReplaceSurvivesTest").random();
     onCluster(
         () -> {
-          whileReading(() -> killNodes(random));
+          whileReading(() -> killNodes(random, CONTROL_PLANE, DISPATCHER, SERVER, KAFKA));
           whileReading(this::returnWithoutTheLoad);
         });
   }
 
-  private void onCluster(Scenario scenario) throws Exception {
+  private void onCluster(Scenario scenario, NodeRole... embedded) throws Exception {
     TestCluster.with(
         "replace",
         4,
-        config -> config.withNodes(1, 2, 2).withSetting(NodeRole.CONTROL_PLANE, "lease", "6s"),
+        config ->
+            config
+                .withNodes(1, 2, 2)
+                .withEmbedded(embedded)
+                .withSetting(CONTROL_PLANE, "lease", "6s"),
         started -> {
           cluster = started;
           processes = started.processes();
@@ -130,7 +156,7 @@ final class ReplaceSurvivesTest {
   private ChildProcess releasedReader(String release) throws Exception {
     ChildProcess reader = new ChildProcess(release, cluster.directory().resolve(release + ".log"));
     List<String> command = TestJvm.command(128);
-    String endpoints = String.join(",", processes.addresses(NodeRole.DISPATCHER));
+    String endpoints = String.join(",", processes.addresses(DISPATCHER));
     command.addAll(List.of(TableReader.class.getName(), release, endpoints));
     Path tests =
         Path.of(TableReader.class.getProtectionDomain().getCodeSource().getLocation().toURI());
@@ -187,7 +213,7 @@ final class ReplaceSurvivesTest {
   }
 
   private void onlyAnAbandonedLoadExpires() throws Exception {
-    String member = processes.nodes(NodeRole.CONTROL_PLANE).get(0);
+    String member = processes.nodes(CONTROL_PLANE).get(0);
     processes.process(member).kill();
     processes.configure(member, Map.of("namespace-grace", "12s"));
     processes.start(member);
@@ -223,7 +249,7 @@ final class ReplaceSurvivesTest {
   }
 
   private void signalServers(boolean suspend) throws IOException {
-    for (String server : processes.nodes(NodeRole.SERVER)) {
+    for (String server : processes.nodes(SERVER)) {
       if (suspend) {
         processes.process(server).suspend();
       } else {
@@ -233,9 +259,8 @@ final class ReplaceSurvivesTest {
   }
 
   /** Kills each role once, while a load is writing, sealed or just switched. */
-  private void killNodes(RandomGenerator random) throws Exception {
-    for (NodeRole role :
-        List.of(NodeRole.CONTROL_PLANE, NodeRole.DISPATCHER, NodeRole.SERVER, NodeRole.KAFKA)) {
+  private void killNodes(RandomGenerator random, NodeRole... roles) throws Exception {
+    for (NodeRole role : roles) {
       String victim = processes.nodes(role).get(0);
       int step = random.nextInt(3);
       System.out.println("Killing " + victim + " at step " + step);
@@ -261,7 +286,7 @@ final class ReplaceSurvivesTest {
   private void returnWithoutTheLoad() throws Exception {
     processes.process("server-2").stop(TIMEOUT);
     replace("missed");
-    String kafka = processes.nodes(NodeRole.KAFKA).get(0);
+    String kafka = processes.nodes(KAFKA).get(0);
     processes.process("server-1").kill();
     processes.process(kafka).suspend();
     try {
@@ -334,6 +359,7 @@ final class ReplaceSurvivesTest {
             () -> {
               while (!ended.get()) {
                 reader.round();
+                Uninterruptibles.sleepUninterruptibly(readPause);
               }
             };
         readers.add(CompletableFuture.runAsync(rounds, task -> new Thread(task).start()));
