@@ -22,7 +22,7 @@ final class KilledRun {
 
   private KilledRun() {}
 
-  /** Arguments: Kafka's address, a folder, and the step, or none. */
+  /** Arguments: Kafka's address, a folder, the step or none, and the prefix of the topics. */
   public static void main(String[] arguments) throws Exception {
     String folder = arguments[1];
     SparkSession spark =
@@ -45,7 +45,7 @@ final class KilledRun {
             "kafka.bootstrap.servers",
             arguments[0],
             "topics",
-            "(killed)\\.(.+)",
+            "(" + arguments[3] + ")\\.(.+)",
             "table",
             "lake.$1.$2",
             "checkpoint",

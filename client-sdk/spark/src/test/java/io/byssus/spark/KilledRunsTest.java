@@ -25,31 +25,41 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs that are killed as processes at every step, and the tables as DuckDB sees them. */
-@Tag("faults")
 class KilledRunsTest {
   private static final Instant NOON = Instant.parse("1995-08-01T12:00:00Z");
   private static final int HOURS = 5;
-  private static final int AN_HOUR = 20_000;
   private static final Duration LIMIT = Duration.ofMinutes(10);
 
+  /** After these two steps, a table has changes that the job has not recorded yet. */
   @Test
+  @Tag("slow")
+  void everyEventIsThereOnceAfterTwoKills() throws Exception {
+    check("killed_twice", 1_000, Step.COMMIT, Step.PUBLISH);
+  }
+
+  @Test
+  @Tag("faults")
   void everyEventIsThereOnceWhereverRunsWereKilled() throws Exception {
-    Stage.topic("killed.events", 3, Map.of());
-    Path folder = Path.of(Stage.folder("killed"));
-    send(0, HOURS * AN_HOUR);
-    for (Step step : Step.values()) {
-      assertEquals(KilledRun.EXIT, run(folder, step.name()), step::name);
+    check("killed", 20_000, Step.values());
+  }
+
+  private static void check(String name, int perHour, Step... kills) throws Exception {
+    Stage.topic(name + ".events", 3, Map.of());
+    send(name, perHour, HOURS * perHour);
+    for (Step step : kills) {
+      assertEquals(KilledRun.EXIT, run(name, step.name()), step::name);
       // Copies, of which some come an hour late.
-      send(0, 1_000);
+      send(name, perHour, 1_000);
     }
-    assertEquals(0, run(folder, "none"));
+    assertEquals(0, run(name, "none"));
     RuntimeConfig settings = Stage.session().conf();
-    settings.set("spark.sql.catalog.killed", "org.apache.iceberg.spark.SparkCatalog");
-    settings.set("spark.sql.catalog.killed.type", "hadoop");
-    settings.set("spark.sql.catalog.killed.warehouse", folder + "/lake");
+    String catalog = "spark.sql.catalog." + name;
+    settings.set(catalog, "org.apache.iceberg.spark.SparkCatalog");
+    settings.set(catalog + ".type", "hadoop");
+    settings.set(catalog + ".warehouse", Stage.folder(name) + "/lake");
     List<String> files =
         Stage.session()
-            .table("killed.killed.events.files")
+            .table(name + "." + name + ".events.files")
             .select("file_path")
             .collectAsList()
             .stream()
@@ -57,36 +67,36 @@ class KilledRunsTest {
             .toList();
     List<String> expected = new ArrayList<>();
     for (int hour = 0; hour < HOURS; hour++) {
-      expected.add(12 + hour + " " + AN_HOUR + " " + AN_HOUR);
+      expected.add(12 + hour + " " + perHour + " " + perHour);
     }
     assertEquals(expected, hours(files.stream().collect(Collectors.joining(","))));
   }
 
-  private static void send(int from, int until) {
+  private static void send(String name, int perHour, int count) {
     Stage.produce(
         Map.of(),
         producer -> {
-          for (int i = from; i < until; i++) {
-            Instant time = NOON.plusMillis(i * 3_600_000L / AN_HOUR);
+          for (int i = 0; i < count; i++) {
+            Instant time = NOON.plusMillis(i * 3_600_000L / perHour);
             String event = "{\"id\":\"e%d\",\"time\":\"%s\"}".formatted(i, time);
             producer.send(
-                new ProducerRecord<>("killed.events", event.getBytes(StandardCharsets.UTF_8)));
+                new ProducerRecord<>(name + ".events", event.getBytes(StandardCharsets.UTF_8)));
           }
         });
   }
 
-  private static int run(Path folder, String step) throws Exception {
+  private static int run(String name, String step) throws Exception {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(List.of(JavaModuleOptions.defaultModuleOptionArray()));
     command.addAll(KilledRun.FLAGS);
     command.add("-Djava.io.tmpdir=" + Stage.folder(""));
     command.add(KilledRun.class.getName());
-    command.addAll(List.of(Stage.kafkaAddress(), folder.toString(), step));
+    command.addAll(List.of(Stage.kafkaAddress(), Stage.folder(name), step, name));
     ProcessBuilder builder =
         new ProcessBuilder(command)
             .redirectErrorStream(true)
-            .redirectOutput(Redirect.appendTo(new File(Stage.folder("killed.log"))));
+            .redirectOutput(Redirect.appendTo(new File(Stage.folder(name + ".log"))));
     builder.environment().put("CLASSPATH", System.getProperty("java.class.path"));
     Process run = builder.start();
     try {

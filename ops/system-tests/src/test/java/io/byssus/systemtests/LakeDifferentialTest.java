@@ -40,8 +40,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Iceberg tables against PostgreSQL, MariaDB and the SQL of a view. From the second run on, the job
- * is killed.
+ * Iceberg tables against PostgreSQL, MariaDB and the SQL of a view. The job is killed once in the
+ * first run, and up to four times in each later run.
  */
 @Tag("slow")
 @Tag("random")
@@ -118,6 +118,7 @@ final class LakeDifferentialTest {
       compare(new int[0]);
       RandomRuns.of("LakeDifferentialTest", 1, Duration.ZERO, 9).run(seed -> round(seed.random()));
       System.out.println("LakeDifferentialTest: " + kills + " kills during loads");
+      assertTrue(kills > 0, "every load ended before its kill");
     }
   }
 
@@ -136,7 +137,7 @@ final class LakeDifferentialTest {
     repair();
     // Only the end of a partial snapshot reports this deletion.
     mariaDb.execute("SET sql_log_bin = 0", "DELETE FROM shop.items ORDER BY id LIMIT 1");
-    compare(random.ints(first ? 0 : 4, 1, 16).toArray());
+    compare(random.ints(first ? 1 : 4, 1, 16).toArray());
   }
 
   private void write(RandomGenerator random) throws SQLException {
