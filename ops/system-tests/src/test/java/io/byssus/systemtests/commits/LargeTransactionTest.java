@@ -11,64 +11,96 @@ import io.byssus.client.ReadOptions;
 import io.byssus.client.definitions.PartDescription;
 import io.byssus.cluster.JvmShape;
 import io.byssus.cluster.NodeRole;
+import io.byssus.cluster.ProcessesConfig;
 import io.byssus.systemtests.TestCluster;
 import io.byssus.testkit.Seed;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A kill run in which one transaction is far larger than the replayers' heaps. */
-@Tag("faults")
+/**
+ * Kills a view's owner while it indexes one large transaction. In the long runs, the transaction is
+ * far larger than the replayers' heaps.
+ */
 final class LargeTransactionTest {
   private static final int ROWS = 5_000_000;
+  private static final int SHORT_ROWS = 80_000;
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
   private final Seed seed = Seed.of("LargeTransactionTest");
 
   @Test
-  void fromPostgres() throws Exception {
-    run(true);
+  @Tag("slow")
+  void aShortRunFromPostgres() throws Exception {
+    runShort(true);
   }
 
   @Test
-  void fromABinlog() throws Exception {
-    run(false);
+  @Tag("slow")
+  void aShortRunFromABinlog() throws Exception {
+    runShort(false);
   }
 
-  private void run(boolean postgres) throws Exception {
-    TestCluster.with(
-        "large",
-        2,
+  @Test
+  @Tag("faults")
+  void fromPostgres() throws Exception {
+    runLong(true);
+  }
+
+  @Test
+  @Tag("faults")
+  void fromABinlog() throws Exception {
+    runLong(false);
+  }
+
+  /** Kills early, because the owner reports its progress only periodically. */
+  private void runShort(boolean postgres) throws Exception {
+    run(postgres, config -> config.withEmbeddedExcept(NodeRole.REPLAYER), SHORT_ROWS, 1_000);
+  }
+
+  private void runLong(boolean postgres) throws Exception {
+    run(
+        postgres,
         config ->
             config
-                .withNodes(1, 1, 1)
                 .withEmbedded(NodeRole.CONTROL_PLANE)
-                .withReplayers(2)
                 .withJvm(NodeRole.REPLAYER, JvmShape.longLived(256))
                 .withJvm(NodeRole.SERVER, JvmShape.longLived(256))
                 .withJvm(NodeRole.DISPATCHER, JvmShape.longLived(256)),
+        ROWS,
+        seed.random().nextInt(ROWS / 4, 3 * ROWS / 4));
+  }
+
+  private void run(boolean postgres, UnaryOperator<ProcessesConfig> shape, int rows, int killAt)
+      throws Exception {
+    TestCluster.with(
+        "large",
+        2,
+        config -> shape.apply(config.withNodes(1, 1, 1).withReplayers(2)),
         cluster -> {
           try (Bank bank =
                   postgres
                       ? Bank.postgresql(cluster.directory())
                       : Bank.mariadb(cluster.directory());
-              ByssusClient client = cluster.client().readDeadline(Duration.ofMinutes(2)).build()) {
+              ByssusClient client = cluster.client().readDeadline(TIMEOUT).build()) {
             client.definitions().apply(bank.create().split("---", -1)[0]);
-            run(cluster, client, bank);
+            run(cluster, client, bank, rows, killAt);
           }
         });
   }
 
-  private void run(TestCluster cluster, ByssusClient client, Bank bank) throws Exception {
+  private void run(TestCluster cluster, ByssusClient client, Bank bank, int rows, int killAt)
+      throws Exception {
     var whole = new Transfers(client, List.of(bank), "transaction");
     whole.awaitServed();
-    Transfers.commitLarge(bank, ROWS);
+    Transfers.commitLarge(bank, rows);
     long start = System.nanoTime();
     int[] seen = new int[Transfers.HOUSEHOLDS];
     var options = ReadOptions.defaults().withConsistency(Consistency.SESSION);
-    int killAt = seed.random().nextInt(ROWS / 4, 3 * ROWS / 4);
     var patiently =
         Awaitility.await().atMost(Duration.ofMinutes(20)).pollInterval(Duration.ofMillis(500));
     PartDescription owner =
@@ -101,13 +133,13 @@ final class LargeTransactionTest {
     whole.runOnce(bank, seed);
     assertEquals(List.of(), List.copyOf(whole.wrong));
     // The last pots of the transaction belong to this household.
-    int last = ROWS - 9_000 + Bank.CUSTOMERS - 1;
+    int last = rows - 9_000 + Bank.CUSTOMERS - 1;
     bank.commit("INSERT INTO bank.households VALUES (%d, 0, 0)".formatted(last));
     assertEquals(
         "{\"transfers\":0,\"total\":50}",
         client
             .views()
-            .get(whole.view(bank), Key.of("" + last), After.now())
+            .get(whole.view(bank), Key.of("" + last), After.now().withTimeout(TIMEOUT))
             .orElseThrow()
             .valueUtf8());
   }

@@ -46,6 +46,9 @@ final class ReadAfterCommitTest {
 
   private final Seed seed = Seed.of("ReadAfterCommitTest");
 
+  /** The size of a kill run; {@code reads} is a minimum. */
+  private record Size(int faults, int progressBetweenFaults, int reads) {}
+
   private interface Scenario {
     void run(TestCluster cluster, ByssusClient client, List<Bank> banks) throws Exception;
   }
@@ -226,26 +229,28 @@ final class ReadAfterCommitTest {
   }
 
   @Test
+  @Tag("slow")
+  void noReadIsStaleAndNoSumIsWrongAfterAFewFaults() throws Exception {
+    run(
+        2,
+        new NodeRole[] {
+          NodeRole.KAFKA, NodeRole.CONTROL_PLANE, NodeRole.SERVER, NodeRole.DISPATCHER
+        },
+        (cluster, client, banks) -> {
+          checkReads(cluster, new CommitRounds(client, banks), 5, new Size(2, 50, 200));
+          checkSums(cluster, client, banks, 10_000, new Size(2, 100, 10_000));
+        });
+  }
+
+  @Test
   @Tag("faults")
   void noReadIsStaleWhileReplayersAreKilledAndPaused() throws Exception {
-    var embedded = new NodeRole[] {NodeRole.CONTROL_PLANE};
+    var size = new Size(6, 12_000, 100_000);
     run(
         3,
-        embedded,
-        (cluster, client, banks) -> {
-          var load = new CommitRounds(client, banks);
-          var faults = new FutureTask<>(() -> disturb(cluster, load.rounds, 12_000));
-          Threads.start("faults", faults);
-          try {
-            load.run(
-                seed, Bank.CUSTOMERS, true, () -> faults.isDone() && load.rounds.get() >= 100_000);
-            System.out.printf(
-                "commits, seed %d: %s, %s rounds%n", seed.value(), faults.get(), load.rounds);
-          } finally {
-            faults.cancel(true);
-          }
-          assertEquals(List.of(), List.copyOf(load.stale));
-        });
+        new NodeRole[] {NodeRole.CONTROL_PLANE},
+        (cluster, client, banks) ->
+            checkReads(cluster, new CommitRounds(client, banks), Bank.CUSTOMERS, size));
   }
 
   @Test
@@ -257,29 +262,8 @@ final class ReadAfterCommitTest {
         (cluster, client, banks) -> {
           for (Bank bank : banks) {
             client.definitions().apply(bank.create().split("---", -1)[0]);
-            Transfers.addLargeValue(bank, seed);
           }
-          var whole = new Transfers(client, banks, "transaction");
-          var faults =
-              new FutureTask<>(
-                  () -> {
-                    List<String> done = disturb(cluster, whole.updates, 1_000);
-                    for (Bank bank : banks) {
-                      Transfers.commitLarge(bank, 80_000);
-                    }
-                    for (Bank bank : banks) {
-                      client.views().get(whole.view(bank), Key.of("0"), NOW);
-                    }
-                    return done;
-                  });
-          Threads.start("faults", faults);
-          try {
-            whole.run(seed, () -> faults.isDone() && whole.reads.get() >= 1_000_000);
-            System.out.printf("transfers, seed %d: %s, %s%n", seed.value(), faults.get(), whole);
-          } finally {
-            faults.cancel(true);
-          }
-          assertEquals(List.of(), List.copyOf(whole.wrong));
+          checkSums(cluster, client, banks, 80_000, new Size(6, 1_000, 1_000_000));
           var rows = new Transfers(client, banks, "row");
           rows.run(seed, () -> rows.reads.get() >= 100_000);
           System.out.println("transfers, " + rows);
@@ -287,14 +271,57 @@ final class ReadAfterCommitTest {
         });
   }
 
-  /** Kills and pauses each replayer, with some progress between two faults. */
-  private List<String> disturb(TestCluster cluster, AtomicInteger progress, int between)
+  private void checkReads(TestCluster cluster, CommitRounds load, int applications, Size size)
+      throws Exception {
+    var faults = new FutureTask<>(() -> disturb(cluster, load.rounds, size));
+    Threads.start("faults", faults);
+    try {
+      load.run(seed, applications, true, () -> faults.isDone() && load.rounds.get() >= size.reads);
+      System.out.printf(
+          "commits, seed %d: %s, %s rounds%n", seed.value(), faults.get(), load.rounds);
+    } finally {
+      faults.cancel(true);
+    }
+    assertEquals(List.of(), List.copyOf(load.stale));
+  }
+
+  private void checkSums(
+      TestCluster cluster, ByssusClient client, List<Bank> banks, int largeCommitRows, Size size)
+      throws Exception {
+    for (Bank bank : banks) {
+      Transfers.addLargeValue(bank, seed);
+    }
+    var whole = new Transfers(client, banks, "transaction");
+    var faults =
+        new FutureTask<>(
+            () -> {
+              List<String> done = disturb(cluster, whole.updates, size);
+              for (Bank bank : banks) {
+                Transfers.commitLarge(bank, largeCommitRows);
+              }
+              for (Bank bank : banks) {
+                client.views().get(whole.view(bank), Key.of("0"), NOW);
+              }
+              return done;
+            });
+    Threads.start("faults", faults);
+    try {
+      whole.run(seed, () -> faults.isDone() && whole.reads.get() >= size.reads);
+      System.out.printf("transfers, seed %d: %s, %s%n", seed.value(), faults.get(), whole);
+    } finally {
+      faults.cancel(true);
+    }
+    assertEquals(List.of(), List.copyOf(whole.wrong));
+  }
+
+  /** Alternately kills and pauses the replayers in turn, with some progress between two faults. */
+  private List<String> disturb(TestCluster cluster, AtomicInteger progress, Size size)
       throws Exception {
     List<String> replayers = new ArrayList<>(cluster.processes().nodes(NodeRole.REPLAYER));
     Collections.shuffle(replayers, new Random(seed.value()));
     List<String> faults = new ArrayList<>();
-    for (int i = 0; i < 2 * replayers.size(); i++) {
-      int next = progress.get() + between;
+    for (int i = 0; i < size.faults; i++) {
+      int next = progress.get() + size.progressBetweenFaults;
       Awaitility.await().atMost(Duration.ofMinutes(10)).until(() -> progress.get() >= next);
       String victim = replayers.get(i % replayers.size());
       if (i % 2 == 0) {
