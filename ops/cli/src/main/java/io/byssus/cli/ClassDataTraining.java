@@ -5,12 +5,21 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.protobuf.Empty;
 import io.byssus.cli.core.Logging;
 import io.byssus.cli.core.Streams;
+import io.byssus.proto.definitions.v1.ApplyDefinitionsResponse;
+import io.byssus.proto.definitions.v1.Definition;
+import io.byssus.proto.definitions.v1.DefinitionChange;
+import io.byssus.proto.definitions.v1.DefinitionServiceGrpc;
+import io.byssus.proto.definitions.v1.GenerationState;
+import io.byssus.proto.definitions.v1.GetDefinitionResponse;
+import io.grpc.BindableService;
 import io.grpc.HandlerRegistry;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Server;
 import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
 import io.grpc.ServerMethodDefinition;
+import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.ProtoUtils;
@@ -25,7 +34,8 @@ import java.util.List;
 /**
  * Runs typical commands against a stub on loopback, so that the JVM loads their classes. The
  * launcher runs it once per build and JDK to create the class-data archive that commands start
- * from. The stub answers every call with an empty message, and the commands' results are ignored.
+ * from. The stub has one view, and otherwise responds with empty messages; the commands' results
+ * are ignored.
  */
 public final class ClassDataTraining {
   private static final List<String> COMMANDS =
@@ -35,7 +45,12 @@ public final class ClassDataTraining {
           "kv scan t key --json",
           "admin status",
           "admin namespaces list",
-          "describe Sink s",
+          "signals send t -",
+          "signals query s user",
+          "views get v key",
+          "get",
+          "apply -f - --wait 1s",
+          "describe View v",
           "diff -f -");
   private static final String DEFINITION =
       "{apiVersion: byssus/v1, kind: Sink, metadata: {name: s}, spec: {from: s}}";
@@ -48,20 +63,51 @@ public final class ClassDataTraining {
     Streams.ofProcess();
     Server stub =
         NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+            .addService(new OneView())
             .fallbackHandlerRegistry(new EmptyAnswers())
             .build()
             .start();
     PrintStream discarded = new PrintStream(OutputStream.nullOutputStream(), false, UTF_8);
-    Streams streams =
-        new Streams(
-            new ByteArrayInputStream(DEFINITION.getBytes(UTF_8)), discarded, discarded, false);
+    var input = new ByteArrayInputStream(DEFINITION.getBytes(UTF_8));
+    Streams streams = new Streams(input, discarded, discarded, false);
     String options = " --timeout 1s --endpoint 127.0.0.1:" + stub.getPort();
     for (String command : COMMANDS) {
+      input.reset();
       ByssusCommand.execute(streams, (command + options).split(" "));
     }
     ByssusCommand.execute(streams, "--help");
     stub.shutdownNow();
     System.exit(0);
+  }
+
+  /** Lets {@code apply --wait} run to its end. */
+  private static final class OneView implements BindableService {
+    @Override
+    public ServerServiceDefinition bindService() {
+      Definition.Builder view = Definition.newBuilder().setKind("View").setName("v");
+      view.addGenerationsBuilder()
+          .setState(GenerationState.SERVING)
+          .putNamespaces("v", "v")
+          .addStatusBuilder()
+          .addPartsBuilder()
+          .setPart("documents");
+      var applied = ApplyDefinitionsResponse.newBuilder();
+      applied.addAppliedBuilder().setDefinition(view).setChange(DefinitionChange.CREATED);
+      var described = GetDefinitionResponse.newBuilder().setDefinition(view);
+      return ServerServiceDefinition.builder(DefinitionServiceGrpc.SERVICE_NAME)
+          .addMethod(DefinitionServiceGrpc.getApplyDefinitionsMethod(), always(applied.build()))
+          .addMethod(DefinitionServiceGrpc.getGetDefinitionMethod(), always(described.build()))
+          .build();
+    }
+  }
+
+  private static <Q, R> ServerCallHandler<Q, R> always(R response) {
+    return (call, headers) -> {
+      call.sendHeaders(new Metadata());
+      call.sendMessage(response);
+      call.close(Status.OK, new Metadata());
+      return new ServerCall.Listener<>() {};
+    };
   }
 
   private static final class EmptyAnswers extends HandlerRegistry {
@@ -73,12 +119,7 @@ public final class ClassDataTraining {
               .setType(MethodDescriptor.MethodType.UNKNOWN)
               .setFullMethodName(name)
               .build(),
-          (call, headers) -> {
-            call.sendHeaders(new Metadata());
-            call.sendMessage(Empty.getDefaultInstance());
-            call.close(Status.OK, new Metadata());
-            return new ServerCall.Listener<>() {};
-          });
+          always(Empty.getDefaultInstance()));
     }
   }
 }

@@ -3,6 +3,8 @@ package io.byssus.cli.core;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.byssus.clustermap.AtomicFile;
 import io.byssus.model.ByssusException;
@@ -30,7 +32,6 @@ public final class ContextFile {
   /** The variable that names another file than {@code ~/.byssus/config}. */
   public static final String VARIABLE = "BYSSUS_CONFIG";
 
-  private static final JsonMapper JSON = new JsonMapper();
   private static final String CURRENT = "current";
   private static final String CONTEXTS = "contexts";
 
@@ -121,9 +122,11 @@ public final class ContextFile {
 
   private ObjectNode tree() {
     try {
-      JsonNode tree = Files.exists(file) ? JSON.readTree(file.toFile()) : JSON.missingNode();
+      // Creating the first mapper takes about 100 ms, so commands without a file avoid it.
+      JsonNode tree =
+          Files.exists(file) ? new JsonMapper().readTree(file.toFile()) : MissingNode.getInstance();
       if (tree.isMissingNode()) {
-        return JSON.createObjectNode();
+        return JsonNodeFactory.instance.objectNode();
       }
       if (tree instanceof ObjectNode object
           && (!tree.has(CONTEXTS) || tree.get(CONTEXTS).isObject())) {
