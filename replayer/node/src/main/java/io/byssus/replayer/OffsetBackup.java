@@ -3,6 +3,7 @@ package io.byssus.replayer;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.byssus.runtime.kafka.KafkaClients;
+import io.byssus.runtime.kafka.TopicSpec;
 import io.byssus.runtime.kafka.Topics;
 import java.time.Clock;
 import java.time.Duration;
@@ -18,7 +19,6 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.ListOffsetsOptions;
@@ -54,14 +54,6 @@ import org.slf4j.LoggerFactory;
 public final class OffsetBackup {
   private static final Logger log = LoggerFactory.getLogger(OffsetBackup.class);
 
-  /** Each assignment reads the whole topic, so old commits and transaction markers go early. */
-  private static final Map<String, String> TOPIC_SETTINGS =
-      Map.of(
-          "cleanup.policy", "compact",
-          "retention.ms", "-1",
-          "segment.bytes", String.valueOf(1 << 20),
-          "delete.retention.ms", "600000");
-
   /** Closing a consumer waits for its last fetch, which finds no records. */
   private static final Map<String, Integer> SCAN_SETTINGS = Map.of("fetch.max.wait.ms", 10);
 
@@ -75,6 +67,7 @@ public final class OffsetBackup {
 
   private final KafkaClients kafka;
   private final String clusterName;
+  private final TopicSpec topic;
   private final TopicPartition copy;
   private final Map<TopicPartition, Uuid> topicIds = new ConcurrentHashMap<>();
   private final Map<String, Gap> gaps = new ConcurrentHashMap<>();
@@ -104,7 +97,19 @@ public final class OffsetBackup {
   public OffsetBackup(KafkaClients kafka, String clusterName, String application) {
     this.kafka = kafka;
     this.clusterName = clusterName;
-    this.copy = new TopicPartition(application + ".offsets", 0);
+    this.topic = topic(application);
+    this.copy = new TopicPartition(topic.name(), 0);
+  }
+
+  /** The copy's topic. Each assignment reads all of it, so old commits and markers go early. */
+  public static TopicSpec topic(String application) {
+    Map<String, String> settings =
+        Map.of(
+            "cleanup.policy", "compact",
+            "retention.ms", "-1",
+            "segment.bytes", String.valueOf(1 << 20),
+            "delete.retention.ms", "600000");
+    return new TopicSpec(application + ".offsets", 1, settings);
   }
 
   /**
@@ -265,11 +270,7 @@ public final class OffsetBackup {
     log.warn("{}", gap);
     var value = new OffsetAndMetadata(earliest, String.valueOf(gap.foundMs()));
     try (Producer<byte[], byte[]> producer = kafka.producer(copy.topic() + ".gap", Map.of())) {
-      producer.send(record(key, value)).get();
-    } catch (ExecutionException e) {
-      throw new KafkaException("Failed to store a warning in " + copy.topic(), e.getCause());
-    } catch (InterruptedException e) {
-      throw new InterruptException(e);
+      Topics.get(producer.send(record(key, value)), "store a warning in " + copy.topic());
     }
     gaps.put(key, gap);
   }
@@ -364,7 +365,7 @@ public final class OffsetBackup {
   }
 
   private Map<String, Saved> read(Topics topics) {
-    topics.create(copy.topic(), 1, TOPIC_SETTINGS);
+    topics.create(List.of(topic));
     long end = topics.ends(List.of(copy)).get(copy);
     Map<String, Saved> saved = new HashMap<>();
     try (var reader = kafka.consumer(copy.topic() + "." + UUID.randomUUID(), SCAN_SETTINGS)) {

@@ -9,6 +9,7 @@ import io.byssus.kafka.EmbeddedKafka;
 import io.byssus.kafka.StockBrokers;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.runtime.kafka.Replication;
+import io.byssus.runtime.kafka.TopicSpec;
 import io.byssus.runtime.kafka.Topics;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -115,6 +116,27 @@ final class OffsetBackupTest {
   private static void expire(String group) {
     topics.deleteGroups(List.of(group));
     assertEquals(Map.of(), topics.committed(group));
+  }
+
+  @Test
+  void theTopicOfTheCopyIsCreatedTogetherWithOthersAndAnExistingOneIsUnchanged() {
+    topics.create("batch.old", 3, Map.of());
+
+    var created =
+        topics.create(
+            List.of(
+                new TopicSpec("batch.old", 1, Map.of("cleanup.policy", "compact")),
+                OffsetBackup.topic("batch"),
+                new TopicSpec("batch.new", 2, Map.of())));
+
+    assertEquals(
+        Map.of(
+            "batch.old", Topics.partitions("batch.old", 3),
+            "batch.offsets", Topics.partitions("batch.offsets", 1),
+            "batch.new", Topics.partitions("batch.new", 2)),
+        created);
+    assertEquals("compact", topics.config("batch.offsets").get("cleanup.policy").value());
+    assertEquals("delete", topics.config("batch.old").get("cleanup.policy").value());
   }
 
   @Test

@@ -156,7 +156,13 @@ public final class Topics implements AutoCloseable {
    * @return the topic's partitions, whose number may differ if the topic existed
    */
   public List<TopicPartition> create(String topic, int partitions, Map<String, String> settings) {
-    return partitions(ensure(topic, () -> newTopic(topic, partitions, settings, replication())));
+    return create(List.of(new TopicSpec(topic, partitions, settings))).get(topic);
+  }
+
+  /** Creates several topics in one request, and returns their partitions by name. */
+  public Map<String, List<TopicPartition>> create(List<TopicSpec> wanted) {
+    return ensure(wanted, this::replication).stream()
+        .collect(Collectors.toMap(TopicDescription::name, Topics::partitions));
   }
 
   /**
@@ -165,33 +171,41 @@ public final class Topics implements AutoCloseable {
    */
   public TopicDescription create(
       String topic, int partitions, Map<String, String> settings, Replication replication) {
-    return ensure(topic, () -> newTopic(topic, partitions, settings, replication));
+    return ensure(List.of(new TopicSpec(topic, partitions, settings)), () -> replication).get(0);
   }
 
   /** Fails if Kafka would refuse to create the topic. Creates nothing. */
   public void checkCreatable(
       String topic, int partitions, Map<String, String> settings, Replication replication) {
-    List<NewTopic> wanted = List.of(newTopic(topic, partitions, settings, replication));
+    var wanted = List.of(newTopic(new TopicSpec(topic, partitions, settings), replication));
     var options = new CreateTopicsOptions().validateOnly(true);
     get(admin.createTopics(wanted, options).all(), "create topic " + topic);
   }
 
-  private static NewTopic newTopic(
-      String topic, int partitions, Map<String, String> settings, Replication replication) {
-    Map<String, String> all = new HashMap<>(settings);
+  private static NewTopic newTopic(TopicSpec topic, Replication replication) {
+    Map<String, String> all = new HashMap<>(topic.settings());
     all.putAll(replication.topicSettings());
     Optional<Short> factor = Optional.of((short) replication.factor()).filter(f -> f > 0);
-    return new NewTopic(topic, Optional.of(partitions), factor).configs(all);
+    return new NewTopic(topic.name(), Optional.of(topic.partitions()), factor).configs(all);
   }
 
-  private TopicDescription ensure(String topic, Supplier<NewTopic> wanted) {
-    Optional<Uuid> created =
-        describe(topic).isPresent()
-            ? Optional.empty()
-            : getUnless(
-                TopicExistsException.class,
-                admin.createTopics(List.of(wanted.get())).topicId(topic),
-                "create topic " + topic);
+  private List<TopicDescription> ensure(List<TopicSpec> wanted, Supplier<Replication> replication) {
+    var missing = wanted.stream().filter(topic -> describe(topic.name()).isEmpty()).toList();
+    Map<String, Uuid> created = new HashMap<>();
+    if (!missing.isEmpty()) {
+      Replication copies = replication.get();
+      var result = admin.createTopics(missing.stream().map(one -> newTopic(one, copies)).toList());
+      for (String topic : result.values().keySet()) {
+        getUnless(TopicExistsException.class, result.topicId(topic), "create topic " + topic)
+            .ifPresent(id -> created.put(topic, id));
+      }
+    }
+    return wanted.stream()
+        .map(topic -> awaitHosted(topic.name(), Optional.ofNullable(created.get(topic.name()))))
+        .toList();
+  }
+
+  private TopicDescription awaitHosted(String topic, Optional<Uuid> created) {
     // Brokers receive a new topic after the controller has confirmed it, and may still report a
     // deleted one of that name. Until they host every partition, an idempotent producer's first
     // batches fail permanently (KAFKA-15591).

@@ -4,6 +4,7 @@ import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.replayer.OffsetBackup;
 import io.byssus.replayer.PartitionScan;
 import io.byssus.replayer.streams.StreamsSettings;
+import io.byssus.runtime.kafka.TopicSpec;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.signals.events.HistoryFolder;
 import io.byssus.signals.forget.ForgottenUsers;
@@ -74,27 +75,28 @@ record SignalSetup(SignalNames names, SignalPlan plan, ReplayerContext context, 
     }
   }
 
-  /** Creates the topics of results and dead letters, and returns the partitions of the former. */
+  /** Creates the generation's topics, and returns the partitions of its results. */
   List<TopicPartition> prepareTopics() {
-    topics.create(names.deadLetters(), 1, StreamsSettings.KEPT);
+    List<TopicSpec> wanted = new ArrayList<>();
+    wanted.add(new TopicSpec(names.deadLetters(), 1, StreamsSettings.KEPT));
+    wanted.add(OffsetBackup.topic(names.application()));
     if (SignalTopology.keepsEvents(plan.spec(), plan.retraction())
         || SignalTopology.tracksRows(plan.spec())) {
-      DueTimes.create(names.application(), topics);
+      wanted.add(DueTimes.spec(names.application()));
     }
     Map<String, String> settings =
         ResultTopics.settings(plan.spec().lifetime(plan.spec().events().get(0)));
     // An Aggregate's rows do not expire; only its items do.
     String lasting = plan.spec() instanceof AggregateSpec ? names.results() : "";
-    return plan.tables().stream()
-        .flatMap(
-            table ->
-                topics
-                    .create(
-                        table,
-                        plan.spec().partitions(),
-                        table.equals(lasting) ? ResultTopics.SETTINGS : settings)
-                    .stream())
-        .toList();
+    for (String table : plan.tables()) {
+      wanted.add(
+          new TopicSpec(
+              table,
+              plan.spec().partitions(),
+              table.equals(lasting) ? ResultTopics.SETTINGS : settings));
+    }
+    Map<String, List<TopicPartition>> created = topics.create(wanted);
+    return plan.tables().stream().flatMap(table -> created.get(table).stream()).toList();
   }
 
   /**

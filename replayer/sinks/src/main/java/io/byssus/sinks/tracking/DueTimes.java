@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import com.google.common.primitives.Longs;
 import io.byssus.replayer.PartitionScan;
 import io.byssus.runtime.kafka.KafkaClients;
+import io.byssus.runtime.kafka.TopicSpec;
 import io.byssus.runtime.kafka.Topics;
 import io.byssus.tables.ControlRecords;
 import java.util.HashMap;
@@ -35,9 +36,9 @@ public final class DueTimes {
     return application + ".due-times";
   }
 
-  /** Creates that topic unless it exists. */
-  public static void create(String application, Topics topics) {
-    topics.create(topic(application), 1, SETTINGS);
+  /** How that topic is created. */
+  public static TopicSpec spec(String application) {
+    return new TopicSpec(topic(application), 1, SETTINGS);
   }
 
   /** Whether a tracker has created its topics, of which this is the last. */

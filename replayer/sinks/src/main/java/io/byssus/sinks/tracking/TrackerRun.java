@@ -57,7 +57,7 @@ public final class TrackerRun implements StreamsLoop.Application, AutoCloseable 
     }
     topics.create(plan.output(), plan.partitions().orElse(partitions), plan.settings());
     if (plan.format().publishesDueTimes()) {
-      DueTimes.create(plan.application(), topics);
+      topics.create(List.of(DueTimes.spec(plan.application())));
     }
     return new KafkaStreams(
         TrackerStep.topology(plan, Stores.persistentKeyValueStore(TrackerStep.STORE)),

@@ -4,7 +4,12 @@ import io.byssus.client.views.DocumentFunction;
 import io.byssus.definitions.DefinitionName;
 import io.byssus.definitions.family.ReplayerContext;
 import io.byssus.definitions.family.RunnableGeneration;
+import io.byssus.replayer.OffsetBackup;
 import io.byssus.replayer.PluginClasses;
+import io.byssus.replayer.streams.StreamsSettings;
+import io.byssus.runtime.kafka.TopicSpec;
+import io.byssus.runtime.kafka.Topics;
+import io.byssus.sinks.ResultTopics;
 import io.byssus.tables.TableGeneration;
 import io.byssus.tables.TableName;
 import io.byssus.tables.ViewNames;
@@ -19,6 +24,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicPartition;
 
 /**
  * What a generation of a view reads.
@@ -98,5 +104,20 @@ record ViewInputs(ViewNames names, ViewSpec spec, ViewPlan plan, List<ViewSource
       }
     }
     return numbers;
+  }
+
+  /** Creates the generation's topics, and returns the partitions of its documents. */
+  List<TopicPartition> createTopics(Topics topics) {
+    String documents = names().topics().topic(names().documents());
+    String pages = names().topics().topic(names().pages());
+    return topics
+        .create(
+            List.of(
+                new TopicSpec(names().deadLetters(), 1, StreamsSettings.KEPT),
+                OffsetBackup.topic(names().application()),
+                new TopicSpec(pages, partitions(), ResultTopics.SETTINGS),
+                new TopicSpec(names().notifications(), partitions(), ResultTopics.SETTINGS),
+                new TopicSpec(documents, partitions(), ResultTopics.SETTINGS)))
+        .get(documents);
   }
 }
