@@ -65,6 +65,7 @@ public final class ClusterMapWatcher implements AutoCloseable {
   private volatile Optional<String> connectedTo = Optional.empty();
   private volatile Optional<String> refusal = Optional.empty();
   private volatile Consumer<Channel> offer = member -> {};
+  private volatile Runnable onMessage = () -> {};
   private volatile boolean closed;
 
   /**
@@ -153,6 +154,14 @@ public final class ClusterMapWatcher implements AutoCloseable {
    */
   public AutoCloseable listen(Consumer<ClusterImage> listener) {
     return listeners.add(listener);
+  }
+
+  /**
+   * Sets the action that follows each message of a member that is not behind. A member sends a
+   * message after every change of its state, also outside the map. The action must not block.
+   */
+  public void onMessage(Runnable action) {
+    onMessage = action;
   }
 
   /**
@@ -291,6 +300,7 @@ public final class ClusterMapWatcher implements AutoCloseable {
         behindSince = 0;
         backoff.reset();
         apply(step.get());
+        onMessage.run();
       }
     }
   }

@@ -19,8 +19,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.AfterEach;
@@ -115,6 +118,18 @@ final class ClusterMapWatcherTest {
     assertTrue(
         watcher.await(image -> image.revision() == revision, LIMIT).isPresent(),
         () -> "is at " + watcher.current());
+  }
+
+  @Test
+  void aMessageWithoutChangesRunsTheAction() throws Exception {
+    var stream = new CompletableFuture<StreamObserver<WatchResponse>>();
+    a.onWatch = (request, steps) -> stream.complete(steps);
+    var messages = new Semaphore(0);
+    watch(Optional.empty(), "", PATIENT).onMessage(messages::release);
+
+    stream.get().onNext(WatchResponse.getDefaultInstance());
+
+    assertTrue(messages.tryAcquire(LIMIT.toSeconds(), TimeUnit.SECONDS));
   }
 
   @Test

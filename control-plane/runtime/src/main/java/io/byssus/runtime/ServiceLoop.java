@@ -34,6 +34,8 @@ import org.slf4j.LoggerFactory;
 public final class ServiceLoop implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(ServiceLoop.class);
 
+  private static final Duration COALESCING_PAUSE = Duration.ofMillis(50);
+
   private final Builder settings;
   private final Step step;
   private final Thread thread;
@@ -58,6 +60,7 @@ public final class ServiceLoop implements AutoCloseable {
     private final String name;
     private Duration initialDelay = Duration.ZERO;
     private Duration interval = Duration.ZERO;
+    private Duration minPause = Duration.ZERO;
     private Duration firstBackoff;
     private Duration maxBackoff;
     private Duration closeTimeout = Duration.ofSeconds(5);
@@ -78,6 +81,15 @@ public final class ServiceLoop implements AutoCloseable {
     /** The pause after each step. Default: none, for steps that block. */
     public Builder interval(Duration pause) {
       interval = pause;
+      return this;
+    }
+
+    /**
+     * Limits the steps that {@link ServiceLoop#wakeUp} causes to 20 a second: a wake-up does not
+     * shorten a pause below 50 ms, and one step follows all wake-ups in that time.
+     */
+    public Builder coalesceWakeUps() {
+      minPause = COALESCING_PAUSE;
       return this;
     }
 
@@ -306,8 +318,15 @@ public final class ServiceLoop implements AutoCloseable {
   private boolean await(long nanos, boolean wakeable) {
     lock.lock();
     try {
-      for (long left = nanos; open && left > 0 && !(wakeable && woken); ) {
-        left = signal.awaitNanos(left);
+      long start = System.nanoTime();
+      long wokenNanos = wakeable ? Math.min(nanos, settings.minPause.toNanos()) : nanos;
+      while (open) {
+        long limit = woken ? wokenNanos : nanos;
+        long elapsed = System.nanoTime() - start;
+        if (elapsed >= limit) {
+          break;
+        }
+        long unused = signal.awaitNanos(limit - elapsed);
       }
     } catch (InterruptedException e) {
       // The caller checks whether the loop is open; any other interrupt only ends this pause.

@@ -63,6 +63,23 @@ class ServiceLoopTest {
   }
 
   @Test
+  void coalescedWakeUpsEndALongPauseButCannotMakeTheLoopSpin() throws InterruptedException {
+    builder.interval(LONG).coalesceWakeUps();
+    long start = System.nanoTime();
+    start(
+        () -> {
+          events.add("step");
+          loop.wakeUp();
+        });
+
+    for (int step = 0; step < 5; step++) {
+      assertEquals("step", events.take());
+    }
+    Duration elapsed = Duration.ofNanos(System.nanoTime() - start);
+    assertTrue(elapsed.compareTo(Duration.ofMillis(4 * 50)) >= 0, elapsed::toString);
+  }
+
+  @Test
   void theFirstStepWaitsForTheInitialDelay() throws InterruptedException {
     builder.initialDelay(LONG).interval(LONG);
     start(() -> events.add(Thread.currentThread().getName()));

@@ -98,7 +98,8 @@ final class SinksTest {
               new SimpleMeterRegistry(),
               EXTENSION.cluster().directory(),
               Optional.empty(),
-              Optional.empty());
+              Optional.empty(),
+              () -> {});
       try (GenerationRun run = SinkRun.start(SINK, context)) {
         List<ProducerRecord<byte[], byte[]>> first = rows(0, ROWS);
         first.addAll(end(new long[PARTITIONS]));

@@ -40,6 +40,7 @@ final class DefinitionLoop implements AutoCloseable {
   private final ServiceLoop loop =
       ServiceLoop.named("definitions")
           .interval(ROUND)
+          .coalesceWakeUps()
           .closeTimeout(CLOSE_TIMEOUT)
           .build(this::round);
   private final AtomicLong revision = new AtomicLong(NEVER);
@@ -49,6 +50,7 @@ final class DefinitionLoop implements AutoCloseable {
   private String failure = "a new leader first checks that the cluster is not a clone";
   private Optional<ByssusClient> used = Optional.empty();
   private volatile long followed = NEVER;
+  private Runnable reportChanged;
 
   /** The lineage that was read before the listing. */
   private Lineage listedWith = Lineage.of(ClusterImage.empty());
@@ -69,8 +71,15 @@ final class DefinitionLoop implements AutoCloseable {
     this.parts = parts;
   }
 
-  void start() {
+  /** Starts the loop; see {@link ReplayerContext#reportChanged} for the argument. */
+  void start(Runnable reportChanged) {
+    this.reportChanged = reportChanged;
     loop.start();
+  }
+
+  /** Runs the next round early. */
+  void wakeUp() {
+    loop.wakeUp();
   }
 
   /** Takes note of the definitions' revision; where it is another one, they are listed. */
@@ -176,7 +185,8 @@ final class DefinitionLoop implements AutoCloseable {
         parts.metrics(),
         parts.config().caches(),
         parts.config().plugins(),
-        parts.config().history());
+        parts.config().history(),
+        reportChanged);
   }
 
   private static ReplayerContext.ConnectorStatus status(ConnectorState state) {

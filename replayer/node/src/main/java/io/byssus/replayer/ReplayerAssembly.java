@@ -9,6 +9,7 @@ import io.byssus.replayer.connect.ConnectHost;
 import io.byssus.replayer.connect.WorkerCallService;
 import io.byssus.runtime.ForwardRequestId;
 import io.byssus.runtime.GrpcListener;
+import io.byssus.runtime.membership.NodeLease;
 import io.byssus.runtime.node.NodeRuntime;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
@@ -54,24 +55,28 @@ final class ReplayerAssembly implements NodeRuntime.Assembly {
                 connect,
                 node.readiness(),
                 metrics));
-    node.startLease(
-        config,
-        NodeRole.REPLAYER,
-        UUID.randomUUID().toString(),
-        // The revision is read first, so that the reports are never older than it.
-        heartbeat ->
-            heartbeat
-                .setDefinitionsRevision(definitions.followed())
-                .addAllGenerations(generations.reports())
-                .addAllOperations(operations.reports()),
-        answer -> {
-          definitions.changedTo(answer.getDefinitionsRevision());
-          operations.follow(answer.getOperationsList());
-        });
+    NodeLease lease =
+        node.startLease(
+            config,
+            NodeRole.REPLAYER,
+            UUID.randomUUID().toString(),
+            // The revision is read first, so that the reports are never older than it.
+            heartbeat ->
+                heartbeat
+                    .setDefinitionsRevision(definitions.followed())
+                    .addAllGenerations(generations.reports())
+                    .addAllOperations(operations.reports()),
+            answer -> {
+              definitions.changedTo(answer.getDefinitionsRevision());
+              operations.follow(answer.getOperationsList());
+            });
+    // Only the response to a heartbeat shows whether the definitions have changed.
+    map.onMessage(lease::wakeUp);
     connect.start(node.advertisedAddress());
     node.closeAtStop("connect", connect);
     node.closeAtStop("generations", generations);
-    definitions.start();
+    definitions.start(lease::wakeUp);
     node.closeAtStop("definitions", definitions);
+    node.closeAtStop("map listener", map.listen(image -> definitions.wakeUp()));
   }
 }

@@ -1,11 +1,14 @@
 package io.byssus.sinks;
 
+import io.byssus.runtime.kafka.KafkaClients;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.UUID;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -20,9 +23,14 @@ final class CommittedOffsets {
   private static final String COMPLETE = "complete";
 
   /** The ends of a topic when all its partitions were first seen to be complete. */
-  private final Map<String, Map<TopicPartition, Long>> ends = new HashMap<>();
+  private final Map<TopicPartition, Long> ends = new HashMap<>();
 
   private final Set<String> arrived = new HashSet<>();
+  private final KafkaClients kafka;
+
+  CommittedOffsets(KafkaClients kafka) {
+    this.kafka = kafka;
+  }
 
   /** An offset with its mark. */
   static OffsetAndMetadata of(OffsetAndMetadata offset, boolean complete) {
@@ -39,25 +47,34 @@ final class CommittedOffsets {
     Map<String, Set<TopicPartition>> left =
         partitions.stream()
             .filter(partition -> !arrived.contains(partition.topic()))
-            .collect(Collectors.groupingBy(TopicPartition::topic, Collectors.toSet()));
+            .collect(
+                Collectors.groupingBy(TopicPartition::topic, HashMap::new, Collectors.toSet()));
     if (left.isEmpty()) {
       return;
     }
     Map<TopicPartition, OffsetAndMetadata> committed =
         group.committed(
             left.values().stream().flatMap(Set::stream).collect(Collectors.toSet()), limit);
+    left.values().removeIf(of -> !of.stream().allMatch(p -> isComplete(committed.get(p))));
+    readEnds(
+        left.values().stream().flatMap(Set::stream).filter(p -> !ends.containsKey(p)).toList(),
+        limit);
     left.forEach(
         (topic, of) -> {
-          if (!of.stream().allMatch(partition -> isComplete(committed.get(partition)))) {
-            return;
-          }
-          Map<TopicPartition, Long> wanted =
-              ends.computeIfAbsent(topic, first -> group.endOffsets(of, limit));
-          if (of.stream().allMatch(p -> committed.get(p).offset() >= wanted.get(p))) {
+          if (of.stream().allMatch(p -> committed.get(p).offset() >= ends.get(p))) {
             arrived.add(topic);
-            ends.remove(topic);
+            ends.keySet().removeAll(of);
           }
         });
+  }
+
+  /** Uses a new consumer, because a request of the group's would wait behind its idle fetch. */
+  private void readEnds(List<TopicPartition> partitions, Duration limit) {
+    if (!partitions.isEmpty()) {
+      try (var reader = kafka.consumer("byssus-ends-" + UUID.randomUUID(), Map.of())) {
+        ends.putAll(reader.endOffsets(partitions, limit));
+      }
+    }
   }
 
   /**

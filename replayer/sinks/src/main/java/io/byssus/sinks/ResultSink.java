@@ -44,6 +44,7 @@ public final class ResultSink implements AutoCloseable {
             topics,
             new BatchCarrier(this.target, this.deadLetters),
             Clock.systemUTC());
+    loop.feed().onReady(context.reportChanged());
   }
 
   ResultSink start() {

@@ -1,7 +1,9 @@
 package io.byssus.sinks;
 
+import com.google.common.collect.Comparators;
 import io.byssus.proto.definitions.v1.PartStatus;
 import io.byssus.replayer.OffsetBackup;
+import io.byssus.runtime.PollInterval;
 import io.byssus.runtime.kafka.KafkaClients;
 import io.byssus.sinks.tracking.MissedDeletions;
 import io.byssus.tables.ChangeTopics;
@@ -31,8 +33,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Applies the records of one generation's topics to a target, for a member of a consumer group. The
- * caller polls the consumer and commits the offsets. Only {@link #parts} and {@link #ready} are
- * thread-safe.
+ * caller polls the consumer and commits the offsets. Only {@link #parts}, {@link #ready} and {@link
+ * #onReady} are thread-safe.
  *
  * <p>An offset is due only after everything before it is acknowledged. A partition whose target
  * fails is paused, so that it delays no other, and is retried with growing pauses. If a partition
@@ -62,9 +64,13 @@ public final class SinkFeed {
   /** Partitions whose committed offsets are still to be read; paused until then. */
   private final Set<TopicPartition> assigned = new HashSet<>();
 
-  private final CommittedOffsets offsets = new CommittedOffsets();
+  private final CommittedOffsets offsets;
+  private final PollInterval loading = new PollInterval(Duration.ofSeconds(2));
   private final AtomicBoolean backupFailed = new AtomicBoolean();
   private volatile SinkReport report = SinkReport.NOTHING_YET;
+  private volatile Runnable onReady = () -> {};
+  private boolean committedComplete;
+  private long refreshedAt = System.nanoTime();
   private Consumer<byte[], byte[]> consumer;
   private Producer<byte[], byte[]> backupProducer;
   private long firstLimit = Long.MAX_VALUE;
@@ -80,6 +86,7 @@ public final class SinkFeed {
     this.backup = backup;
     this.wanted = wanted;
     this.carrier = carrier;
+    this.offsets = new CommittedOffsets(kafka);
     this.missed = new MissedDeletions(kafka, wanted.names(), clock);
   }
 
@@ -247,6 +254,18 @@ public final class SinkFeed {
     return Duration.ofNanos(Math.max(min.toNanos(), Math.min(age / 4, MAX_WORKING_POLL.toNanos())));
   }
 
+  /** How long to wait while no batch is in flight: shorter early in the first load. */
+  public Duration idlePoll(Duration max) {
+    return ready() ? max : Comparators.min(max, loading.next());
+  }
+
+  /** Whether a commit may have ended the first load, so that {@link #refresh} is due early. */
+  public boolean mayBeReady() {
+    return committedComplete
+        && !ready()
+        && System.nanoTime() - refreshedAt >= loading.next().toNanos();
+  }
+
   boolean hasUncommitted() {
     return partitions.values().stream().anyMatch(one -> one.toCommit().isPresent());
   }
@@ -292,6 +311,7 @@ public final class SinkFeed {
   /** Copies offsets only once they are committed, so that a fenced member copies none. */
   public void committed(Map<TopicPartition, OffsetAndMetadata> committed) {
     missed.committed(committed);
+    committedComplete |= committed.values().stream().anyMatch(CommittedOffsets::isComplete);
     for (ProducerRecord<byte[], byte[]> copy : backup.records(group, committed)) {
       var unused = backupProducer.send(copy, this::copied);
     }
@@ -314,6 +334,7 @@ public final class SinkFeed {
 
   /** Queries the partitions of the tables that have a topic. */
   public Set<TopicPartition> find() {
+    committedComplete = false;
     return wanted.partitions(consumer);
   }
 
@@ -329,7 +350,17 @@ public final class SinkFeed {
         !sources.isEmpty()
             && sources.stream().allMatch(source -> offsets.arrived().contains(source.topic()));
     List<PartStatus> parts = SinkReport.parts(partitions, consumer, missed::isUnrepaired);
-    report = new SinkReport(parts, complete, report.ready() || ready, partitions.keySet());
+    boolean wasReady = report.ready();
+    report = new SinkReport(parts, complete, wasReady || ready, partitions.keySet());
+    refreshedAt = System.nanoTime();
+    if (ready && !wasReady) {
+      onReady.run();
+    }
+  }
+
+  /** Sets the action that runs when {@link #ready} becomes true. It must not block. */
+  public void onReady(Runnable action) {
+    onReady = action;
   }
 
   /** Reports that the consumer has failed, until the next {@link #refresh}. */

@@ -9,7 +9,6 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
 import org.apache.kafka.clients.consumer.CooperativeStickyAssignor;
@@ -29,8 +28,8 @@ import org.slf4j.LoggerFactory;
 final class SinkLoop implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(SinkLoop.class);
 
-  private static final long LOOK_NANOS = TimeUnit.SECONDS.toNanos(1);
-  private static final long READY_LOOK_NANOS = TimeUnit.SECONDS.toNanos(3);
+  private static final Duration LOOK_INTERVAL = Duration.ofSeconds(1);
+  private static final int READY_LOOK_INTERVALS = 3;
   private static final int IDLE_POLL_MILLIS = 500;
   private static final int WAITING_POLL_MILLIS = 200;
   private static final int LONGEST_WORKING_POLL_MILLIS = 20;
@@ -40,6 +39,7 @@ final class SinkLoop implements AutoCloseable {
 
   private final GroupMember member;
   private final SinkFeed feed;
+  private final Duration lookInterval;
   private final ServiceLoop loop;
   private Consumer<byte[], byte[]> consumer;
   private CommitPace commits;
@@ -54,6 +54,18 @@ final class SinkLoop implements AutoCloseable {
       SinkTopics wanted,
       BatchCarrier carrier,
       Clock clock) {
+    this(kafka, group, backup, wanted, carrier, clock, LOOK_INTERVAL);
+  }
+
+  SinkLoop(
+      KafkaClients kafka,
+      String group,
+      OffsetBackup backup,
+      SinkTopics wanted,
+      BatchCarrier carrier,
+      Clock clock,
+      Duration lookInterval) {
+    this.lookInterval = lookInterval;
     this.kafka = kafka;
     this.group = group;
 
@@ -104,8 +116,11 @@ final class SinkLoop implements AutoCloseable {
 
   private void step() {
     try {
-      if (System.nanoTime() - lookAt >= 0) {
-        lookAt = System.nanoTime() + (feed.ready() ? READY_LOOK_NANOS : LOOK_NANOS);
+      if (System.nanoTime() - lookAt >= 0
+          || consumer.subscription().isEmpty()
+          || feed.mayBeReady()) {
+        lookAt =
+            System.nanoTime() + lookInterval.toNanos() * (feed.ready() ? READY_LOOK_INTERVALS : 1);
         look();
       }
       if (feed.openAssigned()) {
@@ -116,7 +131,7 @@ final class SinkLoop implements AutoCloseable {
       log.info("Sink {} will retry a Kafka request: {}", group, e.toString());
     }
     if (consumer.subscription().isEmpty()) {
-      loop.pause(Duration.ofNanos(LOOK_NANOS));
+      loop.pause(feed.idlePoll(lookInterval));
       return;
     }
     feed.take(consumer.poll(Duration.ofMillis(pollMillis())));
@@ -138,7 +153,8 @@ final class SinkLoop implements AutoCloseable {
       }
       // Records end a poll early, but an assignment or the time for a retry does not.
       boolean waiting = feed.partitions().isEmpty() || !consumer.paused().isEmpty();
-      return waiting ? WAITING_POLL_MILLIS : IDLE_POLL_MILLIS;
+      return feed.idlePoll(Duration.ofMillis(waiting ? WAITING_POLL_MILLIS : IDLE_POLL_MILLIS))
+          .toMillis();
     }
     int now = workingPollMillis;
     workingPollMillis = Math.min(2 * now, LONGEST_WORKING_POLL_MILLIS);

@@ -87,6 +87,7 @@ public final class LeaderTerm {
             ServiceLoop.named(loop.name())
                 .initialDelay(loop.initialDelay())
                 .interval(loop.interval())
+                .coalesceWakeUps()
                 .build(() -> step(loop, busy));
         if (loops.putIfAbsent(loop.name(), thread) != null) {
           throw new IllegalArgumentException("two loops are named " + loop.name());
@@ -118,6 +119,11 @@ public final class LeaderTerm {
     } finally {
       busy.remove(loop.name());
     }
+  }
+
+  /** Runs the next step of a task's loop early. Does not block. */
+  public void wakeUp(String loop) {
+    Optional.ofNullable(loops.get(loop)).ifPresent(ServiceLoop::wakeUp);
   }
 
   /** Ends the term without interrupting or waiting for a running step. */

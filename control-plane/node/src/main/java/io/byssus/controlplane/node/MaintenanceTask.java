@@ -19,17 +19,21 @@ import io.byssus.controlplane.state.ReplacedBackups;
 import io.byssus.controlplane.state.ReplacedDispatchers;
 import io.byssus.model.ByssusException;
 import io.byssus.model.ErrorCode;
+import io.byssus.proto.definitions.v1.GenerationState;
 import io.byssus.proto.internal.v1.AdvanceDropCommand;
 import io.byssus.proto.internal.v1.AssignShardsCommand;
 import io.byssus.proto.internal.v1.ChangeNodeCommand;
 import io.byssus.proto.internal.v1.ControlCommand;
 import io.byssus.proto.internal.v1.DeregisterNodeCommand;
+import io.byssus.proto.internal.v1.GenerationReport;
 import io.byssus.proto.internal.v1.Node;
 import io.byssus.proto.internal.v1.PlannedShard;
 import io.byssus.proto.internal.v1.ReplaceCommand;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,6 +43,7 @@ import org.slf4j.LoggerFactory;
  */
 final class MaintenanceTask implements LeaderTask {
   private static final Logger log = LoggerFactory.getLogger(MaintenanceTask.class);
+  private static final String LOOP = "leader-loop";
   private static final Duration MAX_INTERVAL = Duration.ofMillis(500);
 
   // Bounds a step, so that a backlog does not delay the expiry of leases.
@@ -50,14 +55,35 @@ final class MaintenanceTask implements LeaderTask {
   private final SlowDrops slowDrops = new SlowDrops();
 
   MaintenanceTask(LeaderTerm term, Leadership leadership, Duration lease) {
+    this(Comparators.min(MAX_INTERVAL, lease.dividedBy(4)), term, leadership);
+  }
+
+  MaintenanceTask(Duration interval, LeaderTerm term, Leadership leadership) {
     this.term = term;
     this.leadership = leadership;
-    this.interval = Comparators.min(MAX_INTERVAL, lease.dividedBy(4));
+    this.interval = interval;
   }
 
   @Override
   public List<Loop> loops() {
-    return List.of(new Loop("leader-loop", interval, interval, state -> step()));
+    return List.of(new Loop(LOOP, interval, interval, state -> step()));
+  }
+
+  /** A generation that is reported as built does not wait for the next periodic step. */
+  @Override
+  public void heartbeat(Heartbeat beat) {
+    Set<Integer> built =
+        beat.request().getGenerationsList().stream()
+            .filter(GenerationReport::getReady)
+            .map(GenerationReport::getGeneration)
+            .collect(Collectors.toSet());
+    if (!built.isEmpty()
+        && beat.state().definitions().all().stream()
+            .flatMap(definition -> definition.getGenerationsList().stream())
+            .filter(generation -> generation.getState() == GenerationState.BUILDING)
+            .anyMatch(generation -> built.contains(generation.getNumber()))) {
+      term.wakeUp(LOOP);
+    }
   }
 
   /**

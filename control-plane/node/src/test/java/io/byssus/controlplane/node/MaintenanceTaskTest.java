@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.byssus.clustermap.ClusterImage;
 import io.byssus.clustermap.health.DefinitionHealth;
+import io.byssus.controlplane.leader.LeaderTerm;
 import io.byssus.controlplane.leader.Leadership;
 import io.byssus.controlplane.leader.LeaseTable;
 import io.byssus.controlplane.raft.HaltReason;
@@ -24,6 +25,7 @@ import io.byssus.proto.internal.v1.ControlCommand;
 import io.byssus.proto.internal.v1.DefinitionStoreServiceGrpc;
 import io.byssus.proto.internal.v1.DefinitionText;
 import io.byssus.proto.internal.v1.HeartbeatRequest;
+import io.byssus.proto.internal.v1.HeartbeatResponse;
 import io.byssus.proto.internal.v1.InitClusterCommand;
 import io.byssus.proto.internal.v1.ListStoredDefinitionsRequest;
 import io.byssus.proto.internal.v1.LogIdentity;
@@ -260,6 +262,45 @@ final class MaintenanceTaskTest {
 
   @Test
   void aDefinitionThatNoReplayerRunsIsListedAsStoppedAlsoByTheNextLeader() throws Exception {
+    leases.grant(applyAndBuild(), nanos);
+    String[] servers = SERVERS.toArray(String[]::new);
+    turns(Duration.ofSeconds(60), servers);
+    assertStopped(false);
+    turns(Duration.ofSeconds(60), servers);
+    assertStopped(true);
+    newTerm();
+    turns(Duration.ofSeconds(31), servers);
+    assertStopped(true);
+  }
+
+  @Test
+  void aGenerationServesAfterTheHeartbeatThatReportsItAsBuilt() {
+    leadership.close();
+    leadership =
+        new Leadership(
+            node.group(), node.replicated(), node.halted(), LONG, clock, this::time, () -> 0);
+    leadership.start(
+        term ->
+            List.of(
+                new MaintenanceTask(LONG, term, leadership),
+                new ShardPlacement(term.leases(), LONG, LONG, this::time),
+                new ReplayerWork(term, LONG, now -> false, new SimpleMeterRegistry())));
+    LeaderTerm term = leadership.term();
+    HeartbeatRequest heartbeat = applyAndBuild();
+
+    term.leases().grant(heartbeat, nanos);
+    term.heartbeat(image().node("r").orElseThrow(), heartbeat, HeartbeatResponse.newBuilder());
+
+    await()
+        .atMost(TestGroup.LIMIT)
+        .until(
+            () ->
+                term.state().definitions().all().iterator().next().getGenerations(0).getState()
+                    == GenerationState.SERVING);
+  }
+
+  /** Registers a replayer, stores a definition, and returns the heartbeat that reports it built. */
+  private HeartbeatRequest applyAndBuild() {
     leadership.submit(
         command().setRaiseFormat(RaiseFormatCommand.newBuilder().setFormat(Formats.HIGHEST)));
     Node.Builder replayer =
@@ -282,15 +323,7 @@ final class MaintenanceTaskTest {
         .addPartsBuilder()
         .setPart("capture")
         .setRunning(true);
-    leases.grant(heartbeat.build(), nanos);
-    String[] servers = SERVERS.toArray(String[]::new);
-    turns(Duration.ofSeconds(60), servers);
-    assertStopped(false);
-    turns(Duration.ofSeconds(60), servers);
-    assertStopped(true);
-    newTerm();
-    turns(Duration.ofSeconds(31), servers);
-    assertStopped(true);
+    return heartbeat.build();
   }
 
   private void assertStopped(boolean expected) throws Exception {

@@ -7,15 +7,19 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.Iterator;
 import com.alipay.sofa.jraft.Status;
+import io.byssus.controlplane.state.ControlPlaneStateMachine;
 import io.byssus.model.ErrorCode;
 import io.byssus.model.GrpcErrors;
 import io.byssus.proto.admin.v1.NodeRole;
 import io.byssus.proto.internal.v1.AssignShardsCommand;
 import io.byssus.proto.internal.v1.ControlCommand;
+import io.byssus.proto.internal.v1.DefinitionText;
 import io.byssus.proto.internal.v1.InitClusterCommand;
 import io.byssus.proto.internal.v1.Node;
 import io.byssus.proto.internal.v1.PlannedShard;
+import io.byssus.proto.internal.v1.RaiseFormatCommand;
 import io.byssus.proto.internal.v1.RegisterNodeCommand;
+import io.byssus.proto.internal.v1.StoreDefinitionsCommand;
 import io.byssus.proto.internal.v1.WatchRequest;
 import io.byssus.proto.internal.v1.WatchResponse;
 import io.byssus.runtime.membership.WatchHub;
@@ -118,6 +122,32 @@ final class WatchHubTest {
   }
 
   @Test
+  void aChangedDefinitionCausesASignOfLifeLongBeforeItIsDue() {
+    apply(
+        ControlCommand.newBuilder()
+            .setInitCluster(
+                InitClusterCommand.newBuilder()
+                    .setClusterId("c")
+                    .setClusterName("c")
+                    .setShardCount(1)
+                    .setReplicationFactor(1)));
+    apply(ControlCommand.newBuilder().setRaiseFormat(RaiseFormatCommand.newBuilder().setFormat(2)));
+    long revision = state.image().revision();
+    try (WatchHub hub = new WatchHub(state, () -> true, System::nanoTime, Duration.ofHours(1))) {
+      Stream stream = new Stream();
+      hub.watch(from(revision), stream);
+      await().atMost(LIMIT).until(() -> stream.steps.size() == 1);
+
+      var text = DefinitionText.newBuilder().setKind("Signal").setName("a").setYaml("a");
+      var store = StoreDefinitionsCommand.newBuilder().addDefinitions(text);
+      apply(ControlCommand.newBuilder().setStoreDefinitions(store));
+
+      await().atMost(LIMIT).until(() -> stream.steps.size() == 2);
+      assertEquals(WatchResponse.newBuilder().setRevision(revision).build(), stream.steps.get(1));
+    }
+  }
+
+  @Test
   void aWatcherIsSentOnlyTheShardThatMoves() {
     apply(
         ControlCommand.newBuilder()
@@ -176,7 +206,7 @@ final class WatchHubTest {
   }
 
   private void apply(ControlCommand.Builder command) {
-    state.onApply(new OneEntry(command.setFormatVersion(1).build()));
+    state.onApply(new OneEntry(ControlPlaneStateMachine.sealed(command.build())));
   }
 
   /** A committed command, as JRaft hands it over. */

@@ -48,8 +48,12 @@ public final class NodeLease implements AutoCloseable {
   private static final Duration DEREGISTER_LIMIT = Duration.ofSeconds(2);
   private static final Duration PAUSE = Duration.ofMillis(500);
 
-  /** People wait for what replayers hear and report: a definition that was applied, and serves. */
-  private static final Duration REPLAYERS_PAUSE = Duration.ofSeconds(1);
+  /**
+   * Users wait for the status and the operations of replayers. A replayer also sends a heartbeat
+   * after each sign of life from {@link WatchHub}. This is just over half of their interval, so an
+   * idle replayer sends one heartbeat a second.
+   */
+  private static final Duration REPLAYERS_PAUSE = Duration.ofMillis(1_100);
 
   private static final Duration SHORTEST_CALL = Duration.ofMillis(500);
 
@@ -112,7 +116,16 @@ public final class NodeLease implements AutoCloseable {
     this.reports = reports;
     this.answers = answers;
     // No heartbeat may follow the deregistration, so close() waits without a timeout.
-    this.loop = ServiceLoop.named("node-lease").closeTimeout(Await.FOREVER).build(this::step);
+    this.loop =
+        ServiceLoop.named("node-lease")
+            .coalesceWakeUps()
+            .closeTimeout(Await.FOREVER)
+            .build(this::step);
+  }
+
+  /** Sends the next heartbeat early. Does not block; calls in quick succession share one. */
+  public void wakeUp() {
+    loop.wakeUp();
   }
 
   /** Whether the lease holds, by this process' clock. */

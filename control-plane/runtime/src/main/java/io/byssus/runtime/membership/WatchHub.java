@@ -38,6 +38,9 @@ import org.slf4j.LoggerFactory;
  * <p>A member that knows no leader, or has halted, gives no sign of life: it may be cut off from
  * what the others decide, and its watchers leave a silent stream.
  *
+ * <p>A change outside the map, such as a changed definition, causes a sign of life at once. A
+ * replayer responds with a heartbeat, and receives the change in the leader's response.
+ *
  * <p>All streams are written by one thread.
  */
 public final class WatchHub implements AutoCloseable {
@@ -137,9 +140,7 @@ public final class WatchHub implements AutoCloseable {
               watchers.add(watcher);
               count = watchers.size();
               // The first step comes at once, also where nothing is new: it says that we are here.
-              if (!feed(watcher)) {
-                alive(watcher);
-              }
+              feedOrSignal(watcher);
             });
     if (!taken) {
       throw new ByssusException(ErrorCode.SHUTTING_DOWN, "this member is stopping");
@@ -164,7 +165,7 @@ public final class WatchHub implements AutoCloseable {
       execute(
           () -> {
             roundWaits.set(false);
-            forEach(this::feed);
+            forEach(this::feedOrSignal);
           });
     }
   }
@@ -264,9 +265,7 @@ public final class WatchHub implements AutoCloseable {
 
   private void signOfLife(Watcher watcher, long now) {
     if (watcher.stream.isReady()) {
-      if (!feed(watcher)) {
-        alive(watcher);
-      }
+      feedOrSignal(watcher);
     } else if (now - watcher.readyNanos > STUCK_NANOS) {
       log.info(
           "Disconnecting slow watcher (a process that is not reading its cluster map updates):"
@@ -276,6 +275,12 @@ public final class WatchHub implements AutoCloseable {
           watcher,
           ErrorCode.OVERLOADED,
           "the stream was closed because the caller is not reading its cluster map updates");
+    }
+  }
+
+  private void feedOrSignal(Watcher watcher) {
+    if (!feed(watcher)) {
+      alive(watcher);
     }
   }
 

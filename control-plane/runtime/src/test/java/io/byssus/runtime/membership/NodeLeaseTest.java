@@ -160,6 +160,18 @@ final class NodeLeaseTest {
   }
 
   @Test
+  void aWakeUpSendsAHeartbeatLongBeforeItIsDue() {
+    long hour = Duration.ofHours(1).toMillis();
+    member.onHeartbeat = request -> HeartbeatResponse.newBuilder().setLeaseMs(hour).build();
+    begin();
+    await().atMost(LIMIT).until(() -> member.heartbeats.size() == 1);
+
+    lease.wakeUp();
+
+    await().atMost(LIMIT).until(() -> member.heartbeats.size() == 2);
+  }
+
+  @Test
   void aForgottenNodeRegistersAnew() throws Exception {
     begin();
     await().atMost(LIMIT).until(() -> member.heartbeats.size() >= 1);

@@ -10,6 +10,7 @@ import io.byssus.client.definitions.GenerationState;
 import io.byssus.client.definitions.PartDescription;
 import io.byssus.clustermap.health.DefinitionHealth;
 import io.byssus.runtime.Await;
+import io.byssus.runtime.PollInterval;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -81,6 +82,7 @@ public final class GenerationWait {
     List<Awaited> waiting = new ArrayList<>();
     applied.forEach(each -> waiting.add(new Awaited(each, nanos.getAsLong())));
     var poll = new StatusPoll(err);
+    var interval = new PollInterval(POLL_INTERVAL, nanos);
     int exit = ExitCodes.OK;
     while (true) {
       for (Awaited each : List.copyOf(waiting)) {
@@ -139,7 +141,7 @@ public final class GenerationWait {
                         + "' shows the progress"));
         return ExitCodes.UNAVAILABLE;
       }
-      Await.pause(POLL_INTERVAL);
+      Await.pause(interval.next());
     }
   }
 

@@ -115,7 +115,8 @@ class PostgresServerTest {
             registry,
             folder,
             Optional.empty(),
-            Optional.empty()));
+            Optional.empty(),
+            () -> {}));
   }
 
   @Test

@@ -22,6 +22,8 @@ import java.util.function.UnaryOperator;
  * @param caches a folder for what can be made anew at any time
  * @param plugins a folder with jars of others; empty: there is none
  * @param history a folder with events that topics have no more; empty: there is none
+ * @param reportChanged sends {@link GenerationRun#report} to the control plane before the next
+ *     periodic heartbeat; does not block
  */
 public record ReplayerContext(
     String clusterName,
@@ -33,7 +35,8 @@ public record ReplayerContext(
     MeterRegistry metrics,
     Path caches,
     Optional<Path> plugins,
-    Optional<Path> history) {
+    Optional<Path> history,
+    Runnable reportChanged) {
 
   /**
    * What is known of a connector.

@@ -1,6 +1,7 @@
 package io.byssus.replayer.streams;
 
 import io.byssus.definitions.family.ReplayerContext;
+import io.byssus.runtime.PollInterval;
 import io.byssus.runtime.ServiceLoop;
 import io.byssus.runtime.kafka.Topics;
 import java.time.Duration;
@@ -30,6 +31,7 @@ public final class StreamsLoop implements AutoCloseable {
   private final String name;
   private final Application application;
   private final ReplayerContext context;
+  private final Duration interval;
   private final Duration stallTimeout;
   private final ServiceLoop loop;
   private final LongAdder restored = new LongAdder();
@@ -45,8 +47,13 @@ public final class StreamsLoop implements AutoCloseable {
      */
     KafkaStreams prepare(Topics topics, Properties settings) throws InterruptedException;
 
-    /** Called twice a second while the application runs. */
+    /** Called twice a second while the application runs, and more often if it is loading. */
     void look(KafkaStreams streams) throws ExecutionException, InterruptedException;
+
+    /** Whether {@link #look} polls for the end of the first load, for which a user may wait. */
+    default boolean awaitsFirstLoad() {
+      return false;
+    }
 
     /** Whether the application holds its input back on purpose, which is not a stall. */
     default boolean isPaused() {
@@ -60,14 +67,19 @@ public final class StreamsLoop implements AutoCloseable {
    * @param name the application id, which is also its group and the prefix of its topics
    */
   public StreamsLoop(String name, Application application, ReplayerContext context) {
-    this(name, application, context, STALL_TIMEOUT);
+    this(name, application, context, INTERVAL, STALL_TIMEOUT);
   }
 
   StreamsLoop(
-      String name, Application application, ReplayerContext context, Duration stallTimeout) {
+      String name,
+      Application application,
+      ReplayerContext context,
+      Duration interval,
+      Duration stallTimeout) {
     this.name = name;
     this.application = application;
     this.context = context;
+    this.interval = interval;
     this.stallTimeout = stallTimeout;
     this.loop =
         ServiceLoop.named(name)
@@ -111,10 +123,22 @@ public final class StreamsLoop implements AutoCloseable {
     try {
       streams.setUncaughtExceptionHandler(this::failed);
       streams.setGlobalStateRestoreListener(new Restores());
+      streams.setStateListener(
+          (state, before) -> {
+            if (state == KafkaStreams.State.RUNNING || state.hasCompletedShutdown()) {
+              loop.wakeUp();
+            }
+          });
       streams.start();
+      var loading = new PollInterval(interval);
+      boolean running;
       do {
-        if (streams.state() == KafkaStreams.State.RUNNING) {
-          problem = "";
+        running = streams.state() == KafkaStreams.State.RUNNING;
+        if (running) {
+          if (!problem.isEmpty()) {
+            problem = "";
+            context.reportChanged().run();
+          }
           loop.succeeded();
         }
         application.look(streams);
@@ -129,7 +153,8 @@ public final class StreamsLoop implements AutoCloseable {
                   + stallTimeout.toSeconds()
                   + " s");
         }
-      } while (loop.pause(INTERVAL) && !streams.state().hasCompletedShutdown());
+      } while (loop.pause(running && application.awaitsFirstLoad() ? loading.next() : interval)
+          && !streams.state().hasCompletedShutdown());
       if (loop.isOpen()) {
         // A failure, so that the next start backs off.
         throw new IllegalStateException(problem.isEmpty() ? "Kafka Streams has stopped" : problem);

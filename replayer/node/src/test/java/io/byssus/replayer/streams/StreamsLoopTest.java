@@ -54,9 +54,11 @@ final class StreamsLoopTest {
   private final Logger logger = (Logger) LoggerFactory.getLogger(StreamsLoop.class);
   private final ListAppender<ILoggingEvent> warnings = new ListAppender<>();
   private final Stalling application = new Stalling();
+  private final AtomicInteger reports = new AtomicInteger();
   private EmbeddedKafka broker;
   private KafkaClients kafka;
   private Topics topics;
+  private ReplayerContext context;
   private StreamsLoop loop;
 
   /** Receives no records until it is restarted. */
@@ -102,7 +104,7 @@ final class StreamsLoopTest {
     kafka = new KafkaClients(broker.bootstrapServers());
     topics = kafka.topics("test");
     topics.create(INPUT.topic(), 1, Map.of());
-    var context =
+    context =
         new ReplayerContext(
             "test",
             null,
@@ -113,8 +115,9 @@ final class StreamsLoopTest {
             null,
             folder,
             Optional.empty(),
-            Optional.empty());
-    loop = new StreamsLoop(NAME, application, context, STALL_TIMEOUT);
+            Optional.empty(),
+            reports::incrementAndGet);
+    loop = new StreamsLoop(NAME, application, context, Duration.ofMillis(500), STALL_TIMEOUT);
   }
 
   @AfterEach
@@ -209,6 +212,15 @@ final class StreamsLoopTest {
       startLoop();
       assertNoRestart();
     }
+  }
+
+  @Test
+  void aRunningApplicationIsReportedLongBeforeTheNextCheck() {
+    loop = new StreamsLoop(NAME, application, context, Duration.ofHours(1), STALL_TIMEOUT);
+
+    startLoop();
+
+    await().atMost(TIMEOUT).until(() -> reports.get() == 1);
   }
 
   @Test

@@ -57,7 +57,8 @@ final class StreamsSettingsTest {
             null,
             folder,
             Optional.empty(),
-            Optional.empty());
+            Optional.empty(),
+            () -> {});
     var config = new StreamsConfig(StreamsSettings.of(context, name, Replication.BROKER_DEFAULT));
     assertEquals(millis, config.getMainConsumerConfigs(name, name, 0).get("session.timeout.ms"));
 

@@ -272,6 +272,11 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
   }
 
   @Override
+  public boolean awaitsFirstLoad() {
+    return loading && !markedComplete;
+  }
+
+  @Override
   public boolean isPaused() {
     return !schemas.problem().isEmpty();
   }
@@ -289,7 +294,8 @@ public final class SignalRun implements GenerationRun, StreamsLoop.Application {
    * unless they lack some that the serving generation has.
    */
   private void markComplete() throws ExecutionException, InterruptedException {
-    if (System.nanoTime() - recheckAt < 0) {
+    // Without events the clock passes before the application runs, which would serve with an error.
+    if (!loop.problem().isEmpty() || System.nanoTime() - recheckAt < 0) {
       return;
     }
     if (firstLoad.isEmpty()) {

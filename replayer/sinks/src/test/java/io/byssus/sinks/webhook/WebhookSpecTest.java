@@ -72,7 +72,8 @@ class WebhookSpecTest {
             null,
             null,
             Optional.empty(),
-            Optional.empty());
+            Optional.empty(),
+            () -> {});
     SinkSpec spec = read("from: Segment/s", "url: 'http://h'");
     var generation =
         new RunnableGeneration(

@@ -169,7 +169,9 @@ final class EpochLoop implements ViewWorker {
       }
       poll();
       try {
-        boolean due = System.nanoTime() - refreshAt >= 0;
+        boolean due =
+            System.nanoTime() - refreshAt >= 0
+                || sources.stream().anyMatch(source -> source.feed.mayBeReady());
         if (due) {
           refresh();
         }
@@ -214,7 +216,9 @@ final class EpochLoop implements ViewWorker {
           sources.stream()
               .map(
                   source ->
-                      source.feed.isWorking() ? source.feed.workingPoll(INDEXING_POLL) : IDLE_POLL)
+                      source.feed.isWorking()
+                          ? source.feed.workingPoll(INDEXING_POLL)
+                          : source.feed.idlePoll(IDLE_POLL))
               .min(Duration::compareTo)
               .orElse(IDLE_POLL);
       ConsumerRecords<byte[], byte[]> records = consumer.poll(computing ? Duration.ZERO : timeout);

@@ -11,8 +11,8 @@ import io.byssus.proto.definitions.v1.GenerationState;
 import io.byssus.proto.definitions.v1.PartStatus;
 import io.byssus.proto.internal.v1.GenerationReport;
 import io.byssus.replayer.streams.StreamsRemoval;
-import io.byssus.replayer.streams.StreamsSettings;
 import io.byssus.runtime.Meters;
+import io.byssus.runtime.PollInterval;
 import io.byssus.runtime.ServiceLoop;
 import io.byssus.runtime.config.ConfigException;
 import io.byssus.runtime.kafka.Topics;
@@ -203,15 +203,12 @@ public final class ViewRun implements GenerationRun {
     indexes.ifPresent(any -> NamespaceTarget.create(context.client(), names.indexNamespace()));
     refused = false;
     ViewInputs inputs = ViewInputs.of(generation, context);
-    int partitions = inputs.partitions();
-    topics.create(names.deadLetters(), 1, StreamsSettings.KEPT);
-    topics.create(names.topics().topic(names.pages()), partitions, ResultTopics.SETTINGS);
-    topics.create(names.notifications(), partitions, ResultTopics.SETTINGS);
-    List<TopicPartition> results =
-        topics.create(names.topics().topic(names.documents()), partitions, ResultTopics.SETTINGS);
+    List<TopicPartition> results = inputs.createTopics(topics);
     ViewTasks running = new ViewTasks(inputs, databases, topics, context, () -> !isServed());
     tasks = Optional.of(running);
+    running.onMirrored(loop::wakeUp);
     problem = "";
+    context.reportChanged().run();
     look(inputs, running, results);
   }
 
@@ -303,6 +300,7 @@ public final class ViewRun implements GenerationRun {
     boolean said = false;
     boolean measuring = false;
     Optional<TopicClock> clock = Optional.empty();
+    var building = new PollInterval(POLL_INTERVAL);
     while (loop.isOpen()) {
       if (!measuring && isServed()) {
         measuring = true;
@@ -332,7 +330,7 @@ public final class ViewRun implements GenerationRun {
         notified = false;
         clock = Optional.empty();
       }
-      loop.pause(POLL_INTERVAL);
+      loop.pause(said || isServed() ? POLL_INTERVAL : building.next());
     }
   }
 

@@ -236,6 +236,11 @@ final class ViewTasks implements AutoCloseable {
     return indexers.values().stream().allMatch(SinkFeed::ready);
   }
 
+  /** Sets the action that runs when {@link #mirrored} may have become true. It must not block. */
+  void onMirrored(Runnable action) {
+    indexers.values().forEach(indexer -> indexer.onReady(action));
+  }
+
   /** Whether this process is the one that does what needs to be done once. */
   boolean leads() {
     return workers.stream().anyMatch(ViewWorker::leads);
