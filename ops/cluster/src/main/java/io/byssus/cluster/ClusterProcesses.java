@@ -8,6 +8,7 @@ import io.byssus.runtime.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -16,7 +17,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -196,11 +196,23 @@ public final class ClusterProcesses implements AutoCloseable {
     if (brokers.isPresent()) {
       brokers.get().startController(config, embedded);
     }
-    for (String node : nodes.keySet()) {
-      if (!isRunning(node)) {
-        start(node);
+    List<ClusterNode> inThisJvm = new ArrayList<>();
+    for (ClusterNode node : nodes.values()) {
+      if (!isRunning(node.name())) {
+        if (isEmbedded(node.name())) {
+          inThisJvm.add(node);
+        } else {
+          start(node.name());
+        }
       }
     }
+    EmbeddedNodes.openAll(inThisJvm, this::embed, embedded::add);
+  }
+
+  private AutoCloseable embed(ClusterNode node) throws IOException {
+    return node.role() == NodeRole.KAFKA && brokers.isPresent()
+        ? brokers.get().embed(node)
+        : EmbeddedNodes.open(node, e -> log.error("{} has failed", node.name(), e));
   }
 
   private boolean isRunning(String node) {
@@ -236,12 +248,10 @@ public final class ClusterProcesses implements AutoCloseable {
     ClusterNode node = node(name);
     boolean inGroup = node.role() == NodeRole.KAFKA && brokers.isPresent();
     if (isEmbedded(name) && properties.isEmpty()) {
-      Consumer<Throwable> onFault = e -> log.error("{} has failed", name, e);
-      embedded.add(name, inGroup ? brokers.get().embed(node) : EmbeddedNodes.open(node, onFault));
+      embedded.add(name, embed(node));
       return;
     }
-    Map<String, String> all = new LinkedHashMap<>();
-    all.putAll(config.properties().getOrDefault(node.role(), Map.of()));
+    var all = new LinkedHashMap<>(config.properties().getOrDefault(node.role(), Map.of()));
     all.putAll(properties);
     String classPath = classPaths.getOrDefault(name, config.classPath());
     JvmShape jvm = config.jvm(node.role()).withFlags(classPathFlags.apply(classPath));

@@ -1,5 +1,6 @@
 package io.byssus.cluster;
 
+import io.byssus.clustermap.Threads;
 import io.byssus.controlplane.config.ControlPlaneConfig;
 import io.byssus.controlplane.node.ControlPlaneNode;
 import io.byssus.dispatcher.DispatcherConfig;
@@ -16,9 +17,17 @@ import io.byssus.server.ServerMain;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /** The nodes that run in this JVM. Thread-safe. */
@@ -50,6 +59,60 @@ final class EmbeddedNodes implements AutoCloseable {
   public void close() {
     all.stop();
     running.clear();
+  }
+
+  /**
+   * Starts nodes, with one thread for each role, and returns when every start has ended.
+   *
+   * @param owner receives the nodes that have started, in the given order, even if others failed
+   * @throws IOException the first failure in that order
+   */
+  static void openAll(
+      List<ClusterNode> nodes, Opener opener, BiConsumer<String, AutoCloseable> owner)
+      throws IOException {
+    Map<NodeRole, ExecutorService> threads = new EnumMap<>(NodeRole.class);
+    Map<String, CompletableFuture<AutoCloseable>> starts = new LinkedHashMap<>();
+    for (ClusterNode node : nodes) {
+      ExecutorService thread =
+          threads.computeIfAbsent(node.role(), role -> Threads.pool("start-" + role.command(), 1));
+      starts.put(node.name(), CompletableFuture.supplyAsync(() -> open(opener, node), thread));
+    }
+    threads.values().forEach(ExecutorService::shutdown);
+    List<Throwable> failures = new ArrayList<>();
+    starts.forEach(
+        (name, start) -> {
+          try {
+            // Not interruptible, because an abandoned start would leave a node without an owner.
+            owner.accept(name, start.join());
+          } catch (CompletionException e) {
+            failures.add(e.getCause());
+          }
+        });
+    if (failures.isEmpty()) {
+      return;
+    }
+    Throwable first = failures.remove(0);
+    failures.forEach(first::addSuppressed);
+    if (first instanceof IOException e) {
+      throw e;
+    }
+    if (first instanceof Error e) {
+      throw e;
+    }
+    throw (RuntimeException) first;
+  }
+
+  private static AutoCloseable open(Opener opener, ClusterNode node) {
+    try {
+      return opener.open(node);
+    } catch (IOException e) {
+      throw new CompletionException(e);
+    }
+  }
+
+  /** Starts one node. */
+  interface Opener {
+    AutoCloseable open(ClusterNode node) throws IOException;
   }
 
   /**

@@ -73,7 +73,8 @@ public final class LocalCluster implements AutoCloseable {
    * Starts a cluster; returns when it can be used and every replica has caught up with the log or
    * has halted: see {@link #halted()}.
    *
-   * @param progress is given what is waited for, as each step begins: "Kafka to start"
+   * @param progress is given what is waited for, as each step begins: "Kafka and the nodes to
+   *     start"
    * @param onFault receives a fatal failure of Kafka or a node, during or after the start
    * @throws io.byssus.runtime.DirectoryInUseException where another process has the directory
    * @throws IOException where the directory cannot be used or the port is taken
@@ -171,17 +172,12 @@ public final class LocalCluster implements AutoCloseable {
     refuseTaken(shape.raftPort(), needed);
     refuseTaken(shape.controlPlanePort(), needed);
 
-    progress.accept("Kafka to start");
-    EmbeddedKafka kafka =
-        parts.closeAtStop(
-            "kafka", EmbeddedKafka.start(config.data().resolve("kafka"), config.kafkaPort()));
-    kafka.fault().thenAccept(onFault);
-    place(config, shape, ports, kafka.port());
+    place(config, shape, ports);
     Files.createDirectories(config.data().resolve(NodeSettings.PLUGINS));
     Files.createDirectories(config.data().resolve(NodeSettings.SECRETS));
-    progress.accept("the control plane to start");
-    startNode(NodeRole.CONTROL_PLANE, 1, store.controlPlaneSettings());
-    startNodes(shape, store, config.httpPort().isPresent());
+    configureNodes(shape, store, config.httpPort().isPresent());
+    progress.accept("Kafka and the nodes to start");
+    EmbeddedNodes.openAll(nodes, this::open, parts::closeAtStop);
     InitClusterRequest settings = settings(shape);
     try (ControlPlaneClient client = connectToControlPlane()) {
       if (restore.isPresent()) {
@@ -202,20 +198,29 @@ public final class LocalCluster implements AutoCloseable {
         security.controlPlane(List.of(name(NodeRole.CONTROL_PLANE, 1))));
   }
 
-  private void startNodes(LocalShape shape, LocalStore store, boolean http) throws IOException {
+  private void configureNodes(LocalShape shape, LocalStore store, boolean http) throws IOException {
+    configure(NodeRole.CONTROL_PLANE, 1, store.controlPlaneSettings());
     Map<String, Object> serverSettings = new LinkedHashMap<>(SMALL_STORAGE);
     serverSettings.putAll(store.serverSettings());
     for (int number = 1; number <= shape.servers(); number++) {
-      progress.accept("server " + number + " of " + shape.servers() + " to start");
-      startNode(NodeRole.SERVER, number, serverSettings);
+      configure(NodeRole.SERVER, number, serverSettings);
     }
-    progress.accept("the dispatcher to start");
     Map<String, Object> dispatcherSettings =
         http ? Map.of(NodeSettings.HTTP, NodeSettings.OWN_ADDRESS) : Map.of();
-    startNode(NodeRole.DISPATCHER, 1, dispatcherSettings);
+    configure(NodeRole.DISPATCHER, 1, dispatcherSettings);
     endpoint = addresses(NodeRole.DISPATCHER).get(0);
     httpUrl = Optional.of(node(NodeRole.DISPATCHER, 1).httpUrl(security)).filter(url -> http);
-    startNode(NodeRole.REPLAYER, 1, Map.of());
+    configure(NodeRole.REPLAYER, 1, Map.of());
+  }
+
+  private AutoCloseable open(ClusterNode node) throws IOException {
+    if (node.role() != NodeRole.KAFKA) {
+      return EmbeddedNodes.open(node, onFault);
+    }
+    // Unlike the other nodes, Kafka stores its data directly in its folder.
+    EmbeddedKafka kafka = EmbeddedKafka.start(node.folder(), node.port());
+    kafka.fault().thenAccept(onFault);
+    return kafka;
   }
 
   private static void refuseTaken(int port, String hint) throws IOException {
@@ -224,7 +229,8 @@ public final class LocalCluster implements AutoCloseable {
     }
   }
 
-  private void place(LocalClusterConfig config, LocalShape shape, FreePorts ports, int kafkaPort) {
+  private void place(LocalClusterConfig config, LocalShape shape, FreePorts ports) {
+    int kafkaPort = config.kafkaPort() == 0 ? ports.next() : config.kafkaPort();
     Path data = nodeRoot(config.data());
     nodes.add(new ClusterNode("kafka", NodeRole.KAFKA, kafkaPort, 0, 0, data.resolve("kafka")));
     nodes.add(
@@ -259,15 +265,14 @@ public final class LocalCluster implements AutoCloseable {
     return Files.exists(folder.resolve(folder)) ? data : data.toAbsolutePath();
   }
 
-  /** Writes the configuration of a node, and starts it. */
-  private void startNode(NodeRole role, int number, Map<String, Object> more) throws IOException {
+  /** Writes the configuration of a node. */
+  private void configure(NodeRole role, int number, Map<String, Object> more) throws IOException {
     ClusterNode node = node(role, number);
     Files.createDirectories(node.data());
     Map<String, Object> own = new LinkedHashMap<>(more);
     own.putAll(ClusterSecurity.settings(mode));
     Files.writeString(
         node.configuration(), NodeSettings.yaml(node, nodes, security.complete(node, own)));
-    parts.closeAtStop(node.name(), EmbeddedNodes.open(node, onFault));
   }
 
   private ClusterNode node(NodeRole role, int number) {
