@@ -4,7 +4,7 @@
 
 # A JDK, because the JRE lacks jcmd. The digest is that of the index for all platforms.
 ARG TEMURIN=eclipse-temurin:17.0.20_8-jdk-noble@sha256:1acf864adb20be14ffa9039e44ba4c8e120e78a14492e67d67eafc6d5b52219a
-# BASE needs Java 17 or newer, glibc, libstdc++, sh, sed and grep.
+# BASE needs Java 17 or newer, glibc, libstdc++, sh, sed, grep, find and coreutils.
 ARG BASE=${TEMURIN}
 # JDK only prepares the files: its jar tool removes RocksDB's libraries for other systems.
 ARG JDK=${TEMURIN}
@@ -15,7 +15,9 @@ RUN sh /distribution/deploy/copy-image-files /opt/byssus
 
 FROM ${BASE}
 COPY --from=files /opt/byssus /opt/byssus
-ENV PATH=/opt/byssus:${PATH} HOME=/tmp
+# The class-data archive is valid only for this JVM and these paths. Containers never create one.
+RUN BYSSUS_CLASS_DATA=foreground /opt/byssus/byssus --version
+ENV PATH=/opt/byssus:${PATH} HOME=/tmp BYSSUS_CLASS_DATA=never
 USER 10001:10001
 WORKDIR /tmp
 ENTRYPOINT ["byssus"]

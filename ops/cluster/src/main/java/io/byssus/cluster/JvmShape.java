@@ -1,6 +1,7 @@
 package io.byssus.cluster;
 
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -19,7 +20,14 @@ public record JvmShape(int heapMebibytes, List<String> flags) {
    * code. The demo as a whole took 89 seconds of processor time so, and 133 with both compilers.
    */
   private static final List<String> SHORT_LIVED =
-      List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xshare:auto");
+      List.of(
+          "-XX:+UseSerialGC",
+          "-XX:TieredStopAtLevel=1",
+          "-XX:+UnlockDiagnosticVMOptions",
+          "-XX:-BytecodeVerificationRemote",
+          "-XX:ArchiveRelocationMode=0",
+          "-Xlog:cds*=off",
+          "-Dio.grpc.netty.shaded.io.netty.leakDetection.level=disabled");
 
   /** What the launcher gives the roles. */
   private static final List<String> LONG_LIVED =
@@ -35,9 +43,16 @@ public record JvmShape(int heapMebibytes, List<String> flags) {
     flags = List.copyOf(flags);
   }
 
-  /** For processes that live for a minute, many on one machine: starts quickly, runs slowly. */
+  /**
+   * For processes that live for a minute, many on one machine: starts quickly, runs slowly. They
+   * start from this JVM's class-data archive, if it has one.
+   */
   public static JvmShape shortLived(int heapMebibytes) {
-    return new JvmShape(heapMebibytes, SHORT_LIVED);
+    return new JvmShape(heapMebibytes, SHORT_LIVED)
+        .withFlags(
+            ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
+                .filter(flag -> flag.startsWith("-XX:SharedArchiveFile="))
+                .toList());
   }
 
   /** As in production: both compilers, and the collector that leaves them most of the processor. */

@@ -40,7 +40,7 @@ class DistributionIT {
 
   private final Path folder = folder();
 
-  private static Path folder() {
+  static Path folder() {
     try (Stream<Path> built = Files.list(Path.of("target"))) {
       List<Path> folders =
           built

@@ -63,7 +63,14 @@ class LauncherTest {
       """
       #!/bin/sh
       echo "$*" >> "%1$s/mvn-calls"
-      [ ! -f "%1$s/mvn-fails" ] || exit 1
+      echo "$MAVEN_OPTS" > "%1$s/mvn-options"
+      echo "[INFO] ops/ports        [jar]"
+      echo "[INFO] ops/cli          [jar]"
+      echo "[INFO] Downloading from central: a.pom"
+      echo "[INFO] Downloading from central: a.jar"
+      echo "[INFO] --- maven-jar-plugin:3.5.0:jar (default-jar) @ byssus-ports ---"
+      [ ! -f "%1$s/mvn-fails" ] || { cat "%1$s/mvn-fails"; exit 1; }
+      echo "[INFO] --- jar:3.5.0:jar (default-jar) @ byssus-cli ---"
       [ ! -f "%1$s/mvn-takes-its-time" ] || sleep 2
       mkdir -p ops/mariadb/target
       printf %%s "%1$s/mariadb server.jar" > ops/mariadb/target/mariadb.classpath
@@ -117,6 +124,24 @@ class LauncherTest {
     assertEquals("", second.errors());
     assertEquals(1, builds());
     assertTrue(Files.readString(temp.resolve("mvn-calls")).contains("-pl ops/distribution -am"));
+  }
+
+  @Test
+  void aBuildPrintsItsProgressAndLogsTheRest() throws Exception {
+    assertEquals(
+        List.of(
+            "byssus: downloading dependencies (0 files so far) ...",
+            "byssus: [1/2] byssus-ports",
+            "byssus: [2/2] byssus-cli"),
+        runWith(Map.of("MAVEN_OPTS", "-Da=b"), "kv").errors().lines().skip(1).toList());
+    assertTrue(Files.readString(checkout.resolve("target/launcher/maven.log")).contains("a.jar"));
+    assertTrue(Files.readString(temp.resolve("mvn-calls")).contains("-Dquick"));
+    var options = Files.readString(temp.resolve("mvn-options"));
+    assertTrue(options.matches("-Xms2g -Xmn1g -XX:MetaspaceSize=256m .*-Da=b\n"), options);
+
+    Files.delete(checkout.resolve("target/launcher/current"));
+    runWith(Map.of("MAVEN_OPTS", "-Xmx1g"), "kv");
+    assertFalse(Files.readString(temp.resolve("mvn-options")).contains("-Xms"));
   }
 
   @Test
@@ -237,8 +262,14 @@ class LauncherTest {
     var command = run(checkout.resolve("byssus"), "kv").line("jvm");
     assertTrue(command.contains("TieredStopAtLevel=1"), command);
     assertTrue(command.contains("UseSerialGC"), command);
+    for (var role : List.of("local", "demo")) {
+      assertTrue(runWith(Map.of(), role).line("jvm").contains("TieredStopAtLevel=1"), role);
+    }
+    for (var role : List.of("control-plane", "dispatcher", "replayer", "bench")) {
+      assertFalse(runWith(Map.of(), role).line("jvm").matches(".*(Tiered|Verification).*"), role);
+    }
     var server = run(checkout.resolve("byssus"), "--json", "server").line("jvm");
-    assertFalse(server.contains("TieredStopAtLevel"), server);
+    assertFalse(server.matches(".*(Tiered|Verification).*"), server);
     assertTrue(server.contains("UseParallelGC"), server);
     assertTrue(server.contains("--enable-native-access=ALL-UNNAMED"), server);
     var largePages = Path.of("/sys/kernel/mm/transparent_hugepage/enabled");
@@ -264,6 +295,8 @@ class LauncherTest {
   void saysWhatIsMissing() throws Exception {
     Files.createFile(temp.resolve("mvn-fails"));
     failsWith("the build failed", Map.of());
+    Files.writeString(temp.resolve("mvn-fails"), "[ERROR] A.java\n" + "[INFO]\n".repeat(50));
+    failsWith("[ERROR] A.java", Map.of());
     failsWith("no bin/java in it", Map.of("JAVA_HOME", temp.toString()));
     var old = Files.createDirectories(temp.resolve("old/bin"));
     script(old.resolve("java"), "#!/bin/sh\necho 'openjdk version \"11.0.2\" 2019' >&2\n");
@@ -308,6 +341,7 @@ class LauncherTest {
     builder.environment().remove("JAVA_TOOL_OPTIONS");
     builder.environment().remove("JDK_JAVA_OPTIONS");
     builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
+    builder.environment().put("BYSSUS_CLASS_DATA", "never");
     builder.environment().put("PATH", tools + ":" + path);
     builder.environment().putAll(environment);
     return builder.start();
@@ -331,7 +365,7 @@ class LauncherTest {
   private String pathWithoutFlock() throws IOException {
     var folder = Files.createDirectories(temp.resolve("few tools"));
     var needed = "sed head cat find dirname mkdir mv rm date sleep readlink cp";
-    for (String tool : needed.split(" ")) {
+    for (String tool : (needed + " sh tee stat sort cut paste cksum").split(" ", -1)) {
       var place = Files.exists(Path.of("/usr/bin", tool)) ? "/usr/bin/" : "/bin/";
       script(folder.resolve(tool), "#!/bin/sh\nexec " + place + tool + " \"$@\"\n");
     }

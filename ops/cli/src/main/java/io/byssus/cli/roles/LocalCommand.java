@@ -139,7 +139,7 @@ public final class LocalCommand extends Subcommand {
     if (noHttp && httpPort != null) {
       throw ByssusException.invalid("--http-port", "cannot be combined with --no-http");
     }
-    if (LocalCommand.class.getResource("/io/byssus/kafka/EmbeddedKafka.class") == null) {
+    if (!hasKafkaBroker()) {
       throw new ByssusException(
           ErrorCode.NOT_SUPPORTED,
           "the container image has no Kafka broker; run 'byssus local' from the distribution");
@@ -171,6 +171,11 @@ public final class LocalCommand extends Subcommand {
         .println("ready " + cluster.endpoint() + " (data in " + data + ") Kafka at " + kafka);
     lifecycle.awaitStopped();
     return ExitCodes.OK;
+  }
+
+  /** Whether the embedded broker is installed; the container image omits it. */
+  static boolean hasKafkaBroker() {
+    return LocalCommand.class.getResource("/io/byssus/kafka/EmbeddedKafka.class") != null;
   }
 
   private LocalCluster start(ProcessLifecycle lifecycle, LocalBackupConfig backupConfig)

@@ -132,6 +132,7 @@ final class PodHost implements AutoCloseable {
     Map<String, String> environment = variables(pod);
     environment.put("PATH", image + ":" + System.getenv("PATH"));
     environment.put("JAVA_HOME", System.getProperty("java.home"));
+    environment.put("BYSSUS_CLASS_DATA", "never");
     environment.put("HOME", mounts.get("/tmp").toString());
     environment.merge(
         "BYSSUS_JAVA_OPTS",

@@ -116,6 +116,7 @@ record Workspace(Path directory) {
             .redirectError(errors.toFile());
     builder.environment().keySet().retainAll(List.of("PATH"));
     builder.environment().put("HOME", directory.toString());
+    builder.environment().put("BYSSUS_CLASS_DATA", "never");
     builder.environment().put("KUBECONFIG", kubeconfig().toString());
     builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
     Process process = builder.start();
