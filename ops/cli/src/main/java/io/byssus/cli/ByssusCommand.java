@@ -41,6 +41,7 @@ import io.byssus.server.ServerMain;
 import java.io.PrintWriter;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.ServiceLoader;
 import java.util.function.Supplier;
@@ -66,9 +67,7 @@ public final class ByssusCommand {
   public static CommandLine on(Streams streams) {
     CommandLine byssus = new CommandLine(new ByssusCommand());
     clientCommands().forEach(byssus::addSubcommand);
-    ServiceLoader.load(CommandPlugin.class).stream()
-        .sorted(Comparator.comparing(provider -> provider.type().getName()))
-        .forEach(provider -> byssus.addSubcommand(provider.get().command()));
+    pluginCommands().forEach(byssus::addSubcommand);
     roles().forEach((name, role) -> byssus.addSubcommand(name, role.get()));
     var help = new CommandLine(new HelpCommand());
     help.getCommandSpec()
@@ -85,10 +84,25 @@ public final class ByssusCommand {
     Supplier<CommandLine> role = roles().get(name);
     Object named = role == null ? clientCommands().get(name) : role.get();
     if (named == null) {
+      named =
+          pluginCommands().stream()
+              .filter(
+                  command -> command.getClass().getAnnotation(Command.class).name().equals(name))
+              .findFirst()
+              .orElse(null);
+    }
+    if (named == null) {
       return on(streams).execute(arguments);
     }
     CommandLine byssus = new CommandLine(new ByssusCommand()).addSubcommand(name, named);
     return configure(byssus, streams).execute(arguments);
+  }
+
+  private static List<Object> pluginCommands() {
+    return ServiceLoader.load(CommandPlugin.class).stream()
+        .sorted(Comparator.comparing(provider -> provider.type().getName()))
+        .map(provider -> provider.get().command())
+        .toList();
   }
 
   private static Map<String, Supplier<CommandLine>> roles() {
