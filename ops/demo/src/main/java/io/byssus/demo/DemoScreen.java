@@ -133,6 +133,10 @@ public final class DemoScreen {
   /** The tables at the end: what was done, how fast, and what was checked. */
   List<String> summary() {
     List<String> lines = new ArrayList<>(measured.lines());
+    lines.add(
+        "These figures come from cold processes that share one machine. For sustained rates,");
+    lines.add(
+        "see ops/docs/benchmarks.md (docs/benchmarks.md in a distribution) or run 'byssus bench'.");
     lines.add("");
     lines.addAll(checked.lines());
     return lines;

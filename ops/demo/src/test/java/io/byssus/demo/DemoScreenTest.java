@@ -59,6 +59,16 @@ class DemoScreenTest {
     assertFalse(all.contains("NaN"));
   }
 
+  @Test
+  void theMeasurementsAreFollowedByTheirConditionsAndAPointerToTheBenchmarks() {
+    DemoScreen screen = screen(false);
+    screen.measured("reads", SECOND, new Latencies());
+    List<String> lines = screen.summary();
+    assertTrue(lines.get(1).startsWith("reads"), lines::toString);
+    assertTrue(lines.get(2).contains("cold processes that share one machine"), lines::toString);
+    assertTrue(lines.get(3).contains("ops/docs/benchmarks.md"), lines::toString);
+  }
+
   private DemoScreen screen(boolean terminal) {
     return new DemoScreen(new PrintStream(shown, true, StandardCharsets.UTF_8), terminal, 2);
   }
