@@ -4,14 +4,15 @@ import io.byssus.client.ByssusClient;
 import io.byssus.client.Namespace;
 import io.byssus.cluster.ClusterProcesses;
 import io.byssus.cluster.NodeRole;
+import io.byssus.clustermap.Threads;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.SplittableRandom;
-import java.util.function.UnaryOperator;
+import java.util.concurrent.CompletableFuture;
 
 /**
- * The demo: a throw-away cluster of real processes, real data written through the log, and every
- * claim checked. It either runs to its end or throws what was not so.
+ * The demo: a throw-away cluster, real data written through the log, and every claim checked. It
+ * either runs to its end or throws what was not so.
  */
 public final class Demo {
   /** How many steps it has. */
@@ -33,18 +34,24 @@ public final class Demo {
    */
   static void run(DemoScreen screen, String main, Path temporary)
       throws IOException, InterruptedException {
+    // In one JVM, the nodes load and compile the code that they share only once.
     new DemoCluster(screen, main, temporary)
-        .run(UnaryOperator.identity(), (cluster, folder) -> steps(screen, cluster, folder));
+        .run(
+            usual -> usual.withEmbeddedExcept(VICTIM),
+            (cluster, folder) -> steps(screen, cluster, folder));
   }
 
   private static void steps(DemoScreen screen, ClusterProcesses cluster, Path folder)
       throws IOException, InterruptedException {
     SplittableRandom random = new SplittableRandom(SEED);
 
-    screen.step("Start 8 processes: Kafka, 3 control-plane members, 3 servers and 1 dispatcher");
+    screen.step("Start 8 nodes: Kafka, 3 control-plane members, 3 servers and 1 dispatcher");
+    screen.line(VICTIM + " is a process of its own; the other nodes run in this one");
     StartStep start = new StartStep(screen);
+    CompletableFuture<Places> input =
+        CompletableFuture.supplyAsync(Places::load, task -> Threads.start("demo-input", task));
     start.start(cluster, SERVERS);
-    Places places = Places.load();
+    Places places = input.join();
 
     try (ByssusClient client = Patience.client(cluster.addresses(NodeRole.DISPATCHER))) {
       start.createNamespaces(client.admin(), "places", "visits", "race");

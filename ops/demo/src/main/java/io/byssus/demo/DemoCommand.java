@@ -14,8 +14,8 @@ import picocli.CommandLine.Parameters;
     name = "demo",
     description = {
       "Loads real data into a temporary cluster, kills a server, and verifies the results.",
-      "It starts separate processes (Kafka, 3 control-plane members, 3 servers, 1"
-          + " dispatcher), loads a file of 135,233 cities and towns, reads every"
+      "It starts Kafka, 3 control-plane members, 3 servers (one in a separate process) and 1"
+          + " dispatcher, loads a file of 135,233 cities and towns, reads every"
           + " record back and compares it with the file, and runs queries as scans. It"
           + " then kills a server under load, shows that no acknowledged write is lost"
           + " and that reads continue, restarts the server and compares all replicas.",
